@@ -1,14 +1,13 @@
 import { groupOf } from '@/common/series/group-codec';
-import type { OpenChunk, OpenSamples } from './open-samples';
+import type { OpenChunk } from './open-chunk';
+import type { OpenSamples } from './open-samples';
 
 /** Chunks of one transaction; the embedded database has one connection, which others wait for. */
-const CHUNKS_AT_ONCE = 500;
+const CHUNKS_AT_ONCE = 128;
 
 /** Open chunks of hours before `hour`, the oldest first. */
 export function dueChunks(open: OpenSamples, hour: number): OpenChunk[] {
-  return [...open.chunks()]
-    .filter((chunk) => chunk.hour < hour)
-    .sort((a, b) => a.hour - b.hour || a.seriesId - b.seriesId);
+  return open.chunks(hour).sort((a, b) => a.hour - b.hour || a.seriesId - b.seriesId);
 }
 
 /** Index ranges of chunks that share an hour: CHUNKS_AT_ONCE, and what else is of the last one's group. */

@@ -1,5 +1,6 @@
 import { ChunkError } from '@/common/series/bit-stream';
 import type { SeriesFrame } from './sample-store';
+import { readVarint, VARINT_BYTES_MAX, varintBytes, writeVarint } from './varint';
 
 /**
  * A frame as the journal keeps it, little-endian. What a sample costs is mostly its bytes, which the
@@ -11,7 +12,6 @@ import type { SeriesFrame } from './sample-store';
  *     values   hundredths as i16 or as i32, u48 for a whole number, or f64
  */
 const HEADER_BYTES = 12;
-const VARINT_BYTES_MAX = 5;
 const VALUE_BYTES = [2, 4, 6, 8] as const;
 const [SHORT, LONG, WHOLE, DOUBLE] = [0, 1, 2, 3] as const;
 const WHOLE_MAX = 2 ** 48 - 1;
@@ -82,18 +82,6 @@ function writeValue(view: DataView, at: number, form: number, value: number): vo
   }
 }
 
-function writeVarint(view: DataView, start: number, value: number): number {
-  let end = start;
-  let rest = value;
-  while (rest > 0x7f) {
-    view.setUint8(end, (rest & 0x7f) | 0x80);
-    rest >>>= 7;
-    end += 1;
-  }
-  view.setUint8(end, rest);
-  return end + 1;
-}
-
 /**
  * @returns the frame, and where it ends
  * @throws {ChunkError | RangeError} for one that is cut or damaged
@@ -114,14 +102,9 @@ function readIds(view: DataView, start: number, ids: Uint32Array): number {
   let end = start;
   let next = 0;
   const varint = () => {
-    let value = 0;
-    for (let shift = 0; shift < 7 * VARINT_BYTES_MAX; shift += 7) {
-      const byte = view.getUint8(end);
-      end += 1;
-      value |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return value >>> 0;
-    }
-    throw new ChunkError('a journal frame has a number that does not end');
+    const value = readVarint(view, end);
+    end += varintBytes(value);
+    return value;
   };
   for (let index = 0; index < ids.length; ) {
     next += varint();

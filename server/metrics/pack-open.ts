@@ -1,18 +1,35 @@
 import { setImmediate as breathe } from 'node:timers/promises';
-import { tidySamples } from '@/common/series/samples';
-import { packSnapshot } from './journal-row';
-import { copyOf, type OpenSamples } from './open-samples';
+import { packRow, packSnapshot, SNAPSHOT } from './journal-row';
+import type { OpenSamples } from './open-samples';
 
-/** Series packed between two breaths of the event loop. */
-const PACKED_AT_ONCE = 500;
+/** A snapshot is cut into rows of about this size. */
+const ROW_BYTES = 500_000;
 
-/** All open samples, compressed, as records of a snapshot. */
+/**
+ * Packed between two turns of the event loop, a millisecond's work: each statement of a report or a page
+ * waits for one. A chunk costs as much as a hundred samples in it.
+ */
+const SAMPLES_AT_ONCE = 4_000;
+const CHUNK_SAMPLES = 100;
+
+/** All open samples, compressed, as the rows of a snapshot. */
 export async function packOpen(open: OpenSamples): Promise<Uint8Array[]> {
+  const rows: Uint8Array[] = [];
   const records: Uint8Array[] = [];
-  for (const chunk of [...open.chunks()]) {
-    if (chunk.count === 0) continue;
-    records.push(packSnapshot(chunk.seriesId, tidySamples(copyOf([chunk]))));
-    if (records.length % PACKED_AT_ONCE === 0) await breathe();
+  let sizeBytes = 0;
+  let packed = 0;
+  for (const chunk of open.chunks()) {
+    const record = packSnapshot(chunk.seriesId, open.borrow([chunk]));
+    records.push(record);
+    sizeBytes += record.length;
+    if (sizeBytes >= ROW_BYTES) {
+      rows.push(packRow(SNAPSHOT, records.splice(0)));
+      sizeBytes = 0;
+    }
+    packed += CHUNK_SAMPLES + chunk.count;
+    if (packed < SAMPLES_AT_ONCE) continue;
+    packed = 0;
+    await breathe();
   }
-  return records;
+  return records.length === 0 ? rows : [...rows, packRow(SNAPSHOT, records)];
 }

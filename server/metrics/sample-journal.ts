@@ -6,7 +6,6 @@ import type { Claim } from '../jobs/claims';
 import { isAllOf, type Replacement, replacementText } from './journal-replacement';
 import { FRAMES, packRow, type RowVisitor, readRow, SNAPSHOT } from './journal-row';
 import type { PreparedAppend } from './sample-store';
-import { snapshotRows } from './snapshot-rows';
 
 /** Rows read at once at the start; a row is some hundred kilobytes at most. */
 const ROWS_AT_ONCE = 16;
@@ -270,7 +269,7 @@ interface Row {
 
 async function insertSnapshot(sql: Sql, snapshot: readonly Uint8Array[]) {
   const added: { readonly id: number; readonly sizeBytes: number }[] = [];
-  for (const data of snapshotRows(snapshot)) {
+  for (const data of snapshot) {
     added.push({ id: await insertRow(sql, data), sizeBytes: data.length });
   }
   return added;

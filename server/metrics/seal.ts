@@ -6,13 +6,8 @@ import type { Database, Sql } from '../db/database';
 import type { Claim } from '../jobs/claims';
 import { dueChunks, stretches } from './due-chunks';
 import { takeLoneChunks } from './lone-chunks';
-import {
-  copyOf,
-  HOUR_MS,
-  HOUR_SAMPLES_MAX,
-  type OpenChunk,
-  type OpenSamples,
-} from './open-samples';
+import type { OpenChunk } from './open-chunk';
+import { HOUR_MS, HOUR_SAMPLES_MAX, type OpenSamples } from './open-samples';
 import { type GroupHour, lockSealed, readGroups, writeGroups } from './sealed-groups';
 import { type SeriesHour, writeRollUps } from './sealed-roll-ups';
 import type { DamageReport } from './sealed-samples';
@@ -84,7 +79,7 @@ async function sealTogether(
 }
 
 function take(chunk: OpenChunk): Taken {
-  return { chunk, count: chunk.count, samples: tidySamples(copyOf([chunk])) };
+  return { chunk, count: chunk.count, samples: tidySamples(chunk.read()) };
 }
 
 async function writeHour(

@@ -1,7 +1,8 @@
 import { NO_SAMPLES, type Samples } from '@/common/series/samples';
 import type { Database } from '../db/database';
 import { dueChunks, stretches } from './due-chunks';
-import { HOUR_MS, type OpenChunk, type OpenSamples } from './open-samples';
+import type { OpenChunk } from './open-chunk';
+import type { OpenSamples } from './open-samples';
 import { type DamageReport, readSealed } from './sealed-samples';
 
 export interface SealedElsewhereDeps {
@@ -34,7 +35,7 @@ async function releaseHour(
     const count = counts[place] ?? 0;
     const isSealed = deleted.has(chunk.seriesId)
       ? () => true
-      : sameIn(sealed.get(chunk.seriesId) ?? NO_SAMPLES, chunk, count);
+      : sameIn(sealed.get(chunk.seriesId) ?? NO_SAMPLES, chunk.read(), count);
     open.release(chunk, count, isSealed);
   }
 }
@@ -42,14 +43,14 @@ async function releaseHour(
 /** Whether the sample that holds of a time, the last of the first `count`, is sealed as it is. */
 function sameIn(
   { times, values }: Samples,
-  { hour, offsets, values: openValues }: OpenChunk,
+  open: Samples,
   count: number,
 ): (atMs: number) => boolean {
   const sealed = new Map<number, number | undefined>();
   for (const [index, atMs] of times.entries()) sealed.set(atMs, values[index]);
   const holding = new Map<number, number | undefined>();
   for (let index = 0; index < count; index++) {
-    holding.set(hour * HOUR_MS + (offsets[index] as number), openValues[index]);
+    holding.set(open.times[index] as number, open.values[index]);
   }
   return (atMs) => sealed.has(atMs) && Object.is(sealed.get(atMs), holding.get(atMs));
 }

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { Samples } from '@/common/series/samples';
 import { HELD } from '@/server/jobs/claims';
 import type { Replacement } from '@/server/metrics/journal-replacement';
-import { packFrames, packSnapshot } from '@/server/metrics/journal-row';
+import { packFrames, packRow, packSnapshot, SNAPSHOT } from '@/server/metrics/journal-row';
 import { SampleJournal } from '@/server/metrics/sample-journal';
 import type { SeriesFrame } from '@/server/metrics/sample-store';
 import { FakeClock } from '../../support/fake-clock';
@@ -74,7 +74,9 @@ class Reader {
   /** Makes one snapshot of its memory, in place of all rows that it holds. @returns what it would tell */
   async replace(): Promise<Replacement> {
     const removed = this.journal.appliedIds();
-    await this.journal.replace(removed, [packSnapshot(SERIES, this.#samples())]);
+    await this.journal.replace(removed, [
+      packRow(SNAPSHOT, [packSnapshot(SERIES, this.#samples())]),
+    ]);
     return {
       removed: removed.length,
       removedSum: removed.reduce((sum, id) => sum + id, 0),
