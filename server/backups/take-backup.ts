@@ -1,5 +1,5 @@
 import { readdirSync, rmSync } from 'node:fs';
-import { statfs } from 'node:fs/promises';
+import { rm, statfs } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { AppError } from '@/common/errors';
 import type { Database } from '../db/database';
@@ -63,7 +63,7 @@ export async function takeBackup(
     onStep('writing the backup');
     return { ...(await write({ directory: copy })), pauseMs };
   } finally {
-    rmSync(copy, { recursive: true, force: true });
+    await rm(copy, { recursive: true, force: true });
   }
 }
 

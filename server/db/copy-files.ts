@@ -1,5 +1,5 @@
 import { type BigIntStats, constants } from 'node:fs';
-import { copyFile, lstat, mkdir, readdir, rm } from 'node:fs/promises';
+import { copyFile, lstat, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '@/common/clock';
 import type { Connection } from './connection';
@@ -11,68 +11,77 @@ export interface CopyFilesDeps {
   readonly clock: Clock;
 }
 
+const WAL = 'pg_wal';
+/** Written with each checkpoint. */
+const CONTROL = 'global/pg_control';
+const PASSES_MAX = 3;
+
 /**
- * Copies the files of a database that goes on working: all of them first, and then, while nobody has
- * a turn, once more those that changed meanwhile. So the pause is as long as what is written to the
- * database within that time, not as its size.
+ * Copies the files of a database that goes on working, as a base backup does (PostgreSQL's manual, "Continuous
+ * Archiving"): all of them first, and then, while nobody has a turn, the end of the WAL. Whatever was written
+ * to tables meanwhile, also half, is in there, and is replayed from the last checkpoint by whoever opens the copy.
  *
- * A transaction that was committed is in the copy's WAL; PostgreSQL's one thread is between two
- * statements, so no file is half written.
+ * A checkpoint in between has given up the WAL before it: then there is another pass, and after the last one all
+ * that changed is copied during the pause.
  */
 export async function copyFiles(
   { directory, connection, clock }: CopyFilesDeps,
   target: string,
 ): Promise<{ pauseMs: number }> {
-  const copied = new Map<string, string>();
+  const copy = { source: directory, target, clock, copied: new Map<string, string>() };
+  const control = () => readFile(join(directory, CONTROL), 'hex');
   await mkdir(target, { mode: 0o700 });
-  await copyChanged(directory, target, copied, clock);
-  const session = await connection.begin();
-  const startedMs = clock.nowMs();
-  try {
-    await copyChanged(directory, target, copied, clock);
-  } finally {
-    session.end();
+  for (let pass = 1; ; pass += 1) {
+    const before = await connection.run(control);
+    await copyChanged(copy, '');
+    const pauseMs = await connection.run(async () => {
+      const startedMs = clock.nowMs();
+      const isReplayable = (await control()) === before;
+      if (!isReplayable && pass < PASSES_MAX) return undefined;
+      await copyChanged(copy, isReplayable ? WAL : '');
+      return clock.nowMs() - startedMs;
+    });
+    if (pauseMs !== undefined) return { pauseMs };
   }
-  return { pauseMs: clock.nowMs() - startedMs };
 }
 
-/**
- * Brings `target` to what `source` is. `copied` has the marks of what is there already: a file that
- * is being written while it is copied has another mark afterwards.
- */
-async function copyChanged(
-  source: string,
-  target: string,
-  copied: Map<string, string>,
-  clock: Clock,
-): Promise<void> {
-  const found = new Set<string>();
-  await walk(source, '', async (path, facts) => {
-    found.add(path);
+interface Copy {
+  readonly source: string;
+  readonly target: string;
+  /** Marks of what is there already: a file that is written while it is copied has another one afterwards. */
+  readonly copied: Map<string, string>;
+  readonly clock: Clock;
+}
+
+/** Brings a folder of `target` to what it is in `source`; `''` is all of it. */
+async function copyChanged({ source, target, copied, clock }: Copy, folder: string): Promise<void> {
+  const listedMs = clock.wallMs();
+  const found = new Map(await list(source, folder));
+  for (const [path, facts] of found) {
     const mark = markOf(facts);
-    if (copied.get(path) === mark) return;
-    const isOld = isSettled(facts, clock.wallMs());
+    if (copied.get(path) === mark) continue;
     if (facts.isDirectory()) await mkdir(join(target, path), { recursive: true, mode: 0o700 });
-    else if (!(await copyIfThere(join(source, path), join(target, path)))) return;
-    copied.set(path, isOld ? mark : '');
-  });
-  for (const path of copied.keys()) {
-    if (found.has(path)) continue;
+    else if (!(await copyIfThere(join(source, path), join(target, path)))) continue;
+    copied.set(path, isSettled(facts, listedMs) ? mark : '');
+  }
+  const within = [...copied.keys()].filter((path) => path !== folder && path.startsWith(folder));
+  for (const path of within.filter((one) => !found.has(one))) {
     await rm(join(target, path), { recursive: true, force: true });
     copied.delete(path);
   }
 }
 
-type Visit = (path: string, facts: BigIntStats) => Promise<void>;
+type Listed = readonly [path: string, facts: BigIntStats];
 
-async function walk(root: string, folder: string, visit: Visit): Promise<void> {
-  for (const name of await readdir(join(root, folder))) {
+/** Folders before what is in them. All at once: on a busy server each step waits for a turn of the event loop. */
+async function list(root: string, folder: string): Promise<Listed[]> {
+  const entries = (await readdir(join(root, folder))).map(async (name): Promise<Listed[]> => {
     const path = join(folder, name);
     const facts = await lstat(join(root, path), { bigint: true }).catch(() => undefined);
-    if (facts === undefined) continue;
-    await visit(path, facts);
-    if (facts.isDirectory()) await walk(root, path, visit);
-  }
+    if (facts === undefined) return [];
+    return [[path, facts], ...(facts.isDirectory() ? await list(root, path) : [])];
+  });
+  return (await Promise.all(entries)).flat();
 }
 
 /** PostgreSQL removes files of its own while it works. */

@@ -14,18 +14,26 @@ test.skipIf(onPostgres)(
   async () => {
     using folder = testFolder();
     await using database = await openTestDatabase();
+    await database.query(`CREATE TABLE wide WITH (fillfactor = 10) AS
+      SELECT 0 AS round, repeat('x', 500) AS filler FROM generate_series(1, 2500)`);
     let committed = 0;
     let isWriting = true;
+    let isCheckpointing = false;
     const writing = (async () => {
       while (isWriting) {
         await database.query(`INSERT INTO "SampleJournal" (data) VALUES (decode($1, 'hex'))`, [
           'ab'.repeat(4_000),
         ]);
         committed += 1;
+        if (committed % 20 !== 0) continue;
+        // Pages of a table that is larger than the buffers are written while their file is copied.
+        await database.query('UPDATE wide SET round = round + 1');
+        if (isCheckpointing) await database.query('CHECKPOINT');
       }
     })();
     for (const name of ['one', 'two', 'three']) {
       while (committed < 50) await new Promise((resolve) => setImmediate(resolve));
+      isCheckpointing = name === 'three';
       const before = committed;
       expect(database.copyFiles).toBeDefined();
       await database.copyFiles?.(folder.file(name));
@@ -35,7 +43,9 @@ test.skipIf(onPostgres)(
         `SELECT count(*), count(*) FILTER (WHERE length(data) = 4000) FROM "SampleJournal"`,
         [],
       );
+      const wide = await copy.query('SELECT count(*), count(DISTINCT round) FROM wide', []);
       await copy.close();
+      expect(wide.rows).toEqual([['2500', '1']]);
       const [found, whole] = (rows[0] ?? []).map(Number);
       expect(found).toBeGreaterThanOrEqual(before);
       expect(found).toBeLessThanOrEqual(after + 1);
