@@ -15,7 +15,7 @@ export interface MaintenanceOptions {
 
 /**
  * What PostgreSQL's background processes would do, which PGlite does not have: checkpoints, since
- * the WAL grows and recovery with it, and VACUUM, since updated rows leave their old versions behind.
+ * the WAL grows and recovery with it, VACUUM, since updated rows leave their old versions behind, and ANALYZE.
  * Looks every `PERIOD_MS`, one statement at a time, and lets others go first for a while.
  */
 export class Maintenance {
@@ -76,9 +76,9 @@ export class Maintenance {
   }
 
   async #statements(chore: Chore): Promise<readonly string[]> {
-    if (chore.statements !== undefined) return chore.statements;
-    const tables = await this.#options.ask<{ name: string }>(TABLES, CHORE_LIMIT_MS);
-    return tables.map(({ name }) => vacuum(name));
+    if ('statements' in chore) return chore.statements;
+    const tables = await this.#options.ask<{ name: string }>(tablesWhere(chore.of), CHORE_LIMIT_MS);
+    return tables.map(({ name }) => onTable(chore.command, name));
   }
 
   async #run(chore: string, statement: string): Promise<void> {
@@ -101,12 +101,14 @@ export class Maintenance {
   }
 }
 
-interface Chore {
+type Chore = {
   readonly name: string;
   isDue(elapsedMs: number, walBytes: number): boolean;
-  /** VACUUM of every table when there are none. */
-  readonly statements?: readonly string[];
-}
+} & (
+  | { readonly statements: readonly string[] }
+  /** For each table whose row in `pg_class` meets a condition. */
+  | { readonly command: string; readonly of: string }
+);
 
 const MEGABYTE = 1024 * 1024;
 const MINUTE_MS = 60_000;
@@ -133,16 +135,32 @@ const CHORES: readonly Chore[] = [
   {
     name: 'vacuum hot tables',
     isDue: (elapsedMs) => elapsedMs >= 60 * MINUTE_MS,
-    statements: HOT_TABLES.map(vacuum),
+    statements: HOT_TABLES.map((table) => onTable('VACUUM (ANALYZE)', table)),
   },
   {
     name: 'vacuum all tables',
     isDue: (elapsedMs) => elapsedMs >= 24 * 60 * MINUTE_MS,
+    command: 'VACUUM (ANALYZE)',
+    of: 'TRUE',
+  },
+  {
+    // Plans that were made for a small table are kept until this tells PostgreSQL otherwise.
+    name: 'analyze tables that grew',
+    isDue: (_, walBytes) => walBytes > WAL_BYTES_IDLE,
+    command: 'ANALYZE',
+    of: 'pg_stat_get_live_tuples(oid) > 2 * reltuples + 200',
+  },
+  {
+    // What a large fleet leaves behind in an hour would hold everybody up for seconds.
+    name: 'vacuum the journal',
+    isDue: (elapsedMs) => elapsedMs >= MINUTE_MS,
+    command: 'VACUUM (TRUNCATE false)',
+    of: `relname = 'SampleJournal' AND pg_stat_get_dead_tuples(reltoastrelid) > 10000`,
   },
 ];
 
-function vacuum(table: string): string {
-  return `VACUUM (ANALYZE) "${table.replaceAll('"', '""')}"`;
+function onTable(command: string, table: string): string {
+  return `${command} "${table.replaceAll('"', '""')}"`;
 }
 
 const WAL = `SELECT pg_wal_lsn_diff(pg_current_wal_insert_lsn(), redo_lsn)::float8 AS "walBytes"
@@ -151,5 +169,7 @@ const WAL = `SELECT pg_wal_lsn_diff(pg_current_wal_insert_lsn(), redo_lsn)::floa
 const SIZE = `SELECT (pg_database_size(current_database())
     + (SELECT coalesce(sum(size), 0) FROM pg_ls_waldir()))::float8 AS "sizeBytes"`;
 
-const TABLES = `SELECT tablename::text AS name FROM pg_tables
-  WHERE schemaname = 'public' ORDER BY tablename`;
+function tablesWhere(condition: string): string {
+  return `SELECT relname::text AS name FROM pg_class
+    WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND ${condition} ORDER BY relname`;
+}

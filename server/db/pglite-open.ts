@@ -103,11 +103,15 @@ const START = [
   ...[
     'fsync=on',
     'full_page_writes=on',
+    // Less would keep some changes out of the WAL, from which `copyFiles` takes them.
+    'wal_level=replica',
     'wal_sync_method=fsync',
     'shared_buffers=16MB',
     'wal_buffers=1MB',
     'max_wal_size=64MB',
     'min_wal_size=32MB',
+    // ANALYZE reads 300 rows for each of these, while all others wait.
+    'default_statistics_target=25',
     'log_min_messages=fatal',
     'log_min_error_statement=panic',
   ].flatMap((setting) => ['-c', setting]),

@@ -1,9 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { isMainThread, parentPort, workerData } from 'node:worker_threads';
-import type { PGlite, Results } from '@electric-sql/pglite';
+import type { PGlite } from '@electric-sql/pglite';
 import { createDataDirectory } from './create-data-directory';
 import { DurableNodeFS } from './durable-node-fs';
 import { assertDurable, onCrash, openPglite } from './pglite-open';
+import { PgliteStatements } from './pglite-statements';
 import type { WorkerData } from './start-worker';
 import type {
   StatementFailure,
@@ -37,24 +38,27 @@ async function serve({ directory, wasm }: WorkerData): Promise<void> {
   onCrash(pglite, die);
   await assertDurable(pglite, fileSystem);
   const { rows } = await pglite.query<{ version: string }>('SELECT version()');
-  const identity = textParsers(pglite);
+  const statements = new PgliteStatements(pglite);
   parentPort?.on('message', (request: ThreadRequest) => {
-    void answer(pglite, identity, request);
+    void answer(pglite, statements, request);
   });
   say({ kind: 'ready', version: rows[0]?.version ?? '' });
 }
 
-async function answer(pglite: PGlite, parsers: Parsers, request: ThreadRequest): Promise<void> {
+async function answer(
+  pglite: PGlite,
+  statements: PgliteStatements,
+  request: ThreadRequest,
+): Promise<void> {
   try {
     if (request.kind === 'close') {
       await pglite.close();
       return say({ kind: 'result', result: NOTHING });
     }
-    const options = { rowMode: 'array', parsers } as const;
     const result =
       request.kind === 'query'
-        ? await pglite.query(request.text, [...request.values], options)
-        : (await pglite.exec(request.text, options)).at(-1);
+        ? await statements.query(request.text, request.values)
+        : await statements.script(request.text);
     say(toReply(result));
   } catch (error) {
     const failure = toFailure(error);
@@ -63,13 +67,10 @@ async function answer(pglite: PGlite, parsers: Parsers, request: ThreadRequest):
   }
 }
 
-function toReply(result: Results<unknown> | undefined): ThreadMessage {
+function toReply(result: StatementResult | undefined): ThreadMessage {
   // Without this an empty text would look like a statement that did its work.
-  if (result?.command === undefined) return { kind: 'failure', failure: { message: EMPTY } };
-  const fields = result.fields.map(({ name, dataTypeID }) => ({ name, type: dataTypeID }));
-  const rows = result.rows as (string | null)[][];
-  const { command, affectedRows: affected = 0 } = result;
-  return { kind: 'result', result: { fields, rows, affected, command } };
+  if (result === undefined) return { kind: 'failure', failure: { message: EMPTY } };
+  return { kind: 'result', result };
 }
 
 function toFailure(error: unknown): StatementFailure {
@@ -95,15 +96,6 @@ function onLog(line: string): void {
 function say(message: ThreadMessage): void {
   parentPort?.postMessage(message);
 }
-
-/** Leaves each value as the text that PostgreSQL sent, for every type that PGlite would parse. */
-function textParsers(pglite: PGlite): Parsers {
-  return Object.fromEntries(
-    Object.keys(pglite.parsers).map((type) => [type, (text: string) => text]),
-  );
-}
-
-type Parsers = Record<number, (text: string) => string>;
 
 const EMPTY = 'the statement is empty, expected SQL';
 

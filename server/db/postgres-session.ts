@@ -1,7 +1,7 @@
 import type { ClientBase, CustomTypesConfig, QueryArrayConfig, QueryArrayResult } from 'pg';
 import type { OpenSession } from './connection';
 import { asStatementFailure, connectionLost, isConnectionLost } from './postgres-failure';
-import type { StatementResult } from './thread-message';
+import { affectedRows, type StatementResult } from './thread-message';
 import { TurnQueue } from './turn-queue';
 
 export interface PostgresSessionDeps {
@@ -75,7 +75,7 @@ function toResult(answer: Answer): StatementResult {
   // Without this an empty text would look like a statement that did its work.
   if (!command) throw new Error('the statement is empty, expected SQL');
   const columns = fields.map(({ name, dataTypeID }: Field) => ({ name, type: dataTypeID }));
-  const affected = WRITES.has(command) ? (rowCount ?? 0) : 0;
+  const affected = affectedRows(command, rowCount ?? 0);
   return { fields: columns, rows, affected, command };
 }
 
@@ -83,8 +83,6 @@ interface Field {
   readonly name: string;
   readonly dataTypeID: number;
 }
-
-const WRITES: ReadonlySet<string> = new Set(['INSERT', 'UPDATE', 'DELETE', 'MERGE']);
 
 /** Dates in UTC, which pg would write in the time zone of this process. */
 function toParameter(value: unknown): unknown {

@@ -15,6 +15,13 @@ export interface StatementResult {
   readonly command: string;
 }
 
+const WRITES: ReadonlySet<string> = new Set(['INSERT', 'UPDATE', 'DELETE', 'MERGE']);
+
+/** @param count the number in the command tag, which of a SELECT is of rows that were only read */
+export function affectedRows(command: string, count: number): number {
+  return WRITES.has(command) ? count : 0;
+}
+
 interface ResultField {
   readonly name: string;
   /** The OID in `pg_type`. */
