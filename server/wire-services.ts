@@ -213,7 +213,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     },
     sessions: ingest.sessions,
     async stop() {
-      for (const part of [ingest.sessions, questionPart, loop]) part.stop();
+      for (const part of [ingest.sessions, ingest.committer, questionPart, loop]) part.stop();
       await alerting.stop();
       const ofNodes = [...watches, memberPart, zonePart, revisionPart];
       const parts = [backupPart, accountPart, ...ofNodes, samplePart, claims];

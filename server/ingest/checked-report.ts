@@ -13,6 +13,13 @@ export interface CheckedReport {
   readonly vitals: VitalValues;
 }
 
+/** Whether it tells anything but samples. */
+export function hasParts(report: Report): boolean {
+  return Object.values(report).some(
+    (part) => part !== report.frames && Array.isArray(part) && part.length > 0,
+  );
+}
+
 /** Nothing is taken of a node that is shut out, whatever its connection was told of that. */
 export class NotAdmittedError extends AppError {
   constructor() {

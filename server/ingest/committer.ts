@@ -1,8 +1,8 @@
 import type { Clock } from '@/common/clock';
 import { AppError, messageOf } from '@/common/errors';
-import type { Report } from '@/common/protocol/report';
 import type { DatabaseHealth } from '../db/database';
-import type { CheckedReport } from './checked-report';
+import { type CheckedReport, hasParts } from './checked-report';
+import { CommitDelay } from './commit-delay';
 
 export interface CommitterDeps {
   /** Commits a batch, all or nothing, and says which reports of it were new. */
@@ -36,6 +36,11 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
   const queue: Waiting[] = [];
   const commitTimesMs: number[] = [];
   const stats = { reports: 0, repeated: 0, samples: 0 };
+  const delayed: Waiting[] = [];
+  const delay = new CommitDelay(clock, () => {
+    queue.push(...delayed.splice(0));
+    void work();
+  });
   let working = false;
 
   async function work(): Promise<void> {
@@ -81,20 +86,23 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
         throw new AppError('BUSY', 'The server has too many reports to write; come back later.');
       }
       return new Promise((resolve, reject) => {
-        queue.push({ checked, arrivedMs: clock.nowMs(), resolve, reject });
-        void work();
+        delayed.push({ checked, arrivedMs: clock.nowMs(), resolve, reject });
+        delay.add(checked);
       });
     },
 
-    stats() {
-      const sorted = [...commitTimesMs].sort((a, b) => a - b);
-      return {
-        ...stats,
-        waiting: queue.length,
-        commitMsMedian: sorted[Math.floor(sorted.length / 2)] ?? 0,
-        commitMsMax: sorted.at(-1) ?? 0,
-      };
-    },
+    /** Commits what waits for others, while the database is still open. */
+    stop: () => delay.end(),
+
+    stats: () => ({ ...stats, waiting: queue.length + delayed.length, ...spreadOf(commitTimesMs) }),
+  };
+}
+
+function spreadOf(commitTimesMs: readonly number[]) {
+  const sorted = [...commitTimesMs].sort((a, b) => a - b);
+  return {
+    commitMsMedian: sorted[Math.floor(sorted.length / 2)] ?? 0,
+    commitMsMax: sorted.at(-1) ?? 0,
   };
 }
 
@@ -106,12 +114,6 @@ function batchLength(queue: readonly Waiting[]): number {
     return weight > BATCH_MAX;
   });
   return end === -1 ? queue.length : Math.max(1, end);
-}
-
-function hasParts(report: Report): boolean {
-  return Object.entries(report).some(
-    ([name, part]) => name !== 'frames' && Array.isArray(part) && part.length > 0,
-  );
 }
 
 /** SQLSTATE class 22 is "data exception": the same report would fail for ever. */

@@ -20,7 +20,7 @@ export interface SlotTable {
 }
 
 export function createSlotTable(): SlotTable {
-  let ids = new Uint32Array(1_024).fill(UNKNOWN);
+  let ids = new Uint32Array(64).fill(UNKNOWN);
   const vitalsOfSlots = new Map<number, Vital>();
 
   function reserve(slot: number): void {

@@ -22,20 +22,28 @@ const withEvent: Report = {
   events: [{ kind: 'agent-started', atMs: 0, text: 'started' }],
 };
 
-/** How many reports went together, of some that came while the database was busy with the first. */
-async function batchesOf(report: Report, count: number): Promise<readonly number[]> {
-  const lengths: number[] = [];
-  const committer = createCommitter({
+/** @param lengths takes how many reports each transaction had */
+function committerOf(clock: FakeClock, lengths: number[]) {
+  return createCommitter({
     async commit(batch) {
       lengths.push(batch.length);
       return batch;
     },
     health: () => ({ full: false }) as never,
-    clock: new FakeClock(),
+    clock,
   });
-  const checked = { nodeId: 'n', report, currentEpoch: 'run', append: { samples: 0 } };
+}
+
+function checkedOf(nodeId: string, report: Report): CheckedReport {
+  return { nodeId, report, currentEpoch: 'run', append: { samples: 0 } } as CheckedReport;
+}
+
+/** How many reports went together, of some that came while the database was busy with the first. */
+async function batchesOf(report: Report, count: number): Promise<readonly number[]> {
+  const lengths: number[] = [];
+  const committer = committerOf(new FakeClock(), lengths);
   await Promise.all(
-    Array.from({ length: 1 + count }, () => committer.commit(checked as unknown as CheckedReport)),
+    Array.from({ length: 1 + count }, () => committer.commit(checkedOf('n', report))),
   );
   return lengths.slice(1);
 }
@@ -46,4 +54,42 @@ test('reports of samples go together by the hundred', async () => {
 
 test('of those that tell more a few go at once, so that pages come in between', async () => {
   expect(await batchesOf(withEvent, 40)).toEqual([16, 16, 8]);
+});
+
+/** A committer to which so many nodes reported in the second before. */
+async function afterReportsOf(nodes: number) {
+  const clock = new FakeClock(Date.now());
+  const lengths: number[] = [];
+  const committer = committerOf(clock, lengths);
+  const send = (node: number, report: Partial<Report> = {}) =>
+    committer.commit(checkedOf(`n${node}`, { ...plain, atMs: clock.wallMs(), ...report }));
+  for (let node = 0; node < nodes; node++) await send(node);
+  await clock.advance(1_000);
+  lengths.length = 0;
+  return { clock, lengths, send };
+}
+
+test('in a small fleet no report waits for others', async () => {
+  const { lengths, send } = await afterReportsOf(29);
+  void send(0);
+  expect(lengths).toEqual([1]);
+});
+
+test('in a large one samples wait for others, until there are enough or 0.4 s are over', async () => {
+  const { clock, lengths, send } = await afterReportsOf(30);
+  const sent = Array.from({ length: 70 }, (_, node) => send(node));
+  await clock.advance(399);
+  expect(lengths).toEqual([64]);
+  await clock.advance(1);
+  await Promise.all(sent);
+  expect(lengths).toEqual([64, 6]);
+});
+
+test.each([
+  ['news', { events: withEvent.events }],
+  ['a backlog', { atMs: 0 }],
+])('%s never waits, and takes along what does', async (_, report) => {
+  const { lengths, send } = await afterReportsOf(30);
+  await Promise.all([send(0), send(1, report)]);
+  expect(lengths).toEqual([2]);
 });

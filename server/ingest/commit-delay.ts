@@ -1,0 +1,63 @@
+import type { Cancel, Clock } from '@/common/clock';
+import { STALE_AFTER_MS } from '@/common/domain/node';
+import { type CheckedReport, hasParts } from './checked-report';
+
+/** Well within the three quarters of a second after which an agent syncs what was not acknowledged. */
+const DELAY_MS = 400;
+/** So many are worth a transaction. */
+const ENOUGH = 64;
+/** Nodes that reported within a second, from which on others are sure to follow. */
+const SIBLINGS = 30;
+const SECOND_MS = 1_000;
+
+/**
+ * When to commit, as `commit_delay` and `commit_siblings` of PostgreSQL say it. A transaction costs as much as
+ * twenty reports in it; begun for each that comes, a fleet keeps the database busy all the time, and pages wait.
+ * Nothing waits in a small fleet, and in none does news, or a backlog, whose next report follows the answer.
+ */
+export class CommitDelay {
+  readonly #clock: Clock;
+  readonly #onDue: () => void;
+  readonly #siblings = new Set<string>();
+  #second = 0;
+  #wasBusy = false;
+  #waiting = 0;
+  #cancel: Cancel | undefined;
+
+  /** @param onDue told when all that was added is to be committed */
+  constructor(clock: Clock, onDue: () => void) {
+    this.#clock = clock;
+    this.#onDue = onDue;
+  }
+
+  add(checked: CheckedReport): void {
+    this.#waiting += 1;
+    if (this.#isBusy(checked.nodeId) && this.#waiting < ENOUGH && this.#isRoutine(checked)) {
+      this.#cancel ??= this.#clock.after(DELAY_MS, () => this.end());
+    } else this.end();
+  }
+
+  /** Nothing waits any longer. */
+  end(): void {
+    this.#cancel?.();
+    this.#cancel = undefined;
+    this.#waiting = 0;
+    this.#onDue();
+  }
+
+  #isBusy(nodeId: string): boolean {
+    const second = Math.floor(this.#clock.nowMs() / SECOND_MS);
+    if (second !== this.#second) {
+      this.#wasBusy = second === this.#second + 1 && this.#siblings.size >= SIBLINGS;
+      this.#siblings.clear();
+      this.#second = second;
+    }
+    this.#siblings.add(nodeId);
+    return this.#wasBusy;
+  }
+
+  #isRoutine({ report }: CheckedReport): boolean {
+    const { atMs } = report.frames[0] ?? report;
+    return this.#clock.wallMs() - atMs < STALE_AFTER_MS && !hasParts(report);
+  }
+}
