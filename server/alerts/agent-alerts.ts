@@ -24,16 +24,16 @@ export function createAgentAlerts(deps: AlertOrderBookDeps & NodeAlertsDeps): Ag
 
     async *follow(nodeId, signal) {
       using changes = bus.follow(['alerts', 'zones', 'resync'], signal);
-      let orders = await book.ordersOf(nodeId, clock.nowMs());
-      yield orders;
+      let given = await book.ordersOf(nodeId, clock.nowMs());
+      yield given.orders;
       for await (const _ of changes) {
         const changedMs = clock.nowMs();
         await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
         if (signal.aborted) return;
         const next = await book.ordersOf(nodeId, changedMs);
-        if (JSON.stringify(next) === JSON.stringify(orders)) continue;
-        orders = next;
-        yield orders;
+        const isSame = next.text === given.text;
+        given = next;
+        if (!isSame) yield next.orders;
       }
     },
 

@@ -28,12 +28,28 @@ export interface AlertOrderBookDeps {
 
 type Plan = Omit<AlertOrders, 'told'>;
 
+export interface WrittenOrders {
+  readonly orders: AlertOrders;
+  /** Equal for equal orders. */
+  readonly text: string;
+}
+
 interface Edition {
   /** The zone of each node that may tell people. */
   readonly tellers: ReadonlyMap<string, string>;
   readonly plan: Plan;
   readonly saved: SavedAlerts;
+  /** As far as they were asked for; under `undefined` for nodes that tell nobody. */
+  readonly byZone: Map<string | undefined, WrittenOrders>;
+  /** Until the next is read. */
+  readonly restMs: number;
 }
+
+/**
+ * An edition goes through all nodes, and each node that connects asks for a new one: of a large fleet those
+ * that come within a while share one. Fewer than a hundred never wait.
+ */
+const REST_MS_PER_HUNDRED_NODES = 50;
 
 /** An agent takes frames of a megabyte; what it does not know to be told it may tell once more. */
 const PART_BYTES_MAX = {
@@ -48,6 +64,7 @@ const PART_BYTES_MAX = {
 export class AlertOrderBook {
   readonly #deps: AlertOrderBookDeps;
   #edition: Promise<Edition> | undefined;
+  /** When its reading began; infinite while it is still to begin. */
   #readMs = 0;
 
   constructor(deps: AlertOrderBookDeps) {
@@ -58,26 +75,37 @@ export class AlertOrderBook {
    * Nothing for a node that is not to tell anybody: tokens of channels go to no more machines than needed.
    * @param sinceMs nothing that was read until then will do
    */
-  async ordersOf(nodeId: string, sinceMs: number): Promise<AlertOrders> {
-    const { tellers, plan, saved } = await this.#read(sinceMs);
-    const zone = tellers.get(nodeId);
-    if (zone !== undefined) {
-      return { ...plan, told: savedOf(saved, (one) => one.zone === zone, PART_BYTES_MAX.told) };
-    }
-    const { sourceName } = plan;
-    return { sourceName, routes: [], silences: [], channels: [], roles: [], told: NOTHING_SAVED };
+  async ordersOf(nodeId: string, sinceMs: number): Promise<WrittenOrders> {
+    const edition = await this.#read(sinceMs);
+    const zone = edition.tellers.get(nodeId);
+    const known = edition.byZone.get(zone);
+    if (known !== undefined) return known;
+    const orders = ordersIn(edition, zone);
+    const written = { orders, text: JSON.stringify(orders) };
+    edition.byZone.set(zone, written);
+    return written;
   }
 
   #read(sinceMs: number): Promise<Edition> {
     if (this.#edition !== undefined && this.#readMs > sinceMs) return this.#edition;
-    this.#readMs = this.#deps.clock.nowMs();
-    const edition = this.#compose();
+    const edition = this.#after(this.#edition);
     // What failed is read again by the next who asks.
     edition.catch(() => {
       if (this.#edition === edition) this.#edition = undefined;
     });
     this.#edition = edition;
     return edition;
+  }
+
+  async #after(before: Promise<Edition> | undefined): Promise<Edition> {
+    const { clock } = this.#deps;
+    const beforeMs = this.#readMs;
+    this.#readMs = Number.POSITIVE_INFINITY;
+    const { restMs = 0 } = (await before?.catch(() => undefined)) ?? {};
+    const waitMs = beforeMs + restMs - clock.nowMs();
+    if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve));
+    this.#readMs = clock.nowMs();
+    return this.#compose();
   }
 
   async #compose(): Promise<Edition> {
@@ -98,6 +126,8 @@ export class AlertOrderBook {
         roles: fittingRoles.length === roles.length ? fittingRoles : [],
       },
       saved: await readSavedAlerts(database),
+      byZone: new Map(),
+      restMs: Math.floor((await database.prisma.node.count()) / 100) * REST_MS_PER_HUNDRED_NODES,
     };
   }
 
@@ -114,6 +144,14 @@ export class AlertOrderBook {
       }
     });
   }
+}
+
+function ordersIn({ plan, saved }: Edition, zone: string | undefined): AlertOrders {
+  if (zone !== undefined) {
+    return { ...plan, told: savedOf(saved, (one) => one.zone === zone, PART_BYTES_MAX.told) };
+  }
+  const { sourceName } = plan;
+  return { sourceName, routes: [], silences: [], channels: [], roles: [], told: NOTHING_SAVED };
 }
 
 /** The first of them, as many as an agent takes. */

@@ -73,15 +73,19 @@ export type LiveEvent =
 
 export type LiveEventOf<Kind extends LiveEvent['kind']> = Extract<LiveEvent, { kind: Kind }>;
 
+type Listener = (key: string, event: LiveEvent) => void;
+
 export type Bus = ReturnType<typeof createBus>;
 
 /** What happens, told to whoever listens now. */
 export function createBus() {
-  const listeners = new Set<(event: LiveEvent) => void>();
+  /** By kind: each agent follows four things, and each report is an event that none of them is for. */
+  const listeners = new Map<LiveEvent['kind'], Set<Listener>>();
   let forward: ((event: LiveEvent) => void) | undefined;
 
   function deliver(event: LiveEvent): void {
-    for (const listener of listeners) listener(event);
+    const key = keyOf(event);
+    for (const listener of listeners.get(event.kind) ?? []) listener(key, event);
   }
 
   return {
@@ -100,7 +104,7 @@ export function createBus() {
     },
 
     get listenerCount(): number {
-      return listeners.size;
+      return new Set([...listeners.values()].flatMap((some) => [...some])).size;
     },
 
     /**
@@ -115,11 +119,13 @@ export function createBus() {
     ): AsyncIterable<readonly LiveEventOf<Kind>[]> & Disposable {
       const mailbox = createMailbox<LiveEventOf<Kind>>(signal);
       const wanted = new Set<LiveEvent['kind']>([kinds].flat());
-      const listener = (event: LiveEvent) => {
-        if (wanted.has(event.kind)) mailbox.put(keyOf(event), event as LiveEventOf<Kind>);
+      const listener = mailbox.put as Listener;
+      for (const kind of wanted) {
+        listeners.set(kind, (listeners.get(kind) ?? new Set<Listener>()).add(listener));
+      }
+      const leave = () => {
+        for (const kind of wanted) listeners.get(kind)?.delete(listener);
       };
-      listeners.add(listener);
-      const leave = () => listeners.delete(listener);
       signal?.addEventListener('abort', leave, { once: true });
       const batches = (async function* () {
         try {
@@ -132,7 +138,7 @@ export function createBus() {
           leave();
         }
       })();
-      return Object.assign(batches, { [Symbol.dispose]: () => void leave() });
+      return Object.assign(batches, { [Symbol.dispose]: leave });
     },
   };
 }

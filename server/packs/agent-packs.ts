@@ -51,8 +51,11 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       };
       const first = await news();
       if (first !== undefined) yield first;
-      for await (const _ of changes) {
-        const next = await news();
+      for await (const events of changes) {
+        const isMeant = events.some(
+          (event) => event.kind !== 'zones' || ['', receiver.nodeId].includes(event.nodeId),
+        );
+        const next = isMeant ? await news() : undefined;
         if (next !== undefined) yield next;
       }
     },

@@ -62,7 +62,7 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
     async *follow(nodeId, self, signal) {
       using changes = bus.follow(['zones', 'resync'], signal);
       if (await saveSelf(database, nodeId, self)) {
-        bus.publish({ kind: 'alerts', what: 'tellers', id: nodeId });
+        bus.publish({ kind: 'alerts', what: 'tellers', id: '' });
       }
       const first = await ordersOf(nodeId);
       if (first !== undefined) yield first;

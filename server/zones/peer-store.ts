@@ -53,7 +53,8 @@ export async function saveSelf(
 ): Promise<boolean> {
   const { rows } = await sql.query<{ isChanged: boolean }>(
     `WITH before AS (SELECT "mayRelay", "isLone" FROM "Node" WHERE id = $1)
-     UPDATE "Node" SET "mayRelay" = $2, "gossipAddresses" = $3, "isLone" = $4 WHERE id = $1
+     UPDATE "Node" SET "mayRelay" = $2, "gossipAddresses" = $3, "isLone" = $4
+     WHERE id = $1 AND ("mayRelay", "gossipAddresses", "isLone") IS DISTINCT FROM ($2, $3, $4)
      RETURNING (SELECT "mayRelay" <> $2 OR "isLone" <> $4 FROM before) AS "isChanged"`,
     [nodeId, mayRelay, addresses, isLone],
   );
