@@ -135,6 +135,8 @@ describe('time and chance are handed in; only secrets and ids come from node:cry
     // The browser's clock: what pages tell time by, and when a page was paused or cut off.
     'app/_lib/now.tsx',
     'app/_lib/live-store.ts',
+    // In place of a timer of the query library.
+    'app/_lib/use-refetch.ts',
     // Where a page's socket gets the chance that spreads its tries, and its patience.
     'app/_lib/api-client.ts',
     'app/_lib/page-socket.ts',

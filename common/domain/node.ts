@@ -204,9 +204,13 @@ export interface NodePage {
 
 /** What a person who opens the dashboard should see first. */
 export interface Overview {
-  /** Sorted by name; at most 2,000. */
+  /** Sorted by name. Of a fleet of more than 500 the 200 that need a look most. */
   readonly nodes: readonly NodeRow[];
+  /** How many others there are. */
+  readonly leftOut: number;
+  /** Of the whole fleet, as is the next. */
   readonly counts: NodeCounts;
+  readonly collectorsFailing: number;
   /** What is wrong by checks, of nodes that report; worst first, at most 50. */
   readonly problems: readonly CheckProblem[];
   /** What asks for a person: silent nodes, checks, failing collectors; worst first. */

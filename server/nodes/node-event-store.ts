@@ -18,13 +18,13 @@ const SILENT = `('down', 'stale', 'unreporting', 'left')`;
  * @param before a last report older than this is too old
  */
 export async function recordStandings(sql: Sql, before: Date, now: Date): Promise<void> {
+  const state = standingSql({ staleBefore: '$1' });
   await sql.query(
-    `WITH standing AS (SELECT id, ${standingSql({ staleBefore: '$1' })} AS state FROM "Node"),
+    `WITH standing AS MATERIALIZED (
+       SELECT id, ${state} AS state, "recordedState" AS earlier FROM "Node" WHERE "recordedState" <> ${state}),
      changed AS (
-       UPDATE "Node" node SET "recordedState" = standing.state
-       FROM standing JOIN "Node" earlier ON earlier.id = standing.id
-       WHERE standing.id = node.id AND node."recordedState" <> standing.state
-       RETURNING node.id, standing.state, node."lastReportAt", earlier."recordedState" AS earlier)
+       UPDATE "Node" node SET "recordedState" = standing.state FROM standing WHERE standing.id = node.id
+       RETURNING node.id, standing.state, node."lastReportAt", standing.earlier)
      INSERT INTO "NodeEvent" ("nodeId", at, state)
      SELECT id, CASE WHEN state IN ${SILENT} AND (earlier = 'live' OR earlier IN ${SILENT})
        THEN greatest("lastReportAt", (SELECT max(at) FROM "NodeEvent" WHERE "nodeId" = changed.id))

@@ -16,7 +16,7 @@ const collectorName = z.string().regex(/^[a-z][a-z0-9_]{0,63}$/);
 export const nodeRouter = router({
   list: viewerProcedure.input(nodeQuery).query(({ ctx, input }) => ctx.services.nodes.list(input)),
 
-  /** Every node as a cell of the fleet, at most 2,000, and the numbers above it. */
+  /** Every node as a cell of the fleet, of more than 500 the 200 that need a look most, and the numbers of all. */
   overview: viewerProcedure.query(({ ctx }) => ctx.services.nodes.overview()),
 
   find: viewerProcedure

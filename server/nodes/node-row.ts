@@ -5,8 +5,20 @@ import type { NodeModel } from '../db/generated/models';
 import { claimantsOf, shownClaimant } from '../ingest/claimants';
 import type { Unmarked } from './node-maintenance';
 
+const ROW_COLUMNS = [
+  ...(['id', 'name', 'hostname', 'groups', 'memberOf', 'os', 'agentVersion'] as const),
+  ...(['admission', 'lastReportAt', 'peerState', 'peerConfirmedAt'] as const),
+  ...(['collectorsFailing', 'checkCounts', 'clockSkewMs', 'uptimeSeconds'] as const),
+  ...(['cpuPercent', 'cpuCount', 'load1', 'memoryPercent', 'memoryTotalBytes'] as const),
+  ...(['diskPercent', 'diskTotalBytes', 'diskUsedBytes', 'diskMount'] as const),
+];
+
+/** What `nodeRow` asks of a row: less than half of it. */
+export const ROW_SQL = ROW_COLUMNS.map((name) => `"${name}"`).join(', ');
+export type StoredRow = Pick<NodeModel, (typeof ROW_COLUMNS)[number]>;
+
 /** What the table and the fleet show, from what the database holds. */
-export function nodeRow(node: NodeModel): Unmarked<NodeRow> {
+export function nodeRow(node: StoredRow): Unmarked<NodeRow> {
   return {
     id: node.id,
     ...signsOf(node),
@@ -93,7 +105,7 @@ export function nodeDetail(
 }
 
 /** The column is JSON; only what this program wrote into it is taken out of it. */
-export function intervalsOf(node: NodeModel): Record<string, number> {
+export function intervalsOf(node: Pick<NodeModel, 'collectorIntervals'>): Record<string, number> {
   const stored = node.collectorIntervals;
   if (typeof stored !== 'object' || stored === null || Array.isArray(stored)) return {};
   const numbers = Object.entries(stored).filter(([, value]) => typeof value === 'number');

@@ -1,9 +1,10 @@
-import { STALE_AFTER_MS } from '@/common/domain/node';
+import type { MaintainedNode, MaintenanceTest } from '@/common/alerting/node-maintenance';
+import { CLOCK_SKEW_MS_MAX, STALE_AFTER_MS } from '@/common/domain/node';
 import type { NodeQuery } from '@/common/domain/node-query';
 import { readGroupSet } from '@/common/group-set/read-group-set';
 import type { Sql, SqlValue } from '../db/database';
 import { groupSetSql } from './group-set-sql';
-import { isGone, standingSql } from './standing-sql';
+import { isGone, isLiveSql, standingSql } from './standing-sql';
 
 /** Nodes of one page in its order, and how many match over all pages. */
 export interface FoundNodes {
@@ -35,6 +36,39 @@ export async function searchNodes(
     [...wanted, pageSize, page * pageSize],
   );
   return { ids: rows.map(({ id }) => id), total: counted.rows[0]?.total ?? 0 };
+}
+
+interface WorstWanted {
+  readonly count: number;
+  readonly nowMs: number;
+  readonly maintenanceOf: MaintenanceTest;
+}
+
+/**
+ * Those that need a look most, in the order of `attentionOf`; of those that are well always the same. Who is
+ * silent for maintenance comes last, and takes the place of nobody who is so unasked.
+ */
+export async function findWorstNodes(
+  sql: Sql,
+  { count, nowMs, maintenanceOf }: WorstWanted,
+): Promise<string[]> {
+  const staleBefore = new Date(nowMs - STALE_AFTER_MS);
+  const silent = await sql.query<MaintainedNode>(
+    `SELECT id, "memberOf" FROM "Node" WHERE admission = 'active' AND NOT ${isLiveSql({ staleBefore: '$1' })}`,
+    [staleBefore],
+  );
+  const expected = silent.rows.filter(maintenanceOf).map(({ id }) => id);
+  const { rows } = await sql.query<{ id: string }>(
+    `SELECT id FROM "Node" ORDER BY id = ANY($3::text[]),
+       CASE ${standingSql({ staleBefore: '$1' })} WHEN 'live' THEN 5 WHEN 'quarantined' THEN 0
+         WHEN 'waiting' THEN 1 WHEN 'down' THEN 2 WHEN 'stale' THEN 3 WHEN 'unreporting' THEN 4 END,
+       CASE WHEN "checkCounts"[1] > 0 THEN 0 WHEN "checkCounts"[2] > 0 THEN 1
+         WHEN "checkCounts"[3] + "checkCounts"[4] > 0 THEN 2
+         WHEN abs("clockSkewMs") > ${CLOCK_SKEW_MS_MAX} THEN 3 WHEN "collectorsFailing" > 0 THEN 4 END,
+       name, id LIMIT $2`,
+    [staleBefore, count, expected],
+  );
+  return rows.map(({ id }) => id);
 }
 
 const MATCHES = `

@@ -50,14 +50,15 @@ function nodeQuestions({ database, nodes, checks, bus, clock }: NodeServiceDeps)
 
     async overview(): Promise<Overview> {
       const nowMs = clock.wallMs();
-      const [found, counts, problems, maintenanceOf] = await Promise.all([
-        nodes.fleet(),
+      const maintenanceOf = await findMaintenance(database, nowMs);
+      const [found, counts, problems] = await Promise.all([
+        nodes.fleet(nowMs, maintenanceOf),
         nodes.counts(nowMs),
         checks.problems(nowMs),
-        findMaintenance(database, nowMs),
       ]);
-      const fleet = found.map(markedBy(maintenanceOf));
-      return { nodes: fleet, counts, problems, attention: attentionOf(fleet, problems, nowMs) };
+      const fleet = found.nodes.map(markedBy(maintenanceOf));
+      const attention = attentionOf(fleet, problems, nowMs);
+      return { ...found, nodes: fleet, counts, problems, attention };
     },
 
     /** @throws {AppError} NOT_FOUND */

@@ -1,3 +1,4 @@
+import type { MaintenanceTest } from '@/common/alerting/node-maintenance';
 import type { DesiredState } from '@/common/domain/desired-state';
 import {
   NODE_STANDINGS,
@@ -13,8 +14,8 @@ import type { Database, Sql } from '../db/database';
 import type { NodeModel } from '../db/generated/models';
 import { memberOfSql } from '../monitoring/member-of';
 import type { Unmarked } from './node-maintenance';
-import { intervalsOf, nodeDetail, nodeRow } from './node-row';
-import { searchNodes } from './node-search';
+import { intervalsOf, nodeDetail, nodeRow, ROW_SQL, type StoredRow } from './node-row';
+import { findWorstNodes, searchNodes } from './node-search';
 import { standingSql } from './standing-sql';
 
 export interface NewNode {
@@ -27,7 +28,9 @@ export interface NewNode {
 
 export type NodeStore = ReturnType<typeof createNodeStore>;
 
-const FLEET_MAX = 2_000;
+/** Up to so many nodes are taken in at a glance; of more, as many as one subscription follows. */
+const WHOLE_FLEET_MAX = 500;
+const WORST_OF_FLEET = 200;
 
 /** Nodes in PostgreSQL. States depend on the time, which is handed in with each question. */
 export function createNodeStore(database: Database) {
@@ -77,10 +80,7 @@ function nodeChanges({ prisma }: Database) {
 function nodeQuestions(database: Database) {
   const { prisma } = database;
 
-  async function rowsOf(ids: readonly string[]): Promise<Unmarked<NodeRow>[]> {
-    const nodes = await prisma.node.findMany({ where: { id: { in: [...ids] } } });
-    return nodes.map(nodeRow);
-  }
+  const rowsOf = (ids: readonly string[]) => findRows(database, ids);
 
   return {
     async find(id: string): Promise<Unmarked<NodeDetail> | undefined> {
@@ -103,13 +103,8 @@ function nodeQuestions(database: Database) {
 
     rows: rowsOf,
 
-    async fleet(): Promise<Unmarked<NodeRow>[]> {
-      const nodes = await prisma.node.findMany({
-        orderBy: [{ name: 'asc' }, { id: 'asc' }],
-        take: FLEET_MAX,
-      });
-      return nodes.map(nodeRow);
-    },
+    fleet: (nowMs: number, maintenanceOf: MaintenanceTest) =>
+      findFleet(database, nowMs, maintenanceOf),
 
     async counts(nowMs: number): Promise<NodeCounts> {
       const { rows } = await database.query<{ standing: NodeStanding; nodes: number }>(
@@ -122,7 +117,7 @@ function nodeQuestions(database: Database) {
     },
 
     async desired(id: string): Promise<DesiredState | undefined> {
-      const node = await prisma.node.findUnique({ where: { id } });
+      const node = await prisma.node.findUnique({ where: { id }, select: DESIRED });
       if (node === null) return undefined;
       return {
         revision: node.desiredRevision,
@@ -132,6 +127,36 @@ function nodeQuestions(database: Database) {
       };
     },
   };
+}
+
+const DESIRED = {
+  desiredRevision: true,
+  displayName: true,
+  groups: true,
+  collectorIntervals: true,
+} as const;
+
+/** By name. Not by Prisma, which is slow at many rows: live pages ask for every node that reports. */
+async function findRows(sql: Sql, ids: readonly string[]): Promise<Unmarked<NodeRow>[]> {
+  const { rows } = await sql.query<StoredRow>(
+    `SELECT ${ROW_SQL} FROM "Node" WHERE id = ANY($1::text[]) ORDER BY name, id`,
+    [ids],
+  );
+  return rows.map(nodeRow);
+}
+
+async function findFleet(sql: Sql, nowMs: number, maintenanceOf: MaintenanceTest) {
+  const { rows } = await sql.query<{ total: number; collectorsFailing: number }>(
+    `SELECT count(*)::int4 AS total, coalesce(sum("collectorsFailing"), 0)::int4 AS "collectorsFailing"
+     FROM "Node"`,
+  );
+  const { total = 0, collectorsFailing = 0 } = rows[0] ?? {};
+  const shown = total > WHOLE_FLEET_MAX ? WORST_OF_FLEET : WHOLE_FLEET_MAX;
+  const nodes = await findRows(
+    sql,
+    await findWorstNodes(sql, { count: shown, nowMs, maintenanceOf }),
+  );
+  return { nodes, leftOut: Math.max(0, total - shown), collectorsFailing };
 }
 
 /** A node that went between two questions is left out. */

@@ -159,10 +159,10 @@ test('a clock that is more than 30 s off asks for a person, as long as its node 
 });
 
 test('nothing is called well while a node has not reported', () => {
-  expect(calmWords([node('a')], NOW_MS)).toBe(
+  expect(calmWords(countStandings([node('a')], NOW_MS))).toBe(
     'Nothing. Every node reports, every check is well, every collector works.',
   );
-  expect(calmWords([node('a'), node('b', { lastReportMs: null })], NOW_MS)).toBe(
+  expect(calmWords(countStandings([node('a'), node('b', { lastReportMs: null })], NOW_MS))).toBe(
     'Nothing so far. 1 node has not reported yet.',
   );
 });

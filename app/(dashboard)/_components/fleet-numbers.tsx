@@ -3,21 +3,15 @@ import Link from 'next/link';
 import type { ReactNode } from 'react';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { useLost } from '@/app/_lib/use-lost';
-import type { NodeRow } from '@/common/domain/node';
 import { formatCount } from '@/common/format';
-import { countStandings } from './fleet-view';
-
-interface FleetNumbersProps {
-  readonly nodes: readonly NodeRow[];
-  readonly nowMs: number;
-}
+import type { FleetTotals } from './fleet-view';
 
 /** The fleet in four numbers; each leads to the nodes that it counts. */
-export function FleetNumbers({ nodes, nowMs }: FleetNumbersProps) {
-  const { live, stale, pending } = countStandings(nodes, nowMs);
-  const admitted = live + stale + pending;
-  const liveKind = useLiveKind(live === admitted, stale > 0);
-  const failing = nodes.reduce((sum, { collectorsFailing }) => sum + collectorsFailing, 0);
+export function FleetNumbers({ counts, collectorsFailing: failing }: FleetTotals) {
+  const { live, stale, pending, down, unreporting } = counts;
+  const silent = stale + down + unreporting;
+  const admitted = live + silent + pending;
+  const liveKind = useLiveKind(live === admitted, silent > 0);
   return (
     <dl className="grid grid-cols-2 gap-px overflow-hidden rounded-lg border border-line bg-line lg:grid-cols-4">
       <NumberCell href="/nodes?state=live" kind={liveKind} label="Live nodes">

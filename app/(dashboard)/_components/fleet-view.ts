@@ -9,6 +9,7 @@ import {
   type NodeRow,
   type NodeVitals,
   nodeStanding,
+  type Overview,
 } from '@/common/domain/node';
 import { formatBytes, formatPercent, NOT_KNOWN } from '@/common/format';
 
@@ -59,6 +60,18 @@ export function countStandings(nodes: readonly NodeRow[], nowMs: number): NodeCo
   const standings = nodes.map((node) => nodeStanding(node, nowMs));
   const counts = NODE_STANDINGS.map((one) => [one, standings.filter((of) => of === one).length]);
   return Object.fromEntries(counts) as NodeCounts;
+}
+
+export type FleetTotals = Pick<Overview, 'counts' | 'collectorsFailing'>;
+
+/** From the rows, which are live, where these are the whole fleet; else as the server counted last. */
+export function fleetTotals(overview: Overview, nowMs: number): FleetTotals {
+  if (overview.leftOut > 0) return overview;
+  const { nodes } = overview;
+  return {
+    counts: countStandings(nodes, nowMs),
+    collectorsFailing: nodes.reduce((sum, node) => sum + node.collectorsFailing, 0),
+  };
 }
 
 /** The vitals in words, for those who do not see the bars: `CPU 12%, memory 45%, disk 71%`. */

@@ -1,4 +1,5 @@
 'use client';
+import Link from 'next/link';
 import { parseAsStringLiteral, useQueryState } from 'nuqs';
 import { Card } from '@/app/_components/ui/card';
 import { Segmented } from '@/app/_components/ui/segmented';
@@ -12,13 +13,15 @@ import { NodeCard } from './node-card';
 
 interface FleetProps {
   readonly nodes: readonly NodeRow[];
+  /** Of a fleet that is too large for a glance: how many nodes are not among those. */
+  readonly leftOut: number;
   readonly nowMs: number;
 }
 
 const BY = ['name', 'group'] as const;
 
 /** Every node at once: a few as cards, some as tiles, hundreds as cells. */
-export function Fleet({ nodes, nowMs }: FleetProps) {
+export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
   const [by, setBy] = useQueryState('by', parseAsStringLiteral(BY).withDefault('name'));
   const density = fleetDensity(nodes.length);
   if (density === 'cards') {
@@ -35,7 +38,7 @@ export function Fleet({ nodes, nowMs }: FleetProps) {
   return (
     <Card
       title="Fleet"
-      note={formatPlural(nodes.length, 'node')}
+      note={formatPlural(nodes.length + leftOut, 'node')}
       actions={
         <Segmented
           label="Order the fleet by"
@@ -49,6 +52,14 @@ export function Fleet({ nodes, nowMs }: FleetProps) {
       }
     >
       <div className="flex flex-col gap-4">
+        {leftOut > 0 && (
+          <p className="text-small text-ink-3">
+            The {nodes.length} that need a look most.{' '}
+            <Link href="/nodes" prefetch={false} className="text-ink underline">
+              All nodes
+            </Link>
+          </p>
+        )}
         {groups.map((group) => (
           <section key={group.name} aria-label={group.name || 'All nodes'}>
             {group.name !== '' && (

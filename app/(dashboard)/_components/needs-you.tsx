@@ -8,7 +8,7 @@ import { useLost } from '@/app/_lib/use-lost';
 import { attentionOf } from '@/common/domain/attention';
 import type { CheckProblem } from '@/common/domain/check-view';
 import type { IncidentRow } from '@/common/domain/incident';
-import type { Attention, NodeRow } from '@/common/domain/node';
+import type { Attention, NodeCounts, NodeRow } from '@/common/domain/node';
 import { formatCount, formatPlural } from '@/common/format';
 import { AttentionLine, AttentionSection } from './attention-section';
 import { Handled, useOpenIncidents } from './handled';
@@ -62,6 +62,9 @@ const CAUSES: Readonly<Record<Attention['kind'], Cause>> = {
 
 interface NeedsYouProps {
   readonly nodes: readonly NodeRow[];
+  /** Nodes that need a look no more than those. */
+  readonly leftOut: number;
+  readonly counts: NodeCounts;
   /** By checks. */
   readonly problems: readonly CheckProblem[];
   readonly nowMs: number;
@@ -71,18 +74,20 @@ interface NeedsYouProps {
  * What asks for a person, by cause: ten nodes behind one broken switch are one thing to read.
  * Told from the rows that the page shows, so that it says the same when the server is silent.
  */
-export function NeedsYou({ nodes, problems, nowMs }: NeedsYouProps) {
+export function NeedsYou({ nodes, leftOut, counts, problems, nowMs }: NeedsYouProps) {
   const attention = attentionOf(nodes, problems, nowMs);
   const serverProblems = useServerProblems();
   const { incidents, isCut } = useOpenIncidents();
   const outside = incidents.filter(({ node, check }) => node === null && check !== null);
   const lost = useLost();
   const count = attention.length + serverProblems.length + outside.length;
+  const mayBeMore =
+    isCut || (leftOut > 0 && attention.reduce((sum, one) => sum + one.nodes, 0) >= nodes.length);
   return (
     <Card
       flush
       title="Needs you"
-      note={count === 0 ? undefined : `${formatCount(count)}${isCut ? '+' : ''}`}
+      note={count === 0 ? undefined : `${formatCount(count)}${mayBeMore ? '+' : ''}`}
     >
       {lost && (
         <p className="flex items-start gap-2 px-4 py-3 text-warning">
@@ -93,7 +98,7 @@ export function NeedsYou({ nodes, problems, nowMs }: NeedsYouProps) {
       {!lost && count === 0 && (
         <p className="flex items-start gap-2 px-4 py-3 text-ink-2">
           <StatusIcon kind="ok" className="mt-0.5" />
-          {calmWords(nodes, nowMs)}
+          {calmWords(counts)}
         </p>
       )}
       <AttentionSection

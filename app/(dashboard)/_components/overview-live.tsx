@@ -8,7 +8,7 @@ import type { TimelineEntry } from '@/common/domain/timeline';
 import { AddNodeButton } from './add-node/add-node-button';
 import { Fleet } from './fleet';
 import { FleetNumbers } from './fleet-numbers';
-import { fleetDensity } from './fleet-view';
+import { fleetDensity, fleetTotals } from './fleet-view';
 import { LatestEvents } from './latest-events';
 import { NeedsYou } from './needs-you';
 import { StartHere } from './start-here';
@@ -25,7 +25,8 @@ interface OverviewLiveProps {
 
 /** What a person who is woken up looks at: what needs them, then everything, then what happened. */
 export function OverviewLive({ first, firstEvents, mayAdd }: OverviewLiveProps) {
-  const { nodes } = useFleet(first);
+  const fleet = useFleet(first);
+  const { nodes, leftOut } = fleet;
   const problems = useProblems(first.problems);
   useCopyCall({ title: 'The whole fleet', path: 'nodes.overview', type: 'query' });
   useCopyCall({
@@ -35,6 +36,7 @@ export function OverviewLive({ first, firstEvents, mayAdd }: OverviewLiveProps) 
     input: { limit: 50 },
   });
   const nowMs = useNow((ms) => ms);
+  const { counts, collectorsFailing } = fleetTotals(fleet, nowMs);
   const [only] = nodes;
   // Cards are high; under tiles and cells there is room for what happened.
   const isLow = fleetDensity(nodes.length) !== 'cards';
@@ -43,7 +45,7 @@ export function OverviewLive({ first, firstEvents, mayAdd }: OverviewLiveProps) 
       <PageHeader title="Overview" actions={mayAdd && <AddNodeButton />} />
       {only !== undefined && (
         <>
-          <FleetNumbers nodes={nodes} nowMs={nowMs} />
+          <FleetNumbers counts={counts} collectorsFailing={collectorsFailing} />
           {nodes.length === 1 && <StartHere node={only} mayAdd={mayAdd} />}
         </>
       )}
@@ -53,10 +55,10 @@ export function OverviewLive({ first, firstEvents, mayAdd }: OverviewLiveProps) 
         ) : (
           <>
             <div className={cx('xl:col-start-2', isLow && 'xl:row-span-2 xl:row-start-1')}>
-              <NeedsYou nodes={nodes} problems={problems} nowMs={nowMs} />
+              <NeedsYou {...{ nodes, leftOut, counts, problems }} nowMs={nowMs} />
             </div>
             <div className={cx('min-w-0 xl:col-start-1 xl:row-start-1', !isLow && 'xl:row-span-2')}>
-              <Fleet nodes={nodes} nowMs={nowMs} />
+              <Fleet nodes={nodes} leftOut={leftOut} nowMs={nowMs} />
             </div>
           </>
         )}

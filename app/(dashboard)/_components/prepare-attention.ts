@@ -1,10 +1,8 @@
-import type { NodeRow } from '@/common/domain/node';
+import type { NodeCounts } from '@/common/domain/node';
 import { formatPlural } from '@/common/format';
-import { countStandings } from './fleet-view';
 
 /** What there is to say when nothing asks for a person. */
-export function calmWords(nodes: readonly NodeRow[], nowMs: number): string {
-  const { pending } = countStandings(nodes, nowMs);
+export function calmWords({ pending }: NodeCounts): string {
   if (pending === 0)
     return 'Nothing. Every node reports, every check is well, every collector works.';
   const those = formatPlural(pending, 'node has', 'nodes have');

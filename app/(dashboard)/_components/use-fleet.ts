@@ -5,6 +5,7 @@ import { useCallback } from 'react';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
+import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodeRow, Overview } from '@/common/domain/node';
 import { mergeRows } from './merge-rows';
 
@@ -21,23 +22,27 @@ export function useFleet(first: Overview): Overview {
     staleTime: REFRESH_MS,
     // The next visit begins with what the server renders then.
     gcTime: 0,
-    refetchInterval: paused ? false : REFRESH_MS,
     refetchOnWindowFocus: !paused,
   });
-  const { data } = useQuery({ ...options, queryKey });
+  const { data, refetch } = useQuery({ ...options, queryKey });
+  useRefetch(refetch, !paused && REFRESH_MS);
 
   const apply = useCallback(
     (rows: readonly NodeRow[]) => {
-      cache.setQueryData(
-        queryKey,
-        (shown) => shown && { ...shown, nodes: mergeRows(shown.nodes, rows) },
-      );
+      cache.setQueryData(queryKey, (shown) => {
+        if (shown === undefined) return undefined;
+        // Of a part of the fleet the server says who belongs to it.
+        const ids = new Set(shown.nodes.map(({ id }) => id));
+        const wanted = shown.leftOut === 0 ? rows : rows.filter(({ id }) => ids.has(id));
+        return { ...shown, nodes: mergeRows(shown.nodes, wanted) };
+      });
     },
     [cache, queryKey],
   );
   const receive = useHeld<NodeRow>(({ id }) => id, apply);
+  const watched = data.leftOut === 0 ? {} : { nodeIds: data.nodes.map(({ id }) => id) };
   useSubscription(
-    trpc.nodes.watch.subscriptionOptions({}, { onData: (event) => receive(event.data) }),
+    trpc.nodes.watch.subscriptionOptions(watched, { onData: (event) => receive(event.data) }),
   );
   return data;
 }

@@ -5,6 +5,7 @@ import { useState } from 'react';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
+import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodePage, NodeRow } from '@/common/domain/node';
 import type { NodeQuery } from '@/common/domain/node-query';
 
@@ -37,10 +38,10 @@ export function useNodeList({ query, first, firstQuery, held }: NodeListQuery): 
     placeholderData: keepPreviousData,
     staleTime: REFRESH_MS,
     gcTime: REFRESH_MS,
-    refetchInterval: paused || held ? false : REFRESH_MS,
     refetchOnWindowFocus: !paused,
   });
   const { data, error, refetch, isPlaceholderData } = useQuery(options);
+  useRefetch(refetch, !paused && !held && REFRESH_MS);
   const [last, setLast] = useState(first);
   if (data !== undefined && data !== last) setLast(data);
   const receive = useHeld<NodeRow>(

@@ -4,6 +4,7 @@ import { useSubscription } from '@trpc/tanstack-react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
+import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodeDetail, NodeRow } from '@/common/domain/node';
 
 const REFRESH_MS = 10_000;
@@ -21,10 +22,10 @@ export function useNode(first: NodeDetail) {
       initialData: first,
       staleTime: REFRESH_MS,
       gcTime: 0,
-      refetchInterval: ({ state }) => (paused ? false : refreshMs(state.data)),
     },
   );
   const { data, refetch } = useQuery(options);
+  useRefetch(refetch, !paused && refreshMs(data));
   const receive = useHeld<NodeRow>(
     ({ id }) => id,
     (rows) => {

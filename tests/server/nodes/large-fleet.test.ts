@@ -1,0 +1,66 @@
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { AlertOrderBook } from '@/server/alerts/alert-order-book';
+import { createBus } from '@/server/live/bus';
+import { findWorstNodes } from '@/server/nodes/node-search';
+import { FakeClock } from '../../support/fake-clock';
+import { QuietLog } from '../../support/quiet-log';
+import { startTestServer, type TestServer, viewer } from '../../support/test-server';
+import { addNodes } from './fleet';
+
+const clock = new FakeClock(Date.now());
+let server: TestServer;
+
+beforeAll(async () => {
+  server = await startTestServer({ clock });
+  const well = Array.from({ length: 597 }, (_, at) => ({
+    id: `a${at}`,
+    hostname: `a${at}`,
+    ageMs: 0,
+  }));
+  await addNodes(
+    server,
+    [
+      ...well,
+      { id: 'x', hostname: 'x', ageMs: 0 },
+      { id: 'y', hostname: 'y', ageMs: 0, collectorsFailing: 2 },
+      { id: 'z', hostname: 'z', ageMs: 3_600_000 },
+    ],
+    clock.wallMs(),
+  );
+  await server.database.query(`UPDATE "Node" SET "checkCounts" = '{1,0,0,0,0,3}' WHERE id = 'x'`);
+});
+afterAll(() => server[Symbol.asyncDispose]());
+
+test('the overview of a large fleet counts all, and shows what is wrong wherever its name stands', async () => {
+  const { nodes, attention, ...numbers } = await server.as(viewer).nodes.overview();
+  expect(numbers).toMatchObject({
+    leftOut: 400,
+    collectorsFailing: 2,
+    counts: { live: 599, stale: 1 },
+  });
+  expect(nodes.slice(197).map(({ id }) => id)).toEqual(['x', 'y', 'z']);
+  expect(attention.map(({ nodeId }) => nodeId)).toEqual(['z', 'y']);
+});
+
+test('who is silent for maintenance takes the place of nobody that needs a look', async () => {
+  const maintenanceOf = () => ({ untilMs: Number.MAX_SAFE_INTEGER, by: 'Ada', reason: 'kernel' });
+  const wanted = { count: 2, nowMs: clock.wallMs(), maintenanceOf };
+  expect(await findWorstNodes(server.database, wanted)).toEqual(['x', 'y']);
+});
+
+test('nodes of a large fleet that connect one after another share one reading of alert orders', async () => {
+  const own = new FakeClock(Date.now());
+  const { database } = server;
+  const deps = { database, clock: own, log: new QuietLog(), sourceName: 'here' };
+  const book = new AlertOrderBook({ ...deps, bus: createBus(), seal: undefined as never });
+  const first = await book.ordersOf('x', own.nowMs());
+  const later = [];
+  for (let node = 0; node < 10; node++) {
+    later.push(book.ordersOf(`a${node}`, own.nowMs()));
+    await vi.waitFor(() => expect(own.pendingTimers).toBe(1));
+    await own.advance(30);
+  }
+  const given = new Set(await Promise.all(later));
+  expect(given.size).toBe(1);
+  expect(given.has(first)).toBe(false);
+});
