@@ -23,7 +23,7 @@ const HOURS_MAX = 2_000_000;
 
 /** Of one statement: others wait for the embedded database meanwhile. */
 const CHUNKS_AT_ONCE = 4_000;
-const HOURS_AT_ONCE = 400_000;
+const HOURS_AT_ONCE = 120_000;
 
 /** Before the range, to see in what steps a metric is collected. */
 const LEAD_SECONDS = 900;
@@ -68,12 +68,18 @@ export class StepReader {
     const hours = Math.ceil((untilSeconds - fromSeconds) / HOUR_SECONDS) + 1;
     this.#spend((sources.length * hours) / (isCoarse ? HOURS_MAX : CHUNKS_MAX));
     const atOnce = Math.max(1, Math.floor((isCoarse ? HOURS_AT_ONCE : CHUNKS_AT_ONCE) / hours));
-    const read: Steps[] = [];
-    for (let start = 0; start < sources.length; start += atOnce) {
-      const some = sources.slice(start, start + atOnce);
-      read.push(...(await (isCoarse ? this.#hourly(some, range) : this.#fine(some, range))));
-    }
-    return read;
+    const parts: Steps[][] = [];
+    let begun = 0;
+    const lane = async () => {
+      while (begun * atOnce < sources.length) {
+        const part = begun++;
+        const some = sources.slice(part * atOnce, begun * atOnce);
+        parts[part] = await (isCoarse ? this.#hourly(some, range) : this.#fine(some, range));
+      }
+    };
+    // The database reads one part while another is unpacked here.
+    await Promise.all([lane(), lane()]);
+    return parts.flat();
   }
 
   async #fine(sources: readonly MetricSource[], range: QueryRange): Promise<Steps[]> {
@@ -99,15 +105,15 @@ export class StepReader {
     const { startSeconds, stepSeconds, count } = stepsOf(range, HOUR_SECONDS);
     const first = startSeconds / HOUR_SECONDS;
     const ids = sources.map(({ seriesId }) => seriesId);
-    const rolledUp = await this.#deps.hours(ids, first, first + count);
     const found = new Map(ids.map((id) => [id, new Float64Array(count).fill(GAP)]));
+    await this.#addUnsealed(sources, range, found);
+    const rolledUp = await this.#deps.hours(ids, first, first + count);
     const counters = new Set(sources.filter((one) => one.isCounter).map((one) => one.seriesId));
     for (const { seriesId, rollUps } of rolledUp) {
       const values = found.get(seriesId);
       if (values !== undefined)
         addHours(values, rollUps, { first, isCounter: counters.has(seriesId) });
     }
-    await this.#addUnsealed(sources, range, found);
     return ids.map((id) => ({
       ...{ startSeconds, stepSeconds },
       values: withGaps(found.get(id) ?? NO_SAMPLES.values),
@@ -159,14 +165,20 @@ function addHours(
   { first, isCounter }: { readonly first: number; readonly isCounter: boolean },
 ): void {
   for (let index = 0; index < hours.length; index++) {
-    values[(hours[index] as number) - first] = isCounter
+    const place = (hours[index] as number) - first;
+    // What was worked out from the samples themselves is newer.
+    if (!Number.isNaN(values[place])) continue;
+    values[place] = isCounter
       ? (last[index] as number)
       : (sum[index] as number) / (count[index] as number);
   }
 }
 
 function withGaps(column: Float64Array): Value[] {
-  const values: Value[] = [];
-  for (const value of column) values.push(Number.isNaN(value) ? null : value);
+  const values = new Array<Value>(column.length);
+  for (let index = 0; index < column.length; index++) {
+    const value = column[index] as number;
+    values[index] = Number.isNaN(value) ? null : value;
+  }
   return values;
 }

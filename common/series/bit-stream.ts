@@ -172,6 +172,7 @@ export class BitReader {
       return;
     }
     const bytes = this.#bytes;
+    const shortMax = (short - 1) | 0;
     let position = this.#position;
     let held = this.#held;
     let heldBits = this.#heldBits;
@@ -181,14 +182,11 @@ export class BitReader {
         held = (held << 8) | (bytes[position++] ?? 0);
         heldBits += 8;
       }
-      let value = held >>> (heldBits - bits);
-      heldBits -= bits;
-      if (value >= short) {
-        heldBits -= 1;
-        value = value * 2 + ((held >>> heldBits) & 1) - short;
-      }
+      // 1 where it needs that bit, without a branch: no processor can foresee which do.
+      const longer = (shortMax - (held >>> (heldBits - bits))) >>> 31;
+      heldBits -= bits + longer;
+      target[index] = (held >>> heldBits) - (short & -longer);
       held &= (1 << heldBits) - 1;
-      target[index] = value;
     }
     this.#position = position;
     this.#held = held;

@@ -9,7 +9,6 @@ import type {
 import type { Unit } from '@/common/domain/metric';
 import { TARGETS_MAX } from '@/common/domain/target-limit';
 import { AppError } from '@/common/errors';
-import { aggregate } from '@/common/graphite/aggregations';
 import { asWord } from '@/common/graphite/metric-name';
 import { parseTarget } from '@/common/graphite/parse-target';
 import type { TimeSeries } from '@/common/graphite/time-series';
@@ -141,10 +140,16 @@ function problemOf(message: string): string {
 /** In the order in which they came. */
 function highest(found: readonly TimeSeries[]): readonly TimeSeries[] {
   if (found.length <= LINES_MAX) return found;
-  const peaks = new Map(found.map((series) => [series, aggregate('max', series.values)]));
+  const peaks = new Map(found.map((series) => [series, peak(series)]));
   const peakOf = (series: TimeSeries) => peaks.get(series) ?? -Infinity;
   const kept = new Set(found.toSorted((a, b) => peakOf(b) - peakOf(a)).slice(0, LINES_MAX));
   return found.filter((series) => kept.has(series));
+}
+
+function peak({ values }: TimeSeries): number {
+  let most = Number.NEGATIVE_INFINITY;
+  for (const value of values) if (value !== null && value > most) most = value;
+  return most;
 }
 
 async function idsOf(database: Database, names: ReadonlySet<string>): Promise<string[]> {

@@ -22,8 +22,13 @@ export interface SeriesByLabelsDeps extends HeldSeriesDeps {
   readonly clock: Clock;
 }
 
+interface MetricName {
+  readonly metric: string;
+  readonly labels: { readonly __name__: string };
+}
+
 interface KnownMetrics {
-  readonly names: readonly string[];
+  readonly names: readonly MetricName[];
   readonly atMs: number;
 }
 
@@ -53,14 +58,15 @@ export class SeriesByLabels implements SeriesIndex {
   async find(matchers: readonly Matcher[], sinceMs: number): Promise<LabelledSeries[]> {
     const liveDay = this.#liveDayOf(sinceMs);
     const tests = matchers.map(matcherOf);
-    const testsOf = (label: string) => tests.filter((_, at) => matchers[at]?.label === label);
-    const isNamed = (labels: Labels, label: string) =>
-      testsOf(label).every((matches) => matches(labels));
-    const metrics = (await this.#names(liveDay)).filter((metric) =>
-      isNamed({ __name__: asMetricName(metric) }, '__name__'),
-    );
+    const testOf = (label: string) => {
+      const own = tests.filter((_, at) => matchers[at]?.label === label);
+      return (labels: Labels) => own.every((matches) => matches(labels));
+    };
+    const [isMetric, isNode] = [testOf('__name__'), testOf('node')];
+    const known = await this.#names(liveDay);
+    const metrics = known.filter(({ labels }) => isMetric(labels)).map(({ metric }) => metric);
     if (metrics.length === 0) return [];
-    const nodes = (await this.#nodeNames()).filter(({ name }) => isNamed({ node: name }, 'node'));
+    const nodes = (await this.#nodeNames()).filter(({ name }) => isNode({ node: name }));
     const found = (await this.#held.find(metrics, nodes, liveDay)).filter(({ labels }) =>
       tests.every((matches) => matches(labels)),
     );
@@ -82,7 +88,8 @@ export class SeriesByLabels implements SeriesIndex {
   /** Values that a label has in any series. */
   async values(label: string, sinceMs: number): Promise<string[]> {
     const liveDay = this.#liveDayOf(sinceMs);
-    if (label === '__name__') return (await this.#names(liveDay)).map(asMetricName);
+    if (label === '__name__')
+      return (await this.#names(liveDay)).map(({ labels }) => labels.__name__);
     if (label === 'node') return (await this.#nodeNames()).map(({ name }) => name);
     const own = (await this.#ownLabels(liveDay)).filter((name) => asLabelName(name) === label);
     const { rows } = await this.#deps.database.query<{ value: string }>(
@@ -129,7 +136,7 @@ export class SeriesByLabels implements SeriesIndex {
   }
 
   /** Of all metrics that any node has; reading them goes through all series. */
-  async #names(liveDay: number): Promise<readonly string[]> {
+  async #names(liveDay: number): Promise<readonly MetricName[]> {
     const nowMs = this.#deps.clock.nowMs();
     for (const [day, { atMs }] of this.#metrics) {
       if (nowMs - atMs >= METRICS_KEPT_MS) this.#metrics.delete(day);
@@ -140,7 +147,10 @@ export class SeriesByLabels implements SeriesIndex {
       'SELECT DISTINCT metric FROM "Series" WHERE "liveDay" >= $1',
       [liveDay],
     );
-    const names = rows.map(({ metric }) => metric);
+    const names = rows.map(({ metric }) => ({
+      metric,
+      labels: { __name__: asMetricName(metric) },
+    }));
     this.#metrics.set(liveDay, { names, atMs: nowMs });
     return names;
   }

@@ -1,0 +1,18 @@
+import superjson from 'superjson';
+import { expect, test } from 'vitest';
+import { transformer } from '@/server/trpc/transformer';
+
+test.each([
+  [1.5],
+  [null],
+  ['text'],
+  [undefined],
+  [Number.NaN],
+  [-0],
+  [2n],
+  [new Date(0)],
+  [new Set([1])],
+])('an answer with %s deep in it reaches a client as it was', (value) => {
+  const answer = { series: [{ values: [1, value], value }] };
+  expect(superjson.parse(JSON.stringify(transformer.serialize(answer)))).toStrictEqual(answer);
+});
