@@ -66,6 +66,18 @@ describe('lines', () => {
     expect(narrow.lines).toHaveLength(1);
   });
 
+  test('many lines have one band around the extremes of all', () => {
+    const many = [1, 2, 3, 4, 5].map((at) =>
+      series(`s${at}`, [at, null], { min: [at - 1, null], max: [at * 2, null] }),
+    );
+    const { lines, bands } = preparePlot(range(2, 60), many, { stacked: false, intervalMs: 10 });
+    expect(bands).toEqual([{ colour: 1, upper: 5, lower: 6 }]);
+    expect(lines.slice(5).map(({ values }) => values)).toEqual([
+      [10, null],
+      [0, null],
+    ]);
+  });
+
   test('what goes out is drawn below zero', () => {
     const plot = preparePlot(range(2, 10), [series('sent', [2, null], { down: true })], {
       stacked: false,

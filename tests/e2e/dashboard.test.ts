@@ -147,6 +147,31 @@ describe('a chart', () => {
 });
 
 describe('exploring', () => {
+  test('goes from Explore to an own dashboard, whose charts share a cross-hair and fill a wall', async () => {
+    const { page } = await signedIn('/');
+    for (const metric of ['load1', 'load5']) {
+      await page.goto(`${launched.url}/dashboards/explore?t=*.loadaverage.${metric}&range=15m`);
+      await page.locator('figure canvas').waitFor();
+      await page.getByRole('button', { name: 'Add to a dashboard' }).click();
+      await page.getByLabel('Title of the panel').fill(metric);
+      await page.getByRole('dialog').locator('input[name=name]').fill('wall');
+      await page.getByRole('button', { name: 'Add', exact: true }).click();
+      await page.waitForURL(/dashboards\/wall/);
+    }
+    await page.goto(`${launched.url}/dashboards/wall?kiosk=true`);
+    const other = page.getByRole('figure', { name: 'load5' });
+    await other.locator('canvas').waitFor();
+    await page.getByRole('banner').waitFor({ state: 'hidden' });
+    await page.getByRole('figure', { name: 'load1' }).locator('.u-over').hover();
+    await other
+      .locator('figcaption')
+      .getByText(/\d\d:\d\d:\d\d/)
+      .waitFor();
+    await page.keyboard.press('Escape');
+    await page.getByRole('banner').waitFor();
+    await page.context().close();
+  });
+
   test('leads from a metric by name to its chart, by keyboard alone, and to its numbers', async () => {
     const { page, faults } = await signedIn('/dashboards/explore');
     await page.getByRole('button', { name: 'Load', exact: true }).waitFor();

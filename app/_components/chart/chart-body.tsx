@@ -1,5 +1,4 @@
 'use client';
-import dynamic from 'next/dynamic';
 import { memo, useMemo } from 'react';
 import type { CollectorView } from '@/common/domain/node';
 import type { Range } from '@/common/domain/range';
@@ -7,23 +6,13 @@ import { Button } from '../ui/button';
 import { ErrorCard } from '../ui/error-card';
 import { Skeleton } from '../ui/skeleton';
 import { ChartLegend } from './chart-legend';
-import type { ChartPlotProps } from './chart-plot';
 import type { ChartLook } from './chart-series';
 import { ChartTable } from './chart-table';
+import { LatePlot } from './late-plot';
 import { bucketsIn, type LegendRow } from './prepare-legend';
 import { preparePlot } from './prepare-plot';
 import type { ChangeMark } from './prepare-ribbon';
 import { type TimeRange, type TimeSpan, zoomOut, zoomTo } from './time-range';
-
-const loadPlot = () => import('./chart-plot').then((module) => module.ChartPlot);
-
-const ChartPlot = dynamic<ChartPlotProps>(loadPlot, {
-  ssr: false,
-  loading: () => <Skeleton className="h-[190px]" />,
-});
-
-// While the samples are on their way, not after them; whoever shows a chart is told if it fails.
-if (typeof window !== 'undefined') loadPlot().catch(() => undefined);
 
 interface ChartBodyProps extends Omit<LinesProps, 'range'> {
   readonly range: Range | undefined;
@@ -81,7 +70,7 @@ const Lines = memo(function Lines(props: LinesProps) {
     onZoomOut: () => onTime(zoomOut(time, span.toMs)),
   };
   return (
-    <ChartPlot
+    <LatePlot
       {...{ plot, span, stacked, marks, events }}
       unit={spec.unit}
       valueMax={spec.valueMax}

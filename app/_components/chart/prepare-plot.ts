@@ -29,6 +29,9 @@ export interface Plot {
 /** A sample late by less than this many intervals is not a gap. */
 const GAP_INTERVALS = 2.5;
 
+/** More bands on top of one another hide their lines: there is one around all of them then. */
+const BANDS_MAX = 4;
+
 /** Lines and fills from series: stacked ones on top of one another, others with their extremes. */
 export function preparePlot(
   range: Range,
@@ -68,18 +71,37 @@ function stackParts(series: readonly ChartSeries[]): Parts {
 function lineParts(series: readonly ChartSeries[], withExtremes: boolean): Parts {
   const lines: PlotLine[] = [];
   const bands: PlotBand[] = [];
+  const addBand = (some: readonly ChartSeries[]) => {
+    const [first] = some;
+    if (first === undefined) return;
+    const upper = lines.push(lineOf(first, edgeOf(some, 'max'), 'edge')) - 1;
+    const lower = lines.push(lineOf(first, edgeOf(some, 'min'), 'edge')) - 1;
+    bands.push({ colour: first.colour, upper, lower });
+  };
+  const plain = series.filter(({ role }) => role === undefined);
+  const isCrowded = plain.length > BANDS_MAX;
   for (const one of series) {
     const at = lines.push(lineOf(one, signed(one, one.mean), styleOf(one))) - 1;
-    if (one.role !== undefined) continue;
-    if (!withExtremes) {
-      if (series.length <= 2) bands.push({ colour: one.colour, upper: at, lower: 'zero' });
-      continue;
-    }
-    const upper = lines.push(lineOf(one, signed(one, one.max), 'edge')) - 1;
-    const lower = lines.push(lineOf(one, signed(one, one.min), 'edge')) - 1;
-    bands.push({ colour: one.colour, upper, lower });
+    if (one.role !== undefined || isCrowded) continue;
+    if (withExtremes) addBand([one]);
+    else if (series.length <= 2) bands.push({ colour: one.colour, upper: at, lower: 'zero' });
+  }
+  if (withExtremes && isCrowded) {
+    addBand(plain.filter(({ down }) => !down));
+    addBand(plain.filter(({ down }) => down));
   }
   return { lines, bands };
+}
+
+/** The extreme in each bucket of some series that go the same way. */
+function edgeOf(series: readonly ChartSeries[], edge: 'min' | 'max'): Values {
+  const [first] = series;
+  if (first === undefined) return [];
+  const extremes = first[edge].map((_, bucket) => {
+    const known = series.map((one) => one[edge][bucket] ?? null).filter((value) => value !== null);
+    return known.length === 0 ? null : Math[edge](...known);
+  });
+  return signed(first, extremes);
 }
 
 function styleOf({ role, down = false }: ChartSeries): PlotLine['style'] {

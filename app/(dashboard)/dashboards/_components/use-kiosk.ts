@@ -13,7 +13,7 @@ export function useKiosk(): () => void {
     if (!isOn) return;
     const root = document.documentElement;
     root.dataset.kiosk = 'true';
-    const wake = navigator.wakeLock?.request('screen').catch(() => undefined);
+    const letSleep = keepAwake();
     const leave = (event: KeyboardEvent) => event.key === 'Escape' && void setOn(null);
     // Escape ends a full screen without telling the page which key it was.
     const followScreen = () => document.fullscreenElement === null && void setOn(null);
@@ -21,7 +21,7 @@ export function useKiosk(): () => void {
     document.addEventListener('fullscreenchange', followScreen);
     return () => {
       delete root.dataset.kiosk;
-      void wake?.then((lock) => lock?.release());
+      letSleep();
       document.removeEventListener('keydown', leave);
       document.removeEventListener('fullscreenchange', followScreen);
       if (document.fullscreenElement !== null) void document.exitFullscreen();
@@ -30,5 +30,19 @@ export function useKiosk(): () => void {
   return () => {
     void setOn(true);
     void document.documentElement.requestFullscreen?.().catch(() => undefined);
+  };
+}
+
+/** A browser takes the lock away from a page that is hidden, and does not give it back. @returns what ends it */
+function keepAwake(): () => void {
+  let wake: Promise<WakeLockSentinel | undefined> | undefined;
+  const ask = () => {
+    if (!document.hidden) wake = navigator.wakeLock?.request('screen').catch(() => undefined);
+  };
+  ask();
+  document.addEventListener('visibilitychange', ask);
+  return () => {
+    document.removeEventListener('visibilitychange', ask);
+    void wake?.then((lock) => lock?.release());
   };
 }

@@ -94,11 +94,11 @@ export function ExploreView({ mayEdit }: { mayEdit: boolean }) {
               options={COMPARED}
               onChange={(next) => void setParams({ compare: next })}
             />
+            {mayEdit && targets.length > 0 && <AddToDashboard targets={targets} group={group} />}
             {answer.explored !== undefined && targets.length > 0 && (
               <ChangesButton nodeIds={answer.explored.nodeIds} time={time} />
             )}
           </div>
-          {mayEdit && targets.length > 0 && <AddToDashboard targets={targets} group={group} />}
           <TargetList targets={targets} told={answer.explored?.targets} onChange={setTargets} />
           {targets.length === 0 ? (
             <StartingPoints catalogue={catalogue.data} onAdd={add} />
