@@ -45,7 +45,7 @@ export class BuiltAgent {
   }
 
   definition(
-    kind: 'checks' | 'compliance' | 'detectors' | 'generators' | 'roles',
+    kind: 'checks' | 'compliance' | 'dashboards' | 'detectors' | 'generators' | 'roles',
     name: string,
     text: string,
   ): void {
