@@ -1,7 +1,16 @@
-import { execFileSync } from 'node:child_process';
-import { chmodSync, chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+} from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { until } from '../scripts/launched';
 
 const VERSIONS = '/usr/lib/postgresql';
 const PORT = 21_760;
@@ -9,9 +18,10 @@ const PORT = 21_760;
 /**
  * A PostgreSQL of Debian's for one run, in a temporary directory and with fsync, reached by a
  * socket. It does not run as root: then it runs as the user that the package made.
+ * @param folder in which that directory is made
  */
-export function startBenchPostgres() {
-  const directory = mkdtempSync(join(tmpdir(), 'opsbro-bench-pg-'));
+export function startBenchPostgres(folder = tmpdir()) {
+  const directory = mkdtempSync(join(folder, 'opsbro-bench-pg-'));
   const isRoot = userInfo().uid === 0;
   const user = isRoot ? 'postgres' : userInfo().username;
   if (isRoot) {
@@ -29,7 +39,11 @@ export function startBenchPostgres() {
   };
   run('initdb', ['-D', data, '-A', 'trust', '-U', 'bench', '-E', 'UTF8', '--locale=C.UTF-8']);
   const settings = `-p ${PORT} -k ${directory} -c listen_addresses= -c max_wal_size=4GB`;
-  run('pg_ctl', ['-D', data, '-w', '-l', join(directory, 'log'), '-o', settings, 'start']);
+  const start = () => {
+    run('pg_ctl', ['-D', data, '-w', '-l', join(directory, 'log'), '-o', settings, 'start']);
+    return Number.parseInt(readFileSync(join(data, 'postmaster.pid'), 'utf8'), 10);
+  };
+  let pid = start();
   const create = (name: string) =>
     run('createdb', ['-h', directory, '-p', String(PORT), '-U', 'bench', name]);
   create('source');
@@ -37,6 +51,14 @@ export function startBenchPostgres() {
     url: (name: string) =>
       `postgresql://bench@localhost:${PORT}/${name}?host=${encodeURIComponent(directory)}`,
     create,
+    /** Without a checkpoint, and without a look at its disk, which may be gone. */
+    async crash() {
+      spawnSync('kill', ['-QUIT', String(pid)]);
+      await until('PostgreSQL has ended', () => !existsSync(`/proc/${pid}`), 60_000);
+    },
+    recover() {
+      pid = start();
+    },
     stop() {
       run('pg_ctl', ['-D', data, '-m', 'immediate', 'stop']);
       rmSync(directory, { recursive: true, force: true });

@@ -12,6 +12,8 @@ export interface AuditedAgent {
 
 export interface AuditOptions {
   readonly databaseDirectory: string;
+  /** Of a PostgreSQL, in place of that directory. */
+  readonly databaseUrl?: string | undefined;
   readonly ledgers: readonly string[];
   readonly agents: readonly AuditedAgent[];
   /** Of each agent. */
@@ -43,8 +45,8 @@ export interface AuditResult {
 
 /** Compares what was promised with what lies in the database of a server that has ended. */
 export async function auditLedgers(options: AuditOptions): Promise<AuditResult> {
-  const directory = options.databaseDirectory;
-  const database = await openDatabase({ directory, clock: systemClock, log: quietLog });
+  const { databaseDirectory: directory, databaseUrl: url } = options;
+  const database = await openDatabase({ directory, url, clock: systemClock, log: quietLog });
   try {
     return await audit(database, options);
   } finally {

@@ -50,12 +50,13 @@ export const GOALS: Readonly<Record<string, Goal>> = {
       }),
   },
   'd2-server': {
-    summary: "power cuts under the server's database",
+    summary: "power cuts under the server's database; with --postgres 1 under a PostgreSQL",
     own: 'mounts',
     lacks: lacksLoopDisk,
     run: (options, numberOf) =>
       runServerPowerCuts({
         ...options,
+        onPostgres: numberOf('postgres', 0) === 1,
         cuts: numberOf('cuts', 200),
         lifeMsMin: 300,
         lifeMsMax: numberOf('life', 40) * 1_000,

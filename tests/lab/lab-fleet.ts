@@ -79,6 +79,7 @@ export class LabFleet {
   auditStored(): Promise<AuditResult> {
     return auditLedgers({
       databaseDirectory: this.server.databaseDirectory,
+      databaseUrl: this.#options.serverEnvironment?.DATABASE_URL,
       ledgers: this.loads.map(({ options }) => options.ledger),
       agents: this.agents,
       series: this.#options.series,

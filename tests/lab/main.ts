@@ -20,6 +20,7 @@ import { isUnshared, type Namespace, unshared } from './own-namespace';
 const NUMBERS = [
   'kills',
   'cuts',
+  'postgres',
   'rounds',
   'hold',
   'life',
