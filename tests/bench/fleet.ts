@@ -36,7 +36,7 @@ const { values } = parseArgs({
 });
 
 const LOOK_EVERY_MS = 10_000;
-const CONNECT_MS_MAX = 300_000;
+const CONNECT_MS_MAX = 1_200_000;
 const MIB = 1024 * 1024;
 
 async function main(): Promise<void> {

@@ -1,12 +1,14 @@
 /**
  * How long a page takes that shows a year: charts of a hundred nodes whose history is full, in Chromium, from
- * the address to the last chart. The same pages with a week say how much of it is the page itself.
+ * the click on "365d", and from the address, to the last chart. The same pages with a month say how much of it
+ * is the page itself.
  *
  *     npm run bench -- year [nodes]
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { systemClock } from '@/common/node/system-clock';
 import { openDatabase } from '@/server/db/open-database';
@@ -22,6 +24,8 @@ import { seedYear } from './seed-year';
 const nodes = Number(process.argv[2] ?? 100);
 const RUNS = 7;
 const CHARTS = 10;
+/** A person looks at a chart before the next. */
+const LOOK_MS = 700;
 
 async function main(): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-year-'));
@@ -72,47 +76,76 @@ async function measure({ url }: BenchServer, cookie: string): Promise<void> {
   const explore = (target: string) => `/dashboards/explore?t=${target}`;
   const pages: Readonly<Record<string, (run: number) => string>> = {
     [`a metric of all ${nodes} nodes`]: (run) => explore(`*.${metricOf(run)}`),
-    'its average over them': (run) => explore(`averageSeries(*.${metricOf(run + RUNS)})`),
+    'its average over them': (run) => explore(`averageSeries(*.${metricOf(run + 2 * RUNS)})`),
     [`${CHARTS} charts of a node`]: (run) => `/dashboards/year?node=n${run + 1}`,
   };
   const browser = await openBrowser();
-  const rows: Record<string, Record<string, number>> = {};
+  const rows: Record<string, Record<string, string>> = {};
   try {
     const context = await browser.newContext({ viewport: { width: 1440, height: 3_000 } });
     await context.addCookies(cookiesOf(cookie, url));
+    await context.addInitScript(STOPWATCH);
     const page = await context.newPage();
     for (const [name, pathOf] of Object.entries(pages)) {
       // The first one has the browser fetch the scripts.
       await open(page, `${url}${pathOf(0)}&range=30d`);
-      const tookMs = { '30d': [] as number[], '365d': [] as number[] };
+      const [month, click, year] = [[], [], []] as [number[], number[], number[]];
       for (let run = 0; run < RUNS; run += 1) {
-        for (const range of ['30d', '365d'] as const) {
-          tookMs[range].push(await open(page, `${url}${pathOf(run)}&range=${range}`));
-        }
+        month.push(await open(page, `${url}${pathOf(2 * run)}&range=30d`));
+        click.push(await turnToYear(page));
+        year.push(await open(page, `${url}${pathOf(2 * run + 1)}&range=365d`));
       }
-      const at = (range: keyof typeof tookMs, share: number) =>
-        Math.round(percentile(tookMs[range], share));
+      const spread = (tookMs: readonly number[]) =>
+        [0.5, 1].map((share) => Math.round(percentile(tookMs, share))).join('/');
       rows[name] = {
-        'a month, p50 ms': at('30d', 0.5),
-        'a year, p50 ms': at('365d', 0.5),
-        'a year, most ms': at('365d', 1),
+        'click on a year': spread(click),
+        'address of a year': spread(year),
+        'address of a month': spread(month),
       };
     }
   } finally {
     await browser.close();
   }
-  console.info(`load ${loadavg()[0]?.toFixed(1)}`);
+  console.info(`p50/max in ms; load ${loadavg()[0]?.toFixed(1)}`);
   console.table(rows);
 }
 
-/** Until every chart is drawn. */
+/**
+ * Within the page, since a driver that looks from outside does so in growing pauses, and on the same cores.
+ * `drawn` is the time until the frame is over in which every chart has a canvas, and another caption than before.
+ */
+const STOPWATCH = `{
+  const figures = () => [...document.querySelectorAll('figure')];
+  const captionOf = (figure) => figure.querySelector('figcaption').textContent;
+  const start = (fromMs) => {
+    const before = figures().map(captionOf);
+    const isDrawn = (figure, at) => figure.querySelector('canvas') && captionOf(figure) !== before[at];
+    window.drawn = new Promise((resolve) => {
+      new MutationObserver((_, observer) => {
+        if (figures().length === 0 || !figures().every(isDrawn)) return;
+        observer.disconnect();
+        requestAnimationFrame(() => setTimeout(() => resolve(performance.now() - fromMs)));
+      }).observe(document, { childList: true, characterData: true, subtree: true });
+    });
+  };
+  start(0);
+  addEventListener('click', ({ timeStamp }) => start(timeStamp), true);
+}`;
+
 async function open(page: Page, url: string): Promise<number> {
-  const startedMs = performance.now();
   await page.goto(url);
-  await page.getByRole('figure').first().waitFor();
-  for (const figure of await page.getByRole('figure').all())
-    await figure.locator('canvas').waitFor();
-  return performance.now() - startedMs;
+  return drawn(page);
+}
+
+async function turnToYear(page: Page): Promise<number> {
+  await page.getByText('365d', { exact: true }).click();
+  return drawn(page);
+}
+
+async function drawn(page: Page): Promise<number> {
+  const tookMs = await page.evaluate<number>('drawn');
+  await sleep(LOOK_MS);
+  return tookMs;
 }
 
 await main();

@@ -18,15 +18,20 @@ const agents = Array.from({ length: Number(process.argv[2]) }, (_, number) => {
 function connect(server: FleetServer): void {
   for (const agent of agents) {
     void agent.connect(server, (reason) => troubles.push(reason));
-    setTimeout(() => reportAgain(agent), Math.random() * REPORT_EVERY_MS);
+    void keepReporting(agent, performance.now() + Math.random() * REPORT_EVERY_MS);
   }
 }
 
-/** A machine that was never connected has nothing to say yet: what is measured begins when all are. */
-function reportAgain(agent: SimulatedAgent): void {
-  if (!isReporting) return;
-  if (agent.isConnected || agent.acknowledgedMs.length > 0) agent.report();
-  setTimeout(() => reportAgain(agent), REPORT_EVERY_MS);
+/**
+ * Each keeps its moment, as an agent does: counted from the last report, every pause of this process would
+ * join more of them for good. One that was never connected has nothing to say yet.
+ */
+async function keepReporting(agent: SimulatedAgent, firstMs: number): Promise<void> {
+  for (let dueMs = firstMs; ; dueMs += REPORT_EVERY_MS) {
+    await sleep(Math.ceil(dueMs - performance.now()));
+    if (!isReporting) return;
+    if (agent.isConnected || agent.acknowledgedMs.length > 0) agent.report();
+  }
 }
 
 function look(): FleetLook {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ServerLink } from '@/agent/uplink/server-link';
 import { systemClock } from '@/common/node/system-clock';
 import type { Report } from '@/common/protocol/report';
 import { packFrame } from '@/common/protocol/sample-frame';
@@ -7,6 +8,17 @@ import { type FleetServer, SimulatedLink } from './simulated-link';
 
 const SLOTS = Array.from({ length: SERIES_PER_AGENT }, (_, slot) => slot);
 const RETRY_MS = 1_000;
+
+/** To all that an agent follows, with the answers that it gives: the server keeps and wakes each of them. */
+function subscribe(link: ServerLink): void {
+  const ignore = () => undefined;
+  const self = { mayRelay: true, addresses: [] };
+  link.desired(ignore);
+  link.questions(ignore);
+  link.alerts(ignore);
+  link.zones(self, () => void link.confirmZones({ held: [], self }).catch(ignore));
+  link.packs(() => void link.packsTaken({ scopes: [] }).catch(ignore));
+}
 
 /** A machine as its server sees it. What is not acknowledged is kept and sent again. */
 export class SimulatedAgent {
@@ -36,6 +48,7 @@ export class SimulatedAgent {
     for (;;) {
       try {
         const connection = await this.link.open(server);
+        subscribe(connection);
         await connection.announce({ epoch: this.link.epoch, series });
         this.isConnected = true;
         void this.#send();

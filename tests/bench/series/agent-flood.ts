@@ -1,4 +1,5 @@
 import { systemClock } from '@/common/node/system-clock';
+import type { SampleFrame } from '@/common/protocol/report';
 import { packFrame } from '@/common/protocol/sample-frame';
 import type { BenchServer } from '../bench-server';
 import { SimulatedLink } from '../fleet/simulated-link';
@@ -11,8 +12,8 @@ const CONNECTED_AT_ONCE = 20;
 /** An agent that was cut off for a while sends what it kept in reports as full as they may be. */
 const REPORTS_UNDER_WAY = 8;
 
-/** The same samples as reports of as many agents, over their own connections. */
-export async function floodByAgents(server: BenchServer, load: Load): Promise<Flooded> {
+/** An agent for each host, its series announced. */
+export async function connectAgents(server: BenchServer, load: Load) {
   const [first, last] = load.hosts;
   const links: SimulatedLink[] = [];
   for (let host = first; host < last; host += 1) {
@@ -39,22 +40,36 @@ export async function floodByAgents(server: BenchServer, load: Load): Promise<Fl
     await connection.announce({ epoch: link.epoch, series });
   });
   const walks = new Walks();
-  const reports = links.map((link, index) => ({
+  return links.map((link, index) => ({
     link,
-    frames: Array.from({ length: load.rounds }, (_, round) => {
-      const values = slots.map((slot) => walks.next(first + index, slot));
-      return packFrame(load.fromMs + round * STEP_MS, slots, values);
-    }),
+    frameAt: (atMs: number) =>
+      packFrame(
+        atMs,
+        slots,
+        slots.map((slot) => walks.next(first + index, slot)),
+      ),
+    async report(frames: SampleFrame[]): Promise<void> {
+      const answer = await link.report(frames, systemClock.wallMs());
+      if (answer.kind !== 'taken') throw new Error(`not taken: ${answer.reason}`);
+    },
+  }));
+}
+
+/** The same samples as reports of as many agents, over their own connections. */
+export async function floodByAgents(server: BenchServer, load: Load): Promise<Flooded> {
+  const agents = await connectAgents(server, load);
+  const reports = agents.map((agent) => ({
+    agent,
+    frames: Array.from({ length: load.rounds }, (_, round) =>
+      agent.frameAt(load.fromMs + round * STEP_MS),
+    ),
   }));
   const cpuBefore = runSeconds(server.pid);
   const startedMs = performance.now();
-  await together(reports, REPORTS_UNDER_WAY, async ({ link, frames }) => {
-    const answer = await link.report(frames, systemClock.wallMs());
-    if (answer.kind !== 'taken') throw new Error(`not taken: ${answer.reason}`);
-  });
+  await together(reports, REPORTS_UNDER_WAY, ({ agent, frames }) => agent.report(frames));
   const seconds = (performance.now() - startedMs) / 1_000;
   const cpu = runSeconds(server.pid) - cpuBefore;
-  for (const link of links) link.close();
+  for (const { link } of agents) link.close();
   const samples = samplesOf(load);
   return { perSecond: samples / seconds, cpuMicroseconds: (cpu / samples) * 1e6 };
 }

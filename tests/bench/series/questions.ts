@@ -1,7 +1,8 @@
 import { percentile } from '../percentile';
 import type { StoreKind } from './stores';
 
-const REPEATS = 7;
+/** A few minutes of a dashboard; the first ten of a fresh process of ours take twice as long as the others. */
+const REPEATS = 41;
 const HOUR_S = 3_600;
 
 interface Question {
