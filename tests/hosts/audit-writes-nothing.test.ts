@@ -2,6 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import type { RuleResult } from '@/common/domain/compliance';
 import { DRIFTED } from '../agent/compliance/every-rule';
 import { buildRuleKeeper } from './support/build-rule-keeper';
 import { must } from './support/run';
@@ -54,13 +56,22 @@ test.runIf(canTrace)(
     try {
       const program = await buildRuleKeeper(directory);
       const [trace, data] = [join(directory, 'trace'), join(directory, 'data')];
-      const strace = ['strace', '-f', '-o', trace, `--trace=${CALLS.join()}`, process.execPath];
-      const out = await must('env', ...strace, program, '/', data, DRIFTED);
-      const states = JSON.parse(out) as readonly string[];
-      expect(new Set(states)).not.toContain('fixed');
+      const strace = ['strace', '-fA', '-o', trace, `--trace=${CALLS.join()}`, process.execPath];
+      let { rules } = parse(DRIFTED.replace('user: me', 'user: root')) as { rules: unknown[] };
+      // What comes after a rule that fails on this machine is not looked at, and gets a run of its own.
+      while (rules.length > 0) {
+        const file = JSON.stringify({ summary: 'x', mode: 'audit', rules });
+        const found: RuleResult[] = JSON.parse(
+          await must('env', ...strace, program, '/', data, file),
+        );
+        expect(found).toHaveLength(rules.length);
+        expect(found[0]?.state).not.toBe('unknown');
+        expect(found.flatMap(({ changes }) => changes)).toEqual([]);
+        rules = rules.filter((_, at) => found[at]?.state === 'unknown');
+      }
       const text = readFileSync(trace, 'utf8');
       // It did look, and this would see a change.
-      expect(text).toContain('"/etc');
+      expect(text).toContain('/swappiness"');
       expect(changesIn('1 unlink("/etc/motd") = 0\n', data)).toHaveLength(1);
       expect(changesIn(text, data)).toEqual([]);
     } finally {

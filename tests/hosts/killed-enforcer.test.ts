@@ -1,10 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { SmallMachine } from '../agent/compliance/small-machine';
 import { buildRuleKeeper } from './support/build-rule-keeper';
+import { keepOnce } from './support/keep-once';
 
 const canTrace = process.getuid?.() === 0 && existsSync('/usr/bin/strace');
 
@@ -36,9 +37,8 @@ afterAll(() => machine?.remove());
 
 /** @returns whether it was killed, and had not ended before */
 async function enforce(killAfterSteps: number): Promise<boolean> {
-  const traced = ['strace', '-f', '-qq', `--trace=${STEPS}`, SLOW, process.execPath];
-  const [command = '', ...words] = killAfterSteps === 0 ? [process.execPath] : traced;
-  const child = spawn(command, [...words, program, machine.root, machine.at('/data'), rules()], {
+  const words = ['-f', '-qq', `--trace=${STEPS}`, SLOW, process.execPath];
+  const child = spawn('strace', [...words, program, machine.root, machine.at('/data'), rules()], {
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
   });
@@ -66,14 +66,13 @@ test.runIf(canTrace)(
       steps += 1;
       machine.put(FILE, OLD, 0o640);
       machine.put('/read', OLD);
-      // Who undoes what a rule did is this test: that is no fight, nor too much in a minute.
-      for (const name of ['fights', 'budget']) {
-        rmSync(machine.at(`/data/compliance/${name}.json`), { force: true });
-      }
       wasKilled = await enforce(steps);
       expect([OLD, NEW].includes(machine.text(FILE) ?? '')).toBe(true);
       expect(machine.mode(FILE)).toBe(0o640);
-      await enforce(0);
+      // A command of the one that was killed may still run, and is not begun again until it has ended.
+      const next = async () =>
+        (await keepOnce(machine.root, machine.at('/data'), rules()))[0]?.reason;
+      await expect.poll(next, { timeout: 30_000 }).toBe('');
       expect(machine.text(FILE) === NEW).toBe(true);
       expect(machine.text('/read') === NEW).toBe(true);
       expect(machine.names('/etc')).toEqual(['group', 'passwd', 'site.conf']);

@@ -1,0 +1,29 @@
+import { join } from 'node:path';
+import { openCompliance } from '@/agent/compliance/open-compliance';
+import { createLanguage } from '@/agent/expression/evaluator';
+import { scopeOf } from '@/common/expression/scope';
+import { systemClock } from '@/common/node/system-clock';
+import { seededRandom } from '@/common/random';
+import { rulePack } from '@/tests/agent/compliance/compliance-rig';
+import { QuietLog } from '@/tests/support/quiet-log';
+
+/** Starts an agent, has it keep one file of rules, and ends it. @returns how each rule stands */
+export async function keepOnce(root: string, dataDirectory: string, rules: string) {
+  const [clock, random] = [systemClock, seededRandom(1)];
+  const { compliance } = openCompliance({
+    ...{ clock, random, root, log: new QuietLog(), searchPath: '/usr/sbin:/usr/bin:/sbin:/bin' },
+    evaluator: {
+      language: createLanguage(),
+      surroundings: () => ({ scope: scopeOf({}), clock, random }),
+    },
+    // One run is all that it has, and who undoes its work is a test.
+    limits: { changesMax: 1_000, interruptionMs: 0, mendsMax: 1_000 },
+    ownerDirectory: join(dataDirectory, 'owner'),
+    dataDirectory,
+    onRun: () => undefined,
+  });
+  compliance.load([rulePack({ once: rules })]);
+  const { rules: results } = await compliance.run('once');
+  await compliance.stop();
+  return results;
+}
