@@ -67,6 +67,9 @@ async function headOf(files: FileReader, directory: string): Promise<string | un
 }
 
 async function commitOf(files: FileReader, directory: string, head: string): Promise<string> {
+  // A clone has its HEAD before it has any file, and a budget or a kill may come between the two.
+  const index = await files.facts(posix.join(directory, '.git/index'));
+  if (index === undefined) return 'nothing checked out';
   const at = (name: string) => files.text(posix.join(directory, '.git', name));
   const branch = /^ref: (refs\/[\w./-]+)$/.exec(head)?.[1];
   if (branch === undefined) return head;

@@ -33,6 +33,15 @@ test('a commit is cloned, and a later one fetched', async () => {
   }
 });
 
+test('a clone that was cut off before its files came is gone on with', async () => {
+  machine.put('/origin/file', '');
+  git('init', '--quiet');
+  const wanted = { directory: '/site', url: machine.at('/origin'), commit: commit('one') };
+  git('clone', '--quiet', '--no-checkout', wanted.url, machine.at('/site'));
+  expect((await machine.mend(gitCheckout, wanted)).differences).toEqual([]);
+  expect(machine.text('/site/file')).toBe('one');
+});
+
 test('what is no repository is left alone', async () => {
   machine.put('/site/file', '');
   const wanted = { directory: '/site', url: 'https://x/y', commit: '0'.repeat(40) };
