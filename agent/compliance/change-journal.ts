@@ -169,6 +169,8 @@ export class ChangeJournal {
     const surplus = Math.max(0, ids.length + 1 - KEPT_MAX);
     const gone = new Set(ids.filter((id, at) => at < surplus || ageMs(id) > KEPT_MS));
     for (const id of gone) unlinkIfThere(this.#pathOf(id));
+    // Half an entry, of an agent that ended while it wrote.
+    for (const id of this.#ids(`${BEGUN}.new`)) unlinkIfThere(this.#pathOf(id, `${BEGUN}.new`));
     const known = new Set([...ids, ...this.#ids(BEGUN)]);
     this.#copies.purge((id) => !gone.has(id) && (known.has(id) || ageMs(id) < PREPARED_MS));
   }

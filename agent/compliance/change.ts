@@ -31,6 +31,8 @@ export interface RightsChange {
   readonly is: 'rights';
   readonly path: string;
   readonly rights: Rights;
+  /** No file that somebody puts in its place gets them: with 2775 it would run as the group. */
+  readonly isDirectory?: boolean;
   /** See `FileChange`. */
   readonly wasRights?: Rights;
 }

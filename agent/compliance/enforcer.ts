@@ -149,9 +149,9 @@ export class Enforcer {
       const fresh = freshName(entry);
       const parts = partsOf(entry);
       try {
-        for (const [{ path }] of parts) await writer.clear(path, fresh);
+        for (const [part] of parts) await writer.clear(part, fresh);
         await takeBackParts(parts, (part) => writer.apply(part, fresh));
-        if (change.is !== 'command' && change.is !== 'tree') await writer.clear(change.path, fresh);
+        if (change.is !== 'command' && change.is !== 'tree') await writer.clear(change, fresh);
         if (change.is === 'tree') journal.drop(entry);
         else journal.finish(entry);
       } catch (error) {

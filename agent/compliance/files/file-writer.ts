@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import {
   type FileHandle,
+  lstat,
   mkdir,
   open,
   readlink,
@@ -21,13 +22,21 @@ import type {
   LinkChange,
   RemoveChange,
   Rights,
+  RightsChange,
 } from '../change';
 import { download } from './download';
 import { openFile } from './file-reader';
 import { giveRights } from './fresh-file';
 import { type HeldName, holdName } from './held-folder';
 import { keepCopy } from './keep-copy';
-import { changed, clearFresh, pathOfOpen, replaceFile, unlessMissing } from './replace-file';
+import {
+  changed,
+  clearFresh,
+  pathOfOpen,
+  removeIfEmpty,
+  replaceFile,
+  unlessMissing,
+} from './replace-file';
 import { requireContent, requireHash, requireOneName, requireRights } from './require-seen';
 
 export interface FileWriterDeps {
@@ -39,11 +48,13 @@ export interface FileWriterDeps {
   readonly refusal?: () => string | undefined;
 }
 
-const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
+const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = constants;
 /** Enough of what a program said to find the reason in it. */
 const SAID_LENGTH = 500;
 /** What a directory gets that is made by a rule that does not say. */
 const DIRECTORY_MODE = 0o755;
+/** Until it has its owner. */
+const UNFINISHED_MODE = 0o700;
 
 /**
  * Changes files as root, in directories that others may write to as well: each step is on what is
@@ -88,9 +99,16 @@ export class FileWriter {
   }
 
   /** Takes away what a run left that was cut off. */
-  async clear(path: string, fresh: string): Promise<void> {
+  async clear({ is, path }: FilesChange, fresh: string): Promise<void> {
     await using held = await holdName(this.#deps.root, path);
-    if (held !== undefined) await clearFresh(held, fresh);
+    if (held === undefined) return;
+    await clearFresh(held, fresh);
+    if (is !== 'directory') return;
+    // One that never got its rights would pass for done.
+    const found = await unlessMissing(lstat(held.folder.at(held.name)));
+    if (found !== undefined && (found.mode & 0o777) === UNFINISHED_MODE) {
+      await removeIfEmpty(held, held.name);
+    }
   }
 
   /**
@@ -108,7 +126,7 @@ export class FileWriter {
   async #applyAt(held: HeldName, change: FilesChange, fresh: string): Promise<FilesChange> {
     if (change.is === 'download') return this.#replaceByDownload(held, change, fresh);
     if (change.is === 'file') await this.#replaceText(held, change, fresh);
-    else if (change.is === 'rights') await setRights(held, change.rights, change.wasRights);
+    else if (change.is === 'rights') await setRights(held, change);
     else if (change.is === 'directory') await makeDirectory(held, change.rights);
     else if (change.is === 'link') await replaceLink(held, change, fresh);
     else await remove(held, change);
@@ -165,18 +183,19 @@ export class FileWriter {
   }
 }
 
-async function setRights(held: HeldName, rights: Rights, was?: Rights): Promise<void> {
-  const flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK;
+async function setRights(held: HeldName, change: Omit<RightsChange, 'is' | 'path'>): Promise<void> {
+  const flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | (change.isDirectory ? O_DIRECTORY : 0);
   await using file = await open(held.folder.at(held.name), flags);
-  await requireOneName(file, held.path);
-  await requireRights(file, held.path, was);
-  await giveRights(file, rights);
+  await requireOneName(file, held);
+  await requireRights(file, held.path, change.wasRights);
+  await giveRights(file, change.rights);
   await file.sync();
 }
 
+/** Under its own name at once, by which SELinux labels some: `.ssh`. */
 async function makeDirectory(held: HeldName, rights: Rights): Promise<void> {
-  await mkdir(held.folder.at(held.name), 0o700);
-  await setRights(held, { mode: DIRECTORY_MODE, ...rights });
+  await mkdir(held.folder.at(held.name), UNFINISHED_MODE);
+  await setRights(held, { rights: { mode: DIRECTORY_MODE, ...rights }, isDirectory: true });
 }
 
 async function replaceLink(held: HeldName, { target, was }: LinkChange, fresh: string) {

@@ -14,9 +14,11 @@ export async function keepCopy(root: string, path: string, copy: string): Promis
   await using held = await holdName(root, path);
   await using file = held && (await unlessMissing(openFile(held)));
   if (file === undefined) throw new AppError('NOT_FOUND', `${path} is not there`);
+  const stats = await file.stat();
+  if (!stats.isFile()) throw new AppError('INVALID', `${path} is no regular file`);
   const folder = posix.dirname(copy);
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  requireRoom(folder, (await file.stat()).size, path);
+  requireRoom(folder, stats.size, path);
   await using kept = await open(copy, FRESH_FILE, 0o600);
   const pieces = file.createReadStream({ autoClose: false });
   const digits = await writePieces(kept, pieces, 'sha256');

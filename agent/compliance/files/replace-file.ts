@@ -1,3 +1,4 @@
+import type { Stats } from 'node:fs';
 import { type FileHandle, lstat, mkdir, open, rename, rm, rmdir } from 'node:fs/promises';
 import { AppError } from '@/common/errors';
 import { hasErrno } from '@/common/node/atomic-file';
@@ -8,7 +9,6 @@ import { type HeldName, holdBelow } from './held-folder';
 
 /** What a file gets that is made by a rule that does not say. */
 const FILE_MODE = 0o644;
-const NAME = 'new';
 
 export interface Replacement {
   /** A name that nothing else has, beside the file. */
@@ -38,9 +38,11 @@ export async function replaceFile(held: HeldName, replacement: Replacement, run:
   try {
     await using place = await holdBelow(folder, fresh);
     if (place === undefined) throw changed(path);
+    // Under the same rare name inside: whatever directory this is by now, no file of others is hit.
+    const file = await open(place.at(fresh), FRESH_FILE, 0o600);
     try {
-      const file = await open(place.at(NAME), FRESH_FILE, 0o600);
       try {
+        if (!isPrivate(await lstat(place.at('.')), await file.stat())) throw changed(path);
         await write(file);
         if (old !== undefined) await copyAttributes({ source: old, target: file, path }, run);
         await giveRights(file, old === undefined ? { mode: FILE_MODE, ...rights } : rights);
@@ -51,13 +53,29 @@ export async function replaceFile(held: HeldName, replacement: Replacement, run:
       }
       const now = await unlessMissing(lstat(folder.at(name)));
       if (now?.ino !== before?.ino || now?.mtimeMs !== before?.mtimeMs) throw changed(path);
-      await rename(place.at(NAME), folder.at(name));
+      await rename(place.at(fresh), folder.at(name));
     } finally {
-      await rm(place.at(NAME), { force: true });
+      await rm(place.at(fresh), { force: true });
     }
   } finally {
-    await rmdir(folder.at(fresh));
+    await removeIfEmpty(held, fresh);
   }
+}
+
+/**
+ * Whether a directory is still the one that was made, and not one that somebody put in its place. It is
+ * held against a file just made in it, since some file systems have owners and modes of their own.
+ */
+function isPrivate(directory: Stats, file: Stats): boolean {
+  const isClosed = ({ mode }: Stats) => (mode & 0o077) === 0;
+  return directory.uid === file.uid && (isClosed(directory) || !isClosed(file));
+}
+
+/** That somebody took or filled a directory makes no failure of a change, whose backup would be dropped then. */
+export async function removeIfEmpty({ folder }: HeldName, name: string): Promise<void> {
+  await rmdir(folder.at(name)).catch((error: unknown) => {
+    if (!hasErrno(error, 'ENOENT', 'ENOTDIR', 'ENOTEMPTY')) throw error;
+  });
 }
 
 /** Takes away what a replacement left that was cut off, or a link that never got its name. */
@@ -65,7 +83,7 @@ export async function clearFresh({ folder }: HeldName, fresh: string): Promise<v
   const found = await unlessMissing(lstat(folder.at(fresh)));
   if (found?.isDirectory() !== true) return rm(folder.at(fresh), { force: true });
   await using place = await holdBelow(folder, fresh);
-  if (place !== undefined) await rm(place.at(NAME), { force: true });
+  if (place !== undefined) await rm(place.at(fresh), { force: true });
   await rmdir(folder.at(fresh));
 }
 

@@ -1,9 +1,10 @@
-import type { FileHandle } from 'node:fs/promises';
+import { type FileHandle, opendir, readlink } from 'node:fs/promises';
+import { posix } from 'node:path';
 import { AppError } from '@/common/errors';
 import type { FileHash, Rights } from '../change';
 import { hashWhole, readWhole } from './file-reader';
 import type { HeldName } from './held-folder';
-import { changed } from './replace-file';
+import { changed, pathOfOpen } from './replace-file';
 
 /** A file that has other names besides may be somebody's way to one that is not theirs. */
 export async function requireContent(
@@ -15,7 +16,7 @@ export async function requireContent(
     if (was === null) return;
     throw changed(held.path);
   }
-  await requireOneName(file, held.path);
+  await requireOneName(file, held);
   if ((await readWhole(file, held.path)) !== was) throw changed(held.path);
 }
 
@@ -28,17 +29,31 @@ export async function requireHash(
     if (was === null) return;
     throw changed(held.path);
   }
-  await requireOneName(file, held.path);
+  await requireOneName(file, held);
   if (was === null || (await hashWhole(file, held.path, was.algorithm)) !== was.digits) {
     throw changed(held.path);
   }
 }
 
-export async function requireOneName(file: FileHandle, path: string): Promise<void> {
+/** @throws {AppError} INVALID for a hard link and for what is no file; CONFLICT for one that has left */
+export async function requireOneName(file: FileHandle, held: HeldName): Promise<void> {
   const stats = await file.stat();
-  if (stats.isDirectory() || (stats.isFile() && stats.nlink === 1)) return;
+  if (stats.isDirectory()) return;
+  if (stats.isFile() && stats.nlink <= 1) return requireStillThere(file, held);
   const why = stats.isFile() ? `has ${stats.nlink} names (hard links)` : 'is no regular file';
-  throw new AppError('INVALID', `${path} ${why}, and is left alone`);
+  throw new AppError('INVALID', `${held.path} ${why}, and is left alone`);
+}
+
+/**
+ * A hard link that is removed once it was opened leaves a file with one name: somebody else's. The kernel
+ * knows what became of the name by which a file was opened.
+ */
+async function requireStillThere(file: FileHandle, { folder, path }: HeldName): Promise<void> {
+  // Reading a directory waits for an unlink in it that has lowered the count and not yet taken the name.
+  for await (const _ of await opendir(folder.at('.'), { bufferSize: 1 })) break;
+  const now = await readlink(pathOfOpen(file));
+  const isHere = posix.dirname(now) === (await readlink(folder.pathForOthers));
+  if (!isHere || now.endsWith(' (deleted)')) throw changed(path);
 }
 
 /** @throws {AppError} CONFLICT when somebody gave it others since */

@@ -21,6 +21,6 @@ export const directory = defineRuleType({
     }
     const differences = rightsDifferences(wanted, rights, facts, accounts);
     if (differences.length === 0) return COMPLIANT;
-    return { differences, changes: [{ is: 'rights', path: wanted, rights }] };
+    return { differences, changes: [{ is: 'rights', path: wanted, rights, isDirectory: true }] };
   },
 });

@@ -17,6 +17,7 @@ export const fileRights = defineRuleType({
     const rights = rightsOf(wanted, accounts);
     const differences = rightsDifferences(file, rights, facts, accounts);
     if (differences.length === 0) return COMPLIANT;
-    return { differences, changes: [{ is: 'rights', path: file, rights }] };
+    const only = facts.kind === 'directory' && { isDirectory: true };
+    return { differences, changes: [{ is: 'rights', path: file, rights, ...only }] };
   },
 });

@@ -1,0 +1,54 @@
+import * as fs from 'node:fs';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { FilesChange } from '@/agent/compliance/change';
+import { openFile } from '@/agent/compliance/files/file-reader';
+import { holdName } from '@/agent/compliance/files/held-folder';
+import { requireOneName } from '@/agent/compliance/files/require-seen';
+import { directory } from '@/agent/compliance/rule-types/directory';
+import { fileRights } from '@/agent/compliance/rule-types/file-rights';
+import { SmallMachine } from '../small-machine';
+
+// Moments that `npm run lab -- c7` meets by chance, one by one.
+let machine: SmallMachine;
+beforeEach(() => {
+  machine = new SmallMachine();
+  fs.mkdirSync(machine.at('/home'));
+});
+afterEach(() => machine.remove());
+
+test('a hard link that is removed once it was opened does not pass for a file with one name', async () => {
+  fs.linkSync(machine.at('/etc/passwd'), machine.at('/home/mine'));
+  await using held = await holdName(machine.root, '/home/mine');
+  if (held === undefined) throw new Error('/home is missing');
+  await using file = await openFile(held);
+  fs.unlinkSync(machine.at('/home/mine'));
+  await expect(requireOneName(file, held)).rejects.toThrow('changed by somebody else');
+});
+
+test.runIf(process.getuid?.() === 0)(
+  'the program of a user that is given to root does not run as root',
+  async () => {
+    machine.put('/home/tool', '');
+    fs.chownSync(machine.at('/home/tool'), 9, 9);
+    fs.chmodSync(machine.at('/home/tool'), 0o6755);
+    await machine.mend(fileRights, { file: '/home/tool', owner: '0', group: '0' });
+    expect(machine.mode('/home/tool')).toBe(0o755);
+  },
+);
+
+test('a file in the place of a directory does not get its rights', async () => {
+  const { changes } = await machine.inspect(directory, { directory: '/home', permissions: '2775' });
+  fs.rmdirSync(machine.at('/home'));
+  machine.put('/home', '');
+  await expect(machine.writer.apply(changes[0] as FilesChange, '.fresh')).rejects.toThrow(
+    'ENOTDIR',
+  );
+  expect(machine.mode('/home')).toBe(0o644);
+});
+
+test('a change that was made counts as made, whatever became of the directory it was prepared in', async () => {
+  const check = ['mv', machine.at('/home/.fresh'), machine.at('/home/moved')];
+  const change = { is: 'file', path: '/home/a', content: 'new', was: null, rights: {} } as const;
+  await machine.writer.apply({ ...change, check }, '.fresh');
+  expect(machine.text('/home/a')).toBe('new');
+});
