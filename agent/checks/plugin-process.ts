@@ -24,8 +24,8 @@ export type PluginEnd =
 
 /** What is read of each of its outputs; the rest is thrown away. */
 const OUTPUT_BYTES_MAX = 65_536;
-/** Between asking it to end and ending it. */
-const PATIENCE_MS = 1_000;
+/** Between asking it to end and ending it: a second after its time nothing of it is left. */
+const PATIENCE_MS = 500;
 /** What it wrote before its end may still be under way; what it started may hold the pipes open. */
 const DRAIN_MS = 250;
 
@@ -37,8 +37,9 @@ export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginEnd> {
   const [program = '', ...given] = call.words;
   const env = { PATH: call.searchPath, LC_ALL: 'C' } as unknown as NodeJS.ProcessEnv;
   const child = spawn(program, given, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env });
-  const stdout = new BoundedText(child.stdout);
-  const stderr = new BoundedText(child.stderr);
+  const stdout = new BoundedText(child.stdout, 'start');
+  // Why a program failed is what it says last.
+  const stderr = new BoundedText(child.stderr, 'end');
   let isLate = false;
   const end = () => endGroup(child, clock);
   const cancel = clock.after(call.timeoutMs, () => {
@@ -64,24 +65,23 @@ export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginEnd> {
 /** What a program wrote, as far as it is kept. */
 class BoundedText {
   readonly #stream: Readable;
-  readonly #pieces: Buffer[] = [];
   readonly ended: Promise<void>;
-  #sizeBytes = 0;
+  #kept = Buffer.alloc(0);
 
-  constructor(stream: Readable) {
+  constructor(stream: Readable, keeps: 'start' | 'end') {
     this.#stream = stream;
     this.ended = new Promise((resolve) => stream.once('close', () => resolve()));
     stream.on('error', () => undefined);
     stream.on('data', (piece: Buffer) => {
-      const room = OUTPUT_BYTES_MAX - this.#sizeBytes;
-      if (room <= 0) return;
-      this.#pieces.push(piece.subarray(0, room));
-      this.#sizeBytes += Math.min(room, piece.length);
+      if (keeps === 'start' && this.#kept.length === OUTPUT_BYTES_MAX) return;
+      const all = Buffer.concat([this.#kept, piece]);
+      this.#kept =
+        keeps === 'start' ? all.subarray(0, OUTPUT_BYTES_MAX) : all.subarray(-OUTPUT_BYTES_MAX);
     });
   }
 
   text(): string {
-    return Buffer.concat(this.#pieces).toString('utf8');
+    return this.#kept.toString('utf8');
   }
 
   close(): void {

@@ -1,5 +1,5 @@
-import { randomUUID } from 'node:crypto';
-import { mkdir, open } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { PluginEnd } from '../checks/plugin-process';
 
@@ -7,35 +7,47 @@ type RunProgram = (words: readonly string[], timeoutMs: number) => Promise<Plugi
 
 export interface LastingProgramDeps {
   readonly run: RunProgram;
-  /** Where what they say is kept while they run. */
+  /** Where their locks and pipes are while they run. */
   readonly directory: string;
   /** The agent is a service of systemd, which ends all that is in it with the agent. */
   readonly isService: boolean;
 }
 
 /**
- * What it says goes to a file without a name, since a pipe would end it with the agent; and what it
- * makes is for others to read, unlike the agent's own files.
+ * What has to hold without an agent, too. The lock keeps the next agent from starting the same program
+ * beside this one. What it says is handed on, and thrown away once nobody listens: the agent's own pipe
+ * would end it then, and a file could fill the disk. What it makes is for others to read, unlike the
+ * agent's own files. The shell reads none of its words.
  */
-const SCRIPT = 'umask 022; exec >>"$1" 2>&1; rm -f -- "$1"; shift; exec "$@"';
+const SCRIPT = `own=$1; shift
+exec 9>"$own.lock"
+flock -n 9
+if [ $? = 1 ]; then echo 'it still runs, begun by the agent before this one' >&2; exit 75; fi
+rm -f -- "$own.pipe"; mkfifo -- "$own.pipe" || exit
+(exec 9>&- <"$own.pipe" >&2; cat; exec cat >/dev/null) &
+(exec 9>&- >"$own.pipe" 2>&1; umask 022; exec "$@")
+code=$?
+rm -f -- "$own.pipe" "$own.lock"
+exit $code`;
 const SCOPE = ['systemd-run', '--scope', '--quiet', '--collect', '--'];
-const SAID_BYTES_MAX = 65_536;
 
 /**
  * Runs programs that change the machine, each to its end even when the agent ends before: a package
- * manager that is cut off leaves more to mend than it was to mend.
+ * manager that is cut off leaves more to mend than it was to mend. All that they say comes as `stderr`.
  */
 export function lastingPrograms({ run, directory, isService }: LastingProgramDeps): RunProgram {
+  const running = new Map<string, Promise<PluginEnd>>();
   return async (words, timeoutMs) => {
     await mkdir(directory, { recursive: true, mode: 0o700 });
-    const path = join(directory, `said-${randomUUID()}`);
-    await using said = await open(path, 'wx+', 0o600);
-    const started = [...(isService ? SCOPE : []), ...words];
-    const end = await run(['sh', '-c', SCRIPT, 'sh', path, ...started], timeoutMs);
-    if (end.is === 'failed') return end;
-    const { size } = await said.stat();
-    const length = Math.min(size, SAID_BYTES_MAX);
-    const { buffer } = await said.read(Buffer.alloc(length), 0, length, size - length);
-    return { ...end, stderr: buffer.toString('utf8') };
+    const name = createHash('sha256').update(JSON.stringify(words)).digest('hex');
+    // A rule and a generator may want the same reload at once.
+    while (running.has(name)) await running.get(name);
+    // An agent that is still there has ended it by then.
+    const limit = ['timeout', '-s', 'KILL', String(Math.ceil(timeoutMs / 1_000) + 1)];
+    const shell = ['sh', '-c', SCRIPT, 'sh', join(directory, name)];
+    const started = [...(isService ? SCOPE : []), ...limit, ...shell, ...words];
+    const end = run(started, timeoutMs).finally(() => running.delete(name));
+    running.set(name, end);
+    return end;
   };
 }
