@@ -31,6 +31,8 @@ export interface ComplianceDeps extends Omit<RunRulesDeps, 'evaluator'> {
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
   readonly source: RuleSource;
   readonly memory: RuleMemory;
+  /** Files that may change the machine wait for it. */
+  readonly ready?: Promise<void> | undefined;
   /**
    * A file of rules has run.
    * @param events which of them stand otherwise than before @param before the state of the file
@@ -72,12 +74,13 @@ export class Compliance {
   readonly #watch: FileWatch;
   readonly #startedMs: number;
   /** Files that may change the machine run one after another, so that none looks at half a change. */
-  #enforcing: Promise<void> = Promise.resolve();
+  #enforcing: Promise<void>;
   #stopped = false;
 
   constructor(deps: ComplianceDeps) {
     const { clock, random } = deps;
     this.#deps = deps;
+    this.#enforcing = deps.ready ?? Promise.resolve();
     this.#rules = new RunRules(deps);
     this.#startedMs = clock.nowMs();
     this.#schedule = new RunSchedule({ clock, random, run: (id) => void this.#run(id) });

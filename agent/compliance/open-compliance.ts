@@ -82,7 +82,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     fights: new RuleFights({ log, directory, mendsMax: options.limits?.mendsMax }),
     journal: new ChangeJournal(join(directory, 'changes'), { clock, log }),
   });
-  void recover(enforcer, log);
+  const recovered = recover(enforcer, log);
   const { evaluator, nodes = { members: () => [], nodeId: '' } } = options;
   const turn = new FleetTurn({ clock, nodes });
   const keeping = (source: RuleSource, onRun = options.onRun) => {
@@ -90,6 +90,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     const owed = new OwedCommands({ log, path: join(directory, `owed-${source.kind}.json`) });
     return new Compliance({
       ...{ ...options, onRun, source, machine, enforcer, turn, memory, owed, root },
+      ready: recovered,
     });
   };
   return {
