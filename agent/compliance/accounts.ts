@@ -22,10 +22,10 @@ export interface Accounts {
 }
 
 export async function readAccounts(files: FileReader): Promise<Accounts> {
-  const [users = '', groups = ''] = [
-    await files.text('/etc/passwd'),
-    await files.text('/etc/group'),
-  ];
+  const [users = '', groups = ''] = await Promise.all([
+    files.text('/etc/passwd'),
+    files.text('/etc/group'),
+  ]);
   return { users: rowsOf(users, 7).map(userOf), groups: rowsOf(groups, 4).map(groupOf) };
 }
 

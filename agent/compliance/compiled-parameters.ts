@@ -7,6 +7,8 @@ import { Missing } from '@/common/expression/values';
 /** Parameters of a rule, with `{{…}}` in any of their texts. */
 export interface CompiledParameters {
   readonly programs: readonly Program[];
+  /** There is nothing to fill in: they are the same at every run. */
+  readonly isFixed?: boolean;
   /** @returns a missing value when one of the references is; a promise where the machine is asked */
   fill(around: Surroundings): unknown;
 }
@@ -17,10 +19,13 @@ export function compileParameters(value: unknown, language: Language): CompiledP
     const template = createTemplate(value, language);
     return { programs: template.programs, fill: (around) => template.fill(around) };
   }
-  if (value === null || typeof value !== 'object') return { programs: [], fill: () => value };
+  if (value === null || typeof value !== 'object')
+    return { programs: [], isFixed: true, fill: () => value };
   const inner = Object.entries(value).map(
     ([key, each]) => [key, compileParameters(each, language)] as const,
   );
+  const isFixed = inner.every(([, each]) => each.isFixed);
+  if (isFixed) return { programs: [], isFixed, fill: () => value };
   return {
     programs: inner.flatMap(([, each]) => each.programs),
     fill(around) {

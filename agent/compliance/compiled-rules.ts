@@ -41,6 +41,8 @@ export interface CompiledRule {
 export interface CompiledEnvironment extends Pick<RuleEnvironment, 'name' | 'postCommands'> {
   readonly condition: Program | null;
   readonly parameters: CompiledParameters;
+  /** Parameters that are fixed, as their type reads them. */
+  readonly wanted?: unknown;
 }
 
 const VERSION_LENGTH = 12;
@@ -106,7 +108,8 @@ function compileRule(
       // What is filled in is known only when the rule runs, and judged then.
       if (parameters.programs.length === 0) requireForm(file, keys, type, each.parameters);
       const condition = compileCondition(file, [...place, 'if'], each.condition, language);
-      return { name: each.name, postCommands: each.postCommands, condition, parameters };
+      const wanted = parameters.isFixed ? type.parameters.parse(each.parameters) : undefined;
+      return { name: each.name, postCommands: each.postCommands, condition, parameters, wanted };
     }),
   };
 }

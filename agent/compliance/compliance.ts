@@ -234,7 +234,8 @@ export class Compliance {
       if (this.#entries.get(compiled.id) !== entry) return;
       if (!this.#stopped && !auditOnly) this.#watch.follow(compiled.id, new Set(entry.looked));
       const before = entry.report;
-      const results = found.map((outcome, at) => this.#result(compiled, at, outcome, before));
+      const known = new Map(before.rules.map((rule) => [rule.name, rule]));
+      const results = found.map((outcome, at) => this.#result(compiled, at, outcome, known));
       const sinceMs = worstOf(results) === before.state ? before.sinceMs : undefined;
       entry.report = this.#report(compiled, results, sinceMs);
       const events = eventsOf(entry.report, before);
@@ -251,12 +252,12 @@ export class Compliance {
     { rules }: CompiledRules,
     at: number,
     found: RuleOutcome,
-    before: ComplianceReport,
+    before: ReadonlyMap<string, RuleResult>,
   ): RuleResult {
     const { clock } = this.#deps;
     const rule = rules[at];
     const name = rule?.definition.name ?? '';
-    const known = before.rules.find((each) => each.name === name);
+    const known = before.get(name);
     const isEarly = clock.nowMs() - this.#startedMs < WARM_UP_MS;
     if (found.state === 'unknown' && known !== undefined && isEarly) {
       return { ...known, changes: [] };

@@ -29,6 +29,8 @@ export async function withWanted<Found extends RuleOutcome>(
   use: (wanted: WantedRule) => Promise<Found>,
 ): Promise<Found | RuleOutcome> {
   try {
+    const fixed = fixedOf(rule);
+    if (fixed !== undefined) return await use(fixed);
     const around = await surroundingsOfCheck(rule, surroundings);
     const ifRule = await holds(rule.condition, around);
     if (ifRule !== true) return notMeant(ifRule, `${rule.condition?.text} is not true here`);
@@ -40,12 +42,25 @@ export async function withWanted<Found extends RuleOutcome>(
     if (filled instanceof Missing) return outcome('unknown', filled.reason);
     const { postCommands } = environment;
     const { type, version } = rule;
-    return await use({ type, version, postCommands, wanted: wantedOf(type, filled) });
+    return await use({
+      type,
+      version,
+      postCommands,
+      wanted: environment.wanted ?? wantedOf(type, filled),
+    });
   } catch (error) {
     if (error instanceof ExpressionError) return outcome('error', error.sentence);
     if (AppError.is(error)) return outcome('error', error.message);
     throw error;
   }
+}
+
+/** Most rules want the same of every machine at every run, and need no expression. */
+function fixedOf({ type, version, condition, environments }: CompiledRule): WantedRule | undefined {
+  const [first] = environments;
+  if (condition !== null || first?.condition !== null || first.wanted === undefined)
+    return undefined;
+  return { type, version, postCommands: first.postCommands, wanted: first.wanted };
 }
 
 /** The first one that is this machine's; missing when it cannot be told whether one is. */

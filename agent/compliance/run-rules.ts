@@ -40,7 +40,8 @@ export class RunRules {
     const unmeant = await whyUnmeant(loaded, this.#deps.evaluator);
     if (unmeant !== undefined) return rules.map(() => unmeant);
     const found = await this.#keepAll(loaded, isStopped);
-    return isStopped() ? found : this.#settle(loaded, found);
+    const isFixed = found.some(({ state }) => state === 'fixed');
+    return isStopped() || !isFixed ? found : this.#settle(loaded, found);
   }
 
   async #keepAll(loaded: LoadedRules, isStopped: () => boolean): Promise<RuleOutcome[]> {

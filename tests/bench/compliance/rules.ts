@@ -60,8 +60,8 @@ process.stdout.write(JSON.stringify(tookMs));
 
 function look() {
 for (const file of ${JSON.stringify(FILES)}) {
-  const { mode, uid, gid } = lstatSync(file);
-  if (((mode & 0o777) !== 0o640 || uid || gid) && mode === 'enforce') chmodSync(file, 0o640);
+  const { mode: bits, uid, gid } = lstatSync(file);
+  if (((bits & 0o777) !== 0o640 || uid || gid) && mode === 'enforce') chmodSync(file, 0o640);
 }
 const status = readFileSync('/var/lib/dpkg/status', 'latin1').split('\\n\\n');
 const installed = new Set(status.filter((each) => each.includes('ok installed')).map((each) => /^Package: (.*)/.exec(each)?.[1]));
