@@ -1,0 +1,123 @@
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { RULE_TYPE_NAMES } from '@/agent/compliance/rule-types';
+import type { RuleResult } from '@/common/domain/compliance';
+import { buildRuleKeeper } from './support/build-rule-keeper';
+import { canRunHosts } from './support/can-run-hosts';
+import { makingRules, type Rules, UNMAKING_RULES } from './support/converging-rules';
+import { startHost, type TestHost } from './support/host';
+import { type Network, openNetwork } from './support/network';
+import { PackageArchive } from './support/package-archive';
+import { must, run } from './support/run';
+
+/** git and exportfs are only unpacked: installed, they would bring Perl and Python. */
+const INSTALL = `set -e
+export DEBIAN_FRONTEND=noninteractive
+printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d
+apt-get update
+apt-get install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io sudo openssh-server nftables kmod libxml2
+cd /tmp; apt-get download git nfs-kernel-server
+for file in *.deb; do dpkg-deb --fsys-tarfile "$file" | tar -x --keep-directory-symlink -C /; done
+rm /usr/sbin/policy-rc.d`;
+
+const PREPARE = `: >/etc/apt/sources.list
+systemctl daemon-reload
+mount --bind /proc/sys/net /proc/sys/net; mount -o remount,bind,rw /proc/sys/net
+mkdir -p /var/lib/keeper/owner /var/lib/nfs; touch /var/lib/nfs/etab
+echo '{enforce: ["*"], files: [/], exec: [touch, rm]}' >/var/lib/keeper/owner/ceiling.yaml
+echo 'nas:/srv /media nfs noauto 0 0' >>/etc/fstab
+nft 'add table inet filter; add chain inet filter input'
+tar -cf /srv/site.tar -C /etc skel
+cp -r /etc/skel /srv/origin; cd /srv/origin; git init -q -b main; git add .
+git -c user.name=a -c user.email=a@example.org commit -qm one`;
+
+/** By other eyes than those of the rules. A file that is written anew, even the same, has another ctime. */
+const STATE = `find /etc /opt /home /var/lib/dpkg /var/lib/apt /var/lib/nfs -printf '%p %i %C@\\n'
+nft --handle list ruleset; ip route; ip -6 route show root fd00::/8; grep ' /mnt ' /proc/1/mountinfo || :
+sysctl net.ipv4.ip_local_port_range; systemctl show -p InvocationID ssh nightly.timer`;
+
+test('no type of rule is left out', () => {
+  const rules = makingRules({ key: '', url: '', sha256: '', commit: '', gateway: '' });
+  expect(new Set(rules.map(([type]) => type))).toEqual(new Set(RULE_TYPE_NAMES));
+});
+
+let network: Network;
+let host: TestHost;
+
+async function sh(script: string): Promise<string> {
+  const { code, output } = await host.sh(`set -e\n${script}`);
+  expect(code, output).toBe(0);
+  return output;
+}
+
+/** By a new agent each time. @returns a line for each rule */
+async function keep(rules: Rules, mode = 'enforce'): Promise<string[]> {
+  const file = { summary: 'x', mode, rules: rules.map(([type, wanted]) => ({ [type]: wanted })) };
+  writeFileSync(join(host.root, 'srv/rules.yaml'), JSON.stringify(file));
+  const said = await sh('node /srv/keep-rules.mjs / /var/lib/keeper "$(cat /srv/rules.yaml)"');
+  return (JSON.parse(said) as RuleResult[]).map(({ type, state, changes, reason }) =>
+    `${type} ${state}${changes.length > 0 ? ' by changes' : ''} ${reason}`.trim(),
+  );
+}
+
+async function converges(rules: Rules): Promise<void> {
+  const before = await sh(STATE);
+  const first = (type: string) => (type === 'file-integrity' ? 'compliant' : 'fixed by changes');
+  expect(await keep(rules)).toEqual(rules.map(([type]) => `${type} ${first(type)}`));
+  const mended = await sh(STATE);
+  expect(mended).not.toBe(before);
+  expect(await keep(rules)).toEqual(rules.map(([type]) => `${type} compliant`));
+  expect(await sh(STATE)).toBe(mended);
+}
+
+describe.skipIf(!canRunHosts)('on a Debian that systemd has booted', () => {
+  const tar = () => readFileSync(join(host.root, 'srv/site.tar'));
+  const web = createServer((_, response) => response.end(tar()));
+  let rules: Rules;
+
+  beforeAll(async () => {
+    network = await openNetwork(239);
+    host = await startHost({ network, name: 'converging' });
+    // From outside: the host has no way to Debian's archive.
+    await must('chroot', host.root, 'sh', '-c', INSTALL);
+    await sh(PREPARE);
+    await buildRuleKeeper(join(host.root, 'srv'));
+    const archive = await PackageArchive.open(join(host.root, 'srv/site'), join(host.root, 'gpg'));
+    await archive.publish('site-tool', '1.0');
+    await once(web.listen(0, network.address), 'listening');
+    rules = makingRules({
+      key: await archive.key(),
+      url: `http://${network.address}:${(web.address() as AddressInfo).port}/site.tar`,
+      sha256: createHash('sha256').update(tar()).digest('hex'),
+      commit: (await sh('git -C /srv/origin rev-parse HEAD')).trim(),
+      gateway: network.address,
+    });
+  });
+  afterAll(async () => {
+    web.close();
+    if (host) await run('gpgconf', ['--homedir', join(host.root, 'gpg'), '--kill', 'all']);
+    await host?.[Symbol.asyncDispose]();
+    await network?.[Symbol.asyncDispose]();
+  });
+
+  test('every type of rule mends in one run, and a second one changes nothing', async () => {
+    await converges(rules);
+    expect(await sh('sshd -T')).toContain('maxauthtries 4');
+    expect(await sh('sudo -l -U web')).toContain('NOPASSWD: /usr/bin/true');
+  });
+
+  test('an audit of what differs leaves all as it is', async () => {
+    const before = await sh(STATE);
+    expect(await keep(UNMAKING_RULES, 'audit')).toEqual(
+      UNMAKING_RULES.map(([type]) => `${type} drifted`),
+    );
+    expect(await sh(STATE)).toBe(before);
+  });
+
+  test('what rules take away again is gone in one run, too', () => converges(UNMAKING_RULES));
+});
