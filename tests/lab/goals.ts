@@ -14,6 +14,8 @@ import { lacksLoopDisk } from './loop-disk';
 import type { Namespace } from './own-namespace';
 import { runPageTruth } from './page-truth';
 import { runReplayedGossip } from './replayed-gossip';
+import { lacksCutEdits, runCutEdits } from './rules/cut-edits';
+import { runLinkRaces } from './rules/link-races';
 import { runServerFullDisk } from './server-full-disk';
 import { runServerPowerCuts } from './server-power-cuts';
 import { runStoppedServer } from './stopped-server';
@@ -201,6 +203,17 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         tries: numberOf('tries', 20_000),
         addresses: numberOf('addresses', 500),
       }),
+  },
+  c6: {
+    summary: 'a kill and a power cut at each system call of an edit',
+    own: 'mounts',
+    lacks: lacksCutEdits,
+    run: (options, numberOf) => runCutEdits({ ...options, kills: numberOf('kills', 10_000) }),
+  },
+  c7: {
+    summary: 'a user swaps directories, links and pipes under the hands of root',
+    lacks: () => (process.getuid?.() === 0 ? undefined : 'needs root to be two users'),
+    run: (options, numberOf) => runLinkRaces({ ...options, holdMs: numberOf('hold', 60) * 1_000 }),
   },
   s7: {
     summary: 'expressions that want out, or want a machine busy',

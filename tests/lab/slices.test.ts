@@ -34,6 +34,8 @@ const SLICES: readonly (readonly [goal: string, promise: string, words: readonly
   ],
   ['gossip', 'agents agree again after a bad network', ['--agents', '8', '--hold', '25']],
   ['push', 'a bad change ends with its first wave, and is undone', ['--agents', '3']],
+  ['c6', 'an edit that is cut off leaves a whole file', ['--kills', '8']],
+  ['c7', 'no user leads root to another file', ['--hold', '0.5']],
   ['g9', 'what was said is of no use to who wrote it down', ['--hold', '5', '--life', '1']],
   ['d4-agent', 'agents live on with a full disk', ['--hold', '6', ...SMALL]],
 ];
