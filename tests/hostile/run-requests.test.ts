@@ -1,0 +1,146 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { AnswerQuestions } from '@/agent/questions/answer-questions';
+import { ruleAnswerers } from '@/agent/questions/rule-answerers';
+import type { Role } from '@/common/domain/user';
+import { ComplianceRig } from '../agent/compliance/compliance-rig';
+import { signedIn } from '../server/auth/browser';
+import { startTestAgent, type TestAgent } from '../server/ingest/test-agent';
+import { apiToken } from '../support/api-token';
+import { startTestServer, type TestServer } from '../support/test-server';
+import { chance, SEED, TIMES } from './support/chance';
+
+type Credentials = Record<string, string>;
+
+let server: TestServer;
+let agent: TestAgent;
+let rig: ComplianceRig;
+let mender: Credentials;
+/** Questions that reached the node. */
+let heard = 0;
+let afterAnswer = () => {};
+let people = 0;
+
+const GRANT = `UPDATE "User" SET grants = '{enforce}' WHERE id = $1`;
+/** What makes a session worthless that would have done. */
+const ENDS = [
+  `UPDATE "User" SET grants = '{exec}' WHERE id = $1`,
+  `UPDATE "User" SET role = 'viewer' WHERE id = $1`,
+  `UPDATE "User" SET "disabledAt" = now() WHERE id = $1`,
+  `UPDATE "Session" SET "provenAt" = now() - interval '301 seconds' WHERE "userId" = $1`,
+  `UPDATE "Session" SET "expiresAt" = now() - interval '1 second' WHERE "userId" = $1`,
+  `DELETE FROM "Session" WHERE "userId" = $1`,
+];
+
+async function session(role: Role, ...changes: string[]): Promise<Credentials> {
+  await server.database.query('DELETE FROM "LoginTry"');
+  const { user, browser } = await signedIn(server, `P${people++}`, role);
+  for (const change of changes) await server.database.query(change, [user.id]);
+  return { cookie: browser.cookie };
+}
+
+/** @returns the status of HTTP */
+async function ask(credentials: Credentials, rules: string, nodeId = agent.nodeId) {
+  const answer = await fetch(`${server.url}/api/trpc/compliance.enforce`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', origin: server.url, ...credentials },
+    body: JSON.stringify({ json: { nodeId, rules } }),
+  });
+  await answer.text();
+  return answer.status;
+}
+
+/** Its command writes a line each time that it runs. */
+const counting = (name: string, shell = 'sh', creates = name) => `summary: x
+mode: enforce
+rule:
+  command: {run: [${shell}, -c, "echo ran >>${rig.machine.at(name)}"], creates: /${creates}}
+`;
+
+const listens = () => agent.until('it listens', async () => (await ask(mender, 'kept')) === 200);
+
+beforeAll(async () => {
+  server = await startTestServer();
+  agent = await startTestAgent(server);
+  rig = new ComplianceRig('enforce: [command]\nexec: [sh]\n');
+  rig.load({
+    kept: counting('kept', 'sh', 'etc'),
+    wanted: counting('wanted'),
+    replayed: counting('replayed'),
+    unlisted: counting('unlisted', '/bin/sh'),
+    unguarded: counting('unguarded', 'sh', 'never'),
+  });
+  const { clock, log } = rig;
+  const answerers = ruleAnswerers(rig.open);
+  const questions = new AnswerQuestions({ answerers, answers: 'all', clock, log });
+  agent.uplink.onQuestion((asked) => {
+    heard += 1;
+    return questions.answer(asked).finally(afterAnswer);
+  });
+  mender = await session('operator', GRANT);
+  await listens();
+});
+afterAll(async () => {
+  await agent?.[Symbol.asyncDispose]();
+  await server?.[Symbol.asyncDispose]();
+  await rig?.stop();
+});
+
+test(`no request that is forged, expired or of the wrong person reaches a node (seed ${SEED})`, {
+  timeout: 60_000 * TIMES,
+}, async () => {
+  const luck = chance();
+  const known: Credentials[] = [
+    {},
+    await session('admin'),
+    { authorization: `Bearer ${await apiToken(server, ['*:read', '*:write'])}` },
+    { ...mender, origin: 'https://elsewhere.example.org' },
+  ];
+  for (const end of ENDS) known.push(await session('operator', GRANT, end));
+  const { cookie = '' } = mender;
+  const forged = () => [
+    { cookie: cookie.replace(/=\w{16}/, `=${luck.bytes(8).toString('hex')}`) },
+    {
+      cookie: cookie.replace(
+        /(=\w+\.)[^;]+/,
+        `$1${encodeURIComponent(luck.bytes(32).toString('base64'))}`,
+      ),
+    },
+    { authorization: `Bearer ${luck.bytes(32).toString('hex')}` },
+  ];
+  const before = heard;
+  for (let round = 0; round < 10 * TIMES; round += 1) {
+    const statuses = await Promise.all([...known, ...forged()].map((each) => ask(each, 'wanted')));
+    expect(statuses.filter((status) => ![401, 403, 429].includes(status))).toEqual([]);
+  }
+  expect([heard, rig.machine.text('/wanted')]).toEqual([before, undefined]);
+  await ask(mender, 'wanted');
+  expect(rig.machine.text('/wanted')).toBe('ran\n');
+});
+
+test('a request that is sent again, at once or later, runs its command once', async () => {
+  await Promise.all(Array.from({ length: 8 }, () => ask(mender, 'replayed')));
+  expect(await ask(mender, 'replayed')).toBe(200);
+  expect(rig.machine.text('/replayed')).toBe('ran\n');
+});
+
+test('a request for another node does not reach this one', async () => {
+  await using other = await startTestAgent(server, 'other');
+  const answer = { is: 'json', json: '[]' } as const;
+  other.uplink.onQuestion(async (asked) => ({ id: (asked as { id: string }).id, answer }));
+  const before = heard;
+  await other.until('it answers', async () => (await ask(mender, 'kept', other.nodeId)) === 200);
+  expect(heard).toBe(before);
+});
+
+test('nobody can have a command run that the owner of the machine did not name', async () => {
+  expect(await ask(mender, 'unlisted')).toBe(200);
+  expect(rig.machine.text('/unlisted')).toBeUndefined();
+});
+
+test('a request whose answer is lost is not put to the node again', async () => {
+  afterAnswer = () => agent.cut();
+  expect(await ask(mender, 'unguarded')).not.toBe(200);
+  afterAnswer = () => {};
+  await listens();
+  expect(rig.machine.text('/unguarded')).toBe('ran\n');
+});
