@@ -8,7 +8,7 @@ import { LoopDisk, lacksLoopDisk } from '../loop-disk';
 import { EDIT, faultsOf, isEdited, layOut, leftIn } from './edited-machine';
 
 interface CutEditsOptions extends GoalOptions {
-  /** So many of the calls, by chance. */
+  /** So many of the calls, by chance, those first that change something. */
   readonly kills: number;
 }
 
@@ -17,6 +17,7 @@ interface Call {
   readonly thread: 'main' | 'files';
   readonly name: string;
   readonly number: number;
+  readonly changes: boolean;
 }
 
 interface Bench {
@@ -28,6 +29,10 @@ interface Bench {
 
 /** Of memory and of waiting: how many there are is chance, and no file knows of them. */
 const IDLE = /^(?:mmap|epoll_|kill|read\(\d+<anon_inode)/;
+
+/** Between two of these a kill leaves the same on the disk, wherever it comes. */
+const CHANGES =
+  /^(?:open.*O_CREAT|p?write\w*\(\d+<\/|mkdir|rmdir|rename|unlink|f?ch(?:mod|own)|f\w*sync|clone|v?fork)/;
 
 export function lacksCutEdits(): string | undefined {
   return lacksLoopDisk() ?? (existsSync('/usr/bin/strace') ? undefined : 'needs strace');
@@ -42,12 +47,15 @@ export async function runCutEdits(options: CutEditsOptions): Promise<Finding[]> 
   mount(disk);
   try {
     const calls = [...(await callsOf('main', bench)), ...(await callsOf('files', bench))];
-    const all = calls.length;
+    calls.sort((one, other) => Number(other.changes) - Number(one.changes));
+    const changing = () => calls.filter(({ changes }) => changes).length;
+    const [all, allChanging] = [calls.length, changing()];
     await cutPower(disk);
     const lost = isEdited(bench.root) ? 0 : 1;
     const seen = { old: 0, new: 0, ended: 0, faults: 0 };
     while (calls.length > Math.max(0, all - options.kills) && !options.isOver()) {
-      const [call] = calls.splice(Math.floor(random.next() * calls.length), 1) as [Call];
+      const among = changing() || calls.length;
+      const [call] = calls.splice(Math.floor(random.next() * among), 1) as [Call];
       const { found, faults } = await cutAt(call, bench);
       if (calls.length % 25 === 0) say(`${calls.length} calls are left`);
       seen[found] += 1;
@@ -57,6 +65,7 @@ export async function runCutEdits(options: CutEditsOptions): Promise<Finding[]> 
     const figure = `${seen.old} with the old file, ${seen.new} with the new`;
     return [
       noted('system calls', `${all - calls.length} of ${all}; ${seen.ended} did not come again`),
+      noted('of those that change something', `${allChanging - changing()} of ${allChanging}`),
       { what: 'kills', figure, threshold: 'some', met: seen.old + seen.new > 0 },
       none('faults after a kill, a power cut or the next start', seen.faults),
       none('finished edits that a power cut took', lost),
@@ -97,7 +106,7 @@ async function callsOf(thread: Call['thread'], bench: Bench): Promise<Call[]> {
     const name = line.slice(0, line.indexOf('('));
     const number = (counts.get(name) ?? 0) + 1;
     counts.set(name, number);
-    return IDLE.test(line) ? [] : [{ thread, name, number }];
+    return IDLE.test(line) ? [] : [{ thread, name, number, changes: CHANGES.test(line) }];
   });
 }
 
