@@ -9,6 +9,7 @@ import { createCluster } from './cluster/create-cluster';
 import { collectorDetail } from './collectors/collector-detail';
 import { countStates } from './collectors/count-states';
 import { CollectorRunner } from './collectors/runner';
+import { FleetOrders } from './compliance/fleet/fleet-orders';
 import { configurationFacts } from './config/configuration-facts';
 import type { NodeGroups } from './detection/node-groups';
 import { openNodeGroups } from './detection/open-node-groups';
@@ -29,9 +30,6 @@ import { Reactions } from './reactions';
 import { createTelling } from './telling/create-telling';
 import { MembershipTeller } from './telling/membership-teller';
 import type { Telling } from './telling/telling';
-
-/** Where programs are, for an agent that was started without a word about it. */
-const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin';
 
 /** The agent of one machine: runs the collectors, reports what they find, does as it is asked. */
 export class Agent {
@@ -249,7 +247,8 @@ export class Agent {
       evaluator: this.#evaluators.own,
       collectorState: (name) => (runner.has(name) ? runner.report(name).state : undefined),
       dataDirectory: config.dataDirectory,
-      searchPath: variables.PATH ?? DEFAULT_PATH,
+      searchPath: variables.PATH,
+      fleet: new FleetOrders(this.#deps, this),
       nodes: knownNodes(this.cluster, uplink.nodeId, clock),
       told: {
         checkChanged: (report, events) => {

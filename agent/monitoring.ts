@@ -10,6 +10,7 @@ import { CheckRunner } from './checks/check-runner';
 import { CheckStore } from './checks/check-store';
 import type { MonitoringSink, ReportSink } from './collectors/report-sink';
 import type { Compliance } from './compliance/compliance';
+import type { FleetOrders } from './compliance/fleet/fleet-orders';
 import { type OpenCompliance, openCompliance } from './compliance/open-compliance';
 import { undoRevision } from './compliance/undo-revision';
 import { Detection } from './detection/detection';
@@ -33,7 +34,8 @@ export interface MonitoringDeps {
   /** Where the machine's owner says what may be changed; `/etc/opsbro`. */
   readonly ownerDirectory?: string | undefined;
   /** `PATH` of the programs that checks run. */
-  readonly searchPath: string;
+  readonly searchPath: string | undefined;
+  readonly fleet: FleetOrders;
   /** Whom generators write of. */
   readonly nodes: KnownNodes;
   readonly told: MonitoringListener;
@@ -52,6 +54,9 @@ export interface MonitoringListener {
   rulesRan(events: readonly RuleEvent[]): void;
 }
 
+/** Where programs are, for an agent that was started without a word about it. */
+const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin';
+
 /**
  * What is made of the data of collectors: groups of the node, states of its checks, health of its
  * roles, and whether the machine is as its rules want it.
@@ -63,19 +68,21 @@ export class Monitoring {
   readonly compliance: Compliance;
   readonly generators: Compliance;
   /** What changes the machine for its rules, and stops them. */
-  readonly enforcement: Pick<OpenCompliance, 'enforcer' | 'machine' | 'turn' | 'pause'>;
+  readonly enforcement: Pick<OpenCompliance, 'enforcer' | 'machine' | 'turn' | 'pause' | 'waivers'>;
   readonly #groups: NodeGroups;
   readonly #nodes: KnownNodes;
   readonly #told: MonitoringListener;
   readonly #clock: Clock;
+  readonly #fleet: FleetOrders;
 
   constructor(deps: MonitoringDeps) {
-    const { clock, random, log, evaluator, groups, told } = deps;
+    const { clock, random, log, evaluator, groups, told, fleet, searchPath = DEFAULT_PATH } = deps;
     const ofChecks = log.part('checks');
     this.#groups = groups;
     this.#nodes = deps.nodes;
     this.#told = told;
     this.#clock = clock;
+    this.#fleet = fleet;
     this.checks = new CheckRunner({
       clock,
       random,
@@ -84,7 +91,7 @@ export class Monitoring {
       groups: () => groups.names(),
       sink: deps.sink,
       store: new CheckStore(join(deps.dataDirectory, 'checks.json'), ofChecks),
-      searchPath: deps.searchPath,
+      searchPath,
       onChange: (report, events) => {
         told.checkChanged(report, events);
         if (events.length > 0) this.roles.look();
@@ -110,10 +117,9 @@ export class Monitoring {
     });
     const ofRules = log.part('compliance');
     const { compliance, generators, ...enforcement } = openCompliance({
-      ...{ clock, random, evaluator, log: ofRules },
+      ...{ clock, random, evaluator, fleet, searchPath, log: ofRules },
       dataDirectory: deps.dataDirectory,
       ownerDirectory: deps.ownerDirectory,
-      searchPath: deps.searchPath,
       nodes: deps.nodes,
       onRun: (report, events, before) => {
         told.rulesRan(events);
@@ -157,6 +163,7 @@ export class Monitoring {
 
   start(): void {
     this.checks.start();
+    this.#fleet.start();
   }
 
   /** Writes down what shall outlive the agent. */
@@ -165,6 +172,7 @@ export class Monitoring {
     this.roles.stop();
     void this.compliance.stop();
     void this.generators.stop();
+    this.#fleet.stop();
     this.checks.stop();
     this.#groups.stop();
   }

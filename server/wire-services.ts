@@ -11,6 +11,7 @@ import { type BackupConfig, openBackupPart } from './backups/backup-part';
 import { createCheckStore } from './checks/check-store';
 import { createCollectorService } from './collectors/collector-service';
 import { createCollectorStore } from './collectors/collector-store';
+import { AgentEnforcement, type AgentEnforcementDeps } from './compliance/agent-enforcement';
 import { expireRuleEvents, RULE_EVENTS_KEPT_MS } from './compliance/rule-event-store';
 import { recordScores } from './compliance/score-store';
 import type { Database } from './db/database';
@@ -126,9 +127,12 @@ function createHealth(deps: WireDeps, { backupPart, samplePart, ...parts }: Heal
   });
 }
 
-/** What agents are told, each on a way of its own: zones, alerts, packs. */
+/** What agents are told, each on a way of its own: zones, alerts, packs, what not to change. */
 async function openToldParts(
-  deps: ZonePartDeps & AlertingPartDeps & Parameters<typeof openRevisionPart>[0],
+  deps: ZonePartDeps &
+    AgentEnforcementDeps &
+    AlertingPartDeps &
+    Parameters<typeof openRevisionPart>[0],
 ) {
   const { log } = deps;
   const zonePart = await openZonePart({ ...deps, log: log.part('zones') });
@@ -138,6 +142,7 @@ async function openToldParts(
     zones: zonePart.agents,
     agentAlerts: alerting.agents,
     packs: revisionPart.agents,
+    enforcement: new AgentEnforcement(deps),
   };
   const services = { ...zonePart.services, ...alerting.services, ...revisionPart.services };
   return { zonePart, alerting, revisionPart, doors, services };

@@ -14,7 +14,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
 
 /** The one upward arrow: a tRPC client needs the type of the router that it calls. */
 const MAY_IMPORT_TYPE: Record<string, string> = {
-  'agent/uplink/server-link.ts': 'server/ingest/agent-router',
+  'agent/uplink/connection.ts': 'server/ingest/agent-router',
 };
 
 /** Versions come from the package itself. */

@@ -4,7 +4,6 @@ import {
   type PlannedRule,
   type RuleEvent,
   type RuleResult,
-  ruleNote,
   WAITS_FOR_TURN,
   worstState,
 } from '@/common/domain/compliance';
@@ -22,6 +21,7 @@ import { FileWatch } from './file-watch';
 import type { RuleOutcome } from './keep-rule';
 import type { LoadedRules } from './loaded-rules';
 import { planRules } from './plan-rules';
+import { eventsOf } from './rule-events';
 import type { RuleMemory } from './rule-memory';
 import { RunRules, type RunRulesDeps } from './run-rules';
 
@@ -122,6 +122,15 @@ export class Compliance {
   /** A collector has fresh data, or none any more. */
   collectorRan(name: string): void {
     this.#schedule.collectorRan(name);
+  }
+
+  /** What holds changes back is another: files with something left to mend run again. */
+  retry(): void {
+    for (const { id, mode, state } of this.reports()) {
+      const isLeft = state === 'drifted' || state === 'error' || this.#running.has(id);
+      const again = () => this.#schedule.runWithin(id, 0);
+      if (mode === 'enforce' && isLeft) void Promise.resolve(this.#running.get(id)).then(again);
+    }
   }
 
   reports(): readonly ComplianceReport[] {
@@ -283,15 +292,4 @@ export class Compliance {
 
 function worstOf(rules: readonly RuleResult[]): ComplianceState {
   return rules.length === 0 ? 'pending' : worstState(rules.map(({ state }) => state));
-}
-
-/** That rules were found as they shall be for the first time is no event. */
-function eventsOf({ id, rules }: ComplianceReport, before: ComplianceReport): RuleEvent[] {
-  return rules.flatMap((rule) => {
-    const from = before.rules.find(({ name }) => name === rule.name)?.state ?? 'pending';
-    const isFirst = from === 'pending' && ['compliant', 'not-eligible'].includes(rule.state);
-    if ((rule.state === from || isFirst) && rule.changes.length === 0) return [];
-    const { name, state: to, atMs, changes } = rule;
-    return [{ rules: id, rule: name, atMs, from, to, text: ruleNote(rule), changes }];
-  });
 }

@@ -17,6 +17,8 @@ export interface Keeping {
   /** The file of rules with the rule's name, for whoever asks what changed something. */
   readonly author: string;
   readonly mode: ComplianceMode;
+  /** Why it is an audit, though its file says otherwise. */
+  readonly waiver?: string | undefined;
   readonly machine: RunView;
   /** Not touched in an audit. */
   readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran'>;
@@ -36,7 +38,7 @@ const OWED = 'a command after its last change has yet to run, and these rules on
 
 /** Looks and, in the mode `enforce`, mends what it may. @throws {AppError} when it cannot look */
 export async function keepRule(rule: WantedRule, keeping: Keeping): Promise<RuleOutcome> {
-  const { mode, owed, author } = keeping;
+  const { mode, owed, author, waiver } = keeping;
   const finding = await inspect(rule, keeping);
   if (finding.differences.length === 0) {
     if (mode !== 'audit') keeping.enforcer.ran(authorOf(rule, author), []);
@@ -45,7 +47,7 @@ export async function keepRule(rule: WantedRule, keeping: Keeping): Promise<Rule
     return enforced(finding, (changes) => runOwed(rule, keeping, changes));
   }
   if (mode === 'audit' || finding.changes.length === 0) {
-    return { ...outcome('drifted', finding.remark), differences: finding.differences };
+    return { ...outcome('drifted', waiver ?? finding.remark), differences: finding.differences };
   }
   return enforced(finding, (changes) => mend(rule, finding, keeping, changes));
 }

@@ -16,21 +16,28 @@ export interface LoadedRules {
   readonly looked: Set<string>;
 }
 
+/** Why a rule of a file is not enforced, as a sentence; `undefined` unless it is waived. */
+export type WaiverOf = (rules: string, rule: string) => string | undefined;
+
 interface AroundDeps {
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
   /** Nothing is enforced, whatever files say. */
   readonly auditOnly?: boolean;
+  readonly waiverOf?: WaiverOf;
 }
 
 /** What a rule of the file runs with. */
 export function aroundRule(
   { compiled, parameters }: LoadedRules,
   { definition }: CompiledRule,
-  { evaluator, auditOnly = false }: AroundDeps,
+  { evaluator, auditOnly = false, waiverOf }: AroundDeps,
 ) {
+  const isAudit = auditOnly || compiled.definition.mode === 'audit';
+  const waiver = isAudit ? undefined : waiverOf?.(compiled.id, definition.name);
   return {
     author: `${compiled.id}: ${definition.name}`,
-    mode: auditOnly ? ('audit' as const) : compiled.definition.mode,
+    mode: isAudit || waiver !== undefined ? ('audit' as const) : ('enforce' as const),
+    waiver,
     surroundings: (variables: RootScope) => evaluator.surroundings({ parameters, variables }),
   };
 }

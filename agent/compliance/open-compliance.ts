@@ -14,8 +14,10 @@ import { compileRules } from './compiled-rules';
 import { Compliance, type ComplianceDeps, type RuleSource } from './compliance';
 import { Enforcer } from './enforcer';
 import { FileWriter } from './files/file-writer';
+import type { FleetOrders } from './fleet/fleet-orders';
 import { FleetTurn } from './fleet-turn';
 import { lastingPrograms } from './lasting-program';
+import type { WaiverOf } from './loaded-rules';
 import { createMachineView, type MachineView } from './machine-view';
 import { OwedCommands } from './owed-commands';
 import { confinementRefusal, findOwnService } from './own-service';
@@ -28,6 +30,8 @@ export interface ComplianceOptions
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
   /** Whom generators write of; nobody where it is left out. */
   readonly nodes?: KnownNodes;
+  /** What a server says not to change; nothing where it is left out. */
+  readonly fleet?: Pick<FleetOrders, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
   readonly dataDirectory: string;
   /** How much may be changed at a time, and how often; see `ChangeBudget` and `RuleFights`. */
   readonly limits?: BudgetLimits & Pick<RuleFightsDeps, 'mendsMax'>;
@@ -47,6 +51,7 @@ export interface OpenCompliance {
   readonly machine: MachineView;
   readonly turn: FleetTurn;
   readonly pause: PauseSwitch;
+  readonly waivers: Readonly<Record<RuleSource['kind'], WaiverOf>>;
 }
 
 /** `cp` of attributes, without any content. */
@@ -55,16 +60,65 @@ const COPY_MS = 10_000;
 /** Compliance on the machine that this process runs on. */
 export function openCompliance(options: ComplianceOptions): OpenCompliance {
   const { clock, log, dataDirectory, searchPath, root = '/' } = options;
-  const { ownerDirectory = OWNER_DIRECTORY } = options;
+  const { fleet, ownerDirectory = OWNER_DIRECTORY } = options;
   const directory = join(dataDirectory, 'compliance');
   const run = programRunner(clock, searchPath);
   const machine = createMachineView({ root, run });
   const pause = new PauseSwitch({
     path: join(directory, 'paused'),
     forcePath: join(ownerDirectory, 'force-audit'),
+    fleet: () => fleet?.pause(),
   });
+  const enforcer = createEnforcer(options, { directory, machine, pause, run });
+  const recovered = recover(enforcer, log);
+  const { evaluator, nodes = { members: () => [], nodeId: '' } } = options;
+  const turn = new FleetTurn({ clock, nodes });
+  const waivers: OpenCompliance['waivers'] = {
+    compliance: (rules, rule) => fleet?.waiver(rules, rule),
+    generators: (rules, rule) => fleet?.waiver(toldGenerator(rules), rule),
+  };
+  const keeping = (source: RuleSource, onRun = options.onRun) => {
+    const memory = new RuleMemory({ clock, log, path: join(dataDirectory, `${source.kind}.json`) });
+    const owed = new OwedCommands({ log, path: join(directory, `owed-${source.kind}.json`) });
+    const keeper = new Compliance({
+      ...{ ...options, onRun, source, machine, enforcer, turn, memory, owed, root },
+      waiverOf: waivers[source.kind],
+      ready: recovered.then(() => fleet?.ready),
+    });
+    fleet?.onChange(() => keeper.retry());
+    return keeper;
+  };
+  return {
+    compliance: keeping({
+      kind: 'compliance',
+      compile: (file) => compileRules(file, evaluator.language),
+    }),
+    generators: keeping(
+      {
+        kind: 'generators',
+        compile: (file, pack) => compileGenerator(file, pack, evaluator.language, nodes),
+      },
+      (report, events, before) => {
+        const told = events.map((event) => ({ ...event, rules: toldGenerator(event.rules) }));
+        options.onRun(report, told, before);
+      },
+    ),
+    ...{ enforcer, machine, turn, pause, waivers },
+  };
+}
+
+interface EnforcerParts extends Pick<OpenCompliance, 'machine' | 'pause'> {
+  readonly directory: string;
+  readonly run: ReturnType<typeof programRunner>;
+}
+
+function createEnforcer(
+  options: ComplianceOptions,
+  { directory, machine, pause, run }: EnforcerParts,
+): Enforcer {
+  const { clock, log, root = '/', ownerDirectory = OWNER_DIRECTORY } = options;
   const service = findOwnService();
-  const enforcer = new Enforcer({
+  return new Enforcer({
     clock,
     log,
     files: machine.files,
@@ -82,34 +136,6 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     fights: new RuleFights({ log, directory, mendsMax: options.limits?.mendsMax }),
     journal: new ChangeJournal(join(directory, 'changes'), { clock, log }),
   });
-  const recovered = recover(enforcer, log);
-  const { evaluator, nodes = { members: () => [], nodeId: '' } } = options;
-  const turn = new FleetTurn({ clock, nodes });
-  const keeping = (source: RuleSource, onRun = options.onRun) => {
-    const memory = new RuleMemory({ clock, log, path: join(dataDirectory, `${source.kind}.json`) });
-    const owed = new OwedCommands({ log, path: join(directory, `owed-${source.kind}.json`) });
-    return new Compliance({
-      ...{ ...options, onRun, source, machine, enforcer, turn, memory, owed, root },
-      ready: recovered,
-    });
-  };
-  return {
-    compliance: keeping({
-      kind: 'compliance',
-      compile: (file) => compileRules(file, evaluator.language),
-    }),
-    generators: keeping(
-      {
-        kind: 'generators',
-        compile: (file, pack) => compileGenerator(file, pack, evaluator.language, nodes),
-      },
-      (report, events, before) => {
-        const told = events.map((event) => ({ ...event, rules: toldGenerator(event.rules) }));
-        options.onRun(report, told, before);
-      },
-    ),
-    ...{ enforcer, machine, turn, pause },
-  };
 }
 
 async function recover(enforcer: Enforcer, log: Log): Promise<void> {

@@ -7,6 +7,8 @@ export interface PauseSwitchDeps {
   readonly path: string;
   /** A file of whoever owns the machine; while it is there nothing is changed, whatever anybody says. */
   readonly forcePath: string;
+  /** Why the whole fleet is paused. Neither that nor a pause of this machine lifts the other. */
+  readonly fleet: () => string | undefined;
 }
 
 /** Stops all changes at once. It is asked before each of them, not once a run. */
@@ -19,9 +21,9 @@ export class PauseSwitch {
 
   /** Why nothing is changed, as a sentence; `undefined` while changes may be made. */
   reason(): string | undefined {
-    const { path, forcePath } = this.#deps;
+    const { path, forcePath, fleet } = this.#deps;
     if (existsSync(forcePath)) return `nothing is changed while ${forcePath} is there`;
-    if (!existsSync(path)) return undefined;
+    if (!existsSync(path)) return fleet();
     try {
       return `changes are paused: ${readFileSync(path, 'utf8').trim()}`;
     } catch {

@@ -9,7 +9,10 @@ import { postCommand } from './post-command';
 import { withWanted } from './run-rule';
 import type { RunRulesDeps } from './run-rules';
 
-export type PlanRulesDeps = Pick<RunRulesDeps, 'evaluator' | 'machine' | 'enforcer' | 'auditOnly'>;
+export type PlanRulesDeps = Pick<
+  RunRulesDeps,
+  'evaluator' | 'machine' | 'enforcer' | 'auditOnly' | 'waiverOf'
+>;
 
 type Planned = RuleOutcome & { readonly planned: readonly PlannedChange[] };
 
@@ -37,14 +40,14 @@ function planRule(
   deps: PlanRulesDeps,
 ): Promise<RuleOutcome | Planned> {
   const { machine, enforcer } = deps;
-  const { surroundings, author, mode } = aroundRule(loaded, rule, deps);
+  const { surroundings, author, mode, waiver } = aroundRule(loaded, rule, deps);
   return withWanted<Planned>(rule, surroundings, async (wantedRule) => {
     const { type, wanted, postCommands } = wantedRule;
     const by = authorOf(wantedRule, author);
     const { differences, changes, remark } = await type.inspect(wanted, machine);
     if (differences.length === 0) return { ...outcome('compliant'), planned: [] };
     const refusal = (change: Change, ruleType: string | undefined): string => {
-      if (mode === 'audit') return 'these rules only look: mode: audit';
+      if (mode === 'audit') return waiver ?? 'these rules only look: mode: audit';
       return enforcer.refusal(change, by, ruleType) ?? '';
     };
     const own: PlannedChange[] = [];

@@ -4,7 +4,7 @@ import type { Evaluator } from '../expression/evaluator';
 import type { Enforcer } from './enforcer';
 import type { FleetTurn } from './fleet-turn';
 import { outcome, type RuleOutcome } from './keep-rule';
-import { aroundRule, type LoadedRules, whyUnmeant } from './loaded-rules';
+import { aroundRule, type LoadedRules, type WaiverOf, whyUnmeant } from './loaded-rules';
 import type { MachineView } from './machine-view';
 import type { OwedCommands } from './owed-commands';
 import { runRule } from './run-rule';
@@ -21,6 +21,7 @@ export interface RunRulesDeps {
   readonly turn: Pick<FleetTurn, 'waitMs' | 'take'>;
   /** Nothing is enforced, whatever files say. */
   readonly auditOnly?: boolean;
+  readonly waiverOf?: WaiverOf;
 }
 
 /** So many rules that only look do it at once: each look wakes a thread, and several wake it together. */

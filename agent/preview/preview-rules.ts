@@ -2,6 +2,7 @@ import type { PlannedRule } from '@/common/domain/compliance';
 import type { PreviewedRule } from '@/common/domain/pack-preview';
 import { compileRules } from '../compliance/compiled-rules';
 import type { RuleSource } from '../compliance/compliance';
+import type { OpenCompliance } from '../compliance/open-compliance';
 import { type PlanRulesDeps, planRules } from '../compliance/plan-rules';
 import type { Evaluator } from '../expression/evaluator';
 import type { KnownNodes } from '../generators/cluster-values';
@@ -12,6 +13,7 @@ import { parameterScope } from '../packs/parameter-scope';
 export interface RulePreviewDeps extends Pick<PlanRulesDeps, 'machine' | 'enforcer'> {
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
   readonly nodes: KnownNodes;
+  readonly waivers: OpenCompliance['waivers'];
 }
 
 const DIFF_LENGTH = 8_000;
@@ -49,7 +51,7 @@ function textOf(rule: PlannedRule | undefined): string {
 
 async function planned(
   packs: readonly Pack[],
-  { evaluator, nodes, ...deps }: RulePreviewDeps,
+  { evaluator, nodes, waivers, ...deps }: RulePreviewDeps,
 ): Promise<ReadonlyMap<string, PlannedRule>> {
   const sources: readonly RuleSource[] = [
     { kind: 'compliance', compile: (file) => compileRules(file, evaluator.language) },
@@ -64,7 +66,7 @@ async function planned(
       for (const file of pack.files[kind].filter(({ enabled }) => enabled)) {
         const loaded = { compiled: compile(file, pack), parameters: parameterScope(pack) };
         const all = { ...loaded, isLaunched: false, looked: new Set<string>() };
-        const rules = await planRules(all, { ...deps, evaluator });
+        const rules = await planRules(all, { ...deps, evaluator, waiverOf: waivers[kind] });
         for (const rule of rules) found.set(`${kind} ${rule.rules} ${rule.name}`, rule);
       }
     }

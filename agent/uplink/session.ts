@@ -6,6 +6,7 @@ import type { Report } from '@/common/protocol/report';
 import type { Random } from '@/common/random';
 import { type AlertFollower, followAlerts } from './alert-follower';
 import { BacklogLane } from './backlog-lane';
+import { type EnforcementFollower, followEnforcement } from './enforcement-follower';
 import type { EpochState } from './epoch-state';
 import type { Opened } from './handshake';
 import { LiveLane } from './live-lane';
@@ -24,6 +25,8 @@ export interface Followers {
   readonly alerts?: AlertFollower;
   /** Who takes the packs that it owns. */
   readonly packs?: PackFollower;
+  /** Who takes the kill switch and the waivers. */
+  readonly enforcement?: EnforcementFollower;
 }
 
 export interface SessionOptions extends Followers {
@@ -72,6 +75,7 @@ export class Session {
     if (isMissing || epoch.learntProtocol(protocol)) onForgotten();
     const sender = new ReportSender({ link, outbox, current: epoch, log, protocol });
     await sender.announceCurrent();
+    if (protocol >= 7) followEnforcement(link, opened.clockSkewMs, options);
     link.desired(options.onDesired);
     if (protocol >= 3) {
       listenToQuestions(link, options);

@@ -26,6 +26,12 @@ export type ComplianceState = (typeof COMPLIANCE_STATES)[number];
 export const WAITS_FOR_TURN =
   'it waits for its turn: no more than a tenth of the cluster begins to change at once';
 
+/** How the reason of a rule begins that the kill switch holds back. */
+export const FLEET_IS_PAUSED = 'the fleet is paused';
+
+/** How that of a rule begins that would mend, were it not waived. */
+export const IS_WAIVED = 'it is waived';
+
 /** One thing that is not as the rule wants it. */
 const difference = z.object({
   /** `owner of /etc/passwd`. */

@@ -5,6 +5,9 @@ import { machineText } from './text';
 /** Longer than that nobody remembers why. */
 export const WAIVER_MS_MAX = 366 * 86_400_000;
 
+/** For one node, and as many for all nodes and groups: together they fit into one frame to an agent. */
+export const WAIVERS_MAX = 250;
+
 /** Whoever waives a rule says why, who answers for it, and until when. */
 export const waiverEdit = z.strictObject({
   rules: machineText(200, 1),

@@ -6,6 +6,7 @@ export type TranscriptContext =
   | 'opsbro agent-key v2'
   | 'opsbro endorse v2'
   | 'opsbro packs v1'
+  | 'opsbro kill switch v1'
   | 'opsbro gossip-card v1'
   | 'opsbro gossip-left v1'
   | 'opsbro gossip-left-by-master v1'

@@ -6,8 +6,9 @@
  * 4: agents tell people of alerts while the server is away, and it learns what they told.
  * 5: the server hands out packs, and learns what agents run of them.
  * 6: agents that gossip with nobody say so.
+ * 7: the server tells of the kill switch and of waivers.
  */
-export const PROTOCOL = 6;
+export const PROTOCOL = 7;
 export const PROTOCOL_MIN = 2;
 
 export function speaks(version: number): boolean {

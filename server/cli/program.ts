@@ -8,6 +8,7 @@ import { createCliPlaces } from './cli-places';
 import type { CliTools } from './cli-tools';
 import { addBackupCommands } from './commands/backup';
 import { addCallCommand } from './commands/call';
+import { addComplianceCommands } from './commands/compliance';
 import { addEnrolmentCommands } from './commands/enrolment';
 import { addMoveCommand } from './commands/move';
 import { addPackCommands } from './commands/packs';
@@ -75,6 +76,7 @@ function createProgram({ out, environment, projectDirectory, clock }: ServerProg
   addUserCommands(program, tools);
   addEnrolmentCommands(program, tools);
   addPackCommands(program, tools);
+  addComplianceCommands(program, tools);
   addCallCommand(program, tools);
   for (const command of allOf(program)) command.copyInheritedSettings(program);
   return program;

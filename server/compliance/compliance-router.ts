@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { COMPLIANCE_GROUPINGS } from '@/common/domain/compliance-view';
+import { fleetPause } from '@/common/domain/fleet-pause';
 import { machineText } from '@/common/domain/text';
 import { waiverEdit } from '@/common/domain/waiver';
 import { operatorProcedure, provenOperatorProcedure, router, viewerProcedure } from '../trpc/init';
@@ -56,7 +57,7 @@ export const complianceRouter = router({
   /** Waivers that hold, the next to end first. */
   waivers: viewerProcedure.query(({ ctx }) => ctx.services.compliance.waivers()),
 
-  /** Takes it that a rule is not kept, for a time: it counts no more until then. */
+  /** Takes it that a rule is not kept, for a time: until then it is looked at, but neither counted nor enforced. */
   waive: operatorProcedure
     .input(waiverEdit)
     .mutation(({ ctx, input }) => ctx.services.compliance.waive(input, ctx.actor)),
@@ -80,6 +81,17 @@ export const complianceRouter = router({
     .mutation(({ ctx, input }) =>
       ctx.services.compliance.enforce(input.nodeId, input.rules, ctx.actor),
     ),
+
+  /** Whether the fleet is paused, by whom and why, and how many nodes have confirmed it. */
+  killSwitch: viewerProcedure.query(({ ctx }) => ctx.services.compliance.killSwitch()),
+
+  /** Lets no rule or generator change any node from now on; they go on looking. */
+  pause: operatorProcedure
+    .input(fleetPause.pick({ reason: true }))
+    .mutation(({ ctx, input }) => ctx.services.compliance.pause(input.reason, ctx.actor)),
+
+  /** Ends the pause of the fleet, and none of a single machine. Needs the extra permission `enforce`. */
+  resume: provenOperatorProcedure.mutation(({ ctx }) => ctx.services.compliance.resume(ctx.actor)),
 
   /** The nodes whose rules stand otherwise, of those given or of all, at most twice a second. */
   watch: viewerProcedure

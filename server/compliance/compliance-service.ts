@@ -12,7 +12,7 @@ import {
   sumOfRules,
   type Waiver,
 } from '@/common/domain/compliance-view';
-import { WAIVER_MS_MAX, type WaiverEdit } from '@/common/domain/waiver';
+import { WAIVER_MS_MAX, WAIVERS_MAX, type WaiverEdit } from '@/common/domain/waiver';
 import { AppError } from '@/common/errors';
 import type { AuditService } from '../audit/audit-service';
 import type { Actor } from '../auth/actor';
@@ -25,11 +25,12 @@ import type { TimelineService } from '../timeline/timeline-service';
 import type { TimelineStore } from '../timeline/timeline-store';
 import { createComplianceStore } from './compliance-store';
 import { driftCauses } from './drift-causes';
+import { killSwitch } from './kill-switch';
 import { findMatrix } from './matrix-store';
 import { findRuleEvents, type RuleHistoryQuery } from './rule-event-store';
 import { ruleFixes } from './rule-fixes';
 import { countRules, findScores } from './score-store';
-import { addWaiver, endWaiver, findWaivers } from './waiver-store';
+import { addWaiver, endWaiver, findNodeWaivers, findWaivers } from './waiver-store';
 
 export interface ComplianceServiceDeps {
   readonly database: Database;
@@ -38,7 +39,7 @@ export interface ComplianceServiceDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly ask: AskNode;
-  readonly entries: Pick<TimelineStore, 'within'>;
+  readonly entries: Pick<TimelineStore, 'within' | 'add'>;
   readonly timeline: Pick<TimelineService, 'record'>;
 }
 
@@ -48,6 +49,7 @@ export function createComplianceService(deps: ComplianceServiceDeps) {
     ...complianceReads(deps),
     ...waiverChanges(deps),
     ...ruleFixes(deps),
+    ...killSwitch(deps),
     watch: changedNodes(deps, 'rules'),
   };
 }
@@ -111,7 +113,7 @@ function complianceReads(deps: ComplianceServiceDeps) {
 
 function waiverChanges({ database, audit, clock, bus }: ComplianceServiceDeps) {
   return {
-    /** @throws {AppError} INVALID for one that is over already, or never ends */
+    /** @throws {AppError} INVALID for one that is over already, or never ends; CONFLICT for too many */
     async waive(edit: WaiverEdit, by: Actor): Promise<{ readonly id: string }> {
       const nowMs = clock.wallMs();
       if (edit.expiresMs <= nowMs || edit.expiresMs > nowMs + WAIVER_MS_MAX) {
@@ -122,10 +124,16 @@ function waiverChanges({ database, audit, clock, bus }: ComplianceServiceDeps) {
       }
       const id = randomUUID();
       await database.transaction(async (sql) => {
+        const others = (await findNodeWaivers(sql, nowMs, edit.nodeId)).get(edit.nodeId) ?? [];
+        if (others.length >= WAIVERS_MAX) {
+          const message = `${WAIVERS_MAX} waivers hold there already; end some, or waive a whole file of rules.`;
+          throw new AppError('CONFLICT', message);
+        }
         await addWaiver(sql, { ...edit, id, createdBy: by.user.name, createdMs: nowMs });
         const action = 'rule.waive';
         await audit.record(sql, { by, action, ...targetOf(edit), after: edit });
       });
+      bus.publish({ kind: 'enforcement' });
       bus.publish({ kind: 'rules', nodeId: edit.nodeId });
       return { id };
     },
@@ -137,6 +145,7 @@ function waiverChanges({ database, audit, clock, bus }: ComplianceServiceDeps) {
         if (ended === undefined) throw new AppError('NOT_FOUND', 'This waiver is over already.');
         await audit.record(sql, { by, action: 'rule.unwaive', ...targetOf(ended), before: { id } });
       });
+      bus.publish({ kind: 'enforcement' });
       bus.publish({ kind: 'rules', nodeId: '' });
     },
   };

@@ -1,4 +1,6 @@
 import type { Waiver } from '@/common/domain/compliance-view';
+import { WAIVERS_MAX } from '@/common/domain/waiver';
+import type { NodeWaiver } from '@/common/protocol/enforcement-orders';
 import type { Sql } from '../db/database';
 
 type Row = Omit<Waiver, 'createdMs' | 'expiresMs'> & {
@@ -21,6 +23,30 @@ export async function findWaivers(sql: Sql, nowMs: number, rules?: string): Prom
   return rows.map(({ createdAt, expiresAt, ...row }) => {
     return { ...row, createdMs: createdAt.getTime(), expiresMs: expiresAt.getTime() };
   });
+}
+
+/**
+ * Those that hold as agents are told them, by node; those of all nodes and of groups under `''`.
+ * @param only leaves out those of other nodes
+ */
+export async function findNodeWaivers(
+  sql: Sql,
+  nowMs: number,
+  only?: string,
+): Promise<ReadonlyMap<string, readonly NodeWaiver[]>> {
+  const { rows } = await sql.query<Pick<Row, 'nodeId' | 'rules' | 'rule' | 'group' | 'expiresAt'>>(
+    `SELECT "nodeId", rules, rule, "group", "expiresAt" FROM "RuleWaiver"
+     WHERE "endedAt" IS NULL AND "expiresAt" > $1 AND ($2::text IS NULL OR "nodeId" IN ('', $2))
+     ORDER BY "createdAt", id`,
+    [new Date(nowMs), only ?? null],
+  );
+  const byNode = new Map<string, NodeWaiver[]>();
+  for (const { nodeId, expiresAt, ...waiver } of rows) {
+    const known = byNode.get(nodeId) ?? [];
+    if (known.length < WAIVERS_MAX) known.push({ ...waiver, expiresMs: expiresAt.getTime() });
+    byNode.set(nodeId, known);
+  }
+  return byNode;
 }
 
 export async function addWaiver(sql: Sql, waiver: Omit<Waiver, 'nodeName'>): Promise<void> {

@@ -1,6 +1,7 @@
 import type { SavedAlerts } from '@/common/alerting/alert-effects';
 import type { DesiredState } from '@/common/domain/desired-state';
 import type { AlertOrders } from '@/common/protocol/alert-orders';
+import type { EnforcementOrders, SignedSwitch } from '@/common/protocol/enforcement-orders';
 import type { Enrolled, EnrolmentRequest } from '@/common/protocol/enrolment';
 import type { AgentAlertRequest } from '@/common/protocol/node-alerts';
 import type { PackOrders, PacksTaken, PacksWanted } from '@/common/protocol/pack-orders';
@@ -91,6 +92,12 @@ export interface AgentConnection {
 
   /** What the agent runs of them, and what it refused. */
   packsTaken(taken: PacksTaken): Promise<void>;
+
+  /** The kill switch and the waivers, now and whenever they change, until `signal` ends it. */
+  enforcement(signal: AbortSignal): AsyncIterable<EnforcementOrders>;
+
+  /** The position of the switch that is in force on the node. */
+  confirmSwitch(held: SignedSwitch): Promise<void>;
 
   /** The socket is gone. */
   end(): void;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { DesiredState } from '@/common/domain/desired-state';
 import { type AlertOrders, alertsTold } from '@/common/protocol/alert-orders';
+import { type EnforcementOrders, signedSwitch } from '@/common/protocol/enforcement-orders';
 import { enrolmentRequest } from '@/common/protocol/enrolment';
 import { agentAlertRequest } from '@/common/protocol/node-alerts';
 import {
@@ -106,6 +107,17 @@ export const agentRouter = agentRouterOf({
   packsTaken: agentProcedure
     .input(packsTaken)
     .mutation(({ ctx, input }) => ctx.connection.packsTaken(input)),
+
+  enforcement: agentProcedure.subscription(async function* ({
+    ctx,
+    signal,
+  }): AsyncGenerator<EnforcementOrders> {
+    yield* ctx.connection.enforcement(signal ?? new AbortController().signal);
+  }),
+
+  confirmSwitch: agentProcedure
+    .input(signedSwitch)
+    .mutation(({ ctx, input }) => ctx.connection.confirmSwitch(input)),
 
   answer: agentProcedure
     .input(z.strictObject({ given: questionAnswer }))

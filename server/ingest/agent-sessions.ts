@@ -6,6 +6,7 @@ import type { Log } from '@/common/log';
 import type { Report } from '@/common/protocol/report';
 import type { AgentAlerts } from '../alerts/agent-alerts';
 import type { AuditService } from '../audit/audit-service';
+import type { AgentEnforcement } from '../compliance/agent-enforcement';
 import type { Database } from '../db/database';
 import type { NodeAdmitter } from '../enrolment/admit-node';
 import type { ServerIdentity } from '../identity/server-identity';
@@ -47,6 +48,7 @@ export interface AgentSessionsDeps {
   readonly zones: AgentZones;
   readonly agentAlerts: AgentAlerts;
   readonly packs: AgentPacks;
+  readonly enforcement: AgentEnforcement;
   readonly samples: SampleStore;
   readonly committer: Committer;
   readonly bus: Bus;
@@ -181,6 +183,8 @@ function createIntake(
   | 'packs'
   | 'packTexts'
   | 'packsTaken'
+  | 'enforcement'
+  | 'confirmSwitch'
 > {
   const tables = new Map<string, SlotTable>();
   let isExcessTold = false;
@@ -208,6 +212,8 @@ function createIntake(
     },
     packTexts: (hashes) => deps.packs.texts(member(), hashes),
     packsTaken: (taken) => deps.packs.taken(member(), taken),
+    enforcement: (signal) => deps.enforcement.follow(member(), signal),
+    confirmSwitch: (held) => deps.enforcement.confirm(member(), held),
 
     async announce({ epoch: run, series }) {
       const descriptions = series.map(({ slot: _slot, ...description }) => description);

@@ -15,6 +15,8 @@ export type LiveEvent =
   | { readonly kind: 'checks'; readonly nodeId: string }
   /** How a node stands with its rules, or what happened to them. */
   | { readonly kind: 'rules'; readonly nodeId: string }
+  /** The kill switch has moved, or waivers are others. */
+  | { readonly kind: 'enforcement' }
   /** An agent is asked, by a server that it is not connected to. */
   | { readonly kind: 'question'; readonly nodeId: string; readonly id: string }
   /** Its question was taken to the agent, or answered. */
@@ -145,7 +147,7 @@ export function createBus() {
 
 function keyOf(event: LiveEvent): string {
   if (event.kind === 'timeline') return event.entry.id;
-  if (event.kind === 'resync') return '';
+  if (event.kind === 'resync' || event.kind === 'enforcement') return '';
   if (event.kind === 'enrolment') return `${event.nodeId} ${event.tokenId} ${event.what}`;
   if (event.kind === 'question') return event.id;
   if (event.kind === 'alerts') return `${event.what} ${event.id}`;

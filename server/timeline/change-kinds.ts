@@ -7,6 +7,8 @@ export const CHANGE_KINDS: readonly TimelineKind[] = [
   'clock-jumped',
   'configuration-pushed',
   'desired-state-applied',
+  'fleet-paused',
+  'fleet-resumed',
   'group-added',
   'group-removed',
   'member-changed',

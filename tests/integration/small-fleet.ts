@@ -17,6 +17,7 @@ import { newEpoch } from '@/agent/uplink/epoch';
 import { openIdentity } from '@/agent/uplink/identity';
 import { createUplink, type Uplink } from '@/agent/uplink/uplink';
 import type { Clock } from '@/common/clock';
+import type { Log } from '@/common/log';
 import { createCourier } from '@/common/node/delivery/courier';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
@@ -37,7 +38,13 @@ interface Joining {
   readonly url?: string;
   /** Of an agent that ran before. */
   readonly directory?: string;
+  /** In place of the packs that are shipped. */
+  readonly packsDirectory?: string;
+  readonly log?: Log;
 }
+
+/** Without its services, as in another process, only agents join that are enrolled already. */
+type FleetServer = Pick<TestServer, 'url' | 'fingerprint'> & Partial<Pick<TestServer, 'services'>>;
 
 /** Ten times as fast as the real one, for what waits half a minute. */
 const hurried: Clock = {
@@ -51,10 +58,10 @@ export class SmallFleet implements AsyncDisposable {
   readonly log = new QuietLog();
   /** Where the owner of all of them says what may be changed. */
   readonly owner = mkdtempSync(join(tmpdir(), 'opsbro-owner-'));
-  readonly #server: TestServer;
+  readonly #server: FleetServer;
   readonly #members: Member[] = [];
 
-  constructor(server: TestServer) {
+  constructor(server: FleetServer) {
     this.#server = server;
   }
 
@@ -66,15 +73,21 @@ export class SmallFleet implements AsyncDisposable {
 
   async join(hostname: string, { url = this.#server.url, ...before }: Joining = {}) {
     const directory = before.directory ?? mkdtempSync(join(tmpdir(), 'opsbro-fleet-'));
-    if (before.directory === undefined) switchOff(directory);
+    if ((before.directory ?? before.packsDirectory) === undefined) switchOff(directory);
     const identity = openIdentity(directory);
     const { nodeId, publicKey } = identity;
     if (before.directory === undefined) {
-      await this.#server.services.nodes.enrol({ id: nodeId, hostname, publicKey });
+      await this.#server.services?.nodes.enrol({ id: nodeId, hostname, publicKey });
     }
-    const [clock, random, log] = [systemClock, systemRandom(), this.log];
-    const places = { dataDirectory: directory, packsDirectory: join(process.cwd(), 'packs') };
-    const config = resolveConfig([], places);
+    const [clock, random, log] = [systemClock, systemRandom(), before.log ?? this.log];
+    const { packsDirectory = join(process.cwd(), 'packs') } = before;
+    const places = { dataDirectory: directory, packsDirectory };
+    const usual = resolveConfig([], places);
+    // With the key of a zone it would listen everywhere.
+    const config = {
+      ...usual,
+      gossip: { ...usual.gossip, listen: { host: '127.0.0.1', port: null } },
+    };
     const store = new PackStore({ clock, log, places: packPlaces(config), judges: packJudges });
     const uplink = createUplink({
       ...{ clock, random, log, identity, hostname, dataDirectory: directory },

@@ -188,6 +188,11 @@ export class AgentServer {
       packs: (_, signal) => this.#tellPacks(signal),
       packTexts: async (hashes) => this.packTexts(hashes),
       packsTaken: async (taken) => void this.packsTaken.push(taken),
+      async *enforcement(signal) {
+        yield { switch: null, waivers: [] };
+        if (!signal.aborted) await once(signal, 'abort');
+      },
+      confirmSwitch: async () => undefined,
       alertsTold: async (told) => void this.alertsTold.push(told),
       askAlerts: async () => {
         throw new AppError('NOT_FOUND', 'This server knows of no alerts.');

@@ -24,6 +24,12 @@ export class CutCable implements AsyncDisposable {
     for (const end of this.#ends) end.destroy();
   }
 
+  /** As `cut`, and neither end is told. */
+  silence(): void {
+    this.isCut = true;
+    for (const end of this.#ends) end.unpipe();
+  }
+
   mend(): void {
     this.isCut = false;
   }

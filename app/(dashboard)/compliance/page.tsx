@@ -8,11 +8,19 @@ import { PastComplianceView } from './_components/past-compliance-view';
 export const metadata = { title: 'Compliance' };
 
 export default async function CompliancePage({ searchParams }: PageProps<'/compliance'>) {
-  await requireUser('/compliance');
+  const user = await requireUser('/compliance');
   const api = await serverApi();
   const atMs = pastMoment((await searchParams).at, serverNowMs());
   if (atMs !== undefined) {
     return <PastComplianceView past={await api.past.compliance({ atMs })} />;
   }
-  return <ComplianceView first={await api.compliance.overview()} />;
+  const mayPause = user.role !== 'viewer';
+  return (
+    <ComplianceView
+      first={await api.compliance.overview()}
+      firstSwitch={await api.compliance.killSwitch()}
+      mayPause={mayPause}
+      mayResume={mayPause && user.grants.includes('enforce')}
+    />
+  );
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import type { CompliancePack } from '@/agent/compliance/compliance';
-import { openCompliance } from '@/agent/compliance/open-compliance';
+import { type ComplianceOptions, openCompliance } from '@/agent/compliance/open-compliance';
 import { clusterFacts } from '@/agent/expression/cluster-facts';
 import { createMachineFacts } from '@/agent/expression/machine-facts';
 import { KeyValues } from '@/agent/kv/key-values';
@@ -66,7 +66,7 @@ export class ComplianceRig {
   }
 
   /** One more run of the agent on the same machine. */
-  start() {
+  start(fleet?: ComplianceOptions['fleet']) {
     const { clock, log, machine, keyValues } = this;
     const known = { groups: GROUPS, cluster: undefined, keyValues };
     const host = createMachineFacts({
@@ -82,6 +82,7 @@ export class ComplianceRig {
       },
       nodes: { members: () => this.members, nodeId: idOf('self') },
       root: machine.root,
+      fleet,
       ownerDirectory: machine.at('/owner'),
       dataDirectory: join(machine.root, 'data'),
       onRun: (report, events) => {

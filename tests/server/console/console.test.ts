@@ -236,6 +236,15 @@ test.each([
   expect(complaints.join()).toMatch(complaint);
 });
 
+test('the fleet is paused and resumed from the command line', async () => {
+  const said = async (...words: string[]) =>
+    JSON.stringify(await run('compliance', ...words, '--data', data));
+  expect(await said('pause', 'bad push')).toMatch(/is paused by .+: bad push/);
+  expect(await said('status')).toMatch(/0 of \d+ nodes? confirmed/);
+  expect(await said('resume')).toContain('The fleet is not paused.');
+  expect((await run('compliance', 'resume', '--data', data)).code).toBe(1);
+});
+
 test('what cannot be done is told in a sentence, with the exit code for it', async () => {
   expect(await run('users', 'unlock', 'nobody@example.org', '--data', data)).toMatchObject({
     code: 1,

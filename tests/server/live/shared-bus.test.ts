@@ -58,7 +58,7 @@ describe.skipIf(!onPostgres)('the bus of several servers', () => {
     if (event.kind === 'access') return `access ${event.sessionId}`;
     if (event.kind === 'packs') return `packs ${event.scope}`;
     if (event.kind === 'alerts') return `alerts ${event.id}`;
-    return event.kind === 'resync' ? 'resync' : `${event.kind} ${event.nodeId}`;
+    return 'nodeId' in event ? `${event.kind} ${event.nodeId}` : event.kind;
   }
 
   async function record({ database, bus }: LiveServer, text: string, isTold = true): Promise<void> {

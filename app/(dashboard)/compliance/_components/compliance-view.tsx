@@ -12,13 +12,18 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRulePulse } from '@/app/_lib/use-rule-pulse';
 import type { ComplianceOverview } from '@/common/domain/compliance-view';
+import type { FleetSwitchView } from '@/common/domain/fleet-pause';
 import { formatPlural } from '@/common/format';
 import { GroupScores } from './group-scores';
+import { PauseButton } from './pause-button';
+import { PauseNotice } from './pause-notice';
 import { RuleMatrix } from './rule-matrix';
 import { RuleTable } from './rule-table';
 import { ScoreCard } from './score-card';
 
 const REFRESH_MS = 30_000;
+/** While nodes have yet to confirm the kill switch. */
+const CONFIRMING_MS = 2_000;
 
 const VIEWS = [
   { value: 'rules', label: 'Rules' },
@@ -35,8 +40,15 @@ rule:
 
 const views = VIEWS.map(({ value }) => value);
 
+interface ComplianceViewProps {
+  readonly first: ComplianceOverview;
+  readonly firstSwitch: FleetSwitchView;
+  readonly mayPause: boolean;
+  readonly mayResume: boolean;
+}
+
 /** Whether machines are as their rules want them: the score, and what keeps it from a hundred. */
-export function ComplianceView({ first }: { readonly first: ComplianceOverview }) {
+export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: ComplianceViewProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
   const [view, setView] = useQueryState('view', parseAsStringLiteral(views).withDefault('rules'));
@@ -47,7 +59,8 @@ export function ComplianceView({ first }: { readonly first: ComplianceOverview }
       refetchInterval: paused ? false : REFRESH_MS,
     }),
   );
-  useRulePulse(undefined, () => void refetch());
+  const killSwitch = useKillSwitch(firstSwitch, paused);
+  useRulePulse(undefined, () => void Promise.all([refetch(), killSwitch.refetch()]));
   useCopyCall({
     title: 'How the fleet stands with its rules',
     path: 'compliance.overview',
@@ -56,7 +69,19 @@ export function ComplianceView({ first }: { readonly first: ComplianceOverview }
   });
   return (
     <>
-      <PageHeader title="Compliance" note={formatPlural(data.rows.length, 'rule')} />
+      <PageHeader
+        title="Compliance"
+        note={formatPlural(data.rows.length, 'rule')}
+        actions={
+          mayPause &&
+          killSwitch.data.pause === null && <PauseButton onPaused={() => killSwitch.refetch()} />
+        }
+      />
+      <PauseNotice
+        view={killSwitch.data}
+        mayResume={mayResume}
+        onResumed={() => killSwitch.refetch()}
+      />
       {error !== null && (
         <ErrorCard title="The rules could not be read">
           {error.message} What is shown is the last that was read.
@@ -81,6 +106,17 @@ export function ComplianceView({ first }: { readonly first: ComplianceOverview }
         </>
       )}
     </>
+  );
+}
+
+function useKillSwitch(first: FleetSwitchView, isHeld: boolean) {
+  return useQuery(
+    useTRPC().compliance.killSwitch.queryOptions(undefined, {
+      initialData: first,
+      staleTime: CONFIRMING_MS,
+      refetchInterval: ({ state: { data = first } }) =>
+        !isHeld && (data.confirmed < data.nodes ? CONFIRMING_MS : REFRESH_MS),
+    }),
   );
 }
 

@@ -64,8 +64,8 @@ export function WaiveDialog({ rules, rule, nodeId, nodeName, onDone, onClose }: 
         onCancel={onClose}
       >
         <p className="text-ink-2">
-          {nodeId === '' ? 'It' : `On ${nodeName} it`} does not count until then. It goes on being
-          looked at, and everybody sees who waived it.
+          {nodeId === '' ? 'It' : `On ${nodeName} it`} does not count and is not enforced until
+          then. It goes on being looked at, and everybody sees who waived it.
         </p>
         {nodeId === '' && (
           <SelectField

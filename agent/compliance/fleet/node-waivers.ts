@@ -1,0 +1,54 @@
+import { z } from 'zod';
+import type { Clock } from '@/common/clock';
+import { IS_WAIVED } from '@/common/domain/compliance';
+import type { Log } from '@/common/log';
+import { type NodeWaiver, nodeWaiver } from '@/common/protocol/enforcement-orders';
+import { StoredState } from '../stored-state';
+
+export interface NodeWaiversDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly path: string;
+  /** Those that this node is in now. */
+  readonly groups: () => ReadonlySet<string>;
+}
+
+const state = z.object({ waivers: z.array(nodeWaiver).readonly(), clockSkewMs: z.number() });
+type State = z.output<typeof state>;
+
+/** The waivers that the server told last. They outlive the agent, and end without a server. */
+export class NodeWaivers {
+  readonly #deps: NodeWaiversDeps;
+  readonly #stored: StoredState<State>;
+  #state: State;
+
+  constructor(deps: NodeWaiversDeps) {
+    this.#deps = deps;
+    this.#stored = new StoredState({ ...deps, form: state });
+    this.#state = this.#stored.read() ?? { waivers: [], clockSkewMs: 0 };
+  }
+
+  /**
+   * @param clockSkewMs own wall clock minus the server's, by which waivers end
+   * @returns whether they are others than before
+   */
+  replace(waivers: readonly NodeWaiver[], clockSkewMs: number): boolean {
+    const isOther = JSON.stringify(waivers) !== JSON.stringify(this.#state.waivers);
+    this.#state = { waivers, clockSkewMs };
+    if (isOther || waivers.length > 0) this.#stored.write(this.#state);
+    return isOther;
+  }
+
+  /** Why a rule is not enforced, as a sentence; `undefined` for one that is not waived. */
+  reason(rules: string, rule: string): string | undefined {
+    const { clock, groups } = this.#deps;
+    const ends = this.#state.waivers
+      .filter((waiver) => waiver.rules === rules && ['', rule].includes(waiver.rule))
+      .filter(({ group }) => group === '' || groups().has(group))
+      .map(({ expiresMs }) => expiresMs);
+    const endMs = Math.max(...ends);
+    if (endMs <= clock.wallMs() - this.#state.clockSkewMs) return undefined;
+    const until = new Date(endMs).toISOString().slice(0, 16).replace('T', ' ');
+    return `${IS_WAIVED} until ${until} UTC, and not enforced`;
+  }
+}

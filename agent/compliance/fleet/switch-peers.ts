@@ -1,0 +1,117 @@
+import type { Cancel, Clock } from '@/common/clock';
+import type { MemberCard } from '@/common/domain/member';
+import { messageOf } from '@/common/errors';
+import type { Log } from '@/common/log';
+import { heldSwitch, type SignedSwitch } from '@/common/protocol/enforcement-orders';
+import type { Random } from '@/common/random';
+import type { LetterWire } from '../../cluster/letter-wire';
+import type { Membership } from '../../gossip/membership';
+import { isPresent } from '../../gossip/news';
+
+export interface SwitchPeersDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  /** Gossip and its wire, while there are some. */
+  readonly cluster: {
+    readonly membership: Pick<Membership, 'self' | 'members'> | undefined;
+    readonly wire: { readonly letters: LetterWire } | undefined;
+  };
+  readonly isConnected: () => boolean;
+  readonly held: () => SignedSwitch | null;
+  /** What another agent holds, unverified. */
+  readonly offer: (signed: SignedSwitch | null) => void;
+}
+
+const TOPIC = 'switch';
+const ROUND_MS = 1_000;
+/** News is told for so many rounds. */
+const ROUNDS = 6;
+const CUT_OFF_FANOUT = 3;
+/** How often an agent without its server asks another one. */
+const ASK_MS = 4_000;
+
+/**
+ * Carries the kill switch through a zone: two agents show each other what they hold, and both keep
+ * the later. News is told unasked, since an agent whose packets are dropped believes for a while that
+ * it has a server. A zone at rest that has its server sends nothing.
+ */
+export class SwitchPeers {
+  readonly #deps: SwitchPeersDeps;
+  #served: LetterWire | undefined;
+  #roundsLeft = 0;
+  #fanout = 1;
+  #askMs = 0;
+  #cancel: Cancel = () => undefined;
+
+  constructor(deps: SwitchPeersDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    this.#cancel = this.#deps.clock.after(ROUND_MS, () => this.start());
+    this.#serve();
+    this.#round();
+  }
+
+  stop(): void {
+    this.#cancel();
+  }
+
+  /** What is held is news. Whom the server did not reach is likely among others like it, and tells more. */
+  spread(from: 'server' | 'peer'): void {
+    this.#fanout = from === 'peer' ? CUT_OFF_FANOUT : 1;
+    this.#roundsLeft = ROUNDS;
+  }
+
+  /** Gossip opens its wire anew when its zone or its keys change. */
+  #serve(): void {
+    const letters = this.#deps.cluster.wire?.letters;
+    if (letters === this.#served) return;
+    this.#served = letters;
+    letters?.serve(TOPIC, (_, body) => {
+      this.#hear(body);
+      return { held: this.#deps.held() };
+    });
+  }
+
+  #round(): void {
+    const { clock, random, isConnected } = this.#deps;
+    if (this.#roundsLeft === 0 && (clock.nowMs() < this.#askMs || isConnected())) return;
+    const others = this.#others();
+    if (others.length === 0) return;
+    const anyone = () => others[Math.floor(random.next() * others.length)];
+    // Everybody is the next of somebody, while chance alone leaves a few out.
+    const chosen = [this.#roundsLeft === ROUNDS ? others[0] : anyone()];
+    while (this.#roundsLeft > 0 && chosen.length < this.#fanout) chosen.push(anyone());
+    this.#roundsLeft = Math.max(0, this.#roundsLeft - 1);
+    this.#askMs = clock.nowMs() + ASK_MS;
+    for (const other of new Set(chosen)) if (other !== undefined) void this.#compare(other);
+  }
+
+  /** Never rejects. */
+  async #compare(other: MemberCard): Promise<void> {
+    const { held, log } = this.#deps;
+    try {
+      this.#hear(await this.#served?.send(other, TOPIC, { held: held() }));
+    } catch (error) {
+      log.debug('the kill switch was not compared', { with: other.name, reason: messageOf(error) });
+    }
+  }
+
+  #hear(said: unknown): void {
+    this.#deps.offer(heldSwitch.safeParse(said).data?.held ?? null);
+  }
+
+  /** Those of the zone that may answer, in a ring that begins after this agent. */
+  #others(): readonly MemberCard[] {
+    const { membership } = this.#deps.cluster;
+    if (membership === undefined) return [];
+    const { id, zone } = membership.self.card;
+    const cards = membership
+      .members()
+      .filter(({ state, card }) => isPresent(state) && card.zone === zone)
+      .map(({ card }) => card);
+    return [...cards.filter((card) => card.id > id), ...cards.filter((card) => card.id < id)];
+  }
+}

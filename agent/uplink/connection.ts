@@ -1,0 +1,143 @@
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { createTRPCClient, createWSClient, wsLink } from '@trpc/client';
+import WebSocket from 'ws';
+import type { Clock } from '@/common/clock';
+import { AppError } from '@/common/errors';
+import type { AgentRouter } from '@/server/ingest/agent-router';
+import { type Channel, channelOf } from './channel';
+import { linkEncoder } from './link-encoder';
+import { asAppError } from './server-error';
+import { closeReason, socketReason } from './socket-reason';
+import { tlsOver } from './tls-over';
+import { upgradeRefusal } from './upgrade-refusal';
+
+const CALL_TIMEOUT_MS = 10_000;
+const FRAME_BYTES_MAX = 1_048_576;
+
+export type Client = ReturnType<typeof createTRPCClient<AgentRouter>>;
+
+/** The socket, and that everything which waits for it is told when it ends. */
+export class Connection {
+  readonly client: Client;
+  readonly opened: Promise<void>;
+  readonly ended: Promise<AppError>;
+  readonly #clock: Clock;
+  readonly #dial: (() => Duplex) | undefined;
+  readonly #waiting = new Set<(error: AppError) => void>();
+  #socket: WebSocket | undefined;
+  #channel: Channel | undefined;
+  #error: AppError | undefined;
+  #tellEnd: (error: AppError) => void = () => undefined;
+
+  constructor(url: string, clock: Clock, dial: (() => Duplex) | undefined) {
+    this.#clock = clock;
+    this.#dial = dial;
+    this.ended = new Promise((resolve) => {
+      this.#tellEnd = resolve;
+    });
+    let tellOpen = () => {};
+    this.opened = this.#untilEnd(
+      new Promise<void>((resolve) => {
+        tellOpen = resolve;
+      }),
+    );
+    const socketClient = createWSClient({
+      url,
+      // `ws` has what tRPC uses of the browser's class; only the types differ.
+      WebSocket: this.#socketClass() as unknown as typeof globalThis.WebSocket,
+      experimental_encoder: linkEncoder((error) => this.end(error)),
+      onOpen: () => tellOpen(),
+      onClose: (event) => this.end(new AppError('UNREACHABLE', closeReason(event?.code))),
+      retryDelayMs: () => 0,
+    });
+    this.client = createTRPCClient<AgentRouter>({ links: [wsLink({ client: socketClient })] });
+    void this.ended.then(() => socketClient.close());
+  }
+
+  /** @throws {AppError} UNAUTHENTICATED for a connection that proofs cannot be tied to */
+  channel(): Channel {
+    if (this.#channel === undefined) throw new Error('asked for the channel before it was open');
+    return this.#channel;
+  }
+
+  async call<Answer>(name: string, ask: () => Promise<Answer>): Promise<Answer> {
+    if (this.#error !== undefined) throw this.#error;
+    const cancel = this.#clock.after(CALL_TIMEOUT_MS, () => {
+      this.end(new AppError('UNREACHABLE', `The server gave no answer to "${name}" within 10 s.`));
+    });
+    try {
+      return await this.#untilEnd(ask());
+    } catch (error) {
+      throw asAppError(error);
+    } finally {
+      cancel();
+    }
+  }
+
+  /** What is subscribed to lasts as long as the connection, and that as long as it. */
+  following(onData: (said: unknown) => void) {
+    return {
+      onData,
+      onError: (error: unknown) => this.end(asAppError(error)),
+      onStopped: () => this.end(new AppError('UNREACHABLE', 'The server hung up.')),
+    };
+  }
+
+  end(error: AppError): void {
+    if (this.#error !== undefined) return;
+    this.#error = error;
+    this.#tellEnd(error);
+    for (const reject of this.#waiting) reject(error);
+    this.#waiting.clear();
+    this.#socket?.terminate();
+  }
+
+  /** Not `Promise.race` with the end: it would keep every answer until then. */
+  #untilEnd<Answer>(answer: Promise<Answer>): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      this.#waiting.add(reject);
+      answer.then(resolve, reject).finally(() => this.#waiting.delete(reject));
+    });
+  }
+
+  #socketClass() {
+    const adopt = (socket: WebSocket) => this.#adopt(socket);
+    const dial = this.#dial;
+    return class extends WebSocket {
+      constructor(address: string) {
+        super(address, {
+          perMessageDeflate: false,
+          maxPayload: FRAME_BYTES_MAX,
+          handshakeTimeout: CALL_TIMEOUT_MS,
+          minVersion: 'TLSv1.2',
+          // Whom it reaches is proven by the server's own key, bound to this connection: see Channel.
+          rejectUnauthorized: false,
+          ...(dial === undefined ? {} : { createConnection: () => tlsOver(dial(), address) }),
+        });
+        adopt(this);
+      }
+    };
+  }
+
+  #adopt(socket: WebSocket): void {
+    this.#socket = socket;
+    socket.on('upgrade', ({ socket: stream }) => this.#takeChannel(stream));
+    socket.on('unexpected-response', (_, response) => {
+      const cancel = this.#clock.after(CALL_TIMEOUT_MS, () => response.destroy());
+      void upgradeRefusal(response)
+        .then((error) => this.end(error))
+        .finally(cancel);
+    });
+    socket.on('error', (error) => this.end(new AppError('UNREACHABLE', socketReason(error))));
+    if (this.#error !== undefined) socket.terminate();
+  }
+
+  #takeChannel(stream: Socket): void {
+    try {
+      this.#channel = channelOf(stream);
+    } catch (error) {
+      this.end(asAppError(error));
+    }
+  }
+}

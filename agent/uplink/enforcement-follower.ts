@@ -1,0 +1,48 @@
+import type { Cancel, Clock } from '@/common/clock';
+import { messageOf } from '@/common/errors';
+import type { Log } from '@/common/log';
+import type { SignedSwitch } from '@/common/protocol/enforcement-orders';
+import type { ServerLink } from './server-link';
+
+/** Takes the kill switch and the waivers. */
+export interface EnforcementFollower {
+  /** The position of the switch that is in force. */
+  readonly held: SignedSwitch | null;
+  /** @param said unchecked @param clockSkewMs own wall clock minus the server's */
+  take(said: unknown, clockSkewMs: number): void;
+  /** Calls when the switch or the waivers are others, whoever told of it. */
+  onChange(listener: () => void): Cancel;
+}
+
+interface FollowEnforcement {
+  readonly enforcement?: EnforcementFollower;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+const AGAIN_MS = 10_000;
+
+/** For as long as the connection lasts; the server hears of each position that comes into force. */
+export function followEnforcement(
+  link: ServerLink,
+  clockSkewMs: number,
+  { enforcement: follower, clock, log }: FollowEnforcement,
+): void {
+  if (follower === undefined) return;
+  let confirmed: SignedSwitch | null = null;
+  const confirm = () => {
+    const { held } = follower;
+    if (held === null || held === confirmed) return;
+    confirmed = held;
+    link.confirmSwitch(held).catch((error: unknown) => {
+      log.info('the kill switch is not confirmed', { reason: messageOf(error) });
+      confirmed = null;
+      void link.ended.then(clock.after(AGAIN_MS, confirm));
+    });
+  };
+  void link.ended.then(follower.onChange(confirm));
+  link.enforcement((said) => {
+    follower.take(said, clockSkewMs);
+    confirm();
+  });
+}

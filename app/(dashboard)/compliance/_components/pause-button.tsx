@@ -1,0 +1,58 @@
+'use client';
+import { useMutation } from '@tanstack/react-query';
+import { type FormEvent, useState } from 'react';
+import { CopyAs } from '@/app/_components/copy-as';
+import { Button } from '@/app/_components/ui/button';
+import { Dialog } from '@/app/_components/ui/dialog';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { TextField } from '@/app/_components/ui/text-field';
+import { useTRPC } from '@/app/_lib/trpc';
+import { PAUSE_REASON_LENGTH_MAX } from '@/common/domain/fleet-pause';
+
+/** The kill switch: asks for a reason and for nothing else. */
+export function PauseButton({ onPaused }: { readonly onPaused: () => Promise<unknown> }) {
+  const trpc = useTRPC();
+  const [isOpen, setOpen] = useState(false);
+  const [reason, setReason] = useState('');
+  const pause = useMutation(trpc.compliance.pause.mutationOptions({ onSuccess: onPaused }));
+  const input = reason.trim() === '' ? undefined : { reason: reason.trim() };
+  const close = () => setOpen(false);
+
+  function submit(event: FormEvent) {
+    event.preventDefault();
+    if (input !== undefined) pause.mutate(input, { onSuccess: close });
+  }
+
+  return (
+    <>
+      <Button className="print:hidden" onClick={() => setOpen(true)}>
+        Pause all changes
+      </Button>
+      {isOpen && (
+        <Dialog title="Pause all changes" onClose={close}>
+          <DialogForm
+            onSubmit={submit}
+            does="Pause the fleet"
+            saving={pause}
+            disabled={input === undefined}
+            onCancel={close}
+          >
+            <p className="text-ink-2">
+              No rule or generator begins a change on any node until somebody with the permission to
+              enforce resumes. Rules go on looking, and a command that is running comes to its end.
+            </p>
+            <TextField
+              label="Why"
+              name="reason"
+              autoComplete="off"
+              maxLength={PAUSE_REASON_LENGTH_MAX}
+              value={reason}
+              onChange={({ target }) => setReason(target.value)}
+            />
+            <CopyAs path="compliance.pause" input={input} />
+          </DialogForm>
+        </Dialog>
+      )}
+    </>
+  );
+}

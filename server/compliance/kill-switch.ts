@@ -1,0 +1,78 @@
+import type { Clock } from '@/common/clock';
+import type { FleetSwitchView } from '@/common/domain/fleet-pause';
+import { AppError } from '@/common/errors';
+import type { SwitchOrder } from '@/common/protocol/enforcement-orders';
+import type { AuditService } from '../audit/audit-service';
+import type { Actor } from '../auth/actor';
+import { authorise } from '../auth/policy';
+import type { Database } from '../db/database';
+import type { Bus } from '../live/bus';
+import type { TimelineStore } from '../timeline/timeline-store';
+import { findSwitchView, lockSwitch, saveSwitch } from './switch-store';
+
+export interface KillSwitchDeps {
+  readonly database: Database;
+  readonly audit: AuditService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly entries: Pick<TimelineStore, 'add'>;
+}
+
+/** Stops all changes by rules on all nodes. To stop is made easy, and to go on is not. */
+export function killSwitch(deps: KillSwitchDeps) {
+  const { database, clock } = deps;
+  return {
+    killSwitch: (): Promise<FleetSwitchView> => findSwitchView(database),
+
+    /** During a pause it says anew who wants it, and why. */
+    async pause(reason: string, by: Actor): Promise<void> {
+      const pause = { by: by.user.name, reason, atMs: clock.wallMs() };
+      await moveSwitch(deps, by, ({ serial }) => ({ serial, pause }));
+    },
+
+    /** @throws {AppError} FORBIDDEN without the grant `enforce`; CONFLICT without a pause */
+    async resume(by: Actor): Promise<void> {
+      const call = { path: 'compliance.resume', type: 'mutation' } as const;
+      authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, clock.wallMs());
+      await moveSwitch(deps, by, ({ serial, pause }) => {
+        if (pause === null) throw new AppError('CONFLICT', 'The fleet is not paused.');
+        return { serial, pause: null };
+      });
+    },
+  };
+}
+
+/**
+ * Writes a position with its audit entry, and has agents and pages told.
+ * @param decide gives the position and the serial that it has to exceed; nothing leaves all as it is
+ */
+export async function moveSwitch(
+  { database, audit, bus, clock, entries }: KillSwitchDeps,
+  by: Actor | 'server',
+  decide: (present: SwitchOrder) => SwitchOrder | undefined,
+): Promise<void> {
+  const told = await database.transaction(async (sql) => {
+    const present = await lockSwitch(sql);
+    const wanted = decide(present);
+    if (wanted === undefined) return undefined;
+    const { pause } = wanted;
+    const atMs = clock.wallMs();
+    // By the clock, so that it is also above those that a restored database has forgotten.
+    await saveSwitch(sql, Math.max(wanted.serial + 1, Math.floor(atMs)), pause);
+    if (pause === present.pause) return [];
+    await audit.record(sql, {
+      ...{ by, action: pause ? 'fleet.pause' : 'fleet.resume', target: 'fleet:all' },
+      ...{ targetName: 'all nodes', before: { pause: present.pause }, after: { pause } },
+    });
+    const actor = by === 'server' ? by : by.user.name;
+    const kind = pause ? 'fleet-paused' : 'fleet-resumed';
+    const text = pause
+      ? `paused all changes by rules: ${pause.reason}`
+      : 'resumed changes by rules';
+    return entries.add(sql, [{ atMs, kind, nodeId: null, actor, text }]);
+  });
+  if (told === undefined) return;
+  bus.publish({ kind: 'enforcement' });
+  bus.publish({ kind: 'rules', nodeId: '' });
+  for (const entry of told) bus.publish({ kind: 'timeline', entry });
+}

@@ -1,0 +1,53 @@
+import type { FleetPause, FleetSwitchView } from '@/common/domain/fleet-pause';
+import type { SwitchOrder } from '@/common/protocol/enforcement-orders';
+import type { Sql } from '../db/database';
+
+const NAMED_MAX = 10;
+
+/** How the kill switch stands; the serial is 0 where nobody ever paused. */
+export async function findSwitch(sql: Sql): Promise<SwitchOrder> {
+  const { rows } = await sql.query<SwitchOrder>('SELECT serial::float8, pause FROM "FleetSwitch"');
+  return rows[0] ?? { serial: 0, pause: null };
+}
+
+/** The same, and nobody else moves it until the transaction ends. */
+export async function lockSwitch(sql: Sql): Promise<SwitchOrder> {
+  await sql.query('LOCK TABLE "FleetSwitch" IN EXCLUSIVE MODE');
+  return findSwitch(sql);
+}
+
+export async function saveSwitch(sql: Sql, serial: number, pause: FleetPause | null) {
+  await sql.query(
+    `INSERT INTO "FleetSwitch" (id, serial, pause) VALUES ('fleet', $1, $2::text::jsonb)
+     ON CONFLICT (id) DO UPDATE SET serial = excluded.serial, pause = excluded.pause`,
+    [serial, pause && JSON.stringify(pause)],
+  );
+}
+
+/** Keeps what a node says that it holds, unless it has said something later. */
+export async function saveConfirmed(sql: Sql, nodeId: string, { serial, pause }: SwitchOrder) {
+  await sql.query(
+    `INSERT INTO "NodeSwitch" ("nodeId", serial, "isPaused")
+     SELECT id, $2, $3 FROM "Node" WHERE id = $1
+     ON CONFLICT ("nodeId") DO UPDATE SET serial = $2, "isPaused" = $3
+     WHERE "NodeSwitch".serial < $2`,
+    [nodeId, serial, pause !== null],
+  );
+}
+
+/** An earlier pause confirms nothing: the node may have heard of its end from a peer. */
+export async function findSwitchView(sql: Sql): Promise<FleetSwitchView> {
+  const { serial, pause } = await findSwitch(sql);
+  const { rows } = await sql.query<Omit<FleetSwitchView, 'pause'>>(
+    `WITH node AS (
+       SELECT id, name, CASE WHEN $2 THEN serial IS NOT DISTINCT FROM $1::bigint
+         ELSE "isPaused" IS NOT TRUE END AS follows
+       FROM "Node" LEFT JOIN "NodeSwitch" ON "nodeId" = id WHERE admission = 'active')
+     SELECT count(*)::int AS nodes, count(*) FILTER (WHERE follows)::int AS confirmed,
+       (SELECT coalesce(json_agg(named), '[]') FROM (SELECT id, name FROM node WHERE NOT follows
+          ORDER BY name COLLATE "C", id LIMIT $3) named) AS unconfirmed
+     FROM node`,
+    [serial, pause !== null, NAMED_MAX],
+  );
+  return { pause, nodes: 0, confirmed: 0, unconfirmed: [], ...rows[0] };
+}
