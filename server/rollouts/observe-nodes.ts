@@ -1,4 +1,4 @@
-import { WAITS_FOR_TURN } from '@/common/domain/compliance';
+import { FLEET_IS_PAUSED, IS_WAIVED, WAITS_FOR_TURN } from '@/common/domain/compliance';
 import { STALE_AFTER_MS } from '@/common/domain/node';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/domain/pack-revision';
 import { type ObservedNode, RANK_OF_NO_RESULT, type Sign } from '@/common/rollout/rollout';
@@ -45,11 +45,11 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
   }));
 }
 
-/** Whether a rule is about to mend what it found lately, as its node told of it last. */
-const IS_AHEAD = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN EXISTS (
-  SELECT FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS told
+/** Why a rule has not mended what it found lately, as its node told of it last. */
+const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
+  SELECT told ->> 'reason' FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS told
   WHERE file."nodeId" = rule."nodeId" AND file.kind = 'rules' AND file.key = rule.rules
-    AND told ->> 'name' = rule.rule AND told ->> 'reason' = $4) ELSE false END`;
+    AND told ->> 'name' = rule.rule LIMIT 1) END`;
 
 /**
  * Checks that are no good, or may not be; rules that cannot be kept, those that were kept and are not
@@ -72,18 +72,27 @@ async function signsOf(sql: Sql, { nodeIds = null, sinceMs, nowMs }: Observed) {
      SELECT rule."nodeId", 'rule:' || rule.rules || '.' || rule.rule,
        CASE rule.state WHEN 'error' THEN 0 WHEN 'drifted' THEN 1 ELSE 2 END,
        NOT "isAhead" AND (rule.state <> 'unknown' OR rule.since < $3), "isAhead",
-       'the rule “' || rule.rule || '” of ' || rule.rules || CASE WHEN "isAhead" THEN ': ' || $4
+       'the rule “' || rule.rule || '” of ' || rule.rules || CASE WHEN "isAhead" THEN ': ' || left(why.reason, 300)
          ELSE CASE rule.state WHEN 'error' THEN ' fails: ' WHEN 'drifted' THEN ' is not kept any more: '
            ELSE ' writes nothing: ' END || left(COALESCE(event.text, ''), 300) END
      FROM "NodeRule" rule LEFT JOIN LATERAL (
        SELECT text, "from", at FROM "RuleEvent" event
        WHERE event.rules = rule.rules AND event.rule = rule.rule AND event."nodeId" = rule."nodeId"
        ORDER BY at DESC, id DESC LIMIT 1) event ON true
-       CROSS JOIN LATERAL (SELECT ${IS_AHEAD} AS "isAhead") ahead
+       CROSS JOIN LATERAL (SELECT COALESCE(${REASON}, '') AS reason) why
+       CROSS JOIN LATERAL (SELECT why.reason = $4 OR starts_with(why.reason, $5) AS "isAhead") ahead
      WHERE ($1::text[] IS NULL OR rule."nodeId" = ANY($1::text[])) AND (rule.state = 'error' OR "isAhead"
        OR (rule.state = 'unknown' AND split_part(rule.rules, '.', 2) = 'generators')
-       OR (rule.state = 'drifted' AND event."from" IN ('compliant', 'fixed') AND event.at > $2))`,
-    [nodeIds, new Date(sinceMs), new Date(nowMs - FIRST_VALUES_MS), WAITS_FOR_TURN],
+       OR (rule.state = 'drifted' AND event."from" IN ('compliant', 'fixed') AND event.at > $2
+         AND NOT starts_with(why.reason, $6)))`,
+    [
+      nodeIds,
+      new Date(sinceMs),
+      new Date(nowMs - FIRST_VALUES_MS),
+      WAITS_FOR_TURN,
+      FLEET_IS_PAUSED,
+      IS_WAIVED,
+    ],
   );
   const byNode = new Map<string, Sign[]>();
   for (const { nodeId, ...sign } of rows) {

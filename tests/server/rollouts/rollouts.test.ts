@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { WAITS_FOR_TURN } from '@/common/domain/compliance';
+import { FLEET_IS_PAUSED, IS_WAIVED, WAITS_FOR_TURN } from '@/common/domain/compliance';
 import { takenBackText } from '@/common/domain/rollout';
 import type { User } from '@/common/domain/user';
 import { addRuleEvents } from '@/server/compliance/rule-event-store';
@@ -228,13 +228,15 @@ test('where a second person has to agree, nobody gets anything before, and not b
   await server.as(oleg).rollouts.edit(all);
 });
 
-test('a rule that waits for its turn to change a node holds the wave, and is no fault', async () => {
+/** A rule of the first node drifts after a push, and is not mended. */
+async function pushAndDrift(reason: string): Promise<void> {
   await push();
   await pass(LOOK);
   const [first] = (await last())?.nodes ?? [];
   const values = [first?.nodeId ?? '', new Date(clock.wallMs())];
   const { query } = server.database;
-  const told = JSON.stringify({ rules: [{ name: 'text', reason: WAITS_FOR_TURN }] });
+  await query('TRUNCATE "NodeDocument", "NodeRule", "RuleEvent"');
+  const told = JSON.stringify({ rules: [{ name: 'text', reason }] });
   await query(
     `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
      VALUES ($1, 'rules', 'linux.motd', $3::jsonb, $2, '', 0)`,
@@ -250,12 +252,24 @@ test('a rule that waits for its turn to change a node holds the wave, and is no 
      VALUES ($1, 'linux.motd', 'text', $2, 'compliant', 'drifted', 'text of /etc/motd', '{}')`,
     values,
   );
+}
+
+test('a rule that is waived neither holds a wave nor takes it back', async () => {
+  await pushAndDrift(`${IS_WAIVED} until then`);
+  await pass(HOLD + 3 * LOOK);
+  expect(await last()).toMatchObject({ state: 'running', wave: 2 });
+});
+
+const AHEAD = [WAITS_FOR_TURN, `${FLEET_IS_PAUSED} by Olga`];
+
+test.each(AHEAD)('a rule that has yet to mend holds the wave, and is no fault: %s', async (why) => {
+  await pushAndDrift(why);
   await pass(3 * HOLD);
   expect(await last()).toMatchObject({
     ...{ state: 'running', wave: 1, heldMs: 0 },
-    reason: expect.stringContaining('the rule “text” of linux.motd: it waits for its turn'),
+    reason: expect.stringContaining(`the rule “text” of linux.motd: ${why}`),
   });
-  await query('DELETE FROM "NodeRule"');
+  await server.database.query('DELETE FROM "NodeRule"');
   await pass(HOLD - 2 * LOOK);
   expect((await last())?.wave).toBe(1);
   await pass(4 * LOOK);
