@@ -1,7 +1,7 @@
 import { type DriftCause, type DriftCauses, machineTraces } from '@/common/domain/drift-cause';
 import { AppError } from '@/common/errors';
 import type { AskNode } from '../checks/check-questions';
-import { CHANGE_KINDS } from '../timeline/change-kinds';
+import { CHANGE_KINDS, RUN_KINDS } from '../timeline/change-kinds';
 import type { TimelineStore } from '../timeline/timeline-store';
 import type { createComplianceStore } from './compliance-store';
 
@@ -29,9 +29,13 @@ export function driftCauses(
     // When it was last looked at it was still as it had been.
     const fromMs = untilMs - look.intervalMs - BEFORE_MS;
     const span = { kinds: CHANGE_KINDS, nodeIds: [nodeId], fromMs, untilMs, limit: ENTRIES_MAX };
-    const known = (await entries.within(span)).map(({ atMs, text, actor }): DriftCause => {
-      return { atMs, kind: 'timeline', text, actor };
-    });
+    // Asked apart, lest a busy generator crowd out the one push.
+    const runs = await entries.within({ ...span, kinds: RUN_KINDS });
+    const known = [...(await entries.within(span)), ...runs].map(
+      ({ atMs, text, actor }): DriftCause => {
+        return { atMs, kind: 'timeline', text, actor };
+      },
+    );
     const { traces, note } = await tracesOf(ask, nodeId, { fromMs, untilMs });
     const causes = [...known, ...traces].sort((left, right) => right.atMs - left.atMs);
     return { fromMs, untilMs, causes, note };

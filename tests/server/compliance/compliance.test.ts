@@ -6,6 +6,7 @@ import { expireRuleEvents } from '@/server/compliance/rule-event-store';
 import { recordScores } from '@/server/compliance/score-store';
 import { createDocumentStore } from '@/server/monitoring/document-store';
 import { createMonitoringWriter } from '@/server/monitoring/monitoring-writer';
+import { createTimelineStore } from '@/server/timeline/timeline-store';
 import { EMPTY_REPORT } from '../../support/empty-report';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
@@ -118,6 +119,22 @@ test('a rule shows what was found in place of what, and what happened to it', as
   expect([event?.nodeName, event?.to, older]).toEqual(['a', 'drifted', []]);
   await expect(server.as(viewer).compliance.rule({ ...asked, rule: 'none' })).rejects.toMatchObject(
     { code: 'NOT_FOUND' },
+  );
+});
+
+test('what was pushed, run or written just before a drift is among its causes', async () => {
+  const kinds = ['execution', 'generator-wrote', 'configuration-pushed', 'check-state'] as const;
+  const entries = kinds.map((kind, at) => {
+    return { kind, text: kind, nodeId: 'a', actor: 'Ada', atMs: AT - (at + 1) * MINUTE_MS };
+  });
+  await server.database.transaction((sql) =>
+    createTimelineStore(server.database).add(sql, entries),
+  );
+  const { causes } = await server
+    .as(viewer)
+    .compliance.causes({ nodeId: 'a', rules: 'site.files', rule: 'passwd' });
+  expect(causes.filter(({ actor }) => actor === 'Ada').map(({ text }) => text)).toEqual(
+    kinds.slice(0, 3),
   );
 });
 
