@@ -68,7 +68,7 @@ export class Monitoring {
   readonly compliance: Compliance;
   readonly generators: Compliance;
   /** What changes the machine for its rules, and stops them. */
-  readonly enforcement: Pick<OpenCompliance, 'enforcer' | 'machine' | 'turn' | 'pause' | 'waivers'>;
+  readonly enforcement: Omit<OpenCompliance, 'compliance' | 'generators'>;
   readonly #groups: NodeGroups;
   readonly #nodes: KnownNodes;
   readonly #told: MonitoringListener;

@@ -60,6 +60,7 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   'monitoring run': () => import('./commands/monitoring/run'),
   'monitoring explain': () => import('./commands/monitoring/explain'),
   'compliance state': () => import('./commands/compliance/state'),
+  'compliance diff': () => import('./commands/compliance/diff'),
   'compliance history': () => import('./commands/compliance/history'),
   'compliance launch': () => import('./commands/compliance/launch'),
   'compliance wait-compliant': () => import('./commands/compliance/wait-compliant'),

@@ -15,7 +15,7 @@ function print({ rules, name, planned, reason }: PlannedRule, out: Output): void
   for (const change of planned) printChange(change, out);
 }
 
-function printChange({ text, diff, refusal }: PlannedChange, out: Output): void {
+export function printChange({ text, diff, refusal }: PlannedChange, out: Output): void {
   out.line(`  ${text}${refusal === '' ? '' : out.paint('yellow', ` (not made: ${refusal})`)}`);
   if (diff === '') return;
   for (const line of diff.split('\n')) {

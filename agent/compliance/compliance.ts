@@ -162,14 +162,14 @@ export class Compliance {
 
   /**
    * Runs a file of rules now. The original's, whose condition keeps them from everybody, are meant for
-   * this machine from then on.
+   * this machine from then on; not where all files are looked at in turn, as by `compliance check`.
    * @param name `linux.passwd`, or `passwd` where no other pack has one
    * @throws {AppError} NOT_FOUND
    */
   async run(name: string): Promise<ComplianceReport> {
     const entry = this.#find(name);
     this.#deps.turn.take();
-    entry.isLaunched = entry.compiled.file.root !== undefined;
+    entry.isLaunched = entry.compiled.file.root !== undefined && this.#deps.auditOnly !== true;
     await this.#run(entry.compiled.id);
     return entry.report;
   }

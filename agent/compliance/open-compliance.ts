@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Clock } from '@/common/clock';
+import type { MadeChange } from '@/common/domain/compliance';
 import { messageOf } from '@/common/errors';
 import type { Log } from '@/common/log';
 import { runPlugin } from '../checks/plugin-process';
@@ -19,6 +20,7 @@ import { FleetTurn } from './fleet-turn';
 import { lastingPrograms } from './lasting-program';
 import type { WaiverOf } from './loaded-rules';
 import { createMachineView, type MachineView } from './machine-view';
+import { madeChange } from './made-change';
 import { OwedCommands } from './owed-commands';
 import { confinementRefusal, findOwnService } from './own-service';
 import { PauseSwitch } from './pause-switch';
@@ -52,6 +54,8 @@ export interface OpenCompliance {
   readonly turn: FleetTurn;
   readonly pause: PauseSwitch;
   readonly waivers: Readonly<Record<RuleSource['kind'], WaiverOf>>;
+  /** @throws {AppError} NOT_FOUND */
+  readonly madeChange: (id: string) => Promise<MadeChange>;
 }
 
 /** `cp` of attributes, without any content. */
@@ -69,7 +73,8 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     forcePath: join(ownerDirectory, 'force-audit'),
     fleet: () => fleet?.pause(),
   });
-  const enforcer = createEnforcer(options, { directory, machine, pause, run });
+  const journal = new ChangeJournal(join(directory, 'changes'), { clock, log });
+  const enforcer = createEnforcer(options, { directory, machine, pause, run, journal });
   const recovered = recover(enforcer, log);
   const { evaluator, nodes = { members: () => [], nodeId: '' } } = options;
   const turn = new FleetTurn({ clock, nodes });
@@ -104,17 +109,19 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
       },
     ),
     ...{ enforcer, machine, turn, pause, waivers },
+    madeChange: async (id) => madeChange(journal.find(id), machine.files),
   };
 }
 
 interface EnforcerParts extends Pick<OpenCompliance, 'machine' | 'pause'> {
   readonly directory: string;
+  readonly journal: ChangeJournal;
   readonly run: ReturnType<typeof programRunner>;
 }
 
 function createEnforcer(
   options: ComplianceOptions,
-  { directory, machine, pause, run }: EnforcerParts,
+  { directory, machine, pause, run, journal }: EnforcerParts,
 ): Enforcer {
   const { clock, log, root = '/', ownerDirectory = OWNER_DIRECTORY } = options;
   const service = findOwnService();
@@ -134,7 +141,7 @@ function createEnforcer(
       service === 'confined' ? confinementRefusal(change, root) : undefined,
     budget: new ChangeBudget({ log, directory, limits: options.limits }),
     fights: new RuleFights({ log, directory, mendsMax: options.limits?.mendsMax }),
-    journal: new ChangeJournal(join(directory, 'changes'), { clock, log }),
+    journal,
   });
 }
 

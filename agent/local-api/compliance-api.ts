@@ -1,4 +1,9 @@
-import type { ComplianceReport, PlannedRule, RuleEvent } from '@/common/domain/compliance';
+import type {
+  ComplianceReport,
+  MadeChange,
+  PlannedRule,
+  RuleEvent,
+} from '@/common/domain/compliance';
 
 /** What the agent answers of its rules, and of what they change. */
 export interface ComplianceApi {
@@ -19,6 +24,8 @@ export interface ComplianceApi {
   /** GET /v1/plan and /v1/plan/:name; GET /v1/generators/plan: what would change. @throws {AppError} NOT_FOUND */
   planRules(name?: string): Promise<readonly PlannedRule[]>;
   planGenerators(): Promise<readonly PlannedRule[]>;
+  /** GET /v1/changes/:id/diff @throws {AppError} NOT_FOUND */
+  madeChange(id: string): Promise<MadeChange>;
   /**
    * POST /v1/changes/:id/undo
    * @returns the number of the change that took it back

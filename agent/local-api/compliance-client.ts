@@ -1,4 +1,9 @@
-import type { ComplianceReport, PlannedRule, RuleEvent } from '@/common/domain/compliance';
+import type {
+  ComplianceReport,
+  MadeChange,
+  PlannedRule,
+  RuleEvent,
+} from '@/common/domain/compliance';
 import type { CallAgent } from './local-client';
 
 /** The rules of the agent that answers on a socket. Every call throws {AppError}. */
@@ -8,8 +13,9 @@ export interface ComplianceClient {
   generators(): Promise<readonly ComplianceReport[]>;
   generatorHistory(): Promise<readonly RuleEvent[]>;
   planGenerators(): Promise<readonly PlannedRule[]>;
-  runRules(name: string): Promise<ComplianceReport>;
+  runRules(name: string, timeoutMs?: number): Promise<ComplianceReport>;
   planRules(name: string | undefined): Promise<readonly PlannedRule[]>;
+  madeChange(id: string): Promise<MadeChange>;
   /** @returns the number of the change that took it back */
   undoChange(id: string): Promise<string>;
   /** @returns why nothing is changed now; empty where it is */
@@ -30,9 +36,11 @@ export function createComplianceClient(call: CallAgent): ComplianceClient {
     generators: () => get('/v1/generators'),
     generatorHistory: () => get('/v1/history/generators'),
     planGenerators: () => get('/v1/generators/plan'),
-    runRules: (name) => post(`/v1/compliance/${encodeURIComponent(name)}/run`),
+    runRules: (name, timeoutMs = RUN_MS_MAX) =>
+      call({ path: `/v1/compliance/${encodeURIComponent(name)}/run`, method: 'POST', timeoutMs }),
     planRules: (name) =>
       get(name === undefined ? '/v1/plan' : `/v1/plan/${encodeURIComponent(name)}`),
+    madeChange: (id) => get(`/v1/changes/${encodeURIComponent(id)}/diff`),
     async undoChange(id) {
       const path = `/v1/changes/${encodeURIComponent(id)}/undo`;
       return (await post<{ change: string }>(path)).change;

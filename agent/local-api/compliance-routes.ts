@@ -33,6 +33,11 @@ export const COMPLIANCE_ROUTES: readonly Route[] = [
     answer: async (api, id) => ({ change: await api.undoChange(id) }),
   },
   {
+    method: 'GET',
+    path: /^\/v1\/changes\/([^/]+)\/diff$/,
+    answer: (api, id) => api.madeChange(id),
+  },
+  {
     method: 'PUT',
     path: /^\/v1\/changes\/pause$/,
     answer: (api, _name, body) => ({ reason: api.pauseChanges(whyOf(body)) }),

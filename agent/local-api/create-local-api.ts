@@ -129,6 +129,7 @@ function complianceApi({
     generators: () => generators.reports(),
     generatorHistory: () => generators.history(),
     planGenerators: () => generators.plan(),
+    madeChange: enforcement.madeChange,
     undoChange: (id) => enforcer.undo(id),
     pauseChanges(why) {
       if (why === undefined) {

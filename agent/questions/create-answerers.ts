@@ -83,7 +83,7 @@ export function createAnswerers(deps: CreateAnswerersDeps): Answerers {
     'tell-check': ({ check, state, output }) => checks.tell(check, { state, output }),
     'run-collector': ({ collector }) => runCollector(collector),
     'explain-detector': ({ detector }) => detection.explain(detector),
-    ...ruleAnswerers(deps.monitoring),
+    ...ruleAnswerers(deps.monitoring, deps.monitoring.enforcement),
     ...kvAnswerers(deps.keyValues),
     traces: ({ fromMs, untilMs }) => machineTraces(THIS_MACHINE, fromMs, untilMs),
     'explain-role': async ({ role }) => (await roles.explain(role)).healthyIf,

@@ -106,6 +106,9 @@ export interface PlannedChange {
   readonly isPrivate: boolean;
 }
 
+/** What a rule did to the machine. */
+export type MadeChange = Omit<PlannedChange, 'refusal'>;
+
 /** How a rule stands and what it would change, in its order. */
 export interface PlannedRule
   extends Pick<RuleResult, 'name' | 'type' | 'state' | 'reason' | 'differences'> {

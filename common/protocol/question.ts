@@ -52,6 +52,8 @@ export const agentQuestion = z.discriminatedUnion('ask', [
    * the file, the machine's owner and a pause count as at any other time.
    */
   z.strictObject({ ask: z.literal('enforce-rules'), rules: name }),
+  /** A `ToldChange`: one that was made, by its number. */
+  z.strictObject({ ask: z.literal('made-change'), id: machineText(64, 1) }),
   /** `MachineTrace[]`: what the machine's own logs tell of a time. */
   z.strictObject({ ask: z.literal('traces'), fromMs: moment, untilMs: moment }),
   /** A `PackPreview`: what changes to the packs from the server would do, on its present data. */

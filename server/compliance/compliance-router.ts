@@ -67,6 +67,11 @@ export const complianceRouter = router({
     .input(z.strictObject({ id: machineText(64, 1) }))
     .mutation(({ ctx, input }) => ctx.services.compliance.endWaiver(input.id, ctx.actor)),
 
+  /** What a rule or a generator changed, by its number in the history; its node keeps it for 30 days. */
+  change: operatorProcedure
+    .input(z.strictObject({ nodeId, id: machineText(64, 1) }))
+    .query(({ ctx, input }) => ctx.services.compliance.change(input.nodeId, input.id)),
+
   /** What a file of rules would change on a node now, and why it would not. */
   plan: operatorProcedure
     .input(onNode)

@@ -2,7 +2,9 @@ import type { Clock } from '@/common/clock';
 import {
   type EnforcedRules,
   enforcedRules,
+  type ToldChange,
   type ToldPlan,
+  toldChange,
   toldPlan,
 } from '@/common/domain/plan-told';
 import { AppError, messageOf } from '@/common/errors';
@@ -31,6 +33,13 @@ export function ruleFixes({ ask, audit, clock, timeline }: RuleFixesDeps) {
     /** @throws {AppError} NOT_FOUND, or whatever keeps the node from answering */
     async plan(nodeId: string, rules: string): Promise<ToldPlan> {
       const answer = toldPlan.safeParse(await ask(nodeId, { ask: 'plan-rules', rules }));
+      if (answer.success) return answer.data;
+      throw notUnderstood();
+    },
+
+    /** @throws {AppError} NOT_FOUND, or whatever keeps the node from answering */
+    async change(nodeId: string, id: string): Promise<ToldChange> {
+      const answer = toldChange.safeParse(await ask(nodeId, { ask: 'made-change', id }));
       if (answer.success) return answer.data;
       throw notUnderstood();
     },

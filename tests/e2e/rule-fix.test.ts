@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createConsoleClient } from '@/server/console/console-client';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { allowedByOwner } from '../support/allowed-by-owner';
 import { openBrowser, overflowPx, seriousFaults } from './support/browser';
@@ -60,6 +61,20 @@ test('what a rule would mend is shown as a diff, with why its machine does not a
   expect(await overflowPx(page)).toBeLessThanOrEqual(0);
   expect(faults).toEqual([]);
   expect(readFileSync(join(folder, 'greeting'), 'utf8')).toBe('good bye\n');
+});
+
+test('the fleet is paused from the page, which says who did, why, and who follows', async () => {
+  const { page, faults } = await visit({ browser, launched, session }, '/compliance');
+  await page.getByRole('button', { name: 'Pause all changes' }).click();
+  await page.getByLabel('Why').fill('a bad push');
+  await page.getByRole('button', { name: 'Pause the fleet' }).click();
+  const notice = page.getByRole('region', { name: 'Kill switch' });
+  await notice.getByText('1 of 1 node confirmed').waitFor();
+  expect(await notice.textContent()).toMatch(/By Ada.*a bad push.*permission to enforce/);
+  expect(await seriousFaults(page)).toEqual([]);
+  await createConsoleClient(join(launched.data, 'server'), 'root').api.compliance.resume.mutate();
+  await notice.waitFor({ state: 'detached' });
+  expect(faults).toEqual([]);
 });
 
 /** Between margins of 14 mm, at 96 pixels an inch. */
@@ -139,5 +154,8 @@ test.runIf(process.getuid?.() === 0)(
     await proof.getByRole('button', { name: 'Confirm' }).click();
     await dialog.getByText('fixed').waitFor();
     expect(readFileSync(file, 'utf8')).toBe('good bye\nhello\n');
+    await page.keyboard.press('Escape');
+    await page.getByText('What it changed').first().click();
+    await page.getByRole('region', { name: 'History' }).getByText('+hello').waitFor();
   },
 );

@@ -68,6 +68,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'collectors.watch': 'viewer',
   'collectors.run': 'operator',
   'compliance.causes': 'viewer',
+  'compliance.change': 'operator',
   'compliance.endWaiver': 'operator',
   'compliance.enforce': 'proven operator',
   'compliance.groups': 'viewer',

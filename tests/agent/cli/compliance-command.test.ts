@@ -46,19 +46,33 @@ test('rules are checked without an agent, with an exit code and a report for who
   expect(readFileSync(file, 'utf8')).toBe('hello\n');
 });
 
+test('a check leaves out rules of the original that are for other machines', async () => {
+  const rule = `{type: file-rights, parameters: {file: ${file}, permissions: 400}}`;
+  const check = (os: string) =>
+    built.run([
+      'compliance',
+      'check',
+      pack(`compliance:\n  verify_if: system_get_os() == "${os}"\n  rule: ${rule}\n`),
+    ]);
+  expect(await check('windows')).toMatchObject({ code: 0, stderr: '' });
+  expect(await check('linux')).toMatchObject({ code: 1, stderr: '' });
+});
+
 test('an agent says how its rules stand, runs them, plans, and pauses over a restart', async () => {
   const on = (...words: string[]) => built.on('compliance', ...words);
   await built.start();
   expect(await on('wait-compliant', 'greeting')).toMatchObject({ code: 0 });
   writeFileSync(file, 'bye\n');
-  expect(await on('launch', 'greeting')).toMatchObject({ code: 1 });
+  expect(await on('launch', 'greeting', '--timeout', '30')).toMatchObject({ code: 1 });
   expect((await on('state')).stdout).toContain('line 1 of');
+  expect((await on('state', '--format', 'junit')).stdout).toContain('<failure');
   expect((await on('plan')).stdout).toContain('-bye');
   expect((await on('pause', 'a wrong rule')).stdout).toContain('a wrong rule');
   expect((await on('resume')).code).toBe(0);
   const [last] = JSON.parse((await on('history', '--json')).stdout).slice(-1);
   expect(last).toMatchObject({ rules: 'test.greeting', from: 'compliant', to: 'drifted' });
   expect((await on('undo', 'none')).stderr).toContain('there is no change none');
+  expect((await on('diff', 'none')).stderr).toContain('there is no change none');
   const { body } = await built.call('GET', '/compliance/state');
   expect(Object.values(Object(body))).toMatchObject([{ mode: 'audit', state: 'ERROR' }]);
   expect((await on('rules', 'file-line')).stdout).toContain('as a regular expression');

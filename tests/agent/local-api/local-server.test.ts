@@ -38,6 +38,7 @@ const REST = {
   generators: unasked,
   generatorHistory: unasked,
   planGenerators: unasked,
+  madeChange: unasked,
   undoChange: unasked,
   pauseChanges: unasked,
   runCheck: unasked,

@@ -1,3 +1,4 @@
+import { chmodSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AnswerQuestions } from '@/agent/questions/answer-questions';
 import { ruleAnswerers } from '@/agent/questions/rule-answerers';
@@ -32,7 +33,7 @@ beforeAll(async () => {
     home: line('/home/motd', 'enforce'),
   });
   const questions = new AnswerQuestions({
-    answerers: ruleAnswerers(rig.open),
+    answerers: ruleAnswerers(rig.open, rig.open),
     answers: 'checks',
     clock: agent.clock,
     log: agent.log,
@@ -88,4 +89,19 @@ test('a fix is made at once, and who asked for it stands in the audit log with w
   );
   expect(rows.map(({ action }) => action)).toEqual(['rule.enforced', 'rule.enforce']);
   expect(JSON.stringify(rows[0]?.after)).toContain('file-line: fixed');
+});
+
+test('what was changed is shown as a diff later, unless its text was private then', async () => {
+  const made = async (name: string, mode: number) => {
+    rig.machine.put(`/etc/${name}`, 'one\n', mode);
+    const id = (await rig.run(name))[0]?.changes[0] ?? '';
+    chmodSync(rig.machine.at(`/etc/${name}`), 0o644);
+    return server.as(mender).compliance.change({ nodeId: agent.nodeId, id });
+  };
+  expect((await made('motd', 0o644)).diff).toContain(' one\n+five');
+  expect(await made('secret', 0o600)).toEqual({
+    text: 'write /etc/secret',
+    diff: '',
+    isPrivate: true,
+  });
 });

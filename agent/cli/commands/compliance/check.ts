@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { EXPORT_FORMATS, exportCompliance } from '@/common/compliance-export/export-compliance';
+import { exportCompliance } from '@/common/compliance-export/export-compliance';
 import { defineCommand } from '../../define-command';
+import { formatOption } from '../../format-option';
 import { jsonOption } from '../../json-option';
 import { isOpen, printRules, ruleCountsText } from '../../rule-text';
 
@@ -10,10 +11,7 @@ export default defineCommand({
     'Look whether this machine keeps the rules of a directory, without agent or server; changes nothing; exit code 1 when it does not.',
   options: {
     json: jsonOption,
-    format: z
-      .enum(['text', ...EXPORT_FORMATS])
-      .default('text')
-      .describe('How the answer is written, for whoever reads it next.'),
+    format: formatOption,
   },
   arguments: { directory: z.string().describe('A pack, or a directory of packs.') },
   async run(given) {

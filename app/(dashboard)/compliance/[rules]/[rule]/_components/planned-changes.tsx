@@ -26,7 +26,7 @@ export function PlannedChanges({ plan, nodeName }: PlannedChangesProps) {
           )}
           {planned.map((change, at) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: the same command may stand there twice
-            <OneChange key={at} change={change} />
+            <OneChange key={at} change={change} verb="plan" />
           ))}
         </li>
       ))}
@@ -34,14 +34,21 @@ export function PlannedChanges({ plan, nodeName }: PlannedChangesProps) {
   );
 }
 
-function OneChange({ change: { text, diff, refusal, isPrivate } }: { readonly change: Planned }) {
+interface OneChangeProps {
+  readonly change: Planned;
+  /** Of the command that shows a private text on the node. */
+  readonly verb: string;
+}
+
+/** A change with its diff. */
+export function OneChange({ change: { text, diff, refusal, isPrivate }, verb }: OneChangeProps) {
   return (
     <div className="min-w-0">
       <p className="font-mono [overflow-wrap:anywhere]">{text}</p>
       {refusal !== '' && <p className="text-warning">Not made: {refusal}</p>}
       {isPrivate && (
         <p className="text-small text-ink-3">
-          Not everybody there may read its text: opsbro compliance plan on the node shows it.
+          Not everybody there may read its text: opsbro compliance {verb} on the node shows it.
         </p>
       )}
       {diff !== '' && <Diff text={diff} />}

@@ -9,16 +9,18 @@ import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRulePulse } from '@/app/_lib/use-rule-pulse';
 import type { RuleHistoryRow } from '@/common/domain/compliance-view';
+import { MadeChanges } from './made-changes';
 
 interface RuleHistoryProps {
   readonly rules: string;
   readonly rule: string;
+  readonly maySeeDiffs: boolean;
 }
 
 const SHOWN = 100;
 
 /** What happened to a rule, the newest first. */
-export function RuleHistory({ rules, rule }: RuleHistoryProps) {
+export function RuleHistory({ rules, rule, maySeeDiffs }: RuleHistoryProps) {
   const trpc = useTRPC();
   const { data = [], refetch } = useQuery(
     trpc.compliance.history.queryOptions({ rules, rule, limit: SHOWN }),
@@ -33,7 +35,7 @@ export function RuleHistory({ rules, rule }: RuleHistoryProps) {
       ) : (
         <ol className="py-1.5">
           {data.map((row) => (
-            <Entry key={row.id} row={row} />
+            <Entry key={row.id} row={row} maySeeDiffs={maySeeDiffs} />
           ))}
         </ol>
       )}
@@ -42,9 +44,11 @@ export function RuleHistory({ rules, rule }: RuleHistoryProps) {
 }
 
 function Entry({
-  row: { nodeId, nodeName, from, to, text, atMs },
+  row: { nodeId, nodeName, from, to, text, atMs, changes },
+  maySeeDiffs,
 }: {
   readonly row: RuleHistoryRow;
+  readonly maySeeDiffs: boolean;
 }) {
   return (
     <li className="flex flex-wrap items-start gap-x-3 gap-y-0.5 px-4 py-1.5">
@@ -64,6 +68,7 @@ function Entry({
         <p className="min-w-0 flex-1 basis-48 text-ink-2 [overflow-wrap:anywhere]">{text}</p>
       )}
       <RelativeTime atMs={atMs} className="ml-auto shrink-0 text-small leading-5 text-ink-3" />
+      {maySeeDiffs && changes.length > 0 && <MadeChanges nodeId={nodeId} changes={changes} />}
     </li>
   );
 }

@@ -60,7 +60,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
         onFix={mayWaive ? setMended : undefined}
       />
       <WaiverList waivers={data.waivers} mayEnd={mayWaive} onEnded={() => void refetch()} />
-      <RuleHistory rules={data.rules} rule={data.rule} />
+      <RuleHistory rules={data.rules} rule={data.rule} maySeeDiffs={mayWaive} />
       {mended !== undefined && (
         <FixDialog
           {...mended}
