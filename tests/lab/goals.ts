@@ -8,6 +8,7 @@ import { runGossipStorm } from './gossip-storm';
 import { runGuessing } from './guessing';
 import { runHostileExpressions } from './hostile-expressions';
 import { runHostilePackets } from './hostile-packets';
+import { runKillSwitch } from './kill-switch';
 import { runKills } from './kills';
 import { runLiveUpdates } from './live-updates';
 import { lacksLoopDisk } from './loop-disk';
@@ -39,6 +40,17 @@ export interface Goal {
 
 /** By the names of RELIABILITY.md. */
 export const GOALS: Readonly<Record<string, Goal>> = {
+  c3: {
+    summary: 'a fleet is paused while it enforces, a tenth of it cut off from the server',
+    lacks: () => undefined,
+    run: (options, numberOf) =>
+      runKillSwitch({
+        ...options,
+        agents: numberOf('agents', 200),
+        processes: numberOf('processes', 4),
+        rounds: numberOf('rounds', 5),
+      }),
+  },
   d1: {
     summary: 'kill -9 of the server and of agents under load',
     lacks: () => undefined,
