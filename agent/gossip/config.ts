@@ -11,6 +11,11 @@ export interface GossipConfig {
   readonly probeTimeoutMsMax: number;
   /** Members that are asked to probe whoever does not answer. */
   readonly helperCount: number;
+  /**
+   * How often it and the helpers are asked, a time-out apart, while the probe lasts. Where a fifth of
+   * all packets is lost each round leaves one in 13 false suspicions, of which the whole zone hears.
+   */
+  readonly helperRounds: number;
   /** The highest score of local health: interval and time-out of probes are scaled by 1 + score. */
   readonly awarenessMax: number;
   /** Least time to refute, in intervals: `suspicionFactor · max(1, log10 n) · probeIntervalMs`. */
@@ -62,6 +67,7 @@ export const LAN: GossipConfig = {
   probeTimeoutMsMin: 150,
   probeTimeoutMsMax: 500,
   helperCount: 3,
+  helperRounds: 3,
   awarenessMax: 8,
   suspicionFactor: 2,
   suspicionMaxFactor: 6,

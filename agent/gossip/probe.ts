@@ -39,7 +39,7 @@ interface ProbePlan {
 /**
  * One round of failure detection (SWIM §3.1). A ping; when its answer is late, another to each of the
  * member's addresses, a stream, and some others are asked to ping it: the packet may be lost, or only
- * our own way be broken.
+ * our own way be broken. Packets are sent again while it waits: they cost less than a false suspicion.
  * Whatever answers first decides. It failed when none can answer any more, or the interval is over.
  */
 export class Probe {
@@ -52,6 +52,7 @@ export class Probe {
   readonly #timeoutMs: number;
   readonly #sequence: number;
   #cancel: Cancel = () => {};
+  #cancelRound: Cancel = () => {};
   #helpers: readonly Member[] = [];
   /** Where a nack came from: a packet may come twice. */
   readonly #nacks = new Set<string>();
@@ -83,6 +84,7 @@ export class Probe {
   end(): void {
     this.#isOver = true;
     this.#cancel();
+    this.#cancelRound();
     this.#deps.awaited.remove(this.#sequence);
   }
 
@@ -94,18 +96,25 @@ export class Probe {
   /** From here on an answer says nothing of the round trip any more. */
   #widen(): void {
     this.#isWide = true;
-    const { clock, config, mail, random, roster } = this.#deps;
+    const { clock, config, random, roster } = this.#deps;
     const leftMs = this.#startMs + config.probeIntervalMs * this.#scale - clock.nowMs();
     this.#after(Math.max(leftMs, this.#timeoutMs), () => this.#fail());
-    const { id: target, address } = this.#member;
-    for (const one of this.#member.news.card.addresses) this.#ping(one);
     const isHelper = (one: Member) => one !== this.#member && one.state === 'alive';
     this.#helpers = roster.pick(config.helperCount, random, isHelper);
+    this.#askAround(config.helperRounds);
+    this.#knock(this.#member.address);
+  }
+
+  #askAround(rounds: number): void {
+    const { clock, mail } = this.#deps;
+    const { id: target, address } = this.#member;
+    for (const one of this.#member.news.card.addresses) this.#ping(one);
     for (const helper of this.#helpers) {
       const request = { kind: 'ping-req', sequence: this.#sequence, target, address } as const;
       mail.send(helper.address, request);
     }
-    this.#knock(address);
+    if (rounds <= 1) return;
+    this.#cancelRound = clock.after(this.#timeoutMs, () => this.#askAround(rounds - 1));
   }
 
   #knock(address: string): void {
@@ -116,6 +125,7 @@ export class Probe {
       if (typeof answer === 'object' && answer.kind === 'pong') return this.#answer(null);
       this.#isStreamOver = true;
       this.#isRefused = answer === 'refused';
+      if (this.#isRefused) this.#cancelRound();
       this.#failEarly();
       // The machine answers and its agent does not: helpers get as long as it got, and no longer.
       if (this.#isRefused && !this.#isOver) this.#after(this.#timeoutMs, () => this.#fail());

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { LAN } from '@/agent/gossip/config';
+import { tellScaleStory } from './scale-story';
 import { failureText, tellStory } from './story';
 import { SMALL } from './support/schedule';
 
@@ -23,6 +25,16 @@ test('so it is with real keys and encoded messages', { timeout: 120_000 }, () =>
     const story = tellStory(seed, SMALL, true);
     if (story.breaches.length > 0) expect.fail(failureText(story));
   }
+});
+
+test('where packets are lost, to ask again spares most false suspicions', {
+  timeout: 60_000,
+}, () => {
+  const suspicions = (helperRounds: number) => {
+    const config = { ...LAN, helperRounds };
+    return tellScaleStory(1, { members: 60, crashes: 1, lossRate: 0.2, config }).falseSuspicions;
+  };
+  expect(suspicions(LAN.helperRounds) * 10).toBeLessThan(suspicions(1));
 });
 
 test('a seed tells the same story each time', () => {
