@@ -93,7 +93,7 @@ export class Agent {
     this.#memberTeller = new MembershipTeller({
       clock,
       random,
-      membership: this.cluster,
+      cluster: this.cluster,
       sink: uplink.sink,
       changed: (kind) => this.#telling.changed(kind),
     });

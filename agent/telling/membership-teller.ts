@@ -1,4 +1,5 @@
 import type { Cancel, Clock } from '@/common/clock';
+import type { MemberChange } from '@/common/domain/member';
 import type { SingleKind } from '@/common/domain/node-document';
 import type { Random } from '@/common/random';
 import type { MonitoringSink } from '../collectors/report-sink';
@@ -7,7 +8,11 @@ import type { Membership } from '../gossip/membership';
 export interface MembershipTellerDeps {
   readonly clock: Clock;
   readonly random: Random;
-  readonly membership: Pick<Membership, 'onChange'> & { readonly zone: string };
+  readonly cluster: Pick<Membership, 'onChange'> & {
+    readonly zone: string;
+    /** `undefined` while this agent does not gossip. */
+    readonly membership: Pick<Membership, 'find'> | undefined;
+  };
   readonly sink: Pick<MonitoringSink, 'memberChange'>;
   /** A document may be another now. */
   readonly changed: (kind: SingleKind) => void;
@@ -16,10 +21,13 @@ export interface MembershipTellerDeps {
 /** What changes without a line of history, such as one more accuser, is told this much later at most. */
 const LOOK_MS = 10_000;
 export const ROUND_TRIPS_MS = 60_000;
+const ARRIVALS: readonly MemberChange['change'][] = ['joined', 'returned', 'refuted'];
 
 /** Tells the server what happens in the cluster at once, and how far its members are each minute. */
 export class MembershipTeller {
   readonly #deps: MembershipTellerDeps;
+  /** Who came within the last minute and was not reached yet: by id, when by the wall clock. */
+  readonly #arrivedMs = new Map<string, number>();
   #cancels: Cancel[] = [];
 
   constructor(deps: MembershipTellerDeps) {
@@ -27,18 +35,20 @@ export class MembershipTeller {
   }
 
   start(): void {
-    const { membership, random, sink, changed } = this.#deps;
-    const unfollow = membership.onChange((change) => {
+    const { clock, cluster, random, sink, changed } = this.#deps;
+    const unfollow = cluster.onChange((change) => {
       // What happens in other zones is told by those who see it there.
-      const isSeen = change.zone === membership.zone || change.change === 'zone-changed';
+      const isSeen = change.zone === cluster.zone || change.change === 'zone-changed';
       if (isSeen) sink.memberChange(change);
+      const hasArrived = isSeen && ARRIVALS.includes(change.change);
+      if (hasArrived) this.#arrivedMs.set(change.id, clock.wallMs());
       changed('membership');
     });
     // Agents that were started together do not tell together.
     const firstMs = 1_000 + random.next() * (ROUND_TRIPS_MS / 4);
     this.#cancels = [
       unfollow,
-      this.#every(LOOK_MS, LOOK_MS, () => changed('membership')),
+      this.#every(LOOK_MS, LOOK_MS, () => this.#look()),
       this.#every(firstMs, ROUND_TRIPS_MS, () => changed('round-trips')),
     ];
   }
@@ -46,6 +56,23 @@ export class MembershipTeller {
   stop(): void {
     for (const cancel of this.#cancels) cancel();
     this.#cancels = [];
+  }
+
+  /**
+   * The server knows that a silent node is up from round trips alone, and one that has just come is in
+   * nobody's. Only who reached it tells: as many in a large zone as in a small one.
+   */
+  #look(): void {
+    const { changed, clock, cluster } = this.#deps;
+    changed('membership');
+    let isAnyReached = false;
+    for (const [id, arrivedMs] of this.#arrivedMs) {
+      const heardMs = cluster.membership?.find(id)?.heardMs ?? Number.NEGATIVE_INFINITY;
+      const isReached = heardMs >= arrivedMs;
+      isAnyReached ||= isReached;
+      if (isReached || clock.wallMs() - arrivedMs > ROUND_TRIPS_MS) this.#arrivedMs.delete(id);
+    }
+    if (isAnyReached) changed('round-trips');
   }
 
   #every(firstMs: number, thenMs: number, act: () => void): Cancel {

@@ -111,10 +111,11 @@ export class PeerJudge {
     );
     if (held === 'dead' || held === 'left')
       return { node, ...(await this.#gone(node, held, nowMs)) };
+    // A suspicion is refuted or ends in a verdict within seconds: until then their last word stands.
+    const isReached = held === 'alive' || (held === 'suspect' && node.state === 'alive');
+    if (isReached && nowMs - node.lastReportMs >= DOUBT_MS)
+      return { node, ...unconfirmed('alive') };
     if (held === 'suspect') return { node, ...unconfirmed(held) };
-    if (held === 'alive' && nowMs - node.lastReportMs >= DOUBT_MS) {
-      return { node, ...unconfirmed(held) };
-    }
     // What was confirmed holds when nobody is left to say it.
     return { node, ...(held === undefined && isConfirmed(node) ? noted(node) : NOTHING) };
   }

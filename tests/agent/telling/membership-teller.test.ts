@@ -119,7 +119,7 @@ describe('what happens in the cluster', () => {
     clock = new FakeClock();
     told = [];
     teller = new MembershipTeller({
-      ...{ clock, random: seededRandom(1), membership: cluster },
+      ...{ clock, random: seededRandom(1), cluster },
       sink: {
         memberChange: ({ name, change }: MemberChange) => void told.push(`${name} ${change}`),
       },
@@ -144,6 +144,20 @@ describe('what happens in the cluster', () => {
     cluster.happens('db', 'died');
     await clock.advance(120_000);
     expect([told, clock.pendingTimers]).toEqual([[], 0]);
+  });
+
+  test('has round trips told once more when a member that came back was reached', async () => {
+    const toldWithin = async (durationMs: number) => {
+      told = [];
+      await clock.advance(durationMs);
+      return told.includes('round-trips');
+    };
+    await clock.advance(20_000);
+    cluster.views = [viewOf('db', 'alive', { heardMs: clock.wallMs() - 15_000 })];
+    cluster.happens('db', 'returned');
+    expect(await toldWithin(10_000)).toBe(false);
+    cluster.views = [viewOf('db', 'alive', { heardMs: clock.wallMs() })];
+    expect([await toldWithin(10_000), await toldWithin(10_000)]).toEqual([true, false]);
   });
 
   test('is looked for every ten seconds, and round trips once a minute', async () => {

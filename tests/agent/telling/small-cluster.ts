@@ -33,6 +33,7 @@ export function viewOf(
 /** A membership whose members a test puts there. */
 export class SmallCluster implements Membership {
   readonly self = viewOf('self', 'alive');
+  readonly membership = this;
   views: MemberView[] = [this.self];
   seen = 'abc';
   zone = 'lan';

@@ -186,6 +186,17 @@ describe('a node that does not report', () => {
     expect(await states()).toEqual({ 'web-1': 'live', db: 'unreporting' });
   });
 
+  test('stays up through a suspicion, until they hold it for dead', async () => {
+    await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
+    const seen = [];
+    for (const gone of [[], [goneOf('db', 'suspect')], [goneOf('db')]]) {
+      await tells(database, 'web-1', membershipOf(gone), { db: 0.4 });
+      await isLookedAt();
+      seen.push((await states()).db);
+    }
+    expect(seen).toEqual(['unreporting', 'unreporting', 'down']);
+  });
+
   test('is stale when those who reached it do not report either', async () => {
     await addMembers(database, { 'web-1': 40_000, db: 40_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf(), { db: 0.4 });
