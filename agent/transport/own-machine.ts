@@ -9,6 +9,13 @@ import type { DropCause } from './transport-counters';
 const KNOWN_MS = 1_000;
 /** and for somebody new so often at most. */
 const AGAIN_MS = 20;
+/**
+ * The table of TCP takes 10 ms to read, and 100 with 10,000 sockets. Visitors who are turned away get
+ * this share of the agent's time,
+ */
+const REFUSED_SHARE = 0.05;
+/** and so much at once. */
+const REFUSED_BURST_MS = 1_000;
 
 /**
  * Without a key nothing leaves this machine, and on it only root and the user whom the agent runs as are
@@ -21,6 +28,8 @@ export class OwnMachine implements Reach {
   readonly #read: typeof readSockets;
   #speakers: readonly SocketRow[] | undefined;
   #readMs = Number.NEGATIVE_INFINITY;
+  /** When the time that was spent on refused visitors is earned again. */
+  #earnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock, uid = process.getuid?.() ?? 0, read = readSockets) {
     this.#clock = clock;
@@ -43,9 +52,16 @@ export class OwnMachine implements Reach {
   againstVisitor(socket: Socket): DropCause | undefined {
     const { here, there } = endsOf(socket);
     if (!isLoopback(there.host)) return 'not-loopback';
+    const startMs = this.#clock.nowMs();
+    if ((this.#earnedMs - startMs) * REFUSED_SHARE > REFUSED_BURST_MS) return 'too-many';
     const isIts = ({ local, remote, state }: SocketRow) =>
       state === 'established' && isSame(local, there) && isSame(remote, here);
-    return causeOf(this.#judge(this.#read('tcp'), isIts));
+    const cause = causeOf(this.#judge(this.#read('tcp'), isIts));
+    if (cause !== undefined) {
+      const spentMs = this.#clock.nowMs() - startMs;
+      this.#earnedMs = Math.max(this.#earnedMs, startMs) + spentMs / REFUSED_SHARE;
+    }
+    return cause;
   }
 
   againstHost(socket: Socket): DropCause | undefined {
@@ -60,8 +76,12 @@ export class OwnMachine implements Reach {
     return this.#speakers;
   }
 
+  /**
+   * A member's socket is bound to its very address, and connected to nobody. Others of root prove
+   * nothing: anybody may have the port of one on `::` for version 4, or of a resolver's a moment later.
+   */
   #trust(sockets: readonly SocketRow[] | undefined, from: SocketAddress): Trust {
-    return this.#judge(sockets, ({ local }) => hears(local, from));
+    return this.#judge(sockets, ({ local, remote }) => isSame(local, from) && remote.port === 0);
   }
 
   #judge(sockets: readonly SocketRow[] | undefined, isIts: (row: SocketRow) => boolean): Trust {
@@ -91,7 +111,7 @@ function isSame(one: SocketAddress, other: SocketAddress): boolean {
   return one.port === other.port && one.host === other.host;
 }
 
-/** Whether a socket there speaks and hears from that address. */
+/** Whether a socket there hears at that address. */
 function hears(local: SocketAddress, address: SocketAddress): boolean {
   return local.port === address.port && (local.host === address.host || isWildcard(local.host));
 }

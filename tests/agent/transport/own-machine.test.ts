@@ -1,9 +1,12 @@
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
-import { connect } from 'node:net';
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Keyring } from '@/agent/transport/keyring';
-import { socketsIn } from '@/agent/transport/socket-table';
+import { OwnMachine } from '@/agent/transport/own-machine';
+import { type SocketRow, socketsIn } from '@/agent/transport/socket-table';
+import { FakeClock } from '../../support/fake-clock';
 import { TransportRig } from './transport-rig';
 
 const NOBODY = 65_534;
@@ -62,7 +65,8 @@ describe.runIf(process.getuid?.() === 0)('without a key another user of the mach
 
 test('who runs as the same user is heard', async () => {
   const { host, port } = rig.open.address;
-  const speaker = createSocket('udp4');
+  const speaker = createSocket('udp4').bind(0, host);
+  await once(speaker, 'listening');
   speaker.send('hello', port, host);
   await vi.waitUntil(() => rig.dropped.short + rig.dropped.foreign === 1, ONCE);
   const visitor = connect(port, host);
@@ -70,6 +74,38 @@ test('who runs as the same user is heard', async () => {
   await new Promise((resolve) => visitor.once('close', resolve));
   expect(otherUser()).toBe(0);
   speaker.close();
+});
+
+test.each([
+  ['on all addresses of version 6', '::', 0],
+  ['that asks a name server', '127.0.0.1', 53],
+])('a socket of root %s vouches for nobody who speaks from its port', (_, host, remotePort) => {
+  const [local, remote] = [
+    { host, port: 40_000 },
+    { host, port: remotePort },
+  ];
+  const row: SocketRow = { local, remote, state: 'other', uid: 0 };
+  const machine = new OwnMachine(new FakeClock(), 0, () => [row]);
+  expect(machine.againstDatagram({ host: '127.0.0.1', port: 40_000 })).toBe('other-user');
+});
+
+test('a user who connects without end gets a twentieth of the time, and members all they need', () => {
+  const clock = new FakeClock();
+  const host = '127.0.0.1';
+  const ends = { local: { host, port: 40_000 }, remote: { host, port: 6768 } };
+  const socket = { localAddress: host, localPort: 6768, remoteAddress: host, remotePort: 40_000 };
+  const busyShare = (uid: number) => {
+    let [idleMs, busyMs] = [0, 0];
+    clock.nowMs = () => idleMs + busyMs;
+    const machine = new OwnMachine(clock, 0, () => {
+      busyMs += 100;
+      return [{ ...ends, state: 'established', uid }];
+    });
+    for (; clock.nowMs() < 600_000; idleMs += 10) machine.againstVisitor(socket as Socket);
+    return busyMs / clock.nowMs();
+  };
+  expect(busyShare(NOBODY)).toBeCloseTo(0.05);
+  expect(busyShare(0)).toBeCloseTo(100 / 110);
 });
 
 test('the table of sockets is read as the kernel writes it', () => {
