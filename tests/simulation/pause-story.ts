@@ -54,7 +54,9 @@ export function tellPauseStory(seed: number, options: PauseOptions): PauseStory 
     if (change === 'died' && !ill.has(by)) count.falseDeathsByWell += 1;
   });
   const random = chance(seed, 'pauses');
-  const lengthsMs = PAUSES_MS.filter((lengthMs) => lengthMs <= options.pauseMsMax);
+  const lengthsMs = [
+    ...new Set(PAUSES_MS.map((lengthMs) => Math.min(lengthMs, options.pauseMsMax))),
+  ];
   const pauseMs = lengthsMs[seed % lengthsMs.length] ?? 0;
   const breakMs = BREAKS_MS[Math.floor(seed / lengthsMs.length) % BREAKS_MS.length] ?? 0;
   while (ill.size < options.pausing) {

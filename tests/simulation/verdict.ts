@@ -1,4 +1,4 @@
-import { atMost, type Finding } from '../lab/goal';
+import { atMost, type Finding, none } from '../lab/goal';
 import type { Task } from './task';
 
 /** What all seeds told, by name; null for what did not come to pass. */
@@ -8,11 +8,15 @@ export type Figures = ReadonlyMap<string, readonly (number | null)[]>;
 const LOSS_RATE = 0.05;
 /** Than plain SWIM. */
 const FEWER_DEATHS = 50;
+/** Where no more pause, and no longer, there is no false death at all. */
+const MILD = { pausing: 8, pauseMsMax: 5_000 };
 
 /** What the seeds of one run must come to together; of other kinds each seed is judged by itself. */
 export function findingsOf(task: Task, figures: Figures): readonly Finding[] {
   if (task.kind === 'scale') return scaleFindings(task.lossRate, figures);
-  return task.kind === 'pause' || task.kind === 'slow' ? pauseFindings(figures) : [];
+  if (task.kind !== 'pause' && task.kind !== 'slow') return [];
+  const isMild = task.pausing <= MILD.pausing && task.pauseMsMax <= MILD.pauseMsMax;
+  return isMild ? [none('false deaths', sumOf(figures, 'false deaths'))] : pauseFindings(figures);
 }
 
 function scaleFindings(lossRate: number, figures: Figures): Finding[] {
@@ -33,10 +37,13 @@ function scaleFindings(lossRate: number, figures: Figures): Finding[] {
   ];
 }
 
+function sumOf(figures: Figures, name: string): number {
+  return (figures.get(name) ?? []).reduce<number>((total, figure) => total + (figure ?? 0), 0);
+}
+
 function pauseFindings(figures: Figures): Finding[] {
-  const sum = (name: string) =>
-    (figures.get(name) ?? []).reduce<number>((total, figure) => total + (figure ?? 0), 0);
-  const [ours, plain] = [sum('false deaths'), sum('false deaths of plain SWIM')];
+  const ours = sumOf(figures, 'false deaths');
+  const plain = sumOf(figures, 'false deaths of plain SWIM');
   const figure = ours === 0 ? `none instead of ${plain}` : `${(plain / ours).toFixed(0)} times`;
   return [
     {
