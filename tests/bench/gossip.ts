@@ -3,7 +3,7 @@
  *
  *     npm run bench -- gossip --agents 3,10,30,50
  *
- * Ten minutes at most: 75 seconds for each kind and number. Ours is gossip alone, built and started as
+ * Some 80 seconds for each kind and number, once all know all. Ours is gossip alone, built and started as
  * the agent is, sealed and signed; serf as Debian ships it, unsealed. One after the other, in a network
  * namespace of its own; needs root and iproute2. Of all figures less is better. `--plain` adds SWIM
  * without Lifeguard, `--only opsbro` leaves out all others. It ends with 1 when something did not come

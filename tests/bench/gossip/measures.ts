@@ -7,15 +7,17 @@ import { awaited, Sightings } from './sightings';
 
 /** What is not known by then is told as missed, and the next thing is measured. */
 const LONG_MS = 20_000;
-/** For all that is measured of one kind and number. */
-const RUN_MS_MAX = 74_000;
+/**
+ * What gossip of serf misses in a storm, its comparison of lists brings, each minute above 32 members:
+ * there is time for three.
+ */
+const FULL_VIEW_MS_MAX = 180_000;
 /** Processes that start at once: more only wait for one another. */
 const STARTED_AT_ONCE = 10;
 /** After their start processes still compile, and tidy up their memory. */
 const SETTLED_MS = 10_000;
 const REST_MS = 15_000;
-/** They take what the rest has left of the time, within these bounds. */
-const PAUSES_MS = { min: 10_000, max: 30_000 };
+const PAUSES_MS = 30_000;
 /** How long a paused agent stands still. */
 const PAUSE_MS = { min: 2_000, max: 8_000 };
 
@@ -73,16 +75,11 @@ class Run implements Measured {
   readonly #random: Random = seededRandom(1);
   readonly members: Member[] = [];
   readonly figures: Figures = {};
-  readonly #untilMs = performance.now() + RUN_MS_MAX;
   misses = 0;
 
   constructor(kind: Kind, say: (line: string) => void) {
     this.#kind = kind;
     this.#say = say;
-  }
-
-  get #leftMs(): number {
-    return Math.max(0, this.#untilMs - performance.now());
   }
 
   async start(count: number): Promise<void> {
@@ -101,8 +98,9 @@ class Run implements Measured {
     const startedMs = performance.now();
     for (const member of this.members.slice(1)) member.join(0);
     const names = this.members.map(({ name }) => name);
-    const fullMs = await awaited(() => this.#sightings.fullViewMs(names), LONG_MS);
-    if (fullMs === undefined) this.#miss(`not all know all ${LONG_MS / 1_000} s after they joined`);
+    const fullMs = await awaited(() => this.#sightings.fullViewMs(names), FULL_VIEW_MS_MAX);
+    if (fullMs === undefined)
+      this.#miss(`not all know all ${FULL_VIEW_MS_MAX / 1_000} s after they joined`);
     this.#note('join storm to full view, s', fullMs, startedMs);
   }
 
@@ -137,10 +135,6 @@ class Run implements Measured {
   }
 
   async kill(): Promise<void> {
-    if (this.#leftMs < PAUSES_MS.min) {
-      this.#miss('no time was left for one more kill');
-      return;
-    }
     const index = 1 + Math.floor(this.#random.next() * (this.members.length - 1));
     const victim = this.members[index];
     if (victim === undefined) return;
@@ -187,12 +181,7 @@ class Run implements Measured {
     const ill = this.members.slice(0, Math.ceil(this.members.length / 4));
     const names = new Set(ill.map(({ name }) => name));
     const startedMs = performance.now();
-    const lengthMs = Math.min(PAUSES_MS.max, this.#leftMs);
-    if (lengthMs < PAUSES_MS.min) {
-      this.#miss('no time was left for pauses');
-      return;
-    }
-    const isOver = () => performance.now() - startedMs > lengthMs - PAUSE_MS.max;
+    const isOver = () => performance.now() - startedMs > PAUSES_MS - PAUSE_MS.max;
     const spread = () => PAUSE_MS.min + this.#random.next() * (PAUSE_MS.max - PAUSE_MS.min);
     await Promise.all(
       ill.map(async ({ child }) => {
@@ -216,11 +205,10 @@ class Run implements Measured {
     const { what, whom, observers, sinceMs } = awaitedFor;
     const times = () => this.#sightings.times(what, whom, observers, sinceMs);
     const all = () => (times().length >= observers.size ? times() : undefined);
-    const limitMs = Math.min(LONG_MS, this.#leftMs);
-    const known = await awaited(all, limitMs);
+    const known = await awaited(all, LONG_MS);
     if (known === undefined) {
       const count = `${times().length} of ${observers.size}`;
-      this.#miss(`${whom} ${what}: ${count} said so within ${(limitMs / 1_000).toFixed(0)} s`);
+      this.#miss(`${whom} ${what}: ${count} said so within ${LONG_MS / 1_000} s`);
     }
     this.#note(figure, known?.at(-1), sinceMs);
     return known ?? times();
