@@ -23,10 +23,12 @@ export interface FirstVisit {
 export async function makeFirstAccount(
   browser: Browser,
   launched: Pick<Launched, 'url' | 'setUpLink' | 'startSeconds'>,
+  stepMsMax?: number,
 ): Promise<FirstVisit> {
   if (launched.setUpLink === undefined) throw new Error('the launcher printed no set-up link');
   const launchedMs = performance.now() - launched.startSeconds * 1_000;
   const { page, faults } = await openPage(browser, launched.url);
+  if (stepMsMax !== undefined) page.setDefaultTimeout(stepMsMax);
   await page.goto(launched.setUpLink);
   await page.getByLabel('Name').fill(ada.name);
   await page.getByLabel('E-mail').fill(ada.email);

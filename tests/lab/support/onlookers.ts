@@ -29,6 +29,9 @@ interface Opened {
   readonly faults: readonly string[];
 }
 
+/** The whole fleet starts meanwhile, on the same processors. */
+const FIRST_VISIT_MS_MAX = 180_000;
+
 /** A script that asks the API, and a person who has the list of nodes open in a browser. */
 export class Onlookers {
   readonly #opened: Opened;
@@ -39,10 +42,11 @@ export class Onlookers {
 
   static async open(url: string, setUpLink: string): Promise<Onlookers> {
     const browser = await openBrowser();
-    const { session } = await makeFirstAccount(browser, { url, setUpLink, startSeconds: 0 });
+    const launched = { url, setUpLink, startSeconds: 0 };
+    const { session } = await makeFirstAccount(browser, launched, FIRST_VISIT_MS_MAX);
     const { token } = await personApi(url, session)<{ token: string }>('tokens.create', TOKEN);
     const { page, faults } = await openPage(browser, url, { storageState: session });
-    await page.goto(`${url}/nodes`);
+    await page.goto(`${url}/nodes`, { timeout: FIRST_VISIT_MS_MAX });
     return new Onlookers({ browser, page, faults, client: createClient({ url, token }) });
   }
 
