@@ -150,7 +150,7 @@ export class Enforcer {
       const parts = partsOf(entry);
       try {
         for (const [part] of parts) await writer.clear(part, fresh);
-        await takeBackParts(parts, (part) => writer.apply(part, fresh));
+        await takeBackParts(parts, writer, fresh);
         if (change.is !== 'command' && change.is !== 'tree') await writer.clear(change, fresh);
         if (change.is === 'tree') journal.drop(entry);
         else journal.finish(entry);
@@ -188,7 +188,7 @@ export class Enforcer {
     const { writer } = this.#deps;
     if (change.is === 'command') await runCommand(change, this.#deps);
     else if (change.is !== 'tree') return writer.apply(change, freshName(entry));
-    else await applyParts(partsOf(entry), (part) => writer.apply(part, freshName(entry)));
+    else await applyParts(partsOf(entry), writer, freshName(entry));
     return change;
   }
 }

@@ -2,10 +2,10 @@ import { AppError } from '@/common/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import type { FilesChange } from './change';
 import type { Before, JournalEntry } from './change-journal';
+import type { FileWriter } from './files/file-writer';
 import { undoOfFile } from './undo-change';
 
-/** Makes one of the changes. @throws {AppError} */
-type Apply = (change: FilesChange) => Promise<unknown>;
+type Writer = Pick<FileWriter, 'apply' | 'rollBack'>;
 
 /** The parts of a change, each with what stood there before. */
 type Part = readonly [change: FilesChange, before: Before];
@@ -16,23 +16,31 @@ export function partsOf({ change, before }: Pick<JournalEntry, 'change' | 'befor
 }
 
 /** Makes all parts; what was made before one that fails is taken back. @throws {AppError} */
-export async function applyParts(parts: readonly Part[], apply: Apply): Promise<void> {
+export async function applyParts(
+  parts: readonly Part[],
+  writer: Writer,
+  fresh: string,
+): Promise<void> {
   for (const [at, [change]] of parts.entries()) {
     try {
-      await apply(change);
+      await writer.apply(change, fresh);
     } catch (error) {
       if (isStillUsed(change, error)) continue;
-      await takeBackParts(parts.slice(0, at), apply);
+      await takeBackParts(parts.slice(0, at), writer, fresh);
       throw error;
     }
   }
 }
 
 /** The last one first; what was not made, or is somebody else's by now, stays as it is. */
-export async function takeBackParts(parts: readonly Part[], apply: Apply): Promise<void> {
+export async function takeBackParts(
+  parts: readonly Part[],
+  writer: Writer,
+  fresh: string,
+): Promise<void> {
   for (const [change, before] of parts.toReversed()) {
     try {
-      await apply(undoOfFile(change, before));
+      await writer.rollBack(undoOfFile(change, before), fresh);
     } catch (error) {
       if (!AppError.is(error)) throw error;
     }

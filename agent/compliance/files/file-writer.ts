@@ -88,6 +88,12 @@ export class FileWriter {
     }
   }
 
+  /** The same for what takes back the half of a change, which a pause would leave half for good. */
+  rollBack(change: FilesChange, fresh: string): Promise<FilesChange> {
+    const { root, run } = this.#deps;
+    return new FileWriter({ root, run }).apply(change, fresh);
+  }
+
   /**
    * Copies a file of any size, rights aside, to where the agent keeps it for itself.
    * @param copy a whole path of which nothing but the directory of its folder has to be there

@@ -14,7 +14,7 @@ import {
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ComplianceRig } from './compliance-rig';
 
 let rig: ComplianceRig;
@@ -112,6 +112,19 @@ test('an archive that cannot be unpacked whole changes nothing', async () => {
     'old',
     ['bin', 'now'],
   ]);
+});
+
+test('a pause in the middle of an archive leaves all as it was', async () => {
+  const { machine, open } = rig;
+  machine.put('/opt/site/bin/run', 'old');
+  archive('/opt/site.tgz');
+  let isPaused = false;
+  vi.spyOn(open.pause, 'reason').mockImplementation(() => {
+    isPaused ||= machine.text('/opt/site/bin/run') !== 'old';
+    return isPaused ? 'somebody paused' : undefined;
+  });
+  expect((await enforce(unpack)).reason).toContain('somebody paused');
+  expect([machine.text('/opt/site/bin/run'), machine.names('/opt/site')]).toEqual(['old', ['bin']]);
 });
 
 test('an agent that ends while it unpacks leaves all as it was, once it is back', async () => {
