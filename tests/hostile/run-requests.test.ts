@@ -70,7 +70,7 @@ beforeAll(async () => {
     unguarded: counting('unguarded', 'sh', 'never'),
   });
   const { clock, log } = rig;
-  const answerers = ruleAnswerers(rig.open);
+  const answerers = ruleAnswerers(rig.open, rig.open);
   const questions = new AnswerQuestions({ answerers, answers: 'all', clock, log });
   agent.uplink.onQuestion((asked) => {
     heard += 1;

@@ -2,6 +2,7 @@
 
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { NO_LOG } from '@/agent/cli/no-log';
 import type { Cluster } from '@/agent/cluster/cluster';
 import { writeKeyFile } from '@/agent/transport/key-file';
@@ -11,22 +12,27 @@ import { SmallFleet } from '../integration/small-fleet';
 export interface EnforcingPlan {
   readonly folder: string;
   readonly fingerprint: string;
-  readonly fleetSize: number;
+  readonly clusterSize: number;
   readonly intervalMs: number;
   /** Enrolled already, each with its data in `<folder>/<name>`. */
-  readonly agents: readonly { readonly name: string; readonly url: string }[];
+  readonly agents: readonly {
+    readonly name: string;
+    readonly url: string;
+    readonly cluster: number;
+  }[];
 }
 
-/** `joined`: it knows most of the others. `run`: its generator has run since the start. */
+/** `joined`: it knows most of its cluster. `run`: its generator has run since the start. */
 export interface EnforcingEvent {
   readonly name: string;
   readonly is: 'joined' | 'run' | 'changed' | 'paused' | 'resumed';
   readonly atMs: number;
 }
 
+const START_APART_MS = 600;
 const ZONE_KEY = new Uint8Array(32).fill(7);
 
-const { folder, fingerprint, agents, fleetSize, intervalMs } = JSON.parse(
+const { folder, fingerprint, agents, clusterSize, intervalMs } = JSON.parse(
   process.argv[2] ?? '',
 ) as EnforcingPlan;
 const fleet = new SmallFleet({ url: '', fingerprint });
@@ -45,16 +51,16 @@ function writePack(directory: string): void {
   mkdirSync(join(directory, 'written'), { recursive: true });
 }
 
-/** The first that gossips is the seed of all, in whatever process they are. */
-function meet(cluster: Cluster): void {
-  const path = join(folder, 'seed');
+/** The first that gossips is the seed of its cluster, in whatever process they are. */
+function meet(cluster: Cluster, number: number): void {
+  const path = join(folder, `seed-${number}`);
   const [own] = cluster.membership?.self.card.addresses ?? [];
   if (own === undefined || cluster.membership?.members().length !== 1) return;
   appendFileSync(path, `${own}\n`);
   cluster.setServerSeeds(readFileSync(path, 'utf8').split('\n', 1));
 }
 
-for (const { name, url } of agents) {
+for (const { name, url, cluster } of agents) {
   const directory = join(folder, name);
   const tell = (is: EnforcingEvent['is'], atMs = Date.now()) => process.send?.({ name, is, atMs });
   const log = {
@@ -74,9 +80,10 @@ for (const { name, url } of agents) {
   const { agent } = await fleet.join(name, { url, directory, log, packsDirectory });
   void agent.monitoring.generators.run('lab.time').then(() => tell('run'));
   const looking = setInterval(() => {
-    meet(agent.cluster);
-    if ((agent.cluster.membership?.members().length ?? 0) < 0.9 * fleetSize) return;
+    meet(agent.cluster, cluster);
+    if ((agent.cluster.membership?.members().length ?? 0) < 0.9 * clusterSize) return;
     clearInterval(looking);
     tell('joined');
   }, 2_000);
+  await sleep(START_APART_MS);
 }

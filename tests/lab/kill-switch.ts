@@ -24,6 +24,8 @@ interface KillSwitchOptions extends GoalOptions {
   readonly rounds: number;
 }
 
+/** 200 that join one cluster at once, with a hundredth of a core each, never end suspecting one another. */
+const CLUSTER_MAX = 30;
 const PATIENCE_MS = 600_000;
 /** What the joins left to be told is told by then. */
 const SETTLE_MS = 20_000;
@@ -92,9 +94,14 @@ class EnforcingFleet implements AsyncDisposable {
     // Within the budget of an agent, and seven changes a second for the one machine that has them all.
     this.intervalMs = 1_000 * Math.max(7, Math.ceil(options.agents / 7));
     this.#agents = Array.from({ length: options.agents }, (_, at) => {
-      return { name: `node-${at}`, url: at < options.agents / 10 ? cable.url : server.url };
+      const url = at < options.agents / 10 ? cable.url : server.url;
+      return { name: `node-${at}`, url, cluster: at % this.#clusters };
     });
     this.connected = this.#agents.filter(({ url }) => url === server.url).map(({ name }) => name);
+  }
+
+  get #clusters(): number {
+    return Math.ceil(this.#options.agents / CLUSTER_MAX);
   }
 
   async enrol(): Promise<void> {
@@ -114,7 +121,7 @@ class EnforcingFleet implements AsyncDisposable {
       const plan: EnforcingPlan = {
         folder,
         agents,
-        fleetSize,
+        clusterSize: Math.floor(fleetSize / this.#clusters),
         intervalMs: this.intervalMs,
         fingerprint: this.#server.fingerprint,
       };
