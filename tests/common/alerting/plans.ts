@@ -71,7 +71,8 @@ export const PLANS: readonly Plan[] = [
       const was = isParisDay(atMs - HOUR);
       return was === isParisDay(atMs) ? unlessUnknown(severity, [was ? 'mail' : 'chat']) : [];
     },
-    isOn: (channelId, atMs) => channelId === (isParisDay(atMs) ? 'mail' : 'chat'),
+    // A channel in no route has no hours: as under every plan, it hears how what it was told goes on.
+    isOn: (channelId, atMs) => channelId !== (isParisDay(atMs) ? 'chat' : 'mail'),
   },
 ];
 
