@@ -8,6 +8,7 @@ import { Missing } from '@/common/expression/values';
 import { createTextTemplate, type Rendered } from '@/common/template/text-template';
 import type { CompiledParameters } from '../compliance/compiled-parameters';
 import type { CompiledRules } from '../compliance/compiled-rules';
+import { linePattern } from '../compliance/line-pattern';
 import { collectorsOf } from '../expression/collectors-of';
 import type { DefinitionFile, Pack, PackFileJudge } from '../packs/pack-tree';
 import { faultOf, placed } from '../packs/placed';
@@ -77,6 +78,11 @@ function readGenerator(file: DefinitionFile, language: Language) {
     const message = `${file.at(['partial_start'])}: expected partial_start and partial_end together`;
     throw new AppError('INVALID', message);
   }
+  if (read.match !== undefined && read.partial_start !== undefined) {
+    const message = `${file.at(['match'])}: expected either match, for one line, or partial_start and partial_end`;
+    throw new AppError('INVALID', message);
+  }
+  if (read.match !== undefined) linePattern(read.match, `${file.at(['match'])}: match`);
   const key = file.root === undefined ? 'if' : 'generate_if';
   return { read, condition: placed(file, [key], () => createProgram(read.if, language)) };
 }
@@ -86,13 +92,14 @@ function compileContent(
   { path, partial_start, partial_end, if_partial_missing, ...read }: GeneratorDefinition,
   write: (around: Surroundings) => Promise<Rendered>,
 ): CompiledParameters {
-  const { owner, group, permissions, check } = read;
+  const { owner, group, permissions, check, match } = read;
   const others = Object.entries({
     owner,
     group,
     // As a person writes them, since what is filled in is read once more.
     permissions: permissions?.toString(8).padStart(3, '0'),
     check,
+    match,
     start: partial_start,
     end: partial_end,
   });

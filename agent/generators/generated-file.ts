@@ -3,6 +3,7 @@ import { AppError } from '@/common/errors';
 import { defineRuleType } from '../compliance/define-rule-type';
 import { path, rightsForm } from '../compliance/parameter-forms';
 import { fileBlock } from '../compliance/rule-types/file-block';
+import { fileLine } from '../compliance/rule-types/file-line';
 import { linesOf, textFinding } from '../compliance/text-finding';
 
 /** What a generator wants: kept, allowed and undone as any other rule. */
@@ -14,12 +15,20 @@ export const generatedFile = defineRuleType({
     content: z.string(),
     start: z.string().optional(),
     end: z.string().optional(),
+    match: z.string().optional(),
     append: z.boolean(),
     check: z.array(z.string()).optional(),
     ...rightsForm,
   }),
-  async inspect({ content, start, end, append, check, ...file }, machine) {
+  async inspect({ content, start, end, match, append, check, ...file }, machine) {
     const checked = { ...file, ...(check === undefined ? {} : { check, isFree: true }) };
+    if (match !== undefined) {
+      const line = content.trimEnd();
+      if (line === '' || line.includes('\n')) {
+        throw new AppError('INVALID', 'with match the template has to write exactly one line');
+      }
+      return fileLine.inspect({ ...checked, line, match, present: true }, machine);
+    }
     if (start === undefined || end === undefined) {
       return textFinding(checked, machine, () => content);
     }

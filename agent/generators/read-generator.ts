@@ -28,6 +28,8 @@ const ownForm = z.strictObject({
     .transform((mode): ComplianceMode => mode),
   interval: duration(1_000).default(INTERVAL_MS),
   ...written,
+  /** For a single setting: the template writes one line, in place of those that match this (RE2). */
+  match: z.string().min(1).max(256).optional(),
   /** A program that has to approve of the new file, `{file}`, before it takes its place. */
   check: command(false).optional(),
   /** Run after a change. */

@@ -69,6 +69,19 @@ test('the file of a load balancer follows the cluster, and a dead backend leaves
   expect(rig.machine.text(FILE)).toContain('server a');
 });
 
+test('a single setting takes the place of the line that matches, and of no other', async () => {
+  const generator = `summary: x\npath: ${FILE}\ntemplate: one\nmatch: '^#? *maxconn '\n`;
+  bench.write('core/site/generators/haproxy.yaml', generator);
+  bench.write('core/site/generators/templates/one', 'maxconn {{ nodes | length }}00\n');
+  rig.machine.put(FILE, 'global\n# maxconn 1\ndaemon\n');
+  rig.members = [viewOf('self', 'alive'), member('a')];
+  expect(await generate()).toMatchObject({ state: 'fixed' });
+  expect(await generate()).toMatchObject({ state: 'compliant' });
+  bench.write('core/site/generators/templates/one', 'maxconn 1\nmaxconn 2\n');
+  expect((await generate())?.reason).toContain('exactly one line');
+  expect(rig.machine.text(FILE)).toBe('global\nmaxconn 200\ndaemon\n');
+});
+
 test('a file follows the key-value store of the zone', async () => {
   bench.write('core/site/generators/haproxy.yaml', `summary: x\npath: ${FILE}\ntemplate: all\n`);
   bench.write(
