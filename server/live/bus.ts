@@ -81,7 +81,7 @@ export type Bus = ReturnType<typeof createBus>;
 
 /** What happens, told to whoever listens now. */
 export function createBus() {
-  /** By kind: each agent follows four things, and each report is an event that none of them is for. */
+  /** By kind: each agent follows several things, and each report is an event that none of them is for. */
   const listeners = new Map<LiveEvent['kind'], Set<Listener>>();
   let forward: ((event: LiveEvent) => void) | undefined;
 

@@ -15,6 +15,7 @@ function subscribe(link: ServerLink): void {
   const self = { mayRelay: true, addresses: [] };
   link.desired(ignore);
   link.questions(ignore);
+  link.enforcement(ignore);
   link.alerts(ignore);
   link.zones(self, () => void link.confirmZones({ held: [], self }).catch(ignore));
   link.packs(() => void link.packsTaken({ scopes: [] }).catch(ignore));
