@@ -71,7 +71,7 @@ export async function runPageTruth(options: PageTruthOptions): Promise<Finding[]
 function findings({ delays, lies }: Truth): Finding[] {
   const after = (condition: Delay['condition']) =>
     delays.filter((delay) => delay.condition === condition).map(({ ms }) => ms);
-  const gone = after('gone');
+  const gone = [...after('gone'), ...after('isolated')];
   const back = after('up');
   const worst = (kinds: readonly Delay['condition'][]) =>
     Math.max(0, ...lies.filter(({ condition }) => kinds.includes(condition)).map(({ ms }) => ms));
@@ -81,7 +81,11 @@ function findings({ delays, lies }: Truth): Finding[] {
     noted('back at the server, until it was shown', distribution(back, 'ms')),
     within('the longest', Math.max(0, ...back), RETURN_KNOWN_MS),
     within('shown as not there although it was, the longest', worst(['up', 'unheard']), LIE_MS),
-    within('shown as there again although it was gone, the longest', worst(['gone']), LIE_MS),
+    within(
+      'shown as there again although it was gone, the longest',
+      worst(['gone', 'isolated']),
+      LIE_MS,
+    ),
   ];
 }
 
@@ -173,7 +177,7 @@ class Watch {
   #wasThere(id: string, atMs: number): boolean {
     if (!this.#fleet.agents.some(({ nodeId }) => nodeId === id)) return false;
     const [fromMs, toMs] = [atMs - SLACK_MS, atMs + SLACK_MS];
-    return (['up', 'unheard', 'returning'] as const).some((one) =>
+    return (['up', 'unheard', 'isolated', 'returning'] as const).some((one) =>
       this.#truth.was(id, one, fromMs, toMs),
     );
   }

@@ -35,7 +35,7 @@ const FAULTS: readonly Fault[] = [
     end: (agent) => agent.mend(),
   },
   {
-    ...{ name: 'cut off from all', condition: 'gone' },
+    ...{ name: 'cut off from all', condition: 'isolated' },
     async begin(agent, fleet) {
       agent.cut();
       await fleet.cut(agent);

@@ -2,16 +2,18 @@ import type { NodeState } from '@/common/domain/node';
 
 /**
  * What is true of an agent. `up`: it runs, and its server hears it. `unheard`: it runs, but its way to
- * the server is cut, so that its peers alone know of it. `gone`: killed, stopped or cut off from all.
+ * the server is cut, so that its peers alone know of it. `gone`: killed or stopped. `isolated`: cut off
+ * from all; it goes on probing, and what it finds is heard when it is back.
  * `returning`: nothing holds it up any more, but it has not reached its server yet.
  */
-export type Condition = 'up' | 'unheard' | 'gone' | 'returning';
+export type Condition = 'up' | 'unheard' | 'gone' | 'isolated' | 'returning';
 
 /** What may be shown of it. */
 const TRUE_OF: Readonly<Record<Condition, readonly NodeState[]>> = {
   up: ['live'],
   unheard: ['live', 'unreporting'],
   gone: ['down'],
+  isolated: ['down'],
   returning: ['live', 'down', 'unreporting'],
 };
 
