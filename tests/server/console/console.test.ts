@@ -193,9 +193,12 @@ test('a folder goes out in waves, which are told, paused, changed and taken back
   expect((await push('1, linux &')).complaints).toEqual([
     expect.stringMatching(/^Not a way to go out: wave 2: column 8: expected/),
   ]);
+  // Without any node it would be done at the server's next look, which may come before the pause.
+  await say('policy', 'freeze', 'Wait', '--for', '1h');
   const pushed = await push('1, 10%, all');
   expect(pushed.said[0]).toMatch(/How far it is: opsbro packs rollout status$/);
   await say('rollout', 'pause');
+  await say('policy', 'unfreeze');
   const edited = await say('rollout', 'edit', '--waves', '2, all', '--hold', '1h');
   expect([edited.complaints, edited.said[0]]).toEqual([
     [],
