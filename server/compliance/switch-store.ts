@@ -49,5 +49,5 @@ export async function findSwitchView(sql: Sql): Promise<FleetSwitchView> {
      FROM node`,
     [serial, pause !== null, NAMED_MAX],
   );
-  return { pause, nodes: 0, confirmed: 0, unconfirmed: [], ...rows[0] };
+  return { pause, ...(rows[0] ?? { nodes: 0, confirmed: 0, unconfirmed: [] }) };
 }
