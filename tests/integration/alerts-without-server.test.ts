@@ -126,7 +126,8 @@ test('with the server killed one agent of three tells the problem, and its end i
   await sleep(12_000);
   expect(receiver.titles).toEqual(['problem: test.backup is critical on web-3']);
   // What people decided at the nodes meanwhile is the server's by now.
-  expect((await alerts('web-2', 'maintenance')).stdout).toMatch(/new kernel \(web-2\)/);
+  const maintenance = async () => (await alerts('web-2', 'maintenance')).stdout;
+  await expect.poll(maintenance, PATIENCE).toMatch(/new kernel \(web-2\)/);
   const open = async () => JSON.parse((await alerts('web-3', 'list', '--json')).stdout)[0];
   await expect
     .poll(open, PATIENCE)
