@@ -12,10 +12,13 @@ const EVENTS_MAX = 512;
 const BYTES_MAX = 262_144;
 /** Those that are over are remembered, so that nobody tells them anew. */
 const SEEN_MAX = 8_192;
+/** However old an event seems: the clock of its sender may be behind. */
+const KEPT_MS_MIN = 120_000;
 
 interface Kept {
   readonly news: EventNews;
-  readonly heardMs: number;
+  /** Monotonic. */
+  readonly untilMs: number;
   readonly sizeBytes: number;
 }
 
@@ -38,8 +41,12 @@ export class EventLog {
     return [...this.#kept.values()].map(({ news }) => news);
   }
 
-  has(news: EventNews): boolean {
-    return this.#seen.has(newsKey(news));
+  /** @returns whether it was seen before; if so it is remembered for as long as anybody tells it */
+  recognise(news: EventNews): boolean {
+    const key = newsKey(news);
+    const isSeen = this.#seen.delete(key);
+    if (isSeen) this.#seen.set(key, this.#deps.clock.nowMs());
+    return isSeen;
   }
 
   /** @throws {AppError} INVALID for what is no event, BUSY for too many */
@@ -80,7 +87,7 @@ export class EventLog {
     this.#count(teller, nowMs);
     this.#seen.set(key, nowMs);
     const sizeBytes = transport.sizeOf(news);
-    this.#kept.set(key, { news, heardMs: nowMs, sizeBytes });
+    this.#kept.set(key, { news, untilMs: nowMs + this.#keptMs(news.event), sizeBytes });
     this.#bytes += sizeBytes;
     this.prune();
     for (const listener of this.#listeners) listener(news.event);
@@ -95,9 +102,8 @@ export class EventLog {
   prune(): void {
     const { clock, config } = this.#deps;
     const nowMs = clock.nowMs();
-    for (const [key, { heardMs, sizeBytes }] of this.#kept) {
-      const isOver = nowMs - heardMs > config.eventKeptMs;
-      if (!isOver && this.#kept.size <= EVENTS_MAX && this.#bytes <= BYTES_MAX) break;
+    for (const [key, { untilMs, sizeBytes }] of this.#kept) {
+      if (nowMs <= untilMs && this.#kept.size <= EVENTS_MAX && this.#bytes <= BYTES_MAX) continue;
       this.#kept.delete(key);
       this.#bytes -= sizeBytes;
     }
@@ -108,6 +114,12 @@ export class EventLog {
     for (const [from, { startMs }] of this.#rates) {
       if (nowMs - startMs > MINUTE_MS) this.#rates.delete(from);
     }
+  }
+
+  /** What is left of its time: begun anew by each who joins, an event would never end. */
+  #keptMs({ atMs }: ClusterEvent): number {
+    const { clock, config } = this.#deps;
+    return Math.max(KEPT_MS_MIN, config.eventKeptMs - Math.max(0, clock.wallMs() - atMs));
   }
 
   #count(from: string, nowMs: number): void {

@@ -30,6 +30,8 @@ export function gapTo(
       ...own.flatMap((member) => lackedOf(member, seen(member)) ?? []),
       ...strangers.flatMap((one) => strangerNews(one, seen(one), one.left ?? one.verdict)),
       ...own.flatMap((member) => chargesOf(member, seen(member))),
+      // The other may remember them from its last run, and would hold them for dead.
+      ...own.flatMap((member) => (seen(member) === undefined ? (member.left ?? []) : [])),
     ],
     doubted: own.filter((member) => seen(member)?.state === 'dead' && member.state === 'alive'),
     revived: own.filter((member) => isPresent(seen(member)?.state) && member.state === 'dead'),
@@ -74,7 +76,7 @@ function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member
 }
 
 /**
- * The dead of whom the other never knew, and those who left, stay untold. A newer card of a dead one is
+ * Cards of the dead of whom the other never knew, and of those who left, stay untold. A newer card of a dead one is
  * told: it may be the other's own, from before it lost its state.
  */
 function lackedOf(member: Member, standing: Standing | undefined): News | undefined {

@@ -127,7 +127,7 @@ export class Judge {
     if (member.suspicion !== suspicion || member.state !== 'suspect') return;
     const { keys } = this.#deps;
     const heardMs = member.roundTrip?.heardMs ?? Number.NEGATIVE_INFINITY;
-    const isJudged = suspicion.hasAccuser(keys.id) || suspicion.witnesses.length > 1;
+    const isJudged = suspicion.hasAccuser(keys.id) || suspicion.accusations.length > 1;
     if (heardMs > suspicion.sinceMs) this.#acquit(member);
     else if (isJudged) this.#bury(member, suspicion);
     else this.#seek(member, suspicion);

@@ -257,7 +257,9 @@ export class Learner {
 
   #charge(member: Member, news: AccusedNews): Learned {
     const { judge, limit, roster } = this.#parts;
-    const { accuser } = news.accusation;
+    const { accuser, failure } = news.accusation;
+    // Hearsay would fill the case, and leave no room for those who tried by themselves.
+    if (failure === 'told') return this.#drop('accuser');
     if (member.suspicion?.hasAccuser(accuser) || member.suspicion?.isFull) return 'known';
     const witness = roster.get(accuser);
     if (witness === undefined) return 'behind';
@@ -274,7 +276,7 @@ export class Learner {
   #event(news: EventNews, isSpread: boolean): Learned {
     const { events, mail, own, roster } = this.#parts;
     const { from } = news.event;
-    if (events.has(news)) return 'known';
+    if (events.recognise(news)) return 'known';
     const sender = from === own.card.id ? own.news : roster.get(from)?.news;
     if (sender !== undefined && sender.card.zone !== own.card.zone) return this.#drop('zone');
     const teller = sender === undefined ? UNKNOWN : from;

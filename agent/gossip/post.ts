@@ -76,7 +76,10 @@ export class Post implements Receiver {
     }
     const learned = this.#learn(packet.news, (piece) => this.#parts.learner.learn(piece));
     if (learned.isBehind) this.#parts.onDiffering(address);
-    const corrections = [...learned.corrections, ...this.#troubles(address)];
+    const corrections = [
+      ...learned.corrections.flatMap((piece) => [piece, ...this.#evidenceAgainst(piece)]),
+      ...this.#troubles(address),
+    ];
     switch (packet.kind) {
       case 'ping':
         if (packet.target !== own.card.id) return;
@@ -161,6 +164,12 @@ export class Post implements Receiver {
       if (better !== undefined && corrections.length < CORRECTIONS_MAX) corrections.push(better);
     }
     return { corrections: [...new Set(corrections)], isBehind };
+  }
+
+  /** By itself the last card of a dead one would bring it back to life for whoever lacked it. */
+  #evidenceAgainst(news: News): readonly News[] {
+    const member = news.kind === 'alive' ? this.#parts.roster.get(news.card.id) : undefined;
+    return member?.state === 'dead' ? (member.suspicion?.accusations ?? []) : [];
   }
 
   /**

@@ -36,12 +36,7 @@ export class Suspicion {
 
   /** Enough have spoken for the least time: more need not be passed on. */
   get isConfirmed(): boolean {
-    return this.witnesses.length > this.#confirmationsWanted;
-  }
-
-  /** Those who tried by themselves, each once. */
-  get witnesses(): readonly AccusedNews[] {
-    return this.accusations.filter(({ accusation }) => accusation.failure !== 'told');
+    return this.accusations.length > this.#confirmationsWanted;
   }
 
   hasAccuser(id: string): boolean {
@@ -83,13 +78,13 @@ export class Suspicion {
     const minMs = suspicionFactor * scale * probeIntervalMs * this.#share();
     const wanted = this.#confirmationsWanted;
     if (wanted === 0) return minMs;
-    const confirmed = Math.min(wanted, Math.max(0, this.witnesses.length - 1));
+    const confirmed = Math.min(wanted, Math.max(0, this.accusations.length - 1));
     const progress = Math.log(confirmed + 1) / Math.log(wanted + 1);
     return minMs * (suspicionMaxFactor - (suspicionMaxFactor - 1) * progress);
   }
 
   #share(): number {
-    const isRefused = this.witnesses.every(({ accusation }) => accusation.failure === 'refused');
+    const isRefused = this.accusations.every(({ accusation }) => accusation.failure === 'refused');
     return isRefused && this.isConfirmed ? REFUSED_SHARE : 1;
   }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { factsOf, type Member, SmallZone } from './support/small-zone';
 import { memberId, signedByMaster, TestKeys } from './support/test-keys';
-import { cardNews } from './support/test-news';
+import { accusedNews, cardNews } from './support/test-news';
 
 async function zoneOf(names: readonly string[], zone = new SmallZone()) {
   const members: Member[] = [];
@@ -281,6 +281,14 @@ describe('words of others', () => {
     expect(judge.gossip.counters.dropped.signature).toBe(2);
   });
 
+  test('hearsay is no accusation', async () => {
+    const { zone, members } = await zoneOf(['a', 'b', 'c']);
+    const judge = members[2] as Member;
+    zone.inject(judge, { kind: 'news', news: [accusedNews('a', 'b', 'told')] });
+    expect(judge.gossip.find('b')?.state).toBe('alive');
+    expect(judge.gossip.counters.dropped.accuser).toBe(1);
+  });
+
   test('whoever is held for dead accuses nobody', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [dead, , judge] = members as [Member, Member, Member];
@@ -322,6 +330,17 @@ describe('going and coming back', () => {
     expect(zone.packets.slice(before).filter(({ from }) => from === leaver.address)).toEqual([]);
     expect(zone.opinions(others, 'a')).toEqual(['left', 'left', 'left', 'left']);
     expect(changesOf(others[0] as Member, 'a')).toEqual(['joined', 'left']);
+  });
+
+  test('who left while an agent was stopped is not dead to it afterwards', async () => {
+    const { zone, members } = await zoneOf(['a', 'b', 'c']);
+    const [stopped, leaver] = members as [Member, Member];
+    stopped.gossip.stop();
+    leaver.gossip.leave(() => {});
+    await zone.clock.advance(30_000);
+    const again = await zone.add('a', { snapshot: stopped.store.snapshot });
+    await zone.clock.advance(10_000);
+    expect(again.gossip.find('b')?.state).toBe('left');
   });
 
   test('who left and starts again is back', async () => {
@@ -524,6 +543,20 @@ describe('events', () => {
     expect(late.gossip.events().length).toBe(1);
     await zone.clock.advance(120_000);
     expect(members.map(({ gossip }) => gossip.events().length)).toEqual([0, 0]);
+  });
+
+  test('members that join one after the other keep no event alive', async () => {
+    const { zone, members } = await zoneOf(['a', 'b']);
+    const [sender, hearer] = members as [Member, Member];
+    const heard: string[] = [];
+    hearer.gossip.onEvent(({ payload }) => heard.push(payload));
+    sender.gossip.tell('deploy', 'v2');
+    let last = sender;
+    for (const name of ['c', 'd', 'e', 'f']) {
+      await zone.clock.advance(600_000);
+      last = await zone.add(name, { seed: last });
+    }
+    expect([heard, last.gossip.events()]).toEqual([['v2'], []]);
   });
 
   test('what is no event, or one too many, is refused in words', async () => {

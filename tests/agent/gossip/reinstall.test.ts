@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import { type Member, SmallZone } from './support/small-zone';
+import { accusedNews } from './support/test-news';
 
 /** Five members, the first of which was killed and is held for dead by the others. */
 async function zoneWithDead() {
   const zone = new SmallZone();
+  // News is larger here than on the wire.
+  zone.newsBytesMax = 2_400;
   const members: Member[] = [];
   for (const name of ['a', 'b', 'c', 'd', 'e']) {
     const [seed] = members;
@@ -35,6 +38,20 @@ test('a new agent on the machine of a dead one is at rest with those that rememb
   // Each of five compares lists every half a minute, in two steps at most.
   expect(zone.requests.length - asked).toBeLessThan(50);
   expect(zone.opinions([...again, fresh], 'f')).toEqual(Array(5).fill('alive'));
+});
+
+test('whoever is told the last card of a dead one is told who found it dead', async () => {
+  const { zone, others } = await zoneWithDead();
+  const [seed] = others;
+  const newcomer = await zone.add('f', { seed });
+  const incarnation = seed.gossip.find('a')?.card.incarnation ?? 0;
+  // Somebody sends an old accusation again, in the name of the newcomer: that one is set right.
+  const news = [accusedNews('c', 'a', 'no-answer', incarnation - 1)];
+  zone.inject(seed, { kind: 'news', news }, newcomer.address);
+  await zone.clock.advance(10);
+  expect(newcomer.gossip.find('a')?.state).toBe('suspect');
+  // Alone with its suspicion it would wait for twelve seconds.
+  await zone.until(() => newcomer.gossip.find('a')?.state === 'dead', 5_000);
 });
 
 test('a machine that was installed anew is found by its name, not its former self', async () => {

@@ -48,15 +48,6 @@ test('a machine that refuses all of them has half the time; one that said so doe
   expect(timeoutMs(10, ['a refused'])).toBe(12_000);
 });
 
-test('what an accuser was told by others counts for nothing', () => {
-  const suspicion = new Suspicion(new FakeClock(), LAN, 10);
-  suspicion.add(accusedNews('a', 'z'));
-  const aloneMs = suspicion.dueMs;
-  suspicion.add(accusedNews('b', 'z', 'told'));
-  expect(suspicion.dueMs).toBe(aloneMs);
-  expect(suspicion.witnesses.length).toBe(1);
-});
-
 test('without expected confirmations it is plain SWIM: always the least time', () => {
   expect(timeoutMs(10, ['a'], { ...LAN, confirmationsExpected: 0 })).toBe(2_000);
 });
