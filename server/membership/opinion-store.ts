@@ -5,7 +5,7 @@ import { isLiveSql } from '../nodes/standing-sql';
 /** A node whose peers may know better than its last report. */
 export interface Doubted {
   readonly id: string;
-  /** Its own, as it last told; empty where it never did. */
+  /** As it last told; while it does not gossip, the one that it was put into, or empty for none. */
   readonly zone: string;
   readonly lastReportMs: number;
   readonly state: MemberState | '';
@@ -81,7 +81,7 @@ const HELD = `jsonb_each(list.json -> 'states') AS told(state, ids), jsonb_array
 const DOUBTED = `WITH list AS MATERIALIZED (${LISTS}), gone AS (
     SELECT DISTINCT id FROM list, ${HELD}
   )
-  SELECT node.id, coalesce(own.json ->> 'zone', '') AS zone, node."lastReportAt",
+  SELECT node.id, coalesce(own.json ->> 'zone', node.zone) AS zone, node."lastReportAt",
     node."peerState" AS state, node."peerConfirmedAt"
   FROM "Node" node
   LEFT JOIN "NodeDocument" own

@@ -106,8 +106,13 @@ export class PeerJudge {
   }
 
   async #judge(node: Doubted, opinions: readonly Opinion[], nowMs: number): Promise<Change> {
+    // Whoever moves says goodbye in its former zone, and has not left for that.
+    const isOfMove = ({ state, zone }: Opinion) =>
+      state === 'left' && node.zone !== '' && zone !== node.zone;
     const held = peersHold(
-      opinions.map(({ state, zone }) => ({ state, isOfZone: zone === node.zone })),
+      opinions
+        .filter((one) => !isOfMove(one))
+        .map(({ state, zone }) => ({ state, isOfZone: zone === node.zone })),
     );
     if (held === 'dead' || held === 'left')
       return { node, ...(await this.#gone(node, held, nowMs)) };

@@ -212,3 +212,23 @@ describe('a node that does not report', () => {
     expect([asked, (await states()).db]).toEqual([[], 'left']);
   });
 });
+
+describe('a silent node that said goodbye in the zone lan', () => {
+  const off = { gossip: 'off' } as const;
+  const inLyon = membershipOf([], { zone: 'lyon' });
+
+  test.each([
+    ['is stale when the server moved it to another', 'lyon', inLyon, 'stale'],
+    ['is stale when it went to another by itself', '', inLyon, 'stale'],
+    ['is stale when it was moved to where it cannot gossip', 'lyon', off, 'stale'],
+    ['has left when that is its zone on the server', 'lan', off, 'left'],
+    ['has left when only its own configuration had it there', '', off, 'left'],
+  ])('%s', async (_title, zone, own, state) => {
+    await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
+    await database.prisma.node.update({ where: { id: idOf('db') }, data: { zone } });
+    await tells(database, 'db', own);
+    await tells(database, 'web-1', membershipOf([goneOf('db', 'left')]));
+    await isLookedAt();
+    expect((await states()).db).toBe(state);
+  });
+});
