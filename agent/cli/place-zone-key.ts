@@ -3,7 +3,7 @@ import { DEFAULT_ZONE } from '@/common/domain/member';
 import { AppError } from '@/common/errors';
 import { loadConfig } from '../config/load-config';
 import type { LocalClient } from '../local-api/local-client';
-import { keyFilePath, parseKeyFile, readKeyFile, writeKeyFile } from '../transport/key-file';
+import { keyFilePath, parseKeyFile, readKeyFileIfSound, writeKeyFile } from '../transport/key-file';
 import { agentFlags } from './agent-flags';
 import type { CommandTools, CommonOptions } from './define-command';
 import { runningAgent } from './running-agent';
@@ -54,7 +54,7 @@ export async function placeZoneKey(given: Given, make: () => NewKey): Promise<Pl
   const { text, masterKey } = make();
   const keys = parseKeyFile(text, zone, 'The key that was given');
   // Who may send members away does not change with the key that they seal with.
-  const before = existsSync(file) ? readKeyFile(dataDirectory, zone).masterKey : undefined;
+  const before = readKeyFileIfSound(dataDirectory, zone)?.masterKey;
   const master = masterKey ?? keys.masterKey ?? before;
   writeKeyFile(dataDirectory, zone, { ...keys, masterKey: master });
   await client?.reloadZoneKey(zone);

@@ -38,6 +38,16 @@ export function readKeyFile(dataDirectory: string, zone: string): ZoneKeys {
   return parseKeyFile(readOwn(path), zone, path);
 }
 
+/** For whoever writes the file anew: nothing of one that is missing, damaged or open to others. */
+export function readKeyFileIfSound(dataDirectory: string, zone: string): ZoneKeys | undefined {
+  try {
+    return readKeyFile(dataDirectory, zone);
+  } catch (error) {
+    if (AppError.is(error)) return undefined;
+    throw error;
+  }
+}
+
 /** Puts these in the place of what the file of a zone held; only its owner may read it. */
 export function writeKeyFile(dataDirectory: string, zone: string, keys: ZoneKeys): void {
   mkdirSync(join(dataDirectory, 'gossip'), { recursive: true, mode: 0o700 });

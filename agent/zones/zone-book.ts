@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Cancel } from '@/common/clock';
 import { zoneName } from '@/common/domain/member';
-import { AppError, messageOf } from '@/common/errors';
+import { messageOf } from '@/common/errors';
 import type { Log } from '@/common/log';
 import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import { zoneKeyName } from '@/common/node/zone-key-id';
@@ -14,7 +14,7 @@ import {
   type ZonesTaken,
   zoneOrders,
 } from '@/common/protocol/zone-orders';
-import { keyFilePath, readKeyFile, writeKeyFile, type ZoneKeys } from '../transport/key-file';
+import { keyFilePath, readKeyFileIfSound, writeKeyFile } from '../transport/key-file';
 import type { ZoneFollower } from '../uplink/zone-follower';
 
 /** What the server told last, without the keys: those lie in files of their own. */
@@ -118,7 +118,7 @@ export class ZoneBook implements ZoneFollower {
   /** @returns false when the file has these keys already */
   #writeRing({ zone, keys }: Ring): boolean {
     const { dataDirectory } = this.#options;
-    const before = readIfThere(dataDirectory, zone);
+    const before = readKeyFileIfSound(dataDirectory, zone);
     const entries = keys.map(({ bytes, state }) => ({ zone, bytes, state }));
     if (before !== undefined && linesOf(before.entries) === linesOf(entries)) return false;
     writeKeyFile(dataDirectory, zone, { entries, masterKey: before?.masterKey });
@@ -141,16 +141,6 @@ export class ZoneBook implements ZoneFollower {
 
   #path(): string {
     return join(this.#options.dataDirectory, 'gossip', 'zones.json');
-  }
-}
-
-/** A damaged file is written anew: the server has just told what belongs there. */
-function readIfThere(dataDirectory: string, zone: string): ZoneKeys | undefined {
-  try {
-    return readKeyFile(dataDirectory, zone);
-  } catch (error) {
-    if (AppError.is(error)) return undefined;
-    throw error;
   }
 }
 

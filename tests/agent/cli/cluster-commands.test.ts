@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { BuiltAgent, type Ended, exitOf } from './built-agent';
 
@@ -213,6 +213,18 @@ describe('keys and zones', () => {
     const { code, stderr } = await built.run([...words, '--data', data('away')]);
     expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining('32 bytes') });
     expect(existsSync(join(data('away'), 'gossip/rome.key'))).toBe(false);
+  });
+
+  test('a damaged file of a key is replaced with --erase', async () => {
+    const file = join(data('away'), 'gossip/oslo.key');
+    const key = (await built.run(['keygen'])).stdout.trim();
+    mkdirSync(dirname(file), { recursive: true });
+    for (const words of [['generate'], ['import', '--key', key]]) {
+      writeFileSync(file, 'use cut\n', { mode: 0o600 });
+      const erased = await on('away', 'zone', 'key', ...words, '--zone', 'oslo', '--erase');
+      expect(erased.code).toBe(0);
+      expect(readFileSync(file, 'utf8')).toMatch(/^use \S{44}$/m);
+    }
   });
 
   test('whoever has no key of the new zone is told that nobody is heard there', async () => {
