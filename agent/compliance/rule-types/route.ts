@@ -35,18 +35,14 @@ export const route = defineRuleType({
     const isRight = (each: Route) =>
       (via === undefined || each.via === shortAddress(via)) &&
       (device === undefined || each.device === device);
-    if (present ? found.some(isRight) : found.length === 0) return COMPLIANT;
+    if (found.some(isRight) === present) return COMPLIANT;
     const way = [...(via ? ['via', via] : []), ...(device ? ['dev', device] : [])];
-    const words = [
-      'ip',
-      isIPv6(start) ? '-6' : '-4',
-      'route',
-      ...(present ? ['replace', to, ...way] : ['delete', to]),
-    ];
+    const verb = present ? 'replace' : 'delete';
+    const words = ['ip', isIPv6(start) ? '-6' : '-4', 'route', verb, to, ...way];
     const object = `route to ${to}`;
     const change: Change = { is: 'command', object, words, timeoutMs: COMMAND_MS };
     const has = found.map(wayOf).join(', ') || 'none';
-    const expected = present ? way.join(' ') : 'none';
+    const expected = (present ? way : ['none', ...way]).join(' ');
     return { differences: [{ what: object, expected, found: has }], changes: [change] };
   },
 });

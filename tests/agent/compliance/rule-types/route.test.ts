@@ -37,3 +37,12 @@ test('another way is told, and replaced', async () => {
   const gone = await machine.inspect(route, { to: '0.0.0.0/0', present: false });
   expect(gone.changes).toMatchObject([{ words: ['ip', '-4', 'route', 'delete', '0.0.0.0/0'] }]);
 });
+
+test('of a way that shall not be there, no other one goes in its place', async () => {
+  const changesOf = async (via: string) =>
+    (await machine.inspect(route, { to: '0.0.0.0/0', via, present: false })).changes;
+  expect(await changesOf('192.0.2.254')).toEqual([]);
+  expect(await changesOf('192.0.2.1')).toMatchObject([
+    { words: ['ip', '-4', 'route', 'delete', '0.0.0.0/0', 'via', '192.0.2.1'] },
+  ]);
+});
