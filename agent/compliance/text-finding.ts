@@ -1,7 +1,8 @@
 import type { Difference } from '@/common/domain/compliance';
 import { AppError } from '@/common/errors';
-import type { Change } from './change';
+import type { FileChange } from './change';
 import { COMPLIANT, type Finding } from './define-rule-type';
+import { isPrivate } from './is-private';
 import type { MachineView } from './machine-view';
 import type { WantedRights } from './parameter-forms';
 import { rightsDifferences, rightsOf } from './rights';
@@ -30,14 +31,14 @@ export async function textFinding(
   const text = await machine.files.text(path);
   const content = edit(text ?? '');
   const checked = check === undefined ? {} : { check, isFree };
-  const write: Change = { is: 'file', path, content, was: text ?? null, rights, ...checked };
+  const write: FileChange = { is: 'file', path, content, was: text ?? null, rights, ...checked };
   if (facts === undefined || text === undefined) {
     return {
       differences: [{ what: path, expected: 'a file', found: 'nothing' }],
       changes: [write],
     };
   }
-  const ofText = content === text ? [] : [shownIf(facts.mode, lineDifference(path, text, content))];
+  const ofText = content === text ? [] : [await textDifference(write, machine)];
   const ofRights = rightsDifferences(path, rights, facts, accounts);
   const differences = [...ofText, ...ofRights];
   if (differences.length === 0) return COMPLIANT;
@@ -90,10 +91,9 @@ export function requireOneLine(text: string, what: string): string {
   );
 }
 
-const MAY_OTHERS_READ = 0o004;
-
 /** Evidence goes to the server, where more people read than on the machine: secrets stay in their files. */
-function shownIf(mode: number, difference: Difference): Difference {
-  if ((mode & MAY_OTHERS_READ) !== 0) return difference;
+async function textDifference(write: FileChange, { files }: MachineView): Promise<Difference> {
+  const difference = lineDifference(write.path, write.was ?? '', write.content);
+  if (!(await isPrivate(write, files))) return difference;
   return { ...difference, expected: 'another text', found: 'one that not everybody may read' };
 }

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileContent } from '@/agent/compliance/rule-types/file-content';
 import { SmallMachine } from '../small-machine';
@@ -34,4 +34,16 @@ test('what is no text is not overwritten', async () => {
   await expect(machine.inspect(fileContent, wanted)).rejects.toThrow(
     '/etc/motd is no text in UTF-8',
   );
+});
+
+test.each([
+  ['lies in a closed directory', 0o700, {}],
+  ['shall be closed', 0o755, { permissions: '600' }],
+])('no text is told of a file that %s', async (_, mode, rights) => {
+  machine.put('/etc/app/key', 'old secret\n');
+  chmodSync(machine.at('/etc/app'), mode);
+  const key = { file: '/etc/app/key', content: 'new secret\n', ...rights };
+  const { differences } = await machine.inspect(fileContent, key);
+  expect(differences[0]?.what).toBe('line 1 of /etc/app/key');
+  expect(JSON.stringify(differences)).not.toContain('secret');
 });
