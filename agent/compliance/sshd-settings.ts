@@ -13,9 +13,6 @@ export interface SshdSetting {
   readonly keyword: string;
   readonly value: string;
   readonly path: string;
-}
-
-interface Line extends SshdSetting {
   /** It stands below `Match`, and outranks what is said for all. */
   readonly isForSome: boolean;
 }
@@ -38,13 +35,22 @@ export async function readSshdSettings(
   });
 }
 
-interface Place extends Pick<Line, 'path' | 'isForSome'> {
+interface Place extends Pick<SshdSetting, 'path' | 'isForSome'> {
   readonly depth: number;
 }
 
-async function readLines({ path, depth, ...place }: Place, files: FileReader): Promise<Line[]> {
+async function readLines(
+  { path, depth, ...place }: Place,
+  files: FileReader,
+): Promise<SshdSetting[]> {
   if (depth > DEPTH_MAX) throw new AppError('INVALID', `${path} is included too deeply`);
-  const found: Line[] = [];
+  // Red Hat and systemd link what is included.
+  const target = await files.link(path);
+  if (target !== undefined) {
+    const linked = posix.resolve(posix.dirname(path), target);
+    return readLines({ ...place, path: linked, depth: depth + 1 }, files);
+  }
+  const found: SshdSetting[] = [];
   // A `Match` in an included file ends with it.
   let { isForSome } = place;
   for (const { keyword, value } of linesOf((await files.text(path)) ?? '').flatMap(settingOf)) {
@@ -59,7 +65,7 @@ async function readLines({ path, depth, ...place }: Place, files: FileReader): P
 }
 
 /** Nothing of an empty line and of a comment. */
-function settingOf(line: string): Pick<Line, 'keyword' | 'value'>[] {
+function settingOf(line: string): Pick<SshdSetting, 'keyword' | 'value'>[] {
   const [, keyword, value = ''] = /^\s*([A-Za-z]\w*)(?:\s*=\s*|\s+)(.*)$/.exec(line) ?? [];
   if (keyword === undefined) return [];
   return [{ keyword: keyword.toLowerCase(), value: value.replaceAll('"', '').trim() }];

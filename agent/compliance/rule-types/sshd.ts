@@ -10,6 +10,8 @@ const MAIN = '/etc/ssh/sshd_config';
 /** Read before the rest of the main file, where that begins with its directory. */
 const FIRST = '/etc/ssh/sshd_config.d/00-opsbro.conf';
 
+type Settings = Readonly<Record<string, string>>;
+
 const keyword = z
   .string()
   .regex(/^[A-Za-z][A-Za-z0-9]{1,63}$/, 'expected a keyword of sshd_config(5)');
@@ -37,12 +39,29 @@ export const sshd = defineRuleType({
     const file = includesFirst(main) ? FIRST : MAIN;
     const check = ['sshd', '-t', '-f', '{file}'];
     const permissions = file === FIRST ? { permissions: 0o600 } : {};
+    const outranked = await outrankedIn(file, settings, machine.files);
+    // Its own file includes nothing: there is no place before that.
+    const moved = new Set(file === MAIN ? outranked.map((each) => each.keyword) : []);
     const ofSettings = await textFinding({ file, ...permissions, check }, machine, (text) =>
-      withSettings(text, settings),
+      withSettings(text, settings, moved),
     );
-    return joinFindings([ofSettings, ofRefused]);
+    const differences = outranked.map(({ difference }) => difference);
+    return joinFindings([ofSettings, { differences, changes: [] }, ofRefused]);
   },
 });
+
+/** Settings for which another file than theirs gives all connections another value. */
+async function outrankedIn(file: string, settings: Settings, files: FileReader) {
+  const others = (await readSshdSettings(MAIN, files)).filter(
+    ({ path, isForSome }) => path !== file && !isForSome,
+  );
+  return Object.entries(settings).flatMap(([name, value]) => {
+    const other = others.find((each) => each.keyword === name.toLowerCase());
+    if (other === undefined || other.value === value.replaceAll('"', '').trim()) return [];
+    const what = `${name} in ${other.path}`;
+    return [{ ...other, difference: { what, expected: value, found: 'another value' } }];
+  });
+}
 
 async function refusedFinding(
   refused: Readonly<Record<string, string>>,
@@ -74,8 +93,11 @@ function keywordOf(line: string): string | undefined {
   return /^\s*([A-Za-z][A-Za-z0-9]*)/.exec(line)?.[1]?.toLowerCase();
 }
 
-/** Each stands once, where it first stood, and none among what is meant for some connections alone. */
-function withSettings(text: string, settings: Readonly<Record<string, string>>): string {
+/**
+ * Each stands once, where it first stood, and none among what is meant for some connections alone.
+ * @param moved those that come before all that is included, as new ones do
+ */
+function withSettings(text: string, settings: Settings, moved: ReadonlySet<string>): string {
   const lines = linesOf(text);
   const match = lines.findIndex((line) => keywordOf(line) === 'match');
   const end = match === -1 ? lines.length : match;
@@ -86,11 +108,14 @@ function withSettings(text: string, settings: Readonly<Record<string, string>>):
   const general = lines.slice(0, end).flatMap((line) => {
     const name = keywordOf(line);
     if (name === undefined || !names.has(name)) return [line];
+    if (moved.has(name)) return [];
     const own = wanted.get(name);
     wanted.delete(name);
     return own === undefined ? [] : [own];
   });
-  const all = [...general, ...wanted.values(), ...lines.slice(end)];
+  const include = general.findIndex((line) => keywordOf(line) === 'include');
+  general.splice(include === -1 ? general.length : include, 0, ...wanted.values());
+  const all = [...general, ...lines.slice(end)];
   const isSame = all.length === lines.length && all.every((line, at) => line === lines[at]);
   return isSame ? text : joinLines(all);
 }

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { sshd } from '@/agent/compliance/rule-types/sshd';
 import { SmallMachine } from '../small-machine';
@@ -39,6 +39,27 @@ test('where the main file begins with a directory, the first file of that has th
   expect(await written({ PermitRootLogin: 'no' })).toEqual([
     ['/etc/ssh/sshd_config.d/00-opsbro.conf', 'PermitRootLogin no\n'],
   ]);
+});
+
+test('a value that an included file outranks is told, and moves before it', async () => {
+  machine.put(MAIN, `Port 22\n${INCLUDE}PermitRootLogin no\n`);
+  expect(await written({ PermitRootLogin: 'no' })).toEqual([]);
+  machine.put('/etc/ssh/sshd_config.d/50-cloud.conf', 'PermitRootLogin yes\n');
+  const mended = `Port 22\nPermitRootLogin no\nMaxAuthTries 4\n${INCLUDE}`;
+  expect(await written(wanted.settings)).toEqual([[MAIN, mended]]);
+  machine.put(MAIN, `${mended}Match User a\nMaxAuthTries 9\n`);
+  expect((await machine.inspect(sshd, wanted)).differences).toEqual([]);
+});
+
+test('what is read even before its own file is told, also behind a link', async () => {
+  machine.put(MAIN, INCLUDE);
+  machine.put('/etc/ssh/sshd_config.d/00-opsbro.conf', 'PermitRootLogin no\n', 0o600);
+  machine.put('/etc/ssh/policy', 'PermitRootLogin yes\n');
+  symlinkSync('../policy', machine.at('/etc/ssh/sshd_config.d/00-a.conf'));
+  expect(await machine.inspect(sshd, { settings: { PermitRootLogin: 'no' } })).toMatchObject({
+    differences: [{ what: 'PermitRootLogin in /etc/ssh/policy', expected: 'no' }],
+    changes: [],
+  });
 });
 
 const canCheck = existsSync('/usr/sbin/sshd') && process.getuid?.() === 0;
