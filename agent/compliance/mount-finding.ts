@@ -31,7 +31,7 @@ export async function mountFinding(
   const mounts = linesOf((await machine.files.text('/proc/1/mounts')) ?? '').map(columnsOf);
   // Of several at one point the last one covers the others.
   const mounted = mounts.findLast(([, at]) => at === point);
-  const wanted = source && [source.device, point, source.type, source.options, '0', '0'];
+  const wanted = source && [source.device, point, source.type, source.options];
   const kept = await textFinding({ file: '/etc/fstab' }, machine, (text) =>
     withMount(text, point, wanted),
   );
@@ -115,10 +115,15 @@ function withMount(text: string, point: string, wanted: readonly string[] | unde
       : found.length === 1 &&
         columnsOf(found[0] ?? '')
           .slice(0, 4)
-          .join(' ') === wanted.slice(0, 4).join(' ');
+          .join(' ') === wanted.join(' ');
   if (isRight) return text;
   const others = lines.filter((line) => !found.includes(line));
-  return joinLines(wanted === undefined ? others : [...others, wanted.join(' ')]);
+  if (wanted === undefined) return joinLines(others);
+  // In its place, since what lies below it is mounted after it; and fsck goes by the last column.
+  const [first] = found;
+  const [dump = '0', pass = '0'] = columnsOf(first ?? '').slice(4);
+  const at = first === undefined ? lines.length : lines.indexOf(first);
+  return joinLines(others.toSpliced(at, 0, [...wanted, dump, pass].join(' ')));
 }
 
 /** Of a line of fstab(5); blanks in a path are written as `\040` there. */

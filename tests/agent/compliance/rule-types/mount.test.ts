@@ -20,12 +20,20 @@ test('a mount is written down, then mounted; where it is as it shall be, nothing
   machine.put('/proc/1/mounts', 'proc /proc proc rw 0 0\n');
   const { changes } = await machine.inspect(mount, wanted);
   expect(changes).toMatchObject([
-    { content: '# x\nproc /proc proc defaults 0 0\nUUID=1-2 /srv/data ext4 nodev 0 0\n' },
+    { content: '# x\nUUID=1-2 /srv/data ext4 nodev 0 2\nproc /proc proc defaults 0 0\n' },
     { words: ['mount', '--', '/srv/data'] },
   ]);
   machine.put('/proc/1/mounts', '/dev/sdb1 /srv/data ext4 rw,nodev 0 0\n');
   machine.put('/etc/fstab', 'UUID=1-2\t/srv/data  ext4 nodev 0 2');
   expect((await machine.inspect(mount, wanted)).differences).toEqual([]);
+});
+
+test('a new mount comes behind all others, and is not checked at a start', async () => {
+  machine.put('/etc/fstab', '/dev/sda2 /srv ext4 defaults 0 2\n');
+  const [write] = (await machine.inspect(mount, wanted)).changes;
+  expect(write).toMatchObject({
+    content: '/dev/sda2 /srv ext4 defaults 0 2\nUUID=1-2 /srv/data ext4 nodev 0 0\n',
+  });
 });
 
 test('what shall not be mounted is neither now nor at the next start', async () => {
