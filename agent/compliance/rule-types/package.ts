@@ -22,7 +22,11 @@ export const packageInstalled = defineRuleType({
     packages: z.array(packageName).min(1).max(256).describe('Their names.'),
     installed: yesOrNo.default(true).describe('false for packages that shall not be there.'),
     at_least: z
-      .union([z.string(), z.number().transform(String)])
+      .union([z.string(), z.number()])
+      .refine((version) => typeof version === 'string' || Number.isInteger(version), {
+        error: 'expected the version in quotes, since 1.20 without them is 1.2',
+      })
+      .transform(String)
       .pipe(z.string().regex(/^[0-9A-Za-z][\w.+~:-]{0,127}$/, 'expected a version, such as "1.22"'))
       .optional()
       .describe(

@@ -40,9 +40,12 @@ test('an older version than will do is replaced by the newest', async () => {
     { words: ['apk', 'update'] },
     { words: ['apk', 'add', '--upgrade', '--', 'nginx'] },
   ]);
-  expect((await machine.inspect(packageInstalled, { ...wanted, at_least: 1.22 })).changes).toEqual(
-    [],
-  );
+  expect((await machine.inspect(packageInstalled, { ...wanted, at_least: 1 })).changes).toEqual([]);
+});
+
+test('a version with a point needs quotes, since the number 1.20 is 1.2', () => {
+  const read = packageInstalled.parameters.safeParse({ packages: ['nginx'], at_least: 1.2 });
+  expect(read.error?.issues[0]?.message).toContain('in quotes');
 });
 
 test('pacman is known by its program, and its packages by their folders', async () => {
