@@ -24,7 +24,7 @@ interface Entry {
   readonly names: readonly string[];
 }
 
-/** @param moved names that no other address of this kind keeps */
+/** @param moved names that no other address of this kind keeps; with no names wanted, that this one loses */
 function withEntry(text: string, wanted: Entry, moved: ReadonlySet<string>): string {
   const { address, names } = wanted;
   const lines = linesOf(text);
@@ -33,9 +33,11 @@ function withEntry(text: string, wanted: Entry, moved: ReadonlySet<string>): str
     return entry?.address === address && names.every((name) => entry.names.includes(name));
   };
   const done = names.length === 0 ? -1 : lines.findIndex(isDone);
+  const losesNames = (other: string) =>
+    names.length === 0 ? other === address : isIP(other) === isIP(address);
   const kept = lines.flatMap((line, at) => {
     const entry = entryOf(line);
-    if (at === done || entry === undefined || isIP(entry.address) !== isIP(address)) return [line];
+    if (at === done || entry === undefined || !losesNames(entry.address)) return [line];
     const rest = entry.names.filter((name) => !moved.has(name));
     if (rest.length === entry.names.length) return [line];
     return rest.length === 0 ? [] : [`${entry.address} ${rest.join(' ')}`];

@@ -26,3 +26,9 @@ test('names that shall lead nowhere go', async () => {
   await machine.mend(hostsEntry, { ...wanted, present: false });
   expect(machine.text('/etc/hosts')).toBe('10.0.0.6 web\n');
 });
+
+test('a name that shall not lead to one address may lead to another', async () => {
+  machine.put('/etc/hosts', '10.0.0.4 db web\n10.0.0.5 db\n');
+  await machine.mend(hostsEntry, { address: '10.0.0.4', names: ['db'], present: false });
+  expect(machine.text('/etc/hosts')).toBe('10.0.0.4 web\n10.0.0.5 db\n');
+});
