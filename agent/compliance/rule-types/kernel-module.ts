@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Change } from '../change';
-import { defineRuleType } from '../define-rule-type';
+import { defineRuleType, joinFindings } from '../define-rule-type';
 import { yesOrNo } from '../parameter-forms';
-import { textFinding } from '../text-finding';
+import { absentFinding, textFinding } from '../text-finding';
 
 const COMMAND_MS = 30_000;
 
@@ -19,11 +19,13 @@ export const kernelModule = defineRuleType({
   async inspect({ module: name, loaded }, machine) {
     const id = name.replaceAll('-', '_');
     const isLoaded = (await machine.files.facts(`/sys/module/${id}`)) !== undefined;
-    const file = loaded
-      ? `/etc/modules-load.d/opsbro-${id}.conf`
-      : `/etc/modprobe.d/opsbro-${id}.conf`;
+    const fileOf = (yes: boolean) =>
+      `/etc/${yes ? 'modules-load' : 'modprobe'}.d/opsbro-${id}.conf`;
     const text = loaded ? `${name}\n` : `blacklist ${name}\ninstall ${name} /bin/false\n`;
-    const kept = await textFinding({ file }, machine, () => text);
+    const kept = joinFindings([
+      await absentFinding(fileOf(!loaded), machine),
+      await textFinding({ file: fileOf(loaded) }, machine, () => text),
+    ]);
     if (isLoaded === loaded) return kept;
     const is = (yes: boolean) => (yes ? 'loaded' : 'not loaded');
     const words = loaded ? ['modprobe', '--', name] : ['modprobe', '--remove', '--', name];

@@ -32,3 +32,15 @@ test('one that nobody shall load cannot be loaded', async () => {
   const { changes } = await machine.inspect(kernelModule, wanted);
   expect(changes).toMatchObject([{ words: ['modprobe', '--remove', '--', 'cramfs'] }]);
 });
+
+test('what was written for the opposite goes first', async () => {
+  await machine.mend(kernelModule, { module: 'cramfs', loaded: false });
+  expect((await machine.inspect(kernelModule, { module: 'cramfs' })).changes).toMatchObject([
+    { is: 'remove', path: '/etc/modprobe.d/opsbro-cramfs.conf' },
+    { is: 'file' },
+    { is: 'command' },
+  ]);
+  machine.put('/etc/modules-load.d/opsbro-cramfs.conf', 'cramfs\n');
+  await machine.mend(kernelModule, { module: 'cramfs', loaded: false });
+  expect(machine.names('/etc/modules-load.d')).toEqual(['x.conf']);
+});
