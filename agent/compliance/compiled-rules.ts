@@ -31,7 +31,7 @@ export interface CompiledRules {
 export interface CompiledRule {
   readonly definition: Pick<RuleDefinition, 'name' | 'why'>;
   readonly type: RuleType;
-  /** Changes when the rule does. */
+  /** Changes when the rule does, not when it moves in its file. */
   readonly version: string;
   readonly condition: Program | null;
   readonly variables: readonly (readonly [name: string, value: Program])[];
@@ -78,7 +78,7 @@ function compileRule(
   definition: RuleDefinition,
   language: Language,
 ): CompiledRule {
-  const { keys } = definition;
+  const { keys, ...said } = definition;
   const type = findRuleType(definition.type);
   if (type === undefined) {
     const hint = meant(definition.type, RULE_TYPE_NAMES);
@@ -95,7 +95,7 @@ function compileRule(
     definition,
     type,
     version: createHash('sha256')
-      .update(JSON.stringify(definition))
+      .update(JSON.stringify(said))
       .digest('hex')
       .slice(0, VERSION_LENGTH),
     condition: compileCondition(file, [...keys, 'if'], definition.condition, language),

@@ -32,6 +32,13 @@ test('a rule in the form of this project is its type with its parameters', () =>
   expect([...rules.collectors]).toEqual(['system']);
 });
 
+test('the version of a rule follows what it says, not where it stands', () => {
+  const versionOf = (text: string) =>
+    compileRules(ruleFile('passwd', text), language).rules.at(-1)?.version;
+  expect(versionOf(OWN.replace('rules:', 'rules:\n  - group: {name: a}'))).toBe(versionOf(OWN));
+  expect(versionOf(OWN.replace('/etc/group', '/etc/hosts'))).not.toBe(versionOf(OWN));
+});
+
 test('a rule of the original keeps its words, its shell where it needs one, and waits for a condition', () => {
   const text = `
 name: Local relay
