@@ -27,6 +27,8 @@ export interface DocumentTellerDeps {
 
 /** Texts are cut to this, one after the other, until a document is short enough. */
 const TEXT_LENGTHS = [4_000, 1_000, 250, 60];
+/** Never cut: waivers and links find things by them. */
+const NAMES = ['id', 'name'];
 
 /** Tells what the agent is set up to, each document when it has changed. */
 export class DocumentTeller {
@@ -61,7 +63,7 @@ export class DocumentTeller {
 
   #tellOne(kind: DocumentKind, key: string, content: object): void {
     const json = fitting(content);
-    if (readDocument(kind, json) === undefined) {
+    if (json.length > DOCUMENT_LENGTH_MAX || readDocument(kind, json) === undefined) {
       this.#deps.log.warn('a document cannot be told', { kind, key, length: json.length });
     } else this.#tellText(kind, key, json);
   }
@@ -90,6 +92,8 @@ function fitting(content: object): string {
 }
 
 function cutTo(length: number) {
-  return (_key: string, value: unknown): unknown =>
-    typeof value === 'string' && value.length > length ? `${value.slice(0, length - 1)}…` : value;
+  return (key: string, value: unknown): unknown => {
+    if (typeof value !== 'string' || value.length <= length || NAMES.includes(key)) return value;
+    return `${value.slice(0, length - 1)}…`;
+  };
 }

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type DocumentSources, DocumentTeller } from '@/agent/telling/document-teller';
 import type { CheckCard } from '@/common/domain/check-told';
+import type { RulesCard } from '@/common/domain/compliance-told';
 import type { GroupMembership } from '@/common/domain/detection';
 import { type NodeDocument, nodeDocument, readDocument } from '@/common/domain/node-document';
 import { QuietLog } from '@/tests/support/quiet-log';
@@ -8,12 +9,14 @@ import { cardOf } from '../../server/monitoring/told';
 
 const log = new QuietLog();
 let checks: CheckCard[];
+let files: RulesCard[];
 let memberships: GroupMembership[];
 let told: NodeDocument[];
 let teller: DocumentTeller;
 
 beforeEach(() => {
   checks = [cardOf('linux.cpu'), cardOf('linux.disk')];
+  files = [];
   memberships = [];
   told = [];
   log.lines.length = 0;
@@ -23,7 +26,7 @@ beforeEach(() => {
     dashboard: none,
     detector: none,
     role: none,
-    rules: none,
+    rules: () => files,
     pack: none,
     groups: () => ({ memberships }),
     'pack-faults': () => ({ faults: [] }),
@@ -85,6 +88,28 @@ describe('what the agent is set up to is told', () => {
     const card = readDocument('check', long?.json ?? '');
     expect(card?.expressions).toHaveLength(64);
     expect(card?.expressions[0]?.text).toMatch(/^x{200,}…$/);
+  });
+
+  test('with its id whole, however short its texts have to be', () => {
+    const expressions = Array.from({ length: 64 }, () => {
+      return { key: 'if', text: '\u0001'.repeat(1_000) };
+    });
+    const id = `linux.${'long'.repeat(20)}`;
+    checks = [cardOf(id, { expressions })];
+    checksTold();
+    expect(readDocument('check', told[0]?.json ?? '')?.id).toBe(id);
+  });
+
+  test('not at all when no cut makes it short enough, since its report would be refused', () => {
+    const rule = { type: 'user', why: '', state: 'pending', sinceMs: 1, reason: '' } as const;
+    const rules = Array.from({ length: 512 }, (_, at) => {
+      return { ...rule, name: `${at}`.padEnd(100, 'x'), differences: [] };
+    });
+    const file = { id: 'site.all', pack: 'site', path: '/all.yaml', summary: '', intervalMs: 1 };
+    files = [{ ...file, level: 'local', mode: 'audit', rules }];
+    teller.tell('rules');
+    expect(told.map(({ key }) => key)).toEqual(['*']);
+    expect(log.lines).toMatchObject([{ message: 'a document cannot be told' }]);
   });
 
   test('not at all when it is beyond what the server takes, which is logged', () => {

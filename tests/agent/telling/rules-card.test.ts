@@ -1,0 +1,30 @@
+import { afterEach, expect, test } from 'vitest';
+import { rulesCardOf } from '@/agent/telling/rules-card';
+import { DOCUMENT_LENGTH_MAX } from '@/common/domain/node-document';
+import { ComplianceRig } from '../compliance/compliance-rig';
+
+let rig: ComplianceRig;
+afterEach(() => rig.stop());
+
+/** Of a file with so many rules, none of which is kept. */
+async function cardOf(count: number) {
+  rig = new ComplianceRig();
+  const rules = Array.from({ length: count }, (_, at) => {
+    const wanted = { file: `/etc/${'long'.repeat(40)}${at}`, content: 'a' };
+    return { name: `rule ${at}`, why: 'It matters. '.repeat(20), 'file-content': wanted };
+  });
+  rig.load({ all: JSON.stringify({ summary: 'x', rules }) });
+  const { compliance } = rig.open;
+  const [compiled = { rules: [] }] = compliance.definitions();
+  return rulesCardOf(await compliance.run('all'), compiled);
+}
+
+test.each([
+  [10, { why: expect.stringContaining('It matters.'), differences: [{ found: 'nothing' }] }],
+  [150, { why: '', reason: '', differences: [{ found: 'nothing' }] }],
+  [300, { why: '', reason: 'see its node', differences: [] }],
+])('a file of %i rules tells as much of each as a document holds', async (count, told) => {
+  const card = await cardOf(count);
+  expect(JSON.stringify(card).length).toBeLessThanOrEqual(DOCUMENT_LENGTH_MAX);
+  expect(card.rules.at(-1)).toMatchObject({ name: `rule ${count - 1}`, state: 'drifted', ...told });
+});
