@@ -35,6 +35,6 @@ export function readMasterKey(path: string | undefined, who: string): Signer {
   }
   throw new AppError(
     'INVALID',
-    `${path} is no master key: expected an Ed25519 private key in PEM form, as "opsbro gossip zone key generate --master-key FILE" writes it.`,
+    `${path} is no master key: expected an Ed25519 private key in PEM form, as "opsbro gossip zone key master --master-key FILE" writes it.`,
   );
 }
