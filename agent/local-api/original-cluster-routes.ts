@@ -7,12 +7,7 @@ import type { Route } from './local-routes';
 
 /** The cluster with the paths, names and shapes of the original. */
 export const ORIGINAL_CLUSTER_ROUTES: readonly Route[] = [
-  {
-    method: 'GET',
-    path: /^\/agent\/members$/,
-    answer: (api) =>
-      Object.fromEntries(api.members().map((member) => [member.card.id, originalNode(member)])),
-  },
+  { method: 'GET', path: /^\/agent\/members$/, answer: originalNodes },
   {
     method: 'GET',
     path: /^\/agent\/members\/history$/,
@@ -24,16 +19,7 @@ export const ORIGINAL_CLUSTER_ROUTES: readonly Route[] = [
     answer: async (api, address) => (await api.joinMembers(address)).joined,
   },
   { method: 'GET', path: /^\/agent\/leave\/([^/]+)$/, answer: leave },
-  {
-    method: 'GET',
-    path: /^\/agent\/push-pull$/,
-    answer() {
-      throw new AppError(
-        'FORBIDDEN',
-        'Lists are exchanged on the gossip port alone, sealed and signed; GET /agent/members shows this one.',
-      );
-    },
-  },
+  { method: 'GET', path: /^\/agent\/push-pull$/, answer: pull },
   {
     method: 'GET',
     path: /^\/agent\/detect$/,
@@ -88,6 +74,21 @@ export const ORIGINAL_CLUSTER_ROUTES: readonly Route[] = [
     },
   },
 ];
+
+function originalNodes(api: LocalApi) {
+  return Object.fromEntries(api.members().map((member) => [member.card.id, originalNode(member)]));
+}
+
+/** What is pushed is signed by nobody and is not read: lists are merged on the gossip port alone. */
+function pull(api: LocalApi) {
+  const events = api.clusterEvents().map((event) => [event.id, originalEvent(event)]);
+  return {
+    type: 'push-pull-msg',
+    'ask-from-zone': api.cluster().zone,
+    nodes: originalNodes(api),
+    events: Object.fromEntries(events),
+  };
+}
 
 /** Another than itself takes the zone's master key, which is never sent to an agent. */
 async function leave(api: LocalApi, name: string): Promise<null> {

@@ -350,10 +350,21 @@ describe("the original's paths", () => {
     expect(body).toBe(true);
   });
 
+  test('push-pull gives the list and takes nothing in', async () => {
+    const forged = { uuid: 'forged', name: 'forged', state: 'alive', zone: 'default' };
+    const msg = encodeURIComponent(JSON.stringify({ type: 'push-pull-msg', nodes: { forged } }));
+    const pulled = await get(`/agent/push-pull?msg=${msg}`);
+    const nodes = await get('/agent/members');
+    const event = (await get('/agent/event/deploy')) as { eventid: string };
+    expect(pulled).toMatchObject({
+      type: 'push-pull-msg',
+      nodes,
+      events: { [event.eventid]: event },
+    });
+    expect(JSON.stringify([pulled, nodes])).not.toContain('forged');
+  });
+
   test('that would let anybody speak for others are refused with a reason', async () => {
-    const { status, body } = await built.callAt(data('two'), 'GET', '/agent/push-pull?msg=%7B%7D');
-    expect(status).toBe(403);
-    expect(JSON.stringify(body)).toContain('gossip port alone');
     const expelled = await built.callAt(data('two'), 'GET', '/agent/leave/one');
     expect(expelled.status).toBe(403);
   });
