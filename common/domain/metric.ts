@@ -50,3 +50,12 @@ export function seriesKey(series: { readonly metric: string; readonly labels: La
   const names = Object.keys(series.labels).sort();
   return JSON.stringify([series.metric, ...names.flatMap((name) => [name, series.labels[name]])]);
 }
+
+/** An index of PostgreSQL takes 2,704 bytes of a row, with the id of the node. */
+const KEY_BYTES_MAX = 2_000;
+
+/** Whether the server cannot keep a series that has this key. */
+export function isKeyTooLong(key: string): boolean {
+  // No unit of a string takes more than three bytes.
+  return key.length * 3 > KEY_BYTES_MAX && new TextEncoder().encode(key).length > KEY_BYTES_MAX;
+}

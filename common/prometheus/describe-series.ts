@@ -1,5 +1,5 @@
 import { digestOf } from '../alerting/digest';
-import type { SeriesDescription, Unit } from '../domain/metric';
+import { isKeyTooLong, type SeriesDescription, seriesKey, type Unit } from '../domain/metric';
 
 /** What Prometheus knows a series by. */
 export interface PrometheusSeries {
@@ -32,7 +32,7 @@ const UNITS: Readonly<Record<string, Unit>> = {
 /**
  * A series of Prometheus as it is stored: its name behind `prometheus.metrics.`, its labels as they are.
  * @param family where it is known
- * @returns `undefined` when a name or a label is longer than the store takes
+ * @returns `undefined` when a name, a label or all together are longer than the store takes
  */
 export function describeSeries(
   { name, labels: given }: PrometheusSeries,
@@ -48,9 +48,11 @@ export function describeSeries(
     .filter(([label, value]) => value !== '' && label !== '__proto__')
     .sort(([a], [b]) => (a < b ? -1 : 1));
   const metric = `prometheus.metrics.${name}`;
+  const named = { metric, labels: Object.fromEntries(labels) };
+  if (isKeyTooLong(seriesKey(named))) return undefined;
   return {
     metric,
-    labels: Object.fromEntries(labels),
+    labels: named.labels,
     path: pathOf(metric, labels),
     unit: unitOf(name),
     kind: isCounter(name, family?.type) ? 'counter' : 'gauge',
@@ -65,7 +67,8 @@ function pathOf(metric: string, labels: readonly (readonly [string, string])[]):
   );
   const path = [metric, ...words].join('.');
   if (path.length <= PATH_LENGTH_MAX) return path;
-  return `${path.slice(0, PATH_LENGTH_MAX)}…${digestOf(path).slice(0, 12)}`;
+  const start = path.slice(0, PATH_LENGTH_MAX).replace(/\p{Surrogate}$/u, '');
+  return `${start}…${digestOf(path).slice(0, 12)}`;
 }
 
 /** Without a type its name says it, by Prometheus' conventions. */

@@ -98,7 +98,7 @@ export interface SampleStore {
    * are stored. Give it the database itself rather than a transaction where there is a choice:
    * only then may the ids be remembered, for a transaction can still roll back.
    * A node has `SERIES_PER_NODE_MAX` that are alive; what is beyond gets `NOT_KEPT`, so that the others
-   * go on.
+   * go on. So does a series whose key is too long.
    * @param nodeId or the id of a source
    * @param seriesMax for a source that may have more
    */

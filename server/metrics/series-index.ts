@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '@/common/clock';
 import {
+  isKeyTooLong,
   type Labels,
   type MetricKind,
   type SeriesDescription,
@@ -254,14 +255,16 @@ function idsOf({ nodeId, known, keys, excess }: ResolvedNode): number[] {
   });
 }
 
-/** Takes those out of `missing` for which their node has no room. @returns their keys */
+/** Takes those out of `missing` for which their node, or the index, has no room. @returns their keys */
 function cutExcess(
   missing: Map<string, SeriesDescription>,
   { idByKey }: KnownSeries,
   seriesMax: number,
 ): ReadonlySet<string> {
   const fresh = [...missing.keys()].filter((key) => !idByKey.has(key));
-  const excess = fresh.slice(Math.max(0, seriesMax - idByKey.size));
+  const short = fresh.filter((key) => !isKeyTooLong(key));
+  const room = Math.max(0, seriesMax - idByKey.size);
+  const excess = [...fresh.filter(isKeyTooLong), ...short.slice(room)];
   for (const key of excess) missing.delete(key);
   return new Set(excess);
 }

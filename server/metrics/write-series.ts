@@ -85,9 +85,12 @@ function nameOf({ nodeId, key }: Pick<WrittenSeries, 'nodeId' | 'key'>): string 
 /** PostgreSQL stores neither NUL nor half a surrogate pair. */
 const UNSTORABLE = /\0|\p{Surrogate}/u;
 
-function checkText({ key, description }: WrittenSeries): void {
-  const { metric, labels, path, help } = description;
+export function isStorable({ metric, labels, path, help }: SeriesDescription): boolean {
   const texts = [metric, path, help, ...Object.entries(labels).flat()];
-  if (!texts.some((text) => UNSTORABLE.test(text))) return;
+  return !texts.some((text) => UNSTORABLE.test(text));
+}
+
+function checkText({ key, description }: WrittenSeries): void {
+  if (isStorable(description)) return;
   throw new AppError('INVALID', `Series ${key} has a NUL or half a character in its text`);
 }

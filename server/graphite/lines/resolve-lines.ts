@@ -1,6 +1,7 @@
 import type { Database, Sql } from '../../db/database';
 import type { SampleStore } from '../../metrics/sample-store';
 import { NOT_KEPT } from '../../metrics/series-index';
+import { isStorable } from '../../metrics/write-series';
 import type { LineBatch, StrangeLine } from './line-batch';
 import { type NamedSeries, readLineName } from './line-name';
 
@@ -42,7 +43,8 @@ function bySource(strangers: readonly StrangeLine[]): Map<string, Names> {
   const sources = new Map<string, Names>();
   for (const name of new Set(strangers.map((line) => line.name))) {
     const read = readName(name);
-    if (read === undefined) continue;
+    // What the store throws at would be tried again for ever, and hold up all lines.
+    if (read === undefined || !isStorable(read.series)) continue;
     const names = sources.get(read.source) ?? new Map();
     sources.set(read.source, names.set(name, read.series));
   }

@@ -8,7 +8,7 @@ import { MetricNames } from '@/server/graphite/metric-names';
 import type { SampleStore } from '@/server/metrics/sample-store';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, quietLog, type TestDatabase } from '../../support/test-database';
-import { openStore, START_MS } from '../metrics/store-fixture';
+import { crowdedLabels, openStore, START_MS } from '../metrics/store-fixture';
 
 const START = START_MS / 1_000;
 const clock = new FakeClock(START_MS + 60_000);
@@ -80,6 +80,13 @@ test('tags are the labels of PromQL', async () => {
   expect(await send(line(1) + line(2))).toMatchObject({ samples: 2, refused: 0 });
   const { rows } = await database.query(`SELECT labels FROM "Series" WHERE labels ? 'mount'`);
   expect(rows).toEqual([{ labels: { host: 'a', mount: '/var' } }]);
+});
+
+test('a name that the store cannot take as it is holds up no other line', async () => {
+  const cutInHalf = `m;a=${'x'.repeat(256)};b=${'x'.repeat(77)}😀`;
+  const crowded = ['m', ...crowdedLabels().map((tag) => tag.join('='))].join(';');
+  expect(await send(`${cutInHalf} 1\nweb3.up 1\n`)).toMatchObject({ samples: 2, refused: 0 });
+  expect(await send(`${crowded} 1\nweb4.up 1\n`)).toMatchObject({ samples: 1, refused: 1 });
 });
 
 test('pickle is refused with what to do instead, and what never ends is not heard out', async () => {

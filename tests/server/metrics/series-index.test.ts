@@ -3,7 +3,7 @@ import { AppError } from '@/common/errors';
 import type { SampleStore } from '@/server/metrics/sample-store';
 import { NOT_KEPT } from '@/server/metrics/series-index';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
-import { addNode, cores, NODE, openStore } from './store-fixture';
+import { addNode, cores, crowdedLabels, NODE, openStore } from './store-fixture';
 
 let database: TestDatabase;
 let store: SampleStore;
@@ -84,6 +84,14 @@ describe('series', () => {
       await expect(refused).rejects.toSatisfy(AppError.is);
     },
   );
+
+  test('with more labels than an index takes are not kept, and the others go on', async () => {
+    const labels = Object.fromEntries(crowdedLabels());
+    const crowded = cores(1).map((series) => ({ ...series, labels }));
+    const [first, second] = await store.resolve(database, NODE, [...crowded, ...cores(1)]);
+    expect(first).toBe(NOT_KEPT);
+    expect(second).toBeGreaterThan(0);
+  });
 
   test('of an unknown node are refused', async () => {
     await expect(store.resolve(database, 'nobody', cores(1))).rejects.toThrow(/not enrolled/);

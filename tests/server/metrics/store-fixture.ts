@@ -1,4 +1,5 @@
 import type { SeriesDescription } from '@/common/domain/metric';
+import { seededRandom } from '@/common/random';
 import type { Database, Sql } from '@/server/db/database';
 import {
   createSampleStore,
@@ -39,6 +40,13 @@ export function cores(count: number): SeriesDescription[] {
     kind: 'gauge',
     help: 'Share of time that was not idle.',
   }));
+}
+
+/** Each is short enough; together, even compressed, they are more than an index of PostgreSQL takes. */
+export function crowdedLabels(): [name: string, value: string][] {
+  const random = seededRandom(1);
+  const letter = () => String.fromCharCode(97 + Math.floor(random.next() * 26));
+  return [...'abcdefghijkl'].map((name) => [name, Array.from({ length: 256 }, letter).join('')]);
 }
 
 export async function openStore(

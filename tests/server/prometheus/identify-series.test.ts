@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { NOT_KEPT } from '@/server/metrics/series-index';
 import { identifySeries } from '@/server/prometheus/identify-series';
 import type { WrittenSeries } from '@/server/prometheus/write-request';
 import { openTestDatabase } from '../../support/test-database';
-import { openStore } from '../metrics/store-fixture';
+import { crowdedLabels, openStore } from '../metrics/store-fixture';
 
 test('labels are read once, and again when the ids may be others', async () => {
   await using database = await openTestDatabase();
@@ -23,5 +24,18 @@ test('labels are read once, and again when the ids may be others', async () => {
   await database.query('DELETE FROM "Series"');
   store.forget('s');
   expect(await identify()).not.toEqual(ids);
+  await store.close();
+});
+
+test('labels that are too long together are a problem of their series alone', async () => {
+  await using database = await openTestDatabase();
+  const store = await openStore(database);
+  await database.query(`INSERT INTO "SampleSource" (id, name) VALUES ('s', 'script')`);
+  const series = [crowdedLabels(), []].map(
+    (labels): WrittenSeries => ({ labels: [['__name__', 'up'], ...labels], times: [], values: [] }),
+  );
+  const { ids, problems } = await identifySeries(series, 's', { database, store });
+  expect(ids.map((id) => id !== NOT_KEPT)).toEqual([false, true]);
+  expect([...problems]).toEqual(['some names or labels are too long']);
   await store.close();
 });
