@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { type SeriesDescription, seriesDescription, seriesKey } from '@/common/domain/metric';
 import { parseJson } from '@/common/json';
-import { hasErrno } from '@/common/node/atomic-file';
+import { fsyncDirectory, hasErrno } from '@/common/node/atomic-file';
 import { encodeRecord, scanRecords } from '../uplink/outbox/record';
 
 /** A series that is silent for so long makes room for another when there are too many. */
@@ -23,8 +24,8 @@ interface Entry {
 }
 
 /**
- * Which number stands for which series, in a file that is appended to. A collector that gives the
- * same description object from run to run costs one look-up a sample.
+ * Which number stands for which series, in a file that is appended to, and written anew when some
+ * are forgotten. A collector that gives the same description object from run to run costs one look-up a sample.
  */
 export class SeriesBook {
   readonly #path: string;
@@ -34,7 +35,8 @@ export class SeriesBook {
   readonly #refused = new WeakSet<SeriesDescription>();
   #lastId = 0;
   #unsaved: readonly Entry[] = [];
-  #savedCount = 0;
+  /** Series that made room and are in the file still: a start would take them for younger than others. */
+  #staleCount = 0;
   #fullUntilMs = Number.NEGATIVE_INFINITY;
   /** Series for which there was no room. */
   refusedCount = 0;
@@ -45,7 +47,6 @@ export class SeriesBook {
     this.#countMax = countMax;
     for (const { sequence: id, payload } of scanRecords(contentOf(path)).records) {
       this.#lastId = Math.max(this.#lastId, id);
-      this.#savedCount += 1;
       const series = seriesDescription.safeParse(parseJson(Buffer.from(payload).toString())).data;
       if (series !== undefined) this.#enter({ id, series, heardMs: nowMs, isKept: true });
     }
@@ -79,15 +80,13 @@ export class SeriesBook {
   /** A sample is written after this, so that no number ever stands for two series. */
   async save(): Promise<void> {
     const fresh = this.#unsaved;
-    if (this.#savedCount + fresh.length > 2 * this.#countMax) {
+    const staleCount = this.#staleCount;
+    if (staleCount > 0) {
       const all = [...this.#byKey.values()];
       // The last number is taken, even if its series is gone.
       await this.#write('w', [emptyRecord(this.#lastId), ...all.map(recordOf)]);
-      this.#savedCount = all.length + 1;
-    } else {
-      await this.#write('a', fresh.map(recordOf));
-      this.#savedCount += fresh.length;
-    }
+    } else await this.#write('a', fresh.map(recordOf));
+    this.#staleCount -= staleCount;
     this.#unsaved = this.#unsaved.slice(fresh.length);
   }
 
@@ -115,8 +114,10 @@ export class SeriesBook {
 
   #forget(key: string): void {
     const entry = this.#byKey.get(key);
-    if (entry !== undefined) entry.isKept = false;
+    if (entry === undefined) return;
+    entry.isKept = false;
     this.#byKey.delete(key);
+    this.#staleCount += 1;
   }
 
   /** Forgets a tenth at a time and looks once a minute, since that goes through all of them. */
@@ -138,7 +139,9 @@ export class SeriesBook {
     } finally {
       await handle.close();
     }
-    if (how === 'w') await rename(path, this.#path);
+    if (how === 'a') return;
+    await rename(path, this.#path);
+    fsyncDirectory(dirname(this.#path));
   }
 }
 

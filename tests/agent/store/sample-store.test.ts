@@ -109,6 +109,15 @@ test('too many series are refused and counted, until others are silent', async (
   );
 });
 
+test('the oldest series keeps its past over a restart, however many came and went', async () => {
+  rig = new StoreRig({ seriesMax: 10 });
+  for (const hour of upTo(12)) {
+    await rig.collect([LOAD, gauge(`job.n${hour}`)], { durationMs: HOUR_MS, stepMs: HOUR_MS / 2 });
+  }
+  await rig.reopen();
+  expect(await rig.read('load.load1')).toHaveLength(24);
+});
+
 /** Only root may mount a disk as small as this. */
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
 
