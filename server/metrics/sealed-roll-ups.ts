@@ -77,7 +77,10 @@ export async function readLastRollUps(
   return found.values();
 }
 
-/** Adds hours to the weeks of their series, each in place of what there was of it. */
+/**
+ * Adds hours to the weeks of their series, each in place of what there was of it, unless that was of more samples:
+ * those were deleted for their space, and these came late.
+ */
 export async function writeRollUps(
   sql: Sql,
   hours: readonly SeriesHour[],
@@ -95,6 +98,7 @@ export async function writeRollUps(
   for (const { seriesId, hour, ...rollUp } of hours) {
     const week = weekOf(hour);
     const before = weeks.get(`${seriesId}/${week}`)?.rollUps ?? NO_ROLL_UPS;
+    if (rollUp.count < (before.count[before.hours.indexOf(hour)] ?? 0)) continue;
     const rollUps = withRollUp(before, hour, rollUp);
     weeks.set(`${seriesId}/${week}`, { seriesId, week, rollUps });
   }

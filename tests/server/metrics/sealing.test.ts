@@ -250,6 +250,26 @@ test('what takes more than its space goes, the oldest first, and is still known 
   expect(await countOf(database, 'SampleGroup')).toBe(1);
 });
 
+test('late samples of an hour that went for its space leave its roll-up as it is', async () => {
+  const clock = new FakeClock(START_MS + 3 * HOUR_MS);
+  const retention = {
+    samples: { ageMsMax: 7 * DAY_MS, sizeBytesMax: 1 },
+    rollUps: { ageMsMax: 400 * DAY_MS },
+  };
+  const store = await openStore(database, { clock, retention });
+  const frames = [0, 1, 2, 60].map((minute) => frameOf(START_MS + minute * MINUTE_MS, all(minute)));
+  await ingest(store, database, ...frames);
+  await store.seal();
+  await store.checkpoint();
+  await store.expire();
+  const restarted = await openStore(database, { clock, retention });
+  for (const minute of [30, 31]) {
+    await ingest(restarted, database, frameOf(START_MS + minute * MINUTE_MS, all(99)));
+    await restarted.seal();
+    expect(await storedHours(database)).toEqual(naiveHours(ledgerOf(frames)));
+  }
+});
+
 /** Runs a random stream, sealing after the reports `seals`, and compares with plain maps. */
 async function checkStream(seed: number, seals: readonly number[]): Promise<void> {
   await clearSamples(database);
