@@ -9,15 +9,17 @@ import type { ListenAddress } from './graphite/lines/open-line-port';
 import { type AddressRange, parseAddressRange } from './http/address-range';
 import { readKeeping } from './metrics/read-keeping';
 import type { Keeping, Retention } from './metrics/retention';
+import { RETENTION_MS_MIN } from './metrics/sample-intake';
 
 const HOST_AND_PORT = /^(\[[0-9a-f:.]+\]|[a-z0-9.-]+):\d{1,5}$/i;
 
-function keeping(usual: string) {
+function keeping(usual: string, ageMsMin = 0) {
   return z
     .string()
     .default(usual)
     .transform(readKeeping)
-    .pipe(z.custom<Keeping>((found) => found !== undefined));
+    .pipe(z.custom<Keeping>((found) => found !== undefined))
+    .refine(({ ageMsMax }) => ageMsMax >= ageMsMin);
 }
 
 const schema = z.object({
@@ -75,7 +77,7 @@ const schema = z.object({
     .transform((paths) => paths.filter((path) => path !== ''))
     .pipe(z.array(z.string().startsWith('/'))),
   /** How long samples are kept, and what is left of each of their hours; a size may follow. */
-  OPSBRO_KEEP_SAMPLES: keeping('7d'),
+  OPSBRO_KEEP_SAMPLES: keeping('7d', RETENTION_MS_MIN),
   OPSBRO_KEEP_ROLL_UPS: keeping('400d'),
   /** Where lines of Graphite are taken in; nowhere unless given. */
   OPSBRO_LISTEN_GRAPHITE: z.string().regex(HOST_AND_PORT).optional(),
@@ -131,7 +133,8 @@ const FORMS: Readonly<Record<string, string>> = {
   OPSBRO_TRUSTED_PROXY: 'addresses or ranges separated by commas, such as 127.0.0.1,10.0.0.0/24',
   OPSBRO_ALERTS_PROGRAMS:
     'whole paths of programs separated by commas, such as /usr/local/bin/tell-ops',
-  OPSBRO_KEEP_SAMPLES: 'how long, and at most in how much space, such as 7d or 7d 20GB',
+  OPSBRO_KEEP_SAMPLES:
+    'how long, and at most in how much space, such as 7d or 7d 20GB, and no less than 3h',
   OPSBRO_KEEP_ROLL_UPS: 'how long, and at most in how much space, such as 400d or 400d 20GB',
   OPSBRO_LISTEN_GRAPHITE: 'an address of this machine and a port, such as 127.0.0.1:2003',
   OPSBRO_FORWARD_GRAPHITE: 'a host and its port, such as carbon.example.org:2003',

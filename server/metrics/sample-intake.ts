@@ -8,6 +8,9 @@ const AHEAD_MS_MAX = 600_000;
 /** Hours this close to the end of their retention may be half deleted, so they take no more samples. */
 const RETENTION_MARGIN_MS = 2 * HOUR_MS;
 
+/** Leaves an hour in which samples are taken. */
+export const RETENTION_MS_MIN = RETENTION_MARGIN_MS + HOUR_MS;
+
 export interface IntakeCounts {
   readonly refused: Record<Refusal, number>;
   clamped: number;

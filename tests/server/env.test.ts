@@ -118,6 +118,7 @@ test.each([
   ['OPSBRO_OIDC_ASK_AGAIN', 'false', 'yes or no'],
   ['OPSBRO_ALERTS_PROGRAMS', 'tell-ops', 'whole paths of programs separated by commas'],
   ['OPSBRO_KEEP_SAMPLES', '20GB', 'how long, and at most in how much space'],
+  ['OPSBRO_KEEP_SAMPLES', '2h', 'how long, .* and no less than 3h'],
   ['OPSBRO_FORWARD_GRAPHITE', 'carbon', 'a host and its port'],
   ['OPSBRO_TRUSTED_PROXY', 'proxy', 'addresses or ranges separated by commas'],
   ['OPSBRO_TRUSTED_PROXY', '10/8', 'addresses or ranges separated by commas'],
