@@ -122,10 +122,14 @@ class QueryReader {
       return { label: '__name__', operator: '=', value: this.#string(node) };
     }
     return {
-      label: label.name === 'LabelName' ? this.#word(label) : this.#string(label),
+      label: this.#label(label),
       operator: this.#word(operator) as Matcher['operator'],
       value: this.#string(value),
     };
+  }
+
+  #label(node: SyntaxNode): string {
+    return node.name === 'LabelName' ? this.#word(node) : this.#string(node);
   }
 
   #string(node: SyntaxNode): string {
@@ -202,7 +206,7 @@ class QueryReader {
 
   #grouping(node: SyntaxNode, isOnly: boolean): Grouping {
     const list = node.getChild('GroupingLabels');
-    return { isOnly, labels: list === null ? [] : childrenOf(list).map((one) => this.#word(one)) };
+    return { isOnly, labels: list === null ? [] : childrenOf(list).map((one) => this.#label(one)) };
   }
 }
 

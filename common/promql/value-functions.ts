@@ -1,4 +1,5 @@
-type ValueFunction = (value: number, ...parameters: readonly number[]) => number;
+/** @returns `undefined` where there is no value then */
+type ValueFunction = (value: number, ...parameters: readonly number[]) => number | undefined;
 
 interface Described {
   /** Numbers that it takes behind the metric. */
@@ -22,7 +23,8 @@ export const VALUE_FUNCTIONS: Readonly<Record<string, Described>> = {
   },
   clamp: {
     parameters: [2, 2],
-    apply: (value, min = 0, max = 0) => Math.max(min, Math.min(max, value)),
+    apply: (value, min = 0, max = 0) =>
+      max < min ? undefined : Math.max(min, Math.min(max, value)),
   },
   clamp_min: { parameters: [1, 1], apply: (value, min = 0) => Math.max(min, value) },
   clamp_max: { parameters: [1, 1], apply: (value, max = 0) => Math.min(max, value) },

@@ -43,3 +43,19 @@ test(`a harmed query is answered or refused, and breaks nothing (seed ${SEED})`,
   }
   expect(Math.min(counts.answered, counts.refused)).toBeGreaterThan(500);
 });
+
+test.each([
+  ['sum by ("node") (load)', ['web', 'db']],
+  ["sum without ('node') (load)", [undefined]],
+  ['load + on (`node`) load', ['web', 'db']],
+  ['clamp(load, 1, 1)', ['web', 'db']],
+  ['clamp(load, 2, 1)', []],
+])('%s has series of the nodes %j', async (query, nodes) => {
+  const evaluation = new QueryEvaluation(
+    async () => ['web', 'db'].map((node) => ({ labels: { __name__: 'load', node }, samples })),
+    { startMs: 1_500, stepMs: 1_000, count: 1 },
+  );
+  expect(await evaluation.evaluate(parseQuery(query))).toMatchObject({
+    series: nodes.map((node) => ({ labels: node === undefined ? {} : { node } })),
+  });
+});
