@@ -4,8 +4,7 @@ import type { Unit } from '@/common/domain/metric';
 import { panelRows } from '@/common/domain/panel-rows';
 import type { RangeSeries, SeriesRow } from '@/common/domain/range';
 
-/** More lines than there are colours cannot be told apart. */
-const LINES_MAX = 8;
+const COLOURS = 8;
 
 /** Of the panel, else of the series that it shows. */
 export function panelUnit(panel: DashboardPanel, rows: readonly SeriesRow[]): Unit {
@@ -31,12 +30,11 @@ export function panelSpec(
     stacked: panel.kind === 'area',
     ...(unit === 'percent' && { valueMax: 100 }),
     prepare: (range) =>
-      panelRows(panel, range.series)
-        .slice(0, LINES_MAX)
-        .map(({ row, label }, index) => lineOf(row, label, index)),
+      panelRows(panel, range.series).map(({ row, label }, index) => lineOf(row, label, index)),
   };
 }
 
 function lineOf({ mean, min, max, path }: RangeSeries, label: string, index: number): ChartSeries {
-  return { key: path, label, colour: (index + 1) as ChartColour, mean, min, max };
+  const colour = ((index % COLOURS) + 1) as ChartColour;
+  return { key: path, label, colour, mean, min, max };
 }
