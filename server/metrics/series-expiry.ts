@@ -16,7 +16,7 @@ interface EndedRow {
 
 /**
  * Deletes series whose last sample is from before `beforeMs`, and all series of nodes and sources that
- * are not there any more, with their samples.
+ * are not there any more, with their samples; then the sources of lines that have no series left.
  * @returns whose they were
  */
 export async function expireSeries(
@@ -31,7 +31,7 @@ export async function expireSeries(
       [after, LOOKED_AT],
     );
     const last = looked[0]?.last ?? null;
-    if (last === null) return bereft;
+    if (last === null) return new Set([...bereft, ...(await deleteLineSources(database))]);
     const { rows } = await database.query<EndedRow>(
       `SELECT id, "nodeId", "liveDay" FROM "Series" s
        WHERE id > $1 AND id <= $2 AND ("liveDay" < $3 OR
@@ -60,4 +60,14 @@ async function deleteSeries(database: Database, ids: readonly number[]): Promise
       ids.slice(start, start + SERIES_AT_ONCE),
     ]);
   }
+}
+
+/** There may be only so many of them; the next line with that first word brings one back. @returns their ids */
+async function deleteLineSources(database: Database): Promise<string[]> {
+  const { rows } = await database.query<{ id: string }>(
+    `DELETE FROM "SampleSource" o
+     WHERE id LIKE 'lines/%' AND NOT EXISTS (SELECT FROM "Series" s WHERE s."nodeId" = o.id)
+     RETURNING id`,
+  );
+  return rows.map(({ id }) => id);
 }

@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { LineBatch } from '@/server/graphite/lines/line-batch';
+import { resolveLines } from '@/server/graphite/lines/resolve-lines';
 import { NOT_KEPT } from '@/server/metrics/series-index';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
@@ -97,4 +99,26 @@ test('all samples of a node that was removed are deleted, and none of others', a
   expect((await storedHours(database)).map(({ seriesId }) => seriesId)).toEqual([kept]);
   const left = await store.samples([...ids, kept], START_MS, START_MS + HOUR_MS);
   expect([...left.values()].filter(({ times }) => times.length > 0)).toHaveLength(1);
+});
+
+test('a first word of lines goes with its last series, and other sources stay', async () => {
+  const clock = new FakeClock(START_MS);
+  const retention = { samples: { ageMsMax: DAY_MS }, rollUps: { ageMsMax: DAY_MS } };
+  const store = await openStore(database, { clock, retention });
+  const send = async (name: string) => {
+    const batch = new LineBatch();
+    batch.strangers.push({ name, atMs: clock.wallMs(), value: 1 });
+    await resolveLines(batch, { database, store });
+  };
+  const sources = async () =>
+    (await database.query('SELECT id FROM "SampleSource" ORDER BY id')).rows;
+  await database.query(`INSERT INTO "SampleSource" (id, name) VALUES ('token', 'script')`);
+  await send('old.up');
+  clock.freeze(3 * DAY_MS);
+  await send('new.up');
+  await store.expire();
+  expect(await sources()).toEqual([{ id: 'lines/new' }, { id: 'token' }]);
+  expect(store.signs('lines/old').size).toBe(0);
+  await send('old.up');
+  expect(await store.rows('lines/old')).toMatchObject([{ metric: 'up' }]);
 });
