@@ -5,6 +5,7 @@ import type { Change } from './change';
 import type { Finding, RuleType } from './define-rule-type';
 import type { Enforcer } from './enforcer';
 import type { FleetTurn } from './fleet-turn';
+import type { FollowUps } from './follow-ups';
 import type { OwedCommands } from './owed-commands';
 import { postCommand } from './post-command';
 import type { ChangeAuthor } from './rule-fights';
@@ -23,6 +24,7 @@ export interface Keeping {
   /** Not touched in an audit. */
   readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran'>;
   readonly owed: OwedCommands;
+  readonly followUps: FollowUps;
   readonly turn: Pick<FleetTurn, 'waitMs'>;
 }
 
@@ -39,7 +41,7 @@ const OWED = 'a command after its last change has yet to run, and these rules on
 /** Looks and, in the mode `enforce`, mends what it may. @throws {AppError} when it cannot look */
 export async function keepRule(rule: WantedRule, keeping: Keeping): Promise<RuleOutcome> {
   const { mode, owed, author, waiver } = keeping;
-  const finding = await inspect(rule, keeping);
+  const finding = withFollowUps(await inspect(rule, keeping), rule, keeping);
   if (finding.differences.length === 0) {
     if (mode !== 'audit') keeping.enforcer.ran(authorOf(rule, author), []);
     if (!owed.has(author)) return outcome('compliant');
@@ -58,6 +60,15 @@ async function inspect({ type, wanted }: WantedRule, { mode, machine }: Keeping)
   if (mode === 'audit' || finding.changes.length === 0) return finding;
   await machine.forget();
   return type.inspect(wanted, machine);
+}
+
+/** What a look found, and what the rule has left undone before. */
+export function withFollowUps(
+  finding: Finding,
+  rule: WantedRule,
+  { author, followUps }: { author: string; followUps?: FollowUps },
+): Finding {
+  return followUps?.has(author) ? followUps.addedTo(finding, authorOf(rule, author)) : finding;
 }
 
 type Verdict = Pick<RuleOutcome, 'state' | 'reason'>;
@@ -82,7 +93,7 @@ async function mend(
   keeping: Keeping,
   changes: string[],
 ): Promise<Verdict> {
-  const { author, machine, enforcer, owed, turn } = keeping;
+  const { author, machine, enforcer, owed, followUps, turn } = keeping;
   const { type, wanted, postCommands } = rule;
   const by = authorOf(rule, author);
   // A file without the reload that makes it count would look mended and not be.
@@ -97,10 +108,12 @@ async function mend(
   if (!isPrompt && turn.waitMs() > 0) return { state: 'drifted', reason: WAITS_FOR_TURN };
   const forgive = owed.owe(author, postCommands);
   try {
+    followUps.keep(by, finding.changes);
     for (const change of finding.changes) {
       const made = await enforcer.make(change, by, type.name);
       if (made.is === 'refused') return { state: 'drifted', reason: made.reason };
       changes.push(made.id);
+      followUps.keep(by, finding.changes.slice(changes.length));
     }
   } finally {
     if (changes.length === 0) forgive();

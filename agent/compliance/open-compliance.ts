@@ -17,6 +17,7 @@ import { Enforcer } from './enforcer';
 import { FileWriter } from './files/file-writer';
 import type { FleetOrders } from './fleet/fleet-orders';
 import { FleetTurn } from './fleet-turn';
+import { FollowUps } from './follow-ups';
 import { lastingPrograms } from './lasting-program';
 import type { WaiverOf } from './loaded-rules';
 import { createMachineView, type MachineView } from './machine-view';
@@ -85,8 +86,12 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
   const keeping = (source: RuleSource, onRun = options.onRun) => {
     const memory = new RuleMemory({ clock, log, path: join(dataDirectory, `${source.kind}.json`) });
     const owed = new OwedCommands({ log, path: join(directory, `owed-${source.kind}.json`) });
+    const followUps = new FollowUps({
+      log,
+      path: join(directory, `follow-ups-${source.kind}.json`),
+    });
     const keeper = new Compliance({
-      ...{ ...options, onRun, source, machine, enforcer, turn, memory, owed, root },
+      ...{ ...options, onRun, source, machine, enforcer, turn, memory, owed, followUps, root },
       waiverOf: waivers[source.kind],
       ready: recovered.then(() => fleet?.ready),
     });

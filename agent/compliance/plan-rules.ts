@@ -3,7 +3,7 @@ import { type Change, changeText } from './change';
 import { changeDiff } from './change-diff';
 import type { CompiledRule } from './compiled-rules';
 import { isPrivate } from './is-private';
-import { authorOf, outcome, type RuleOutcome } from './keep-rule';
+import { authorOf, outcome, type RuleOutcome, withFollowUps } from './keep-rule';
 import { aroundRule, type LoadedRules, whyUnmeant } from './loaded-rules';
 import { postCommand } from './post-command';
 import { withWanted } from './run-rule';
@@ -12,7 +12,8 @@ import type { RunRulesDeps } from './run-rules';
 export type PlanRulesDeps = Pick<
   RunRulesDeps,
   'evaluator' | 'machine' | 'enforcer' | 'auditOnly' | 'waiverOf'
->;
+> &
+  Partial<Pick<RunRulesDeps, 'followUps'>>;
 
 type Planned = RuleOutcome & { readonly planned: readonly PlannedChange[] };
 
@@ -44,7 +45,8 @@ function planRule(
   return withWanted<Planned>(rule, surroundings, async (wantedRule) => {
     const { type, wanted, postCommands } = wantedRule;
     const by = authorOf(wantedRule, author);
-    const { differences, changes, remark } = await type.inspect(wanted, machine);
+    const found = await type.inspect(wanted, machine);
+    const { differences, changes, remark } = withFollowUps(found, wantedRule, { ...deps, author });
     if (differences.length === 0) return { ...outcome('compliant'), planned: [] };
     const refusal = (change: Change, ruleType: string | undefined): string => {
       if (mode === 'audit') return waiver ?? 'these rules only look: mode: audit';

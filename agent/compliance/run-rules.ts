@@ -3,6 +3,7 @@ import { AppError } from '@/common/errors';
 import type { Evaluator } from '../expression/evaluator';
 import type { Enforcer } from './enforcer';
 import type { FleetTurn } from './fleet-turn';
+import type { FollowUps } from './follow-ups';
 import { outcome, type RuleOutcome } from './keep-rule';
 import { aroundRule, type LoadedRules, type WaiverOf, whyUnmeant } from './loaded-rules';
 import type { MachineView } from './machine-view';
@@ -18,6 +19,7 @@ export interface RunRulesDeps {
   readonly root: string;
   readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran'>;
   readonly owed: OwedCommands;
+  readonly followUps: FollowUps;
   readonly turn: Pick<FleetTurn, 'waitMs' | 'take'>;
   /** Nothing is enforced, whatever files say. */
   readonly auditOnly?: boolean;
@@ -47,8 +49,8 @@ export class RunRules {
 
   async #keepAll(loaded: LoadedRules, isStopped: () => boolean): Promise<RuleOutcome[]> {
     await using machine = new RunView({ ...this.#deps, looked: loaded.looked });
-    const { owed, turn } = this.#deps;
-    const given = { machine, owed, turn, enforcer: forgetting(machine, this.#deps.enforcer) };
+    const { owed, followUps, turn, enforcer } = this.#deps;
+    const given = { machine, owed, followUps, turn, enforcer: forgetting(machine, enforcer) };
     const { rules, definition } = loaded.compiled;
     const isAudit = this.#deps.auditOnly === true || definition.mode === 'audit';
     const found: RuleOutcome[] = [];

@@ -39,6 +39,7 @@ export const nfsExport = defineRuleType({
       object: 'exports of NFS',
       words,
       timeoutMs: COMMAND_MS,
+      isFollowUp: true,
     };
     return {
       differences: [...(isExported === present ? [] : [state]), ...kept.differences],

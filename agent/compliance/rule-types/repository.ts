@@ -47,5 +47,5 @@ export const repository = defineRuleType({
 });
 
 function commandOf(object: string, words: readonly string[]): Change {
-  return { is: 'command', object, words, timeoutMs: COMMAND_MS };
+  return { is: 'command', object, words, timeoutMs: COMMAND_MS, isFollowUp: true };
 }

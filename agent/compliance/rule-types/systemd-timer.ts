@@ -59,6 +59,7 @@ export const systemdTimer = defineRuleType({
           object: `timer ${name}`,
           words: ['systemctl', ...words],
           timeoutMs: COMMAND_MS,
+          isFollowUp: true,
         };
       },
     );

@@ -75,7 +75,8 @@ export class ComplianceRig {
     });
     const around = surroundings(() => ({ system: { os: 'debian' } }), clock);
     return openCompliance({
-      ...{ clock, log, random: seededRandom(3), searchPath: '/usr/sbin:/usr/bin:/sbin:/bin' },
+      ...{ clock, log, random: seededRandom(3) },
+      searchPath: `${machine.at('/usr/local/sbin')}:/usr/sbin:/usr/bin:/sbin:/bin`,
       evaluator: {
         language,
         surroundings: (roots) => ({ ...around(roots), host }),

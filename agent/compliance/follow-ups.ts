@@ -1,0 +1,64 @@
+import { z } from 'zod';
+import type { Change, CommandChange } from './change';
+import { type Finding, joinFindings } from './define-rule-type';
+import type { ChangeAuthor } from './rule-fights';
+import { StoredState, type StoredStateDeps } from './stored-state';
+
+const command = z.object({
+  is: z.literal('command'),
+  object: z.string(),
+  words: z.string().array().readonly(),
+  timeoutMs: z.number(),
+  isFollowUp: z.boolean().default(true),
+});
+
+const state = z.object({
+  version: z.literal(1),
+  due: z.record(z.string(), z.object({ wanted: z.string(), commands: command.array() })),
+});
+type State = z.output<typeof state>;
+
+/**
+ * Commands of a type of rules that make its files count and have yet to run, by rule. They stand on
+ * disk, since the next look would find the files right and no more.
+ */
+export class FollowUps {
+  readonly #stored: StoredState<State>;
+  readonly #due: Map<string, State['due'][string]>;
+
+  constructor(deps: Omit<StoredStateDeps<State>, 'form'>) {
+    this.#stored = new StoredState({ ...deps, form: state });
+    this.#due = new Map(Object.entries(this.#stored.read()?.due ?? {}));
+  }
+
+  has(rule: string): boolean {
+    return this.#due.has(rule);
+  }
+
+  /** With what is due, unless it has that anew or the rule wants something else by now. */
+  addedTo(finding: Finding, author: ChangeAuthor): Finding {
+    const due = this.#due.get(author.rule);
+    if (due?.wanted !== wantedBy(author) || finding.changes.some(isFollowUp)) return finding;
+    const differences = due.commands.map(({ words }) => {
+      return { what: words.join(' '), expected: 'has run', found: 'has yet to run' };
+    });
+    return joinFindings([{ differences, changes: due.commands }, finding]);
+  }
+
+  /** @param left the changes of a finding that have not been made */
+  keep(author: ChangeAuthor, left: readonly Change[]): void {
+    const commands = left.filter(isFollowUp).map((each) => command.parse(each));
+    if (commands.length > 0) this.#due.set(author.rule, { wanted: wantedBy(author), commands });
+    else if (!this.#due.delete(author.rule)) return;
+    this.#stored.write({ version: 1, due: Object.fromEntries(this.#due) });
+  }
+}
+
+function isFollowUp(change: Change): change is CommandChange {
+  return change.is === 'command' && change.isFollowUp === true;
+}
+
+/** See `authorOf`: another `why` is another version of a rule that wants the same. */
+function wantedBy({ version }: ChangeAuthor): string {
+  return version.split(' ')[1] ?? '';
+}
