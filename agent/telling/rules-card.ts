@@ -16,10 +16,10 @@ export function rulesCardOf(
 ): RulesCard {
   return fitting({
     ...{ id, pack, level, path, mode, intervalMs, summary: report.summary.slice(0, 512) },
-    rules: compiled.rules.map(({ definition: { name, why }, type }) => {
+    rules: compiled.rules.map(({ definition: { name, why }, type, version }) => {
       const found = rules.find((rule) => rule.name === name);
       return {
-        ...{ name, why, type: type.name },
+        ...{ name, why, type: type.name, version },
         state: found?.state ?? 'pending',
         sinceMs: found?.sinceMs ?? report.sinceMs,
         reason: cut(found?.reason ?? ''),

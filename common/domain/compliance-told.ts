@@ -17,6 +17,8 @@ const difference = z.strictObject({
 const ruleTold = z.strictObject({
   name: machineText(200, 1),
   type: machineText(64, 1),
+  /** Changes when the rule does; empty of an agent that does not tell it. */
+  version: machineText(64).default(''),
   /** What goes wrong where it is not kept; may be empty. */
   why: machineText(1_000),
   state: z.enum(COMPLIANCE_STATES),

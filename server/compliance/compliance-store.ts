@@ -106,10 +106,10 @@ interface MemberFound extends StoredSigns {
 function memberOf({ nodeId, name, standing, detail: told, ...node }: MemberFound): RuleMember[] {
   const read = detail.safeParse(told);
   if (!read.success) return [];
-  const { state, sinceMs, reason, differences } = read.data;
+  const { state, sinceMs, reason, differences, version } = read.data;
   return [
     {
-      ...{ nodeId, nodeName: name, ...signsOf(node), sinceMs, reason, differences },
+      ...{ nodeId, nodeName: name, ...signsOf(node), sinceMs, reason, differences, version },
       state,
       standing: RULE_STANDINGS.find((one) => one === standing) ?? 'unknown',
     },

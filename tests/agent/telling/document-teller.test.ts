@@ -103,7 +103,7 @@ describe('what the agent is set up to is told', () => {
   test('not at all when no cut makes it short enough, since its report would be refused', () => {
     const rule = { type: 'user', why: '', state: 'pending', sinceMs: 1, reason: '' } as const;
     const rules = Array.from({ length: 512 }, (_, at) => {
-      return { ...rule, name: `${at}`.padEnd(100, 'x'), differences: [] };
+      return { ...rule, name: `${at}`.padEnd(100, 'x'), version: '', differences: [] };
     });
     const file = { id: 'site.all', pack: 'site', path: '/all.yaml', summary: '', intervalMs: 1 };
     files = [{ ...file, level: 'local', mode: 'audit', rules }];

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import { rulesCardOf } from '@/agent/telling/rules-card';
-import { DOCUMENT_LENGTH_MAX } from '@/common/domain/node-document';
+import { DOCUMENT_LENGTH_MAX, readDocument } from '@/common/domain/node-document';
 import { ComplianceRig } from '../compliance/compliance-rig';
 
 let rig: ComplianceRig;
@@ -27,4 +27,11 @@ test.each([
   const card = await cardOf(count);
   expect(JSON.stringify(card).length).toBeLessThanOrEqual(DOCUMENT_LENGTH_MAX);
   expect(card.rules.at(-1)).toMatchObject({ name: `rule ${count - 1}`, state: 'drifted', ...told });
+});
+
+test('a rule is told with its version, and one that was told without is still read', async () => {
+  const card = await cardOf(1);
+  expect(card.rules[0]?.version).toMatch(/^[0-9a-f]{12}$/);
+  const rules = card.rules.map(({ version: _version, ...rule }) => rule);
+  expect(readDocument('rules', JSON.stringify({ ...card, rules }))?.rules[0]?.version).toBe('');
 });

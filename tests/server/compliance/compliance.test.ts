@@ -32,6 +32,7 @@ function card(states: Readonly<Record<string, ComplianceState>>): RulesCard {
     ...{ summary: 'Files are as they shall be.', mode: 'audit', intervalMs: 60_000 },
     rules: Object.entries(states).map(([name, state]) => ({
       ...{ name, type: 'file-rights', why: 'It matters.', state, sinceMs: AT, reason: '' },
+      version: '0123456789ab',
       differences: state === 'drifted' ? [{ what: 'mode', expected: '644', found: '666' }] : [],
     })),
   };
@@ -114,6 +115,7 @@ test('a rule shows what was found in place of what, and what happened to it', as
     ['b', 'compliant'],
   ]);
   expect(page.members[0]?.differences).toEqual([{ what: 'mode', expected: '644', found: '666' }]);
+  expect(page.members[0]?.version).toBe('0123456789ab');
   await expire();
   const [event, ...older] = await server.as(viewer).compliance.history(asked);
   expect([event?.nodeName, event?.to, older]).toEqual(['a', 'drifted', []]);

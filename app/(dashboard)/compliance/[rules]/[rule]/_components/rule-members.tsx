@@ -43,6 +43,9 @@ export function RuleMembers({ rules, rule, members, onWaive, onFix }: RuleMember
               </Td>
               <Td className="align-top">
                 <Evidence {...member} />
+                {member.version !== '' && (
+                  <p className="mt-1 font-mono text-small text-ink-3">version {member.version}</p>
+                )}
                 {isWaivable(member) && (
                   <DriftCausesShown nodeId={member.nodeId} rules={rules} rule={rule} />
                 )}
