@@ -19,7 +19,7 @@ export interface Route {
   readonly answer: (api: LocalApi, name: string, body: string, query: URLSearchParams) => unknown;
 }
 
-const ROUTES: readonly Route[] = [
+export const ROUTES: readonly Route[] = [
   ...CHECK_ROUTES,
   ...CLUSTER_ROUTES,
   ...ORIGINAL_CLUSTER_ROUTES,
@@ -94,7 +94,7 @@ export interface LocalCall {
 
 /** @throws {AppError} NOT_FOUND for a path or a method that does not exist; and what the API throws. */
 export async function answer(api: LocalApi, call: LocalCall): Promise<unknown> {
-  const { method, pathname, query, body } = call;
+  const { method, pathname } = call;
   const samePath = ROUTES.filter((route) => route.path.test(pathname));
   const route = samePath.find((candidate) => candidate.method === method);
   if (route === undefined) {
@@ -106,6 +106,11 @@ export async function answer(api: LocalApi, call: LocalCall): Promise<unknown> {
         : `${pathname} takes ${samePath.map((each) => each.method).join(' or ')}, not ${method}.`,
     );
   }
+  return answerBy(route, api, call);
+}
+
+/** @throws {AppError} INVALID for a name that is not well encoded; and what the API throws. */
+export function answerBy(route: Route, api: LocalApi, { pathname, query, body }: LocalCall) {
   const [, name = ''] = route.path.exec(pathname) ?? [];
   return route.answer(api, decode(name), body, query);
 }

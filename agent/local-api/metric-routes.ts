@@ -11,15 +11,34 @@ const GRAPHITE =
 const PROMETHEUS = /^\/api\/v1\/([\w/]+)$/;
 
 /**
- * The samples of this node: `/metrics` for a Prometheus, below `/v1` in this project's form, `/list` and `/_ui_list` as the
- * original has them, and all else as Graphite and Prometheus answer it to Grafana.
+ * `/metrics` for a Prometheus, `/list` and `/_ui_list` as the original has them, and all else as Graphite and Prometheus
+ * answer it to Grafana. These are answered on the HTTP port too: none may change anything, or tell more than samples.
  */
-export const METRIC_ROUTES: readonly Route[] = [
+export const READING_METRIC_ROUTES: readonly Route[] = [
   {
     method: 'GET',
     path: /^\/metrics$/,
     answer: (api) => new RawAnswer(200, EXPOSITION_TYPE, writeExposition(newest(api))),
   },
+  {
+    method: 'GET',
+    path: /^\/list(?:\/([^/]*))?$/,
+    answer: async (api, start) => (await api.metrics()).list(start).map(({ name }) => name),
+  },
+  {
+    method: 'GET',
+    path: /^\/_ui_list(?:\/([^/]*))?$/,
+    answer: async (api, key) => (await api.metrics()).below(key),
+  },
+  ...(['GET', 'POST'] as const).flatMap((method): Route[] => [
+    { method, path: GRAPHITE, answer: graphite },
+    { method, path: PROMETHEUS, answer: prometheus },
+  ]),
+];
+
+/** The samples of this node: for other programs, and below `/v1` in this project's form. */
+export const METRIC_ROUTES: readonly Route[] = [
+  ...READING_METRIC_ROUTES,
   {
     method: 'GET',
     path: /^\/v1\/metrics$/,
@@ -36,20 +55,6 @@ export const METRIC_ROUTES: readonly Route[] = [
     path: /^\/v1\/metrics\/([^/]+)$/,
     answer: async (api, name, _body, query) => (await api.metrics()).dump(name, query),
   },
-  {
-    method: 'GET',
-    path: /^\/list(?:\/([^/]*))?$/,
-    answer: async (api, start) => (await api.metrics()).list(start).map(({ name }) => name),
-  },
-  {
-    method: 'GET',
-    path: /^\/_ui_list(?:\/([^/]*))?$/,
-    answer: async (api, key) => (await api.metrics()).below(key),
-  },
-  ...(['GET', 'POST'] as const).flatMap((method): Route[] => [
-    { method, path: GRAPHITE, answer: graphite },
-    { method, path: PROMETHEUS, answer: prometheus },
-  ]),
 ];
 
 /** What each collector gave last. */
