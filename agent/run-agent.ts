@@ -124,11 +124,13 @@ async function live(
   agent.start();
   peers.start();
   const bot = await startSlackBot(config, log, api);
+  const port = await startHttpPort(config, log, api);
   process.on('SIGHUP', () => void packs.reload());
   const why = await stopAsked.asked;
   packs.stop();
   peers.stop();
   bot?.stop();
+  port?.close();
   await Promise.race([agent.stop(why).then(() => store?.stop()), timePassed(STOP_MS_MAX)]);
 }
 
@@ -139,6 +141,13 @@ async function startSlackBot({ slack: choice }: AgentConfig, log: Log, agent: Lo
   const bot = new SlackBot({ clock: systemClock, log: log.part('slack'), choice, agent });
   bot.start();
   return bot;
+}
+
+/** Loaded only where somebody wants it. */
+async function startHttpPort({ http: choice }: AgentConfig, log: Log, api: LocalApi) {
+  if (choice === null) return undefined;
+  const { openHttpPort } = await import('./http-port/http-port');
+  return openHttpPort({ clock: systemClock, log: log.part('http'), choice, api });
 }
 
 interface AgentParts {

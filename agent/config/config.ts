@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { LogLevel } from '@/common/log';
 import { type AlertChoice, alertSettings, resolveAlerts } from './alert-settings';
 import { type GossipChoice, gossipSettings, resolveGossip } from './gossip-settings';
+import { type HttpChoice, httpSettings, resolveHttp } from './http-settings';
 import {
   duration,
   groups,
@@ -62,6 +63,9 @@ export const settings = z.strictObject({
   gossip: gossipSettings.optional().describe('How this agent takes part in the cluster.'),
   alerts: alertSettings.optional().describe('Who is told of alerts while no server does it.'),
   slack: slackSettings.optional().describe('The bot that answers people in Slack.'),
+  http: httpSettings
+    .optional()
+    .describe('A port for reading: the page of this agent, its metrics.'),
   logLevel: oneOf(LOG_LEVELS).optional().describe('How much the log says; info.'),
   answers: oneOf(ANSWERS)
     .optional()
@@ -125,6 +129,8 @@ export interface AgentConfig {
   readonly alerts: AlertChoice;
   /** Null for no bot. */
   readonly slack: SlackChoice | null;
+  /** Null for no port. */
+  readonly http: HttpChoice | null;
   readonly logLevel: LogLevel;
   readonly answers: Answers;
   readonly packsDirectory: string;
@@ -179,6 +185,7 @@ export function resolveConfig(layers: readonly Settings[], defaults: ConfigDefau
     gossip: resolveGossip([...layers.map(({ gossip }) => gossip), DEFAULT_SETTINGS.gossip]),
     alerts: resolveAlerts(layers.map(({ alerts }) => alerts)),
     slack: resolveSlack(layers.map(({ slack }) => slack)),
+    http: resolveHttp(layers.map(({ http }) => http)),
     logLevel: first(({ logLevel }) => logLevel) ?? DEFAULT_SETTINGS.logLevel,
     answers: first(({ answers }) => answers) ?? DEFAULT_SETTINGS.answers,
     packsDirectory: resolve(first(({ packs }) => packs) ?? defaults.packsDirectory),
