@@ -45,11 +45,6 @@ const EXPOSED: readonly Exposed[] = [
     value: ({ ingest }) => ingest.samples,
   },
   {
-    name: 'opsbro_samples_refused_total',
-    help: 'Samples that were not kept as they came.',
-    value: ({ ingest }) => ingest.refusedSamples,
-  },
-  {
     name: 'opsbro_commit_seconds_median',
     help: 'Time from receipt to acknowledgement of the last reports, median.',
     value: ({ ingest }) => ingest.commitMsMedian / 1_000,
@@ -82,12 +77,7 @@ const EXPOSED: readonly Exposed[] = [
   {
     name: 'opsbro_received_samples_total',
     help: 'Samples that came by remote write, from scripts, and as lines of Graphite.',
-    value: (_, { received }) => received.stats().samples,
-  },
-  {
-    name: 'opsbro_received_samples_refused_total',
-    help: 'Samples of those that were not kept.',
-    value: (_, { received }) => received.stats().refusedSamples,
+    value: (_, { received }) => received.counts.samples,
   },
   {
     name: 'opsbro_forwarded_samples_total',
@@ -108,6 +98,28 @@ const EXPOSED: readonly Exposed[] = [
     name: 'opsbro_forwarded_samples_waiting',
     help: 'Samples that wait for other stores.',
     value: (_, { forwarding }) => forwarding.stats().waiting,
+  },
+];
+
+interface Refused extends Omit<Exposed, 'value'> {
+  readonly byReason: (services: ExposedServices) => Readonly<Record<string, number>>;
+}
+
+const REFUSED: readonly Refused[] = [
+  {
+    name: 'opsbro_samples_refused_total',
+    help: 'Samples that were not kept as they came.',
+    byReason: ({ health }) => health.refusedSamples(),
+  },
+  {
+    name: 'opsbro_received_samples_refused_total',
+    help: 'Samples by remote write, from scripts, and as lines of Graphite that were not kept.',
+    byReason: ({ received }) => received.counts.refused,
+  },
+  {
+    name: 'opsbro_line_connections_refused_total',
+    help: 'Connections for lines of Graphite that the server ended.',
+    byReason: ({ received }) => received.counts.refusedConnections,
   },
 ];
 
@@ -142,6 +154,16 @@ export function createExposition(services: ExposedServices) {
         },
       });
     }
+  }
+  for (const { name, help, byReason } of REFUSED) {
+    new Counter({
+      ...{ name, help, labelNames: ['reason'], registers: [registry] },
+      collect() {
+        this.reset();
+        for (const [reason, count] of Object.entries(byReason(services)))
+          this.inc({ reason }, count);
+      },
+    });
   }
 
   return {

@@ -67,6 +67,9 @@ export function createHealthService(deps: HealthServiceDeps) {
         dataDirectory: deps.dataDirectory,
       };
     },
+
+    /** Samples that the store did not keep, by why. */
+    refusedSamples: () => deps.samples.stats().refused,
   };
 }
 

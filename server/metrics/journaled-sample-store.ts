@@ -154,10 +154,10 @@ export class JournaledSampleStore implements SampleStore {
   }
 
   prepare(frames: readonly SeriesFrame[]): PreparedAppend {
-    const admitted = this.#intake.admit(frames);
+    const { frames: admitted, refused } = this.#intake.admit(frames);
     let samples = 0;
     for (const { seriesIds } of admitted) samples += seriesIds.length;
-    return { samples, frames: admitted, bytes: packFrames(admitted) };
+    return { samples, refused, frames: admitted, bytes: packFrames(admitted) };
   }
 
   journal(sql: Sql, ...appends: readonly PreparedAppend[]): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/clock';
 import { HOUR_MS } from './open-samples';
-import type { Refusal, SeriesFrame } from './sample-store';
+import type { PreparedAppend, Refusal, SeriesFrame } from './sample-store';
 
 /** A node whose clock is further ahead than this gets the server's time instead. */
 const AHEAD_MS_MAX = 600_000;
@@ -16,16 +16,21 @@ export interface IntakeCounts {
   clamped: number;
 }
 
-function noCounts(): IntakeCounts {
-  return {
-    refused: { 'not-finite': 0, 'too-old': 0, 'too-many': 0, 'bad-time': 0 },
-    clamped: 0,
-  };
+export function noRefusals(): Record<Refusal, number> {
+  return { 'not-finite': 0, 'too-old': 0, 'too-many': 0, 'bad-time': 0 };
+}
+
+/** Adds counts to those of the same reasons. */
+export function addRefusals<Reason extends string>(
+  sums: Record<NoInfer<Reason>, number>,
+  counts: Readonly<Record<Reason, number>>,
+): void {
+  for (const reason in counts) sums[reason] += counts[reason];
 }
 
 /** Decides which samples may enter: finite, in whole milliseconds, neither too old nor from the future. */
 export class SampleIntake {
-  readonly counts = noCounts();
+  readonly counts: IntakeCounts = { refused: noRefusals(), clamped: 0 };
   readonly #clock: Clock;
   readonly #ageMsMax: number;
 
@@ -35,25 +40,32 @@ export class SampleIntake {
   }
 
   /** The samples of `frames` that may enter; a frame without any is left out. */
-  admit(frames: readonly SeriesFrame[]): SeriesFrame[] {
+  admit(frames: readonly SeriesFrame[]): Pick<PreparedAppend, 'frames' | 'refused'> {
+    const refused = noRefusals();
     const nowMs = Math.round(this.#clock.wallMs());
     const admitted: SeriesFrame[] = [];
     for (const frame of frames) {
-      const atMs = this.#timeOf(frame, nowMs);
+      const atMs = this.#timeOf(frame, nowMs, refused);
       if (atMs === undefined) continue;
       const finite = this.#finite(frame);
+      refused['not-finite'] += frame.values.length - finite.values.length;
       if (finite.seriesIds.length > 0) admitted.push({ ...finite, atMs });
     }
-    return admitted;
+    addRefusals(this.counts.refused, refused);
+    return { frames: admitted, refused };
   }
 
   refuse(reason: Refusal, samples: number): void {
     this.counts.refused[reason] += samples;
   }
 
-  #timeOf({ atMs, seriesIds }: SeriesFrame, nowMs: number): number | undefined {
+  #timeOf(
+    { atMs, seriesIds }: SeriesFrame,
+    nowMs: number,
+    refused: IntakeCounts['refused'],
+  ): number | undefined {
     if (!Number.isFinite(atMs)) {
-      this.refuse('bad-time', seriesIds.length);
+      refused['bad-time'] += seriesIds.length;
       return undefined;
     }
     if (atMs > nowMs + AHEAD_MS_MAX) {
@@ -61,7 +73,7 @@ export class SampleIntake {
       return nowMs;
     }
     if (atMs < nowMs - this.#ageMsMax) {
-      this.refuse('too-old', seriesIds.length);
+      refused['too-old'] += seriesIds.length;
       return undefined;
     }
     return Math.round(atMs);
@@ -77,7 +89,6 @@ export class SampleIntake {
       if (Number.isFinite(values[index])) count += 1;
     }
     if (count === values.length) return frame;
-    this.refuse('not-finite', values.length - count);
     return {
       atMs: frame.atMs,
       seriesIds: seriesIds.filter((_, index) => Number.isFinite(values[index])),

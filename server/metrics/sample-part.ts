@@ -69,7 +69,7 @@ export async function openSamplePart({
   const received = createSampleReceiver({ ...deps, store: samples });
   const lines =
     deps.lines &&
-    (await openLinePort(deps.lines, { ...deps, store: samples, onWritten: received.count }));
+    (await openLinePort(deps.lines, { ...deps, store: samples, counts: received.counts }));
   const graphite = createGraphiteService({ ...deps, store: samples });
   return {
     samples,

@@ -41,6 +41,8 @@ export interface SeriesFrame {
 export interface PreparedAppend {
   /** Samples that will be kept. */
   readonly samples: number;
+  /** Those that will not. */
+  readonly refused: Readonly<Record<Refusal, number>>;
   readonly frames: readonly SeriesFrame[];
   /** The packed frames, a part of a journal row. */
   readonly bytes: Uint8Array;

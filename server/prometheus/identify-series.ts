@@ -20,6 +20,8 @@ export interface IdentifyDeps {
 export interface Identified {
   /** In the order of the series; `NOT_KEPT` for those that are not. */
   readonly ids: readonly number[];
+  /** Those that are not kept for their names or labels. */
+  readonly misnamed: readonly WrittenSeries[];
   /** Why some are not kept. */
   readonly problems: ReadonlySet<string>;
 }
@@ -36,8 +38,9 @@ export async function identifySeries(
 ): Promise<Identified> {
   const signs = store.signs(source);
   const ids = series.map(({ sign = '' }) => signs.get(sign) ?? NOT_KEPT);
-  const { strangers, problems } = describeStrangers(series, ids);
-  if (strangers.length === 0) return { ids, problems };
+  const { strangers, misnamed } = describeStrangers(series, ids);
+  const problems = new Set(misnamed.length === 0 ? [] : ['some names or labels are too long']);
+  if (strangers.length === 0) return { ids, misnamed, problems };
   const descriptions = strangers.map(({ description }) => description);
   const found = await store.resolve(database, source, descriptions, SERIES_PER_SOURCE_MAX);
   const known = store.signs(source);
@@ -47,7 +50,7 @@ export async function identifySeries(
     if (id === NOT_KEPT) problems.add(`there are more than ${SERIES_PER_SOURCE_MAX} series`);
     else if (sign !== undefined && known.size < SIGNS_MAX) known.set(sign, id);
   }
-  return { ids, problems };
+  return { ids, misnamed, problems };
 }
 
 interface Stranger {
@@ -58,15 +61,15 @@ interface Stranger {
 
 function describeStrangers(series: readonly WrittenSeries[], ids: readonly number[]) {
   const strangers: Stranger[] = [];
-  const problems = new Set<string>();
+  const misnamed: WrittenSeries[] = [];
   for (const [place, each] of series.entries()) {
     if (ids[place] !== NOT_KEPT) continue;
     // Not before: to ask for labels is to read them.
     const description = describe(each.labels);
-    if (description === undefined) problems.add('some names or labels are too long');
+    if (description === undefined) misnamed.push(each);
     else strangers.push({ place, sign: each.sign, description });
   }
-  return { strangers, problems };
+  return { strangers, misnamed };
 }
 
 /** @returns `undefined` for one that is too long for the store */

@@ -2,6 +2,8 @@ import type { TakenSamples } from '@/common/domain/sent-samples';
 import { AppError } from '@/common/errors';
 import type { Actor } from '../auth/actor';
 import type { Database } from '../db/database';
+import { noReceivedCounts } from '../metrics/received-counts';
+import { addRefusals } from '../metrics/sample-intake';
 import type { SampleStore, SeriesFrame } from '../metrics/sample-store';
 import { NOT_KEPT } from '../metrics/series-index';
 import { type IdentifyDeps, identifySeries } from './identify-series';
@@ -20,17 +22,21 @@ export type SampleReceiver = ReturnType<typeof createSampleReceiver>;
 /** Takes in samples of those who are no nodes. Each writes below the name of its own token. */
 export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
   const names = new Map<string, string>();
-  const stats = { requests: 0, samples: 0, refusedSamples: 0 };
+  const counts = noReceivedCounts();
   let waiting = 0;
 
   async function write(series: readonly WrittenSeries[], source: string): Promise<TakenSamples> {
-    const { ids, problems } = await identifySeries(series, source, { database, store });
+    const { ids, misnamed, problems } = await identifySeries(series, source, { database, store });
     const append = store.prepare(framesOf(series, ids));
     await database.transaction((sql) => store.journal(sql, append));
     store.apply(append);
-    stats.requests += 1;
-    stats.samples += append.samples;
-    stats.refusedSamples += countOf(series) - append.samples;
+    const unkept = series.filter((_, place) => ids[place] === NOT_KEPT);
+    counts.samples += append.samples;
+    addRefusals(counts.refused, {
+      ...append.refused,
+      'bad-name': countOf(misnamed),
+      'too-many-series': countOf(unkept) - countOf(misnamed),
+    });
     return { samples: append.samples, problem: [...problems].join(', and ') };
   }
 
@@ -61,14 +67,8 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
       }
     },
 
-    /** Samples that came another way. */
-    count(samples: number, refused: number): void {
-      stats.samples += samples;
-      stats.refusedSamples += refused;
-    },
-
-    /** Since the start of the server. */
-    stats: () => ({ ...stats }),
+    /** The port for lines adds its own. */
+    counts,
   };
 
   async function remember({ id, name }: { readonly id: string; readonly name: string }) {

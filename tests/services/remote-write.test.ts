@@ -77,7 +77,7 @@ describe.runIf(hasPrograms(PROMETHEUS))('a real Prometheus', () => {
     });
     const [failed] = await ask(own, 'sum(prometheus_remote_storage_samples_failed_total)');
     expect(failed).toBe('0');
-    expect(server.services.received.stats().refusedSamples).toBe(0);
+    expect(Math.max(...Object.values(server.services.received.counts.refused))).toBe(0);
   });
 
   test('takes what is sent on to it', async () => {

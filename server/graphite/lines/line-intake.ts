@@ -2,6 +2,8 @@ import type { Cancel, Clock } from '@/common/clock';
 import { messageOf } from '@/common/errors';
 import type { Log } from '@/common/log';
 import type { Database } from '../../db/database';
+import type { ReceivedCounts } from '../../metrics/received-counts';
+import { addRefusals } from '../../metrics/sample-intake';
 import type { SampleStore } from '../../metrics/sample-store';
 import { LineBatch } from './line-batch';
 import { NAMELESS } from './line-name';
@@ -13,8 +15,8 @@ export interface LineIntakeDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly store: Pick<SampleStore, 'resolveAll' | 'signs' | 'prepare' | 'journal' | 'apply'>;
-  /** Told of lines that were written, or were not and why. */
-  readonly onWritten: (samples: number, refused: number) => void;
+  /** Of lines that were written, or were not and why. */
+  readonly counts: ReceivedCounts;
 }
 
 /** So many are written together, or what there is after so long. */
@@ -55,8 +57,8 @@ export class LineIntake implements LineListener {
   }
 
   refuse(line: string): void {
-    const { clock, log, onWritten } = this.#deps;
-    onWritten(0, 1);
+    const { clock, log, counts } = this.#deps;
+    counts.refused.malformed += 1;
     if (clock.nowMs() - this.#toldMs < TOLD_MS) return;
     this.#toldMs = clock.nowMs();
     log.warn('a line of Graphite was refused: expected name value time', {
@@ -104,15 +106,16 @@ export class LineIntake implements LineListener {
 
   /** Tries until it is written: nobody would send these lines again. */
   async #write(batch: LineBatch): Promise<void> {
-    const { database, store, clock, log, onWritten } = this.#deps;
+    const { database, store, clock, log, counts } = this.#deps;
     const lines = batch.size;
     for (;;) {
       try {
-        await resolveLines(batch, this.#deps);
+        addRefusals(counts.refused, await resolveLines(batch, this.#deps));
         const append = store.prepare(batch.frames());
         await database.transaction((sql) => store.journal(sql, append));
         store.apply(append);
-        onWritten(append.samples, lines - append.samples);
+        counts.samples += append.samples;
+        addRefusals(counts.refused, append.refused);
         return;
       } catch (error) {
         const reason = messageOf(error);

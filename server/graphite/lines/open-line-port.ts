@@ -1,5 +1,6 @@
 import { createServer, type Socket } from 'node:net';
 import { AppError } from '@/common/errors';
+import type { ReceivedCounts } from '../../metrics/received-counts';
 import { LineIntake, type LineIntakeDeps } from './line-intake';
 import { LineReader } from './line-reader';
 
@@ -16,6 +17,8 @@ export interface LinePort {
 }
 
 const CONNECTIONS_MAX = 1_000;
+/** A relay needs a few; one sender that closes none must leave room for the others. */
+const CONNECTIONS_PER_ADDRESS_MAX = 250;
 
 /** Pickle begins with its length in four bytes, of which the first is zero; no line does. */
 const PICKLE_ANSWER =
@@ -26,19 +29,26 @@ const PICKLE_ANSWER =
  * @throws {AppError} INVALID when the address cannot be had
  */
 export async function openLinePort(at: ListenAddress, deps: LineIntakeDeps): Promise<LinePort> {
-  const sockets = new Set<Socket>();
+  /** With the address that each is from. */
+  const sockets = new Map<Socket, string | undefined>();
+  const { refusedConnections } = deps.counts;
   let isFull = false;
   const intake = new LineIntake(deps, (isFullNow) => {
     if (isFull === isFullNow) return;
     isFull = isFullNow;
-    for (const socket of sockets) isFull ? socket.pause() : socket.resume();
+    for (const socket of sockets.keys()) isFull ? socket.pause() : socket.resume();
   });
   const server = createServer((socket) => {
-    sockets.add(socket);
+    const surplus = surplusOf([...sockets.values()], socket.remoteAddress);
+    if (surplus !== undefined) {
+      refusedConnections[surplus] += 1;
+      socket.destroy();
+      return;
+    }
+    sockets.set(socket, socket.remoteAddress);
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', () => socket.destroy());
-    if (sockets.size > CONNECTIONS_MAX) socket.destroy();
-    else hear(socket, intake);
+    hear(socket, intake, refusedConnections);
     if (isFull) socket.pause();
   });
   await new Promise<void>((resolve, reject) => {
@@ -52,19 +62,31 @@ export async function openLinePort(at: ListenAddress, deps: LineIntakeDeps): Pro
     port,
     async close() {
       server.close();
-      for (const socket of sockets) socket.destroy();
+      for (const socket of sockets.keys()) socket.destroy();
       await intake.finish();
     },
   };
 }
 
-function hear(socket: Socket, intake: LineIntake): void {
+/** @returns why there is no room for another connection, if there is none */
+function surplusOf(addresses: readonly (string | undefined)[], from: string | undefined) {
+  if (addresses.length >= CONNECTIONS_MAX) return 'too-many';
+  const own = addresses.filter((address) => address === from);
+  return own.length >= CONNECTIONS_PER_ADDRESS_MAX ? 'too-many-of-address' : undefined;
+}
+
+function hear(
+  socket: Socket,
+  intake: LineIntake,
+  refused: ReceivedCounts['refusedConnections'],
+): void {
   const reader = new LineReader(intake);
   let isNew = true;
   socket.on('data', (piece: Buffer) => {
     const isPickle = isNew && piece[0] === 0;
     isNew = false;
     if (!isPickle && reader.read(piece)) return;
+    refused[isPickle ? 'pickle' : 'line-too-long'] += 1;
     socket.removeAllListeners('data');
     socket.end(isPickle ? PICKLE_ANSWER : '');
   });

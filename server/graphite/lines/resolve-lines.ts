@@ -19,18 +19,24 @@ export function sourceIdOf(word: string): string {
   return `lines/${word}`;
 }
 
-/** Gives lines whose series were not known their place in the batch; those of too many series have none. */
-export async function resolveLines(batch: LineBatch, deps: ResolveLinesDeps): Promise<void> {
+/**
+ * Gives lines whose series were not known their place in the batch.
+ * @returns how many have none, by why
+ */
+export async function resolveLines(batch: LineBatch, deps: ResolveLinesDeps) {
   const { strangers } = batch;
-  if (strangers.length === 0) return;
-  const sources = bySource(strangers);
+  const refused = { 'bad-name': 0, 'too-many-series': 0 };
+  if (strangers.length === 0) return refused;
+  const { sources, misnamed } = bySource(strangers);
   const kept = await keepSources(deps.database, [...sources.keys()]);
   const wanted = new Map([...sources].filter(([word]) => kept.has(sourceIdOf(word))));
   const ids = await resolveNames(wanted, deps);
   for (const { name, atMs, value } of strangers.splice(0)) {
     const id = ids.get(name);
     if (id !== undefined) batch.add(id, atMs, value);
+    else refused[misnamed.has(name) ? 'bad-name' : 'too-many-series'] += 1;
   }
+  return refused;
 }
 
 function readName(name: string): NamedSeries | undefined {
@@ -39,16 +45,20 @@ function readName(name: string): NamedSeries | undefined {
 
 type Names = Map<string, NamedSeries['series']>;
 
-function bySource(strangers: readonly StrangeLine[]): Map<string, Names> {
+function bySource(strangers: readonly StrangeLine[]) {
   const sources = new Map<string, Names>();
+  const misnamed = new Set<string>();
   for (const name of new Set(strangers.map((line) => line.name))) {
     const read = readName(name);
     // What the store throws at would be tried again for ever, and hold up all lines.
-    if (read === undefined || !isStorable(read.series)) continue;
+    if (read === undefined || !isStorable(read.series)) {
+      misnamed.add(name);
+      continue;
+    }
     const names = sources.get(read.source) ?? new Map();
     sources.set(read.source, names.set(name, read.series));
   }
-  return sources;
+  return { sources, misnamed };
 }
 
 /** @returns ids of those that there are now */

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { LineReader } from '@/server/graphite/lines/line-reader';
 import { openLinePort } from '@/server/graphite/lines/open-line-port';
 import { MetricNames } from '@/server/graphite/metric-names';
+import { noReceivedCounts } from '@/server/metrics/received-counts';
 import type { SampleStore } from '@/server/metrics/sample-store';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, quietLog, type TestDatabase } from '../../support/test-database';
@@ -24,16 +25,10 @@ afterAll(() => database.close());
 
 /** Sends each text on a connection of its own, and returns what was answered and counted. */
 async function send(...texts: readonly string[]) {
-  const written = { samples: 0, refused: 0 };
+  const counts = noReceivedCounts();
   const port = await openLinePort(
     { host: '127.0.0.1', port: 0 },
-    {
-      ...{ database, clock, log: quietLog, store },
-      onWritten(samples, refused) {
-        written.samples += samples;
-        written.refused += refused;
-      },
-    },
+    { database, clock, log: quietLog, store, counts },
   );
   let answer = '';
   for (const text of texts) {
@@ -45,7 +40,8 @@ async function send(...texts: readonly string[]) {
     await once(socket, 'close');
   }
   await port.close();
-  return { ...written, answer };
+  const refused = Object.values(counts.refused).reduce((sum, count) => sum + count);
+  return { samples: counts.samples, refused, answer };
 }
 
 async function found(pattern: string): Promise<Record<string, number[]>> {

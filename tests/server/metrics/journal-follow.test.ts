@@ -3,6 +3,7 @@ import type { Samples } from '@/common/series/samples';
 import { HELD } from '@/server/jobs/claims';
 import type { Replacement } from '@/server/metrics/journal-replacement';
 import { packFrames, packRow, packSnapshot, SNAPSHOT } from '@/server/metrics/journal-row';
+import { noRefusals } from '@/server/metrics/sample-intake';
 import { SampleJournal } from '@/server/metrics/sample-journal';
 import type { SeriesFrame } from '@/server/metrics/sample-store';
 import { FakeClock } from '../../support/fake-clock';
@@ -65,7 +66,12 @@ class Reader {
   /** Commits a row with one sample, and applies it here. */
   async write(second: number): Promise<void> {
     const frame = frameOf(START_MS + second * SECOND_MS, { [SERIES]: second });
-    const append = { samples: 1, frames: [frame], bytes: packFrames([frame]) };
+    const append = {
+      samples: 1,
+      refused: noRefusals(),
+      frames: [frame],
+      bytes: packFrames([frame]),
+    };
     await database.transaction((sql) => this.journal.write(sql, [append]));
     this.journal.markApplied(append);
     this.#keepAll(frame);
