@@ -96,6 +96,10 @@ function ruleForms(isOriginal: boolean) {
 const OWN_RULES = ruleForms(false);
 const ORIGINAL_RULES = ruleForms(true);
 
+/** How they stand has to fit into one document for the server. */
+const RULES_MAX = 256;
+const TOO_MANY_RULES = `expected ${RULES_MAX} rules at most: put the others into a second file`;
+
 const head = {
   mode: z
     .enum(['audit', 'enforce', 'enforcing'])
@@ -103,7 +107,7 @@ const head = {
     .transform((mode): ComplianceMode => (mode === 'audit' ? 'audit' : 'enforce')),
   interval: duration(1_000).default(INTERVAL_MS),
   rule: z.unknown().optional(),
-  rules: z.array(z.unknown()).min(1).max(512).optional(),
+  rules: z.array(z.unknown()).min(1).max(RULES_MAX, TOO_MANY_RULES).optional(),
 };
 
 const ownForm = z

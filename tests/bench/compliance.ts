@@ -143,12 +143,11 @@ function measureAgent(): void {
   const rules = ownRules('audit')
     .split('\n')
     .filter((line) => line.startsWith('  - '));
-  const all = Array.from({ length: AGENT_RULES }, (_, index) => rules[index % rules.length]);
-  const path = join(ROOT, PLACE, 'many.yaml');
-  writeFileSync(path, `summary: x\nrules:\n${all.join('\n')}\n`);
+  const half = Array.from({ length: AGENT_RULES / 2 }, (_, index) => rules[index % rules.length]);
+  writeFileSync(join(ROOT, at('half.yaml')), `summary: x\nrules:\n${half.join('\n')}\n`);
   const runs = [String(AGENT_RUNS), String(AGENT_PAUSE_MS)];
   const programs = {
-    [`${AGENT_RULES} rules`]: ['keep-rules.mjs', PLACE, at('many.yaml')],
+    [`${AGENT_RULES} rules`]: ['keep-rules.mjs', PLACE, `${at('half.yaml')},${at('half.yaml')}`],
     '80 rules': ['keep-rules.mjs', PLACE, at('audit.yaml')],
     'the bare calls of 80': ['bare.mjs', 'audit'],
   };

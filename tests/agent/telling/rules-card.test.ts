@@ -22,11 +22,16 @@ async function cardOf(count: number) {
 test.each([
   [10, { why: expect.stringContaining('It matters.'), differences: [{ found: 'nothing' }] }],
   [150, { why: '', reason: '', differences: [{ found: 'nothing' }] }],
-  [300, { why: '', reason: 'see its node', differences: [] }],
+  [256, { why: '', reason: 'see its node', differences: [] }],
 ])('a file of %i rules tells as much of each as a document holds', async (count, told) => {
   const card = await cardOf(count);
   expect(JSON.stringify(card).length).toBeLessThanOrEqual(DOCUMENT_LENGTH_MAX);
   expect(card.rules.at(-1)).toMatchObject({ name: `rule ${count - 1}`, state: 'drifted', ...told });
+});
+
+test('a file with more rules than can be told is refused when it is read', async () => {
+  await expect(cardOf(257)).rejects.toThrow('There is no file of rules');
+  expect(rig.log.lines[0]?.fields.reason).toContain('256 rules at most');
 });
 
 test('a rule is told with its version, and one that was told without is still read', async () => {

@@ -9,7 +9,7 @@ import { rulePack } from '@/tests/agent/compliance/compliance-rig';
 import { QuietLog } from '@/tests/support/quiet-log';
 
 /**
- * The agent's own engine in a process of its own: `rule-keeper.mjs <place> <rules> [runs] [pause in ms]`.
+ * The agent's own engine in a process of its own: `rule-keeper.mjs <place> <files of rules, with commas> [runs] [pause in ms]`.
  * Prints what each run after the first took of a processor, in milliseconds.
  */
 const [, , place = '', rules = '', runs = '1', pauseMs = '0'] = process.argv;
@@ -26,12 +26,14 @@ const { compliance } = openCompliance({
   dataDirectory: `${place}/data`,
   onRun: () => undefined,
 });
-compliance.load([rulePack({ rules: readFileSync(rules, 'utf8') })]);
+const files = rules.split(',').map((path, at) => [`f${at}`, readFileSync(path, 'utf8')] as const);
+compliance.load([rulePack(Object.fromEntries(files))]);
 const tookMs: number[] = [];
 for (let run = 0; run < Number(runs); run += 1) {
   if (run > 0) await sleep(Number(pauseMs));
   const before = process.cpuUsage();
-  const { rules: found } = await compliance.run('rules');
+  const found = [];
+  for (const [name] of files) found.push(...(await compliance.run(name)).rules);
   const { user, system } = process.cpuUsage(before);
   if (run > 0) tookMs.push((user + system) / 1_000);
   const wrong = found.find(({ state }) => state === 'error' || state === 'unknown');
