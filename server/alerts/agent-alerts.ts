@@ -1,6 +1,7 @@
 import type { SavedAlerts } from '@/common/alerting/alert-effects';
 import type { AlertOrders } from '@/common/protocol/alert-orders';
-import { AlertOrderBook, type AlertOrderBookDeps } from './alert-order-book';
+import type { AlertOrderBookDeps } from './alert-order-book';
+import { AlertOrderFeed } from './alert-order-feed';
 import { keepHeard } from './heard-store';
 import { createNodeAlerts, type NodeAlerts, type NodeAlertsDeps } from './node-alerts';
 
@@ -13,29 +14,12 @@ export interface AgentAlerts {
   readonly ask: NodeAlerts;
 }
 
-/** What changes together is told together. */
-const GATHER_MS = 2_000;
-
 export function createAgentAlerts(deps: AlertOrderBookDeps & NodeAlertsDeps): AgentAlerts {
   const { database, bus, clock } = deps;
-  const book = new AlertOrderBook(deps);
+  const feed = new AlertOrderFeed(deps);
   return {
     ask: createNodeAlerts(deps),
-
-    async *follow(nodeId, signal) {
-      using changes = bus.follow(['alerts', 'zones', 'resync'], signal);
-      let given = await book.ordersOf(nodeId, clock.nowMs());
-      yield given.orders;
-      for await (const _ of changes) {
-        const changedMs = clock.nowMs();
-        await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
-        if (signal.aborted) return;
-        const next = await book.ordersOf(nodeId, changedMs);
-        const isSame = next.text === given.text;
-        given = next;
-        if (!isSame) yield next.orders;
-      }
-    },
+    follow: (nodeId, signal) => feed.follow(nodeId, signal),
 
     async told(nodeId, told) {
       await keepHeard(database, { nodeId, told, atMs: clock.wallMs() });

@@ -28,11 +28,14 @@ export interface AlertOrderBookDeps {
 
 type Plan = Omit<AlertOrders, 'told'>;
 
-export interface WrittenOrders {
+interface WrittenOrders {
   readonly orders: AlertOrders;
   /** Equal for equal orders. */
   readonly text: string;
 }
+
+/** Nothing for a node that is not to tell anybody: tokens of channels go to no more machines than needed. */
+export type OrdersOf = (nodeId: string) => WrittenOrders;
 
 interface Edition {
   /** The zone of each node that may tell people. */
@@ -71,19 +74,18 @@ export class AlertOrderBook {
     this.#deps = deps;
   }
 
-  /**
-   * Nothing for a node that is not to tell anybody: tokens of channels go to no more machines than needed.
-   * @param sinceMs nothing that was read until then will do
-   */
-  async ordersOf(nodeId: string, sinceMs: number): Promise<WrittenOrders> {
+  /** @param sinceMs nothing that was read until then will do */
+  async read(sinceMs: number): Promise<OrdersOf> {
     const edition = await this.#read(sinceMs);
-    const zone = edition.tellers.get(nodeId);
-    const known = edition.byZone.get(zone);
-    if (known !== undefined) return known;
-    const orders = ordersIn(edition, zone);
-    const written = { orders, text: JSON.stringify(orders) };
-    edition.byZone.set(zone, written);
-    return written;
+    return (nodeId) => {
+      const zone = edition.tellers.get(nodeId);
+      const known = edition.byZone.get(zone);
+      if (known !== undefined) return known;
+      const orders = ordersIn(edition, zone);
+      const written = { orders, text: JSON.stringify(orders) };
+      edition.byZone.set(zone, written);
+      return written;
+    };
   }
 
   #read(sinceMs: number): Promise<Edition> {

@@ -1,5 +1,9 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { alertRoute } from '@/common/domain/alert-route';
+import { AppError } from '@/common/errors';
 import { AlertOrderBook } from '@/server/alerts/alert-order-book';
+import { AlertOrderFeed } from '@/server/alerts/alert-order-feed';
+import { saveRoute } from '@/server/alerts/route-store';
 import { createBus } from '@/server/live/bus';
 import { findWorstNodes } from '@/server/nodes/node-search';
 import { FakeClock } from '../../support/fake-clock';
@@ -53,14 +57,47 @@ test('nodes of a large fleet that connect one after another share one reading of
   const { database } = server;
   const deps = { database, clock: own, log: new QuietLog(), sourceName: 'here' };
   const book = new AlertOrderBook({ ...deps, bus: createBus(), seal: undefined as never });
-  const first = await book.ordersOf('x', own.nowMs());
+  const first = (await book.read(own.nowMs()))('x');
   const later = [];
   for (let node = 0; node < 10; node++) {
-    later.push(book.ordersOf(`a${node}`, own.nowMs()));
+    later.push(book.read(own.nowMs()).then((ordersOf) => ordersOf(`a${node}`)));
     await vi.waitFor(() => expect(own.pendingTimers).toBe(1));
     await own.advance(30);
   }
   const given = new Set(await Promise.all(later));
   expect(given.size).toBe(1);
   expect(given.has(first)).toBe(false);
+});
+
+test('one listens for all who follow alert orders, and reads again what could not be read', async () => {
+  const [own, bus, log] = [new FakeClock(Date.now()), createBus(), new QuietLog()];
+  const database = { ...server.database };
+  const deps = { database, bus, clock: own, log, sourceName: 'here', seal: undefined as never };
+  const feed = new AlertOrderFeed(deps);
+  const stop = new AbortController();
+  const [teller, other] = [feed.follow('x', stop.signal), feed.follow('y', stop.signal)];
+  const passing = async <Value>(wanted: Promise<Value>) => {
+    const settled = vi.fn();
+    void wanted.then(settled);
+    await vi.waitUntil(() => own.advance(1_000).then(() => settled.mock.calls.length), 60_000);
+    return wanted;
+  };
+  await passing(Promise.all([teller.next(), other.next()]));
+  expect(bus.listenerCount).toBe(1);
+
+  const [told, untold] = [teller.next(), other.next()];
+  const steps = [{ afterMs: 0, channelIds: ['c'] }];
+  await saveRoute(database, {
+    id: 'r',
+    route: alertRoute.parse({ name: 'all', matcher: {}, steps }),
+  });
+  await database.query(`UPDATE "Node" SET "mayRelay" = true WHERE id = 'x'`);
+  vi.spyOn(database, 'query').mockRejectedValueOnce(new AppError('BUSY', 'not now'));
+  bus.publish({ kind: 'alerts', what: 'tellers', id: '' });
+  expect((await passing(told)).value).toMatchObject({ routes: [{ name: 'all' }] });
+  expect(log.lines).toMatchObject([{ message: 'orders of agents not read' }]);
+
+  stop.abort();
+  expect([(await untold).done, (await teller.next()).done]).toEqual([true, true]);
+  expect(bus.listenerCount).toBe(0);
 });

@@ -1,0 +1,81 @@
+import { messageOf } from '@/common/errors';
+import type { AlertOrders } from '@/common/protocol/alert-orders';
+import { createMailbox } from '../live/mailbox';
+import { AlertOrderBook, type AlertOrderBookDeps, type OrdersOf } from './alert-order-book';
+
+/** What changes together is told together. */
+const GATHER_MS = 2_000;
+
+interface Follower {
+  readonly nodeId: string;
+  /** Of the orders that it has; none before its first. */
+  text?: string;
+  readonly tell: (orders: AlertOrders) => void;
+}
+
+/**
+ * Hands agents their orders. One listens for all, and wakes those whose orders differ: alerts change
+ * all the time, and of thousands of nodes five have anything to do with them.
+ */
+export class AlertOrderFeed {
+  readonly #deps: AlertOrderBookDeps;
+  readonly #book: AlertOrderBook;
+  readonly #followers = new Set<Follower>();
+  #listening: AbortController | undefined;
+
+  constructor(deps: AlertOrderBookDeps) {
+    this.#deps = deps;
+    this.#book = new AlertOrderBook(deps);
+  }
+
+  /** The orders of this node, now and whenever they change, until `signal` ends. */
+  async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<AlertOrders> {
+    const mailbox = createMailbox<AlertOrders>(signal);
+    const follower: Follower = { nodeId, tell: (orders) => mailbox.put('', orders) };
+    using _ = this.#enlist(follower);
+    hand(follower, await this.#book.read(this.#deps.clock.nowMs()));
+    while (!signal.aborted) yield* await mailbox.take();
+  }
+
+  #enlist(follower: Follower): Disposable {
+    if (this.#followers.size === 0) {
+      this.#listening = new AbortController();
+      void this.#listen(this.#listening.signal);
+    }
+    this.#followers.add(follower);
+    return {
+      [Symbol.dispose]: () => {
+        this.#followers.delete(follower);
+        if (this.#followers.size === 0) this.#listening?.abort();
+      },
+    };
+  }
+
+  async #listen(signal: AbortSignal): Promise<void> {
+    const { bus, clock } = this.#deps;
+    for await (const _ of bus.follow(['alerts', 'zones', 'resync'], signal)) {
+      const changedMs = clock.nowMs();
+      do await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
+      while (!signal.aborted && !(await this.#renew(changedMs)));
+    }
+  }
+
+  /** @returns false when it is to be tried again */
+  async #renew(changedMs: number): Promise<boolean> {
+    try {
+      const ordersOf = await this.#book.read(changedMs);
+      // Whoever waits for its first orders gets these or later ones.
+      for (const one of this.#followers) if (one.text !== undefined) hand(one, ordersOf);
+      return true;
+    } catch (error) {
+      this.#deps.log.warn('orders of agents not read', { reason: messageOf(error) });
+      return false;
+    }
+  }
+}
+
+function hand(follower: Follower, ordersOf: OrdersOf): void {
+  const { orders, text } = ordersOf(follower.nodeId);
+  if (text !== follower.text) follower.tell(orders);
+  follower.text = text;
+}
