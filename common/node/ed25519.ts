@@ -28,8 +28,6 @@ export function signerOf(privateKey: KeyObject): Signer {
 
 /** DER of PrivateKeyInfo for Ed25519 before the 32 bytes of the seed, RFC 8410 §7. */
 const PKCS8_HEAD = Buffer.from('302e020100300506032b657004220420', 'hex');
-/** DER of SubjectPublicKeyInfo for Ed25519 before the 32 bytes of the key, RFC 8410 §4. */
-const SPKI_HEAD = Buffer.from('302a300506032b6570032100', 'hex');
 
 /** @param seed 32 bytes */
 export function signerOfSeed(seed: Uint8Array): Signer {
@@ -47,15 +45,14 @@ export function isSignedBy(
   return verify(null, bytes, readPublicKey(publicKey), signature);
 }
 
-/** To read a key takes half as long as to check a signature by it, and the same few sign again and again. */
+/** The same few sign again and again. */
 const readKeys = new Recent<string, KeyObject>(256);
 
+/** As a JSON Web Key: OpenSSL takes ten times as long over DER. */
 function readPublicKey(publicKey: Uint8Array): KeyObject {
-  const key = Buffer.concat([SPKI_HEAD, publicKey]);
-  const name = key.toString('latin1');
-  return (
-    readKeys.get(name) ?? readKeys.put(name, createPublicKey({ key, format: 'der', type: 'spki' }))
-  );
+  const x = Buffer.from(publicKey).toString('base64url');
+  const key = { kty: 'OKP', crv: 'Ed25519', x };
+  return readKeys.get(x) ?? readKeys.put(x, createPublicKey({ key, format: 'jwk' }));
 }
 
 /** Names a server's key: the first 16 bytes of its SHA-256 in base64url, 22 characters. */
