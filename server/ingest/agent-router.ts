@@ -49,7 +49,10 @@ export const agentRouter = agentRouterOf({
     .input(announcement)
     .mutation(({ ctx, input }) => ctx.connection.announce(input)),
 
-  report: agentProcedure.input(report).mutation(({ ctx, input }) => ctx.connection.report(input)),
+  report: agentProcedure
+    // Given the schema, tRPC would parse asynchronously, for which zod compiles nothing.
+    .input((given) => report.parse(given))
+    .mutation(({ ctx, input }) => ctx.connection.report(input)),
 
   desired: agentProcedure.subscription(async function* ({
     ctx,

@@ -1,4 +1,4 @@
-import { initTRPC } from '@trpc/server';
+import { initTRPC, TRPCError } from '@trpc/server';
 import { AppError } from '@/common/errors';
 import { asTrpcError } from '../trpc/error-codes';
 import type { AgentConnection } from './agent-connection';
@@ -14,6 +14,7 @@ export function createAgentContext(connection: AgentConnection): AgentContext {
 }
 
 const MESSAGE_LENGTH_MAX = 500;
+const OPEN_FIRST = 'Open a session first: sign the challenge and call "open".';
 
 /**
  * tRPC as agents speak it: no transformer, frames by `common/protocol/wire.ts`. What is told to an
@@ -38,16 +39,19 @@ const t = initTRPC.context<AgentContext>().create({
 export const agentRouterOf = t.router;
 
 /** Open to whoever connects: all that it may lead to is a proof. */
-export const strangerProcedure = t.procedure.use(async ({ next }) => {
-  const result = await next();
-  if (!result.ok) throw asTrpcError(result.error);
-  return result;
-});
+export const strangerProcedure = procedureFor(() => true);
 
 /** For an agent that has proven who it is. */
-export const agentProcedure = strangerProcedure.use(({ ctx, next }) => {
-  if (!ctx.session.opened) {
-    throw new AppError('FORBIDDEN', 'Open a session first: sign the challenge and call "open".');
-  }
-  return next();
-});
+export const agentProcedure = procedureFor(({ session }) => session.opened);
+
+/** One middleware and not two: each costs a report as much as its samples do. */
+function procedureFor(isLetIn: (context: AgentContext) => boolean) {
+  return t.procedure.use(async ({ ctx, next }) => {
+    if (!isLetIn(ctx)) {
+      throw new TRPCError({ code: 'FORBIDDEN', cause: new AppError('FORBIDDEN', OPEN_FIRST) });
+    }
+    const result = await next();
+    if (!result.ok) throw asTrpcError(result.error);
+    return result;
+  });
+}

@@ -6,7 +6,7 @@ import type { RecordMemberChanges } from '../membership/member-event-store';
 import { monitoringEntries } from '../monitoring/monitoring-entries';
 import type { WriteMonitoring } from '../monitoring/monitoring-writer';
 import type { NewEntry, TimelineStore } from '../timeline/timeline-store';
-import type { CheckedReport } from './checked-report';
+import { type CheckedReport, hasParts } from './checked-report';
 import { type NodeFacts, nodeFactsOf } from './node-facts';
 import { type NewReport, saveNodeRows } from './node-rows';
 
@@ -41,7 +41,8 @@ export function createReportWriter(deps: ReportWriterDeps) {
         const reports = await claim(sql, wave);
         const news = reports.map(({ checked }) => checked);
         fresh.push(...news);
-        told.push(...(await writeParts(deps, sql, news)));
+        const withParts = news.filter(({ report }) => hasParts(report));
+        told.push(...(await writeParts(deps, sql, withParts)));
         await saveNodeRows(sql, reports, nowMs);
       }
       return { fresh, told };
@@ -88,7 +89,7 @@ async function claim(sql: Sql, wave: readonly CheckedReport[]): Promise<readonly
   });
 }
 
-/** All of reports but their samples; most have nothing of it. */
+/** All of reports but their samples. */
 async function writeParts(
   { collectors, entries, writeMonitoring, recordMembers }: ReportWriterDeps,
   sql: Sql,
