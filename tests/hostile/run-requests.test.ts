@@ -21,6 +21,8 @@ let afterAnswer = () => {};
 let people = 0;
 
 const GRANT = `UPDATE "User" SET grants = '{enforce}' WHERE id = $1`;
+/** A long run outlasts the five minutes of a proof, after which any request would be refused. */
+const STAYS_PROVEN = `UPDATE "Session" SET "provenAt" = now() + interval '1 day' WHERE "userId" = $1`;
 /** What makes a session worthless that would have done. */
 const ENDS = [
   `UPDATE "User" SET grants = '{exec}' WHERE id = $1`,
@@ -34,7 +36,7 @@ const ENDS = [
 async function session(role: Role, ...changes: string[]): Promise<Credentials> {
   await server.database.query('DELETE FROM "LoginTry"');
   const { user, browser } = await signedIn(server, `P${people++}`, role);
-  for (const change of changes) await server.database.query(change, [user.id]);
+  for (const change of [STAYS_PROVEN, ...changes]) await server.database.query(change, [user.id]);
   return { cookie: browser.cookie };
 }
 
