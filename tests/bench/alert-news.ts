@@ -50,6 +50,7 @@ async function main(): Promise<void> {
       const { total } = await client.checks.list.query({ pack: 'bench', limit: 1 });
       return total === count * CHECKS.length;
     });
+    say(`${count} nodes are there; ${changes} changes follow, about one a second`);
     await measureOne(scene, channel, changes);
     await measureStorm(scene, channel);
   } finally {

@@ -36,12 +36,16 @@ export interface FleetProcess {
   kill(): void;
 }
 
+/** While this one heap of thousands of machines is collected, all of them wait: real ones do not. */
+const ROOMY = [
+  ...['--max-old-space-size=8192', '--initial-old-space-size=6144'],
+  ...['--max-semi-space-size=64', '--no-allocation-site-pretenuring'],
+];
+
 /** Starts simulated machines in a process of their own, so that their cost is not the server's. */
 export async function startFleet(agents: number): Promise<FleetProcess> {
   const program = fileURLToPath(new URL('./fleet-program.ts', import.meta.url));
-  const child = fork(program, [String(agents)], {
-    execArgv: [...process.execArgv, '--max-old-space-size=6144'],
-  });
+  const child = fork(program, [String(agents)], { execArgv: [...process.execArgv, ...ROOMY] });
   child.once('exit', (code) => {
     if (code !== 0 && code !== null) throw new Error(`the fleet ended with code ${code}`);
   });
