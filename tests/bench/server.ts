@@ -95,7 +95,7 @@ async function weights(browser: Browser, server: BenchServer, session: string) {
 async function nodePath(browser: Browser, server: BenchServer, session: string): Promise<string> {
   const { page } = await openPage(browser, server.url, { storageState: session });
   await page.goto(`${server.url}/nodes`);
-  const link = page.locator('a[href^="/nodes/"]').first();
+  const link = page.locator('tbody a[href^="/nodes/"]').first();
   const path = await link.getAttribute('href');
   await page.context().close();
   return path ?? '/nodes';
