@@ -21,6 +21,9 @@ import {
 import { gossipSelf, type ZoneOrders, zonesTaken } from '@/common/protocol/zone-orders';
 import { agentProcedure, agentRouterOf, strangerProcedure } from './agent-trpc';
 
+/** Without `parseAsync`, which tRPC would prefer, and for which zod compiles nothing. */
+const synchronousReport = { parse: report.parse, safeParse: report.safeParse };
+
 /** Everything that an agent may ask of the server, in the order of a session. */
 export const agentRouter = agentRouterOf({
   challenge: strangerProcedure
@@ -50,8 +53,7 @@ export const agentRouter = agentRouterOf({
     .mutation(({ ctx, input }) => ctx.connection.announce(input)),
 
   report: agentProcedure
-    // Given the schema, tRPC would parse asynchronously, for which zod compiles nothing.
-    .input((given) => report.parse(given))
+    .input(synchronousReport)
     .mutation(({ ctx, input }) => ctx.connection.report(input)),
 
   desired: agentProcedure.subscription(async function* ({
