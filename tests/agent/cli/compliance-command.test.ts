@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { BuiltAgent } from './built-agent';
@@ -7,6 +7,8 @@ let built: BuiltAgent;
 let file: string;
 beforeAll(() => {
   built = new BuiltAgent().build();
+  // What lies in a directory that is not for everybody is not shown.
+  chmodSync(built.directory, 0o755);
   file = join(built.directory, 'greeting');
   writeFileSync(file, 'hello\n');
   built.definition('compliance', 'greeting', rules('hello'));
