@@ -1,6 +1,6 @@
 import { messageOf } from '@/common/errors';
 import type { AlertOrders } from '@/common/protocol/alert-orders';
-import { createMailbox } from '../live/mailbox';
+import { Mailbox } from '../live/mailbox';
 import { AlertOrderBook, type AlertOrderBookDeps, type OrdersOf } from './alert-order-book';
 
 /** What changes together is told together. */
@@ -30,11 +30,11 @@ export class AlertOrderFeed {
 
   /** The orders of this node, now and whenever they change, until `signal` ends. */
   async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<AlertOrders> {
-    const mailbox = createMailbox<AlertOrders>(signal);
+    using mailbox = new Mailbox<AlertOrders>(signal);
     const follower: Follower = { nodeId, tell: (orders) => mailbox.put('', orders) };
     using _ = this.#enlist(follower);
     hand(follower, await this.#book.read(this.#deps.clock.nowMs()));
-    while (!signal.aborted) yield* await mailbox.take();
+    for await (const orders of mailbox) yield* orders;
   }
 
   #enlist(follower: Follower): Disposable {

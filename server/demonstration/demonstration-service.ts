@@ -1,6 +1,6 @@
 import type { Demonstration, DemonstrationWish } from '@/common/domain/demonstration';
 import { AppError } from '@/common/errors';
-import { createMailbox } from '../live/mailbox';
+import { Mailbox } from '../live/mailbox';
 
 export type DemonstrationService = ReturnType<typeof createDemonstrationService>;
 
@@ -22,12 +22,12 @@ export function createDemonstrationService() {
 
     /** From as it is now on. */
     async *watch(signal: AbortSignal | undefined): AsyncGenerator<Demonstration | null, void> {
-      const mailbox = createMailbox<Demonstration>(signal);
+      using mailbox = new Mailbox<Demonstration>(signal);
       const watcher = (told: Demonstration) => mailbox.put('', told);
       watchers.add(watcher);
       try {
         yield shown;
-        while (signal?.aborted !== true) yield* await mailbox.take();
+        for await (const told of mailbox) yield* told;
       } finally {
         watchers.delete(watcher);
       }

@@ -247,11 +247,10 @@ async function* desiredOf(
   nodeId: string,
   signal: AbortSignal,
 ): AsyncIterable<DesiredState> {
-  using edits = bus.follow('desired', signal);
+  using edits = bus.follow('desired', signal, (event) => event.nodeId === nodeId);
   const first = await nodes.desired(nodeId);
   if (first !== undefined) yield first;
-  for await (const events of edits) {
-    if (!events.some((event) => event.nodeId === nodeId)) continue;
+  for await (const _ of edits) {
     const desired = await nodes.desired(nodeId);
     if (desired !== undefined) yield desired;
   }

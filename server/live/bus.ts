@@ -1,6 +1,6 @@
 import type { EnrolmentChange } from '@/common/domain/enrolment';
 import type { TimelineEntry } from '@/common/domain/timeline';
-import { createMailbox } from './mailbox';
+import { Mailbox } from './mailbox';
 
 /** Something that a page or an agent may be waiting for. Small: who wants more asks for it. */
 export type LiveEvent =
@@ -114,33 +114,27 @@ export function createBus() {
      * ends or the reader does. A reader that is slow gets the newest event of each node only.
      * Whoever does something else before the first `next` takes it with `using`, lest a failure
      * there leave a listener behind.
+     * @param isWanted asked as an event is published: what is for one of 5,000 readers need not wake them all
      */
     follow<Kind extends LiveEvent['kind']>(
       kinds: Kind | readonly Kind[],
       signal: AbortSignal | undefined,
+      isWanted?: (event: LiveEventOf<Kind>) => boolean,
     ): AsyncIterable<readonly LiveEventOf<Kind>[]> & Disposable {
-      const mailbox = createMailbox<LiveEventOf<Kind>>(signal);
-      const wanted = new Set<LiveEvent['kind']>([kinds].flat());
-      const listener = mailbox.put as Listener;
-      for (const kind of wanted) {
+      const wanted: readonly Kind[] = typeof kinds === 'string' ? [kinds] : kinds;
+      const mailbox = new Mailbox<LiveEventOf<Kind>>(signal, {
+        onClose() {
+          for (const kind of wanted) listeners.get(kind)?.delete(listener);
+        },
+      });
+      const listener: Listener = (key, event) => {
+        const own = event as LiveEventOf<Kind>;
+        if (isWanted?.(own) ?? true) mailbox.put(key, own);
+      };
+      for (const kind of mailbox.isClosed ? [] : wanted) {
         listeners.set(kind, (listeners.get(kind) ?? new Set<Listener>()).add(listener));
       }
-      const leave = () => {
-        for (const kind of wanted) listeners.get(kind)?.delete(listener);
-      };
-      signal?.addEventListener('abort', leave, { once: true });
-      const batches = (async function* () {
-        try {
-          for (;;) {
-            const events = await mailbox.take();
-            if (signal?.aborted === true) return;
-            yield events;
-          }
-        } finally {
-          leave();
-        }
-      })();
-      return Object.assign(batches, { [Symbol.dispose]: leave });
+      return mailbox;
     },
   };
 }

@@ -1,42 +1,77 @@
-/**
- * What a slow reader has not fetched yet: the newest message of each key, so that memory is bounded
- * by the number of keys and nobody reads old news first.
- */
-export interface Mailbox<Message> {
-  put(key: string, message: Message): void;
-  /** Everything that came since the last call, oldest key first; waits for the first message. */
-  take(): Promise<readonly Message[]>;
+export interface MailboxOptions {
+  /** Default 10,000; with one more the oldest goes. */
+  readonly keysMax?: number;
+  /** Called once, however it is closed; not for one whose signal had ended before it was made. */
+  readonly onClose?: () => void;
 }
 
-/** @param signal ends the waiting: `take` then gives nothing, at once and for ever. */
-export function createMailbox<Message>(
-  signal: AbortSignal | undefined,
-  keysMax = 10_000,
-): Mailbox<Message> {
-  const waiting = new Map<string, Message>();
-  let wake: (() => void) | undefined;
-  signal?.addEventListener('abort', () => wake?.(), { once: true });
+/**
+ * What a slow reader has not fetched yet: the newest message of each key, so that memory is bounded
+ * by the number of keys and nobody reads old news first. It has one reader, who takes batches until
+ * it is closed: by its signal, by leaving a loop over it, or by `using`.
+ *
+ * A class and its own iterator, since each session of an agent holds several for months.
+ */
+export class Mailbox<Message> implements AsyncIterableIterator<readonly Message[]>, Disposable {
+  readonly #signal: AbortSignal | undefined;
+  readonly #options: MailboxOptions;
+  #waiting: Map<string, Message> | undefined;
+  #wake: (() => void) | undefined;
+  #isClosed: boolean;
 
-  return {
-    put(key, message) {
-      if (!waiting.has(key) && waiting.size >= keysMax) {
-        const oldest = waiting.keys().next();
-        if (!oldest.done) waiting.delete(oldest.value);
-      }
-      waiting.set(key, message);
-      wake?.();
-    },
-    async take() {
-      if (waiting.size === 0 && signal?.aborted !== true) {
-        await new Promise<void>((resolve) => {
-          wake = resolve;
-        });
-        wake = undefined;
-      }
-      if (signal?.aborted === true) return [];
-      const messages = [...waiting.values()];
-      waiting.clear();
-      return messages;
-    },
+  constructor(signal: AbortSignal | undefined, options: MailboxOptions = {}) {
+    this.#signal = signal;
+    this.#options = options;
+    this.#isClosed = signal?.aborted === true;
+    signal?.addEventListener('abort', this.#close);
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  put(key: string, message: Message): void {
+    if (this.#isClosed) return;
+    this.#waiting ??= new Map();
+    if (!this.#waiting.has(key) && this.#waiting.size >= (this.#options.keysMax ?? 10_000)) {
+      const oldest = this.#waiting.keys().next();
+      if (!oldest.done) this.#waiting.delete(oldest.value);
+    }
+    this.#waiting.set(key, message);
+    this.#wake?.();
+  }
+
+  /** Everything that came since the last call, oldest key first; waits for the first message. */
+  async next(): Promise<IteratorResult<readonly Message[], undefined>> {
+    if (this.#waiting === undefined && !this.#isClosed) {
+      await new Promise<void>((resolve) => (this.#wake = resolve));
+      this.#wake = undefined;
+    }
+    const waiting = this.#waiting;
+    this.#waiting = undefined;
+    if (waiting === undefined) return { done: true, value: undefined };
+    return { done: false, value: [...waiting.values()] };
+  }
+
+  async return(): Promise<IteratorReturnResult<undefined>> {
+    this.#close();
+    return { done: true, value: undefined };
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  [Symbol.dispose](): void {
+    this.#close();
+  }
+
+  readonly #close = (): void => {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#waiting = undefined;
+    this.#signal?.removeEventListener('abort', this.#close);
+    this.#options.onClose?.();
+    this.#wake?.();
   };
 }

@@ -40,7 +40,9 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
 
   return {
     async *follow(receiver, signal) {
-      using changes = bus.follow(['packs', 'zones', 'resync'], signal);
+      using changes = bus.follow(['packs', 'zones', 'resync'], signal, (event) => {
+        return event.kind !== 'zones' || event.nodeId === '' || event.nodeId === receiver.nodeId;
+      });
       let told = '';
       const news = async () => {
         const orders = await ordersOf(receiver);
@@ -51,11 +53,8 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       };
       const first = await news();
       if (first !== undefined) yield first;
-      for await (const events of changes) {
-        const isMeant = events.some(
-          (event) => event.kind !== 'zones' || ['', receiver.nodeId].includes(event.nodeId),
-        );
-        const next = isMeant ? await news() : undefined;
+      for await (const _ of changes) {
+        const next = await news();
         if (next !== undefined) yield next;
       }
     },

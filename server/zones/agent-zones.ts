@@ -60,17 +60,16 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
 
   return {
     async *follow(nodeId, self, signal) {
-      using changes = bus.follow(['zones', 'resync'], signal);
+      using changes = bus.follow(['zones', 'resync'], signal, (event) => {
+        return event.kind === 'resync' || event.nodeId === '' || event.nodeId === nodeId;
+      });
       if (await saveSelf(database, nodeId, self)) {
         bus.publish({ kind: 'alerts', what: 'tellers', id: '' });
       }
       const first = await ordersOf(nodeId);
       if (first !== undefined) yield first;
-      for await (const events of changes) {
-        const isMeant = events.some(
-          (event) => event.kind === 'resync' || event.nodeId === '' || event.nodeId === nodeId,
-        );
-        const next = isMeant ? await ordersOf(nodeId) : undefined;
+      for await (const _ of changes) {
+        const next = await ordersOf(nodeId);
         if (next !== undefined) yield next;
       }
     },

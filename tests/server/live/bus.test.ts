@@ -28,6 +28,14 @@ describe('following the bus', () => {
     }
   });
 
+  test('gives only what its reader wants', async () => {
+    const bus = createBus();
+    using own = bus.follow('desired', undefined, ({ nodeId }) => nodeId === 'b');
+    for (const nodeId of ['a', 'b', 'c']) bus.publish({ kind: 'desired', nodeId });
+    const { value } = await own[Symbol.asyncIterator]().next();
+    expect(value).toEqual([{ kind: 'desired', nodeId: 'b' }]);
+  });
+
   test('ends with its signal, while it waits and before its first event', async () => {
     const bus = createBus();
     const ended = new AbortController();
