@@ -34,7 +34,7 @@ export async function followAlerts(link: ServerLink, { alerts, log }: FollowAler
       log.warn('the server does not know what people were told', { reason: messageOf(error) });
     }
   };
-  await report();
+  if (alerts.unreported !== undefined) await report();
   const cancel = alerts.onUnreported(() => void report());
   void link.ended.then(cancel);
   link.alerts((said) => alerts.take(said));

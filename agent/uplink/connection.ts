@@ -55,6 +55,10 @@ export class Connection {
     void this.ended.then(() => socketClient.close());
   }
 
+  get isEnded(): boolean {
+    return this.#error !== undefined;
+  }
+
   /** @throws {AppError} UNAUTHENTICATED for a connection that proofs cannot be tied to */
   channel(): Channel {
     if (this.#channel === undefined) throw new Error('asked for the channel before it was open');

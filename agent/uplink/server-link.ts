@@ -19,6 +19,7 @@ import type {
 import type { GossipSelf, ZonesTaken } from '@/common/protocol/zone-orders';
 import type { Channel } from './channel';
 import { type Client, Connection } from './connection';
+import { OrderFeed } from './order-feed';
 import {
   acknowledgementAnswer,
   enrolledAnswer,
@@ -95,6 +96,7 @@ export type Connect = (url: string, clock: Clock, dial?: (() => Duplex) | undefi
 export const connectServer: Connect = (url, clock, dial) => {
   const connection = new Connection(url, clock, dial);
   const { client } = connection;
+  const orders = new OrderFeed(connection);
   return {
     opened: connection.opened,
     ended: connection.ended,
@@ -104,17 +106,16 @@ export const connectServer: Connect = (url, clock, dial) => {
       await connection.call('announce', () => client.announce.mutate(announcement));
     },
     report: (report) => connection.call('report', () => sendReport(client, report)),
-    desired: (onState) => void client.desired.subscribe(undefined, connection.following(onState)),
-    zones: (self, onOrders) => void client.zones.subscribe(self, connection.following(onOrders)),
+    desired: (onState) => orders.follow('desired', true, onState),
+    zones: (self, onOrders) => orders.follow('zones', self, onOrders),
     async confirmZones(taken) {
       await connection.call('confirmZones', () => client.confirmZones.mutate(taken));
     },
-    alerts: (onOrders) => void client.alerts.subscribe(undefined, connection.following(onOrders)),
+    alerts: (onOrders) => orders.follow('alerts', true, onOrders),
     async alertsTold(told) {
       await connection.call('alertsTold', () => client.alertsTold.mutate({ told }));
     },
-    packs: (onOrders) =>
-      void client.packs.subscribe({ handsOn: true }, connection.following(onOrders)),
+    packs: (onOrders) => orders.follow('packs', { handsOn: true }, onOrders),
     async packTexts(hashes) {
       const asked = { hashes: [...hashes] };
       return packTexts.parse(
@@ -124,12 +125,10 @@ export const connectServer: Connect = (url, clock, dial) => {
     async packsTaken(taken) {
       await connection.call('packsTaken', () => client.packsTaken.mutate(taken));
     },
-    enforcement: (onOrders) =>
-      void client.enforcement.subscribe(undefined, connection.following(onOrders)),
+    enforcement: (onOrders) => orders.follow('enforcement', true, onOrders),
     confirmSwitch: (held) =>
       connection.call('confirmSwitch', () => client.confirmSwitch.mutate(held)),
-    questions: (onQuestion) =>
-      void client.questions.subscribe(undefined, connection.following(onQuestion)),
+    questions: (onQuestion) => orders.follow('questions', true, onQuestion),
     async answer(given) {
       await connection.call('answer', () => client.answer.mutate({ given }));
     },

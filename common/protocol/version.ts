@@ -7,8 +7,9 @@
  * 5: the server hands out packs, and learns what agents run of them.
  * 6: agents that gossip with nobody say so.
  * 7: the server tells of the kill switch and of waivers.
+ * 8: an agent follows all of its orders by one subscription.
  */
-export const PROTOCOL = 7;
+export const PROTOCOL = 8;
 export const PROTOCOL_MIN = 2;
 
 export function speaks(version: number): boolean {

@@ -1,16 +1,11 @@
 import { z } from 'zod';
-import type { DesiredState } from '@/common/domain/desired-state';
-import { type AlertOrders, alertsTold } from '@/common/protocol/alert-orders';
-import { type EnforcementOrders, signedSwitch } from '@/common/protocol/enforcement-orders';
+import { alertsTold } from '@/common/protocol/alert-orders';
+import { signedSwitch } from '@/common/protocol/enforcement-orders';
 import { enrolmentRequest } from '@/common/protocol/enrolment';
 import { agentAlertRequest } from '@/common/protocol/node-alerts';
-import {
-  type PackOrders,
-  packsTaken,
-  packsWanted,
-  packTextsAsked,
-} from '@/common/protocol/pack-orders';
-import { type AskedQuestion, questionAnswer } from '@/common/protocol/question';
+import { ordersWanted } from '@/common/protocol/orders';
+import { packsTaken, packsWanted, packTextsAsked } from '@/common/protocol/pack-orders';
+import { questionAnswer } from '@/common/protocol/question';
 import { announcement, report } from '@/common/protocol/report';
 import {
   challengeRequest,
@@ -18,11 +13,33 @@ import {
   sessionProof,
   ticketConfirmation,
 } from '@/common/protocol/session';
-import { gossipSelf, type ZoneOrders, zonesTaken } from '@/common/protocol/zone-orders';
+import { gossipSelf, zonesTaken } from '@/common/protocol/zone-orders';
 import { agentProcedure, agentRouterOf, strangerProcedure } from './agent-trpc';
+import { wantedOrders } from './wanted-orders';
 
 /** Without `parseAsync`, which tRPC would prefer, and for which zod compiles nothing. */
 const synchronousReport = { parse: report.parse, safeParse: report.safeParse };
+
+/** tRPC's types allow for a subscription without a signal; one on a socket always has its own. */
+const NEVER = new AbortController().signal;
+
+/** Agents before protocol 8 follow each topic of `orders` by a subscription of its own. */
+const ordersAlone = {
+  enforcement: agentProcedure.subscription(({ ctx, signal = NEVER }) =>
+    ctx.connection.enforcement(signal),
+  ),
+  desired: agentProcedure.subscription(({ ctx, signal = NEVER }) => ctx.connection.desired(signal)),
+  questions: agentProcedure.subscription(({ ctx, signal = NEVER }) =>
+    ctx.connection.questions(signal),
+  ),
+  zones: agentProcedure
+    .input(gossipSelf)
+    .subscription(({ ctx, input, signal = NEVER }) => ctx.connection.zones(input, signal)),
+  alerts: agentProcedure.subscription(({ ctx, signal = NEVER }) => ctx.connection.alerts(signal)),
+  packs: agentProcedure
+    .input(packsWanted.optional())
+    .subscription(({ ctx, input, signal = NEVER }) => ctx.connection.packs(input, signal)),
+};
 
 /** Everything that an agent may ask of the server, in the order of a session. */
 export const agentRouter = agentRouterOf({
@@ -56,38 +73,15 @@ export const agentRouter = agentRouterOf({
     .input(synchronousReport)
     .mutation(({ ctx, input }) => ctx.connection.report(input)),
 
-  desired: agentProcedure.subscription(async function* ({
-    ctx,
-    signal,
-  }): AsyncGenerator<DesiredState> {
-    yield* ctx.connection.desired(signal ?? new AbortController().signal);
-  }),
+  orders: agentProcedure
+    .input(ordersWanted)
+    .subscription(({ ctx, input, signal = NEVER }) => wantedOrders(ctx.connection, input, signal)),
 
-  zones: agentProcedure.input(gossipSelf).subscription(async function* ({
-    ctx,
-    input,
-    signal,
-  }): AsyncGenerator<ZoneOrders> {
-    yield* ctx.connection.zones(input, signal ?? new AbortController().signal);
-  }),
+  ...ordersAlone,
 
   confirmZones: agentProcedure
     .input(zonesTaken)
     .mutation(({ ctx, input }) => ctx.connection.confirmZones(input)),
-
-  questions: agentProcedure.subscription(async function* ({
-    ctx,
-    signal,
-  }): AsyncGenerator<AskedQuestion> {
-    yield* ctx.connection.questions(signal ?? new AbortController().signal);
-  }),
-
-  alerts: agentProcedure.subscription(async function* ({
-    ctx,
-    signal,
-  }): AsyncGenerator<AlertOrders> {
-    yield* ctx.connection.alerts(signal ?? new AbortController().signal);
-  }),
 
   alertsTold: agentProcedure
     .input(alertsTold)
@@ -97,14 +91,6 @@ export const agentRouter = agentRouterOf({
     .input(agentAlertRequest)
     .mutation(({ ctx, input }) => ctx.connection.askAlerts(input)),
 
-  packs: agentProcedure.input(packsWanted.optional()).subscription(async function* ({
-    ctx,
-    input,
-    signal,
-  }): AsyncGenerator<PackOrders> {
-    yield* ctx.connection.packs(input, signal ?? new AbortController().signal);
-  }),
-
   packTexts: agentProcedure
     .input(packTextsAsked)
     .query(({ ctx, input }) => ctx.connection.packTexts(input.hashes)),
@@ -112,13 +98,6 @@ export const agentRouter = agentRouterOf({
   packsTaken: agentProcedure
     .input(packsTaken)
     .mutation(({ ctx, input }) => ctx.connection.packsTaken(input)),
-
-  enforcement: agentProcedure.subscription(async function* ({
-    ctx,
-    signal,
-  }): AsyncGenerator<EnforcementOrders> {
-    yield* ctx.connection.enforcement(signal ?? new AbortController().signal);
-  }),
 
   confirmSwitch: agentProcedure
     .input(signedSwitch)

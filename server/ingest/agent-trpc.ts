@@ -6,14 +6,16 @@ import type { AgentConnection } from './agent-connection';
 /** What a socket carries through its procedures; make one with `createAgentContext` for each. */
 export interface AgentContext {
   readonly connection: AgentConnection;
-  readonly session: { opened: boolean };
+  readonly session: { opened: boolean; subscriptions: number };
 }
 
 export function createAgentContext(connection: AgentConnection): AgentContext {
-  return { connection, session: { opened: false } };
+  return { connection, session: { opened: false, subscriptions: 0 } };
 }
 
 const MESSAGE_LENGTH_MAX = 500;
+/** In the life of a socket. An agent has six at most, and ends none; each is work for the database. */
+const SUBSCRIPTIONS_MAX = 12;
 const OPEN_FIRST = 'Open a session first: sign the challenge and call "open".';
 
 /**
@@ -46,9 +48,13 @@ export const agentProcedure = procedureFor(({ session }) => session.opened);
 
 /** One middleware and not two: each costs a report as much as its samples do. */
 function procedureFor(isLetIn: (context: AgentContext) => boolean) {
-  return t.procedure.use(async ({ ctx, next }) => {
+  return t.procedure.use(async ({ ctx, type, next }) => {
     if (!isLetIn(ctx)) {
       throw new TRPCError({ code: 'FORBIDDEN', cause: new AppError('FORBIDDEN', OPEN_FIRST) });
+    }
+    if (type === 'subscription' && ++ctx.session.subscriptions > SUBSCRIPTIONS_MAX) {
+      const message = `A connection may subscribe ${SUBSCRIPTIONS_MAX} times; open another.`;
+      throw new TRPCError({ code: 'TOO_MANY_REQUESTS', cause: new AppError('BUSY', message) });
     }
     const result = await next();
     if (!result.ok) throw asTrpcError(result.error);

@@ -22,6 +22,7 @@ const AGENT_DEMANDS: Readonly<Record<string, 'stranger' | 'agent'>> = {
   enforcement: 'agent',
   enrol: 'stranger',
   open: 'stranger',
+  orders: 'agent',
   packTexts: 'agent',
   packs: 'agent',
   packsTaken: 'agent',
@@ -44,7 +45,7 @@ test.each([
   ['an agent with a session', true],
 ])('%s gets what the table says', async (_who, opened) => {
   for (const [path] of agentProcedures) {
-    const api = caller(agentRouter)({ connection, session: { opened } });
+    const api = caller(agentRouter)({ connection, session: { opened, subscriptions: 0 } });
     const outcome = await outcomeOf(async () => api[path]?.({ nonsense: true }));
     const isIn = opened || AGENT_DEMANDS[path] === 'stranger';
     expect([path, outcome]).toEqual([path, isIn ? 'let in' : 'FORBIDDEN']);

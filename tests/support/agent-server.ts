@@ -51,6 +51,8 @@ export class AgentServer {
   /** Of reports that were there already. */
   repeats = 0;
   sessions: SessionProof[] = [];
+  /** Paths of what agents subscribed to, in their order. */
+  readonly subscriptions: string[] = [];
   protocol = PROTOCOL;
   /** Nonces are drawn anew for each connection, unless a test wants to see them replayed. */
   drawNonce: () => Uint8Array = () => new Uint8Array(randomBytes(32));
@@ -122,7 +124,7 @@ export class AgentServer {
       wss: this.#sockets,
       router: agentRouter,
       createContext: ({ res }) => createAgentContext(this.#connection(res)),
-      experimental_encoder: wire,
+      experimental_encoder: { ...wire, decode: (frame) => this.#note(wire.decode(frame)) },
     });
     this.#http.listen(this.#port, '127.0.0.1');
     await once(this.#http, 'listening');
@@ -144,6 +146,13 @@ export class AgentServer {
   setDesired(state: DesiredState): void {
     this.#desired = state;
     for (const tell of this.#watchers) tell();
+  }
+
+  #note(received: unknown): unknown {
+    for (const call of [received].flat() as { method?: string; params: { path: string } }[]) {
+      if (call.method === 'subscription') this.subscriptions.push(call.params.path);
+    }
+    return received;
   }
 
   async *#tellZones(signal: AbortSignal): AsyncGenerator<ZoneOrders> {

@@ -56,11 +56,11 @@ describe('a session', () => {
   });
 
   test('with a newer server that no longer speaks our protocol says what to do', async () => {
-    rig.server.protocol = 9;
+    rig.server.protocol = 99;
     const uplink = rig.run();
     await rig.untilInTime('it is refused', () => uplink.status().state === 'refused');
     expect(uplink.status().reason).toBe(
-      `This server speaks protocol 9, the agent ${PROTOCOL}; update the agent.`,
+      `This server speaks protocol 99, the agent ${PROTOCOL}; update the agent.`,
     );
     await rig.stop(uplink);
   });
