@@ -2,6 +2,7 @@ import { GROUP } from '@/common/series/group-codec';
 import { SeriesGroup } from '@/common/series/series-group';
 import type { Sql } from '../db/database';
 import { joinBytes } from './joined-bytes';
+import { keyRanges } from './key-ranges';
 import { HOUR_MS } from './open-samples';
 import type { DamageReport } from './sealed-samples';
 
@@ -39,9 +40,8 @@ export async function readGroups(
   onDamage: DamageReport,
 ): Promise<GroupHour[]> {
   const { rows } = await sql.query<GroupRow>(
-    `SELECT "group", hour, data FROM "SampleGroup"
-     WHERE "group" = ANY($1::int[]) AND hour >= $2 AND hour < $3`,
-    [groups, first, end],
+    `SELECT "group", hour, data FROM ${keyRanges('SampleGroup', 'group', 'hour')}`,
+    [groups, first, end - 1],
   );
   return rows.map(({ group, hour, data }) => {
     try {

@@ -14,6 +14,7 @@ import {
 } from '@/common/series/week-roll-ups';
 import type { Sql } from '../db/database';
 import { joinBytes } from './joined-bytes';
+import { keyRanges } from './key-ranges';
 import { readLastLoneHours, readLoneHours } from './lone-hours';
 import { HOUR_MS } from './open-samples';
 import type { SeriesHours } from './sealed-cache';
@@ -133,7 +134,7 @@ async function readWeeks(
   const { rows } = await sql.query<JoinedWeeks>(
     `SELECT array_agg("seriesId") AS "seriesIds", array_agg(week) AS weeks,
        array_agg(octet_length(data)) AS lengths, string_agg(data, '') AS data
-     FROM "SampleWeek" WHERE "seriesId" = ANY($1::int[]) AND week >= $2 AND week <= $3`,
+     FROM ${keyRanges('SampleWeek', 'seriesId', 'week')}`,
     [seriesIds, weekOf(first), weekOf(end - 1)],
   );
   const [joined] = rows;

@@ -10,6 +10,7 @@ import {
 import { SampleRoom } from '@/common/series/sample-room';
 import { copyOfSamples, type Samples, tidySamples } from '@/common/series/samples';
 import type { Sql } from '../db/database';
+import { keyRanges } from './key-ranges';
 import { readLoneChunks } from './lone-chunks';
 import { HOUR_MS } from './open-samples';
 import type { SeriesHours } from './sealed-cache';
@@ -58,9 +59,8 @@ export async function readChunks(
   const chunks = await readLoneChunks(sql, hours);
   const places = placesByGroup(seriesIds);
   const { rows } = await sql.query<GroupRow>(
-    `SELECT "group", hour, data FROM "SampleGroup"
-     WHERE "group" = ANY($1::int[]) AND hour >= $2 AND hour < $3 ORDER BY "group", hour`,
-    [[...places.keys()], first, end],
+    `SELECT "group", hour, data FROM ${keyRanges('SampleGroup', 'group', 'hour')} ORDER BY "group", hour`,
+    [[...places.keys()], first, end - 1],
   );
   for (const row of rows) takeApart(row, places.get(row.group) ?? [], { chunks, onDamage });
   return chunks;
