@@ -233,7 +233,7 @@ export class JournaledSampleStore implements SampleStore {
       await this.#journal.adopt();
       // Rows applied from here on may be in the snapshot too; replaying them over it is harmless.
       const ids = this.#journal.appliedIds();
-      await this.#journal.replace(ids, await packOpen(this.#open));
+      await this.#journal.replace(ids, packOpen(this.#open));
     });
   }
 

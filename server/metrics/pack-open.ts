@@ -12,9 +12,8 @@ const ROW_BYTES = 500_000;
 const SAMPLES_AT_ONCE = 4_000;
 const CHUNK_SAMPLES = 100;
 
-/** All open samples, compressed, as the rows of a snapshot. */
-export async function packOpen(open: OpenSamples): Promise<Uint8Array[]> {
-  const rows: Uint8Array[] = [];
+/** All open samples, compressed, as the rows of a snapshot; each is packed when it is asked for. */
+export async function* packOpen(open: OpenSamples): AsyncGenerator<Uint8Array> {
   const records: Uint8Array[] = [];
   let sizeBytes = 0;
   let packed = 0;
@@ -23,7 +22,7 @@ export async function packOpen(open: OpenSamples): Promise<Uint8Array[]> {
     records.push(record);
     sizeBytes += record.length;
     if (sizeBytes >= ROW_BYTES) {
-      rows.push(packRow(SNAPSHOT, records.splice(0)));
+      yield packRow(SNAPSHOT, records.splice(0));
       sizeBytes = 0;
     }
     packed += CHUNK_SAMPLES + chunk.count;
@@ -31,5 +30,5 @@ export async function packOpen(open: OpenSamples): Promise<Uint8Array[]> {
     packed = 0;
     await breathe();
   }
-  return records.length === 0 ? rows : [...rows, packRow(SNAPSHOT, records)];
+  if (records.length > 0) yield packRow(SNAPSHOT, records);
 }

@@ -17,6 +17,8 @@ const COMMIT_MS_MAX = 90_000;
 export const ROW_TOPIC = 'journal-row';
 export const REPLACED_TOPIC = 'journal-replaced';
 
+type SnapshotRows = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
 interface JournalRow {
   readonly id: number;
   readonly sizeBytes: number;
@@ -169,15 +171,20 @@ export class SampleJournal {
   /**
    * The snapshot comes, then the rows that it stands for go. Other servers see both at one moment. The
    * embedded database has none, but one connection, for which reports wait: there the snapshot comes row by
-   * row. One that was cut off is read beside what it should have replaced.
+   * row, and is never in memory as a whole. One that was cut off is read beside what it should have replaced.
    */
-  async replace(ids: readonly number[], snapshot: readonly Uint8Array[]): Promise<void> {
+  async replace(ids: readonly number[], snapshot: SnapshotRows): Promise<void> {
     const { database, claim } = this.#deps;
     const isAlone = !database.channel.isShared;
-    let added = isAlone ? await insertSnapshot(database, snapshot) : [];
-    await database.transaction(async (sql) => {
+    const packed: Uint8Array[] = [];
+    for await (const data of snapshot) {
+      // Held at once: were the rest to fail, `adopt` would read it over what came later.
+      if (isAlone) this.#hold(await insertRow(database, data), data.length);
+      else packed.push(data);
+    }
+    const added = await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
-      if (!isAlone) added = await insertSnapshot(sql, snapshot);
+      const inserted = await insertSnapshot(sql, packed);
       const { rows } = await sql.query<{ id: bigint }>(
         'DELETE FROM "SampleJournal" WHERE id = ANY($1::int8[]) RETURNING id',
         [ids],
@@ -185,9 +192,10 @@ export class SampleJournal {
       const removed = rows.map(({ id }) => Number(id));
       const news = replacementText(
         removed,
-        added.map(({ id }) => id),
+        inserted.map(({ id }) => id),
       );
       await database.channel.tellWithin(sql, REPLACED_TOPIC, news);
+      return inserted;
     });
     for (const id of ids) this.#drop(id);
     for (const { id, sizeBytes } of added) this.#hold(id, sizeBytes);

@@ -110,3 +110,18 @@ async function expectWhole({ clock, acknowledged, inDoubt }: Life, when: string)
   expect(plain(sealed), when).toEqual(found);
   expect(await storedHours(database), when).toEqual(naiveHours(sealed));
 }
+
+test('a snapshot that replaced nothing does not bring back what was corrected since', async () => {
+  let failure: Error | undefined;
+  const transaction: Database['transaction'] = (work) =>
+    failure === undefined ? database.transaction(work) : Promise.reject(failure);
+  const store = await openStore({ ...database, transaction });
+  await ingest(store, database, frame(0, 1));
+  failure = new Error('the disk is full');
+  await expect(store.checkpoint()).rejects.toThrow(failure);
+  failure = undefined;
+  await ingest(store, database, frame(0, 2));
+  await store.checkpoint();
+  const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
+  expect(ids.map((id) => found.get(id)?.values[0])).toEqual([2, 2.1]);
+});
