@@ -1,5 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
+import type { Cancel } from '@/common/clock';
 import type { Log } from '@/common/log';
 import { createCourier } from '@/common/node/delivery/courier';
 import { createLogOutput, type LogConsole, type LogOutput } from '@/common/node/log-output';
@@ -15,6 +17,7 @@ import type { AgentConfig } from './config/config';
 import type { SettingInForce } from './config/settings-in-force';
 import { machineIds } from './enrol/machine-ids';
 import { environmentVariables } from './env';
+import { trimHeap } from './heap-trimmer';
 import { createLocalApi } from './local-api/create-local-api';
 import type { LocalApi } from './local-api/local-api';
 import { type LocalServer, openLocalServer } from './local-api/local-server';
@@ -126,12 +129,24 @@ async function live(
   const bot = await startSlackBot(config, log, api);
   const port = await startHttpPort(config, log, api);
   process.on('SIGHUP', () => void packs.reload());
+  const stopTrimming = startTrimming();
   const why = await stopAsked.asked;
+  stopTrimming();
   packs.stop();
   peers.stop();
   bot?.stop();
   port?.close();
   await Promise.race([agent.stop(why).then(() => store?.stop()), timePassed(STOP_MS_MAX)]);
+}
+
+/** Without `--expose-gc` of `v8-flags.json` it does nothing. */
+function startTrimming(): Cancel {
+  return trimHeap({
+    clock: systemClock,
+    heapBytes: () => getHeapStatistics().total_heap_size,
+    cpuMs: processMeter().cpuMs,
+    collect: () => globalThis.gc?.(),
+  });
 }
 
 /** Loaded only where somebody wants it. */

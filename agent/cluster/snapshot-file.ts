@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { open, rename } from 'node:fs/promises';
+import { open, rename, writeFile } from 'node:fs/promises';
 import { z } from 'zod';
 import { MEMBER_STATES, memberCard, memberChange, zoneName } from '@/common/domain/member';
 import { moment } from '@/common/domain/moment';
@@ -12,6 +12,8 @@ import { newsBytes, readNews } from '../gossip/codec/news-codec';
 import { unlessMalformed } from '../gossip/codec/packet-codec';
 import type { GossipStore, RememberedMember, Snapshot } from '../gossip/gossip-deps';
 import type { News } from '../gossip/message';
+
+const ITEMS_AT_ONCE = 32;
 
 const file = z.object({
   version: z.literal(1),
@@ -82,16 +84,16 @@ export class SnapshotFile implements GossipStore {
   async #writeAll(): Promise<void> {
     for (let next = this.#newest; next !== undefined; next = this.#newest) {
       this.#newest = undefined;
-      await this.#write(this.#text(next)).catch((error) => this.#warn(error));
+      await this.#write(this.#pieces(next)).catch((error) => this.#warn(error));
     }
     this.#writing = undefined;
   }
 
-  async #write(text: string): Promise<void> {
+  async #write(pieces: Iterable<string>): Promise<void> {
     const { path } = this.#deps;
     const handle = await open(`${path}.new`, 'w', 0o600);
     try {
-      await handle.writeFile(text);
+      await writeFile(handle, pieces);
       await handle.sync();
     } finally {
       await handle.close();
@@ -105,9 +107,14 @@ export class SnapshotFile implements GossipStore {
     log.warn('the list of members is not stored', { path, reason: messageOf(error) });
   }
 
-  #text({ incarnation, members, history }: Snapshot): string {
-    const { zone } = this.#deps;
-    return `${JSON.stringify({ version: 1, zone, incarnation, members: members.map(stored), history })}\n`;
+  /** Not one text: with a full history that and its copies are megabytes, every half minute of a storm. */
+  *#pieces({ incarnation, members, history }: Snapshot): Generator<string> {
+    const zone = JSON.stringify(this.#deps.zone);
+    yield `{"version":1,"zone":${zone},"incarnation":${incarnation},"members":[`;
+    yield* piecesOf(members, stored);
+    yield '],"history":[';
+    yield* piecesOf(history, (change) => change);
+    yield ']}\n';
   }
 
   #membersOf(entries: readonly unknown[]): RememberedMember[] {
@@ -115,6 +122,14 @@ export class SnapshotFile implements GossipStore {
     const damaged = entries.length - members.length;
     if (damaged > 0) this.#deps.log.warn('kept members are unusable', { members: damaged });
     return members;
+  }
+}
+
+/** The items of a list in JSON, without its brackets. */
+function* piecesOf<Item>(items: readonly Item[], asStored: (item: Item) => unknown) {
+  for (let first = 0; first < items.length; first += ITEMS_AT_ONCE) {
+    const text = JSON.stringify(items.slice(first, first + ITEMS_AT_ONCE).map(asStored));
+    yield `${first === 0 ? '' : ','}${text.slice(1, -1)}`;
   }
 }
 

@@ -8,7 +8,7 @@ const ACCUSATIONS_MAX = 8;
 
 /** What happened to the members, oldest first; goes on from the last run. */
 export class History {
-  #changes: MemberChange[];
+  readonly #changes: MemberChange[];
   readonly #listeners = new Set<(change: MemberChange) => void>();
   readonly #wallMs: () => number;
 
@@ -38,7 +38,7 @@ export class History {
       accusations: accusations.slice(0, ACCUSATIONS_MAX).map(({ accusation }) => accusation),
     };
     this.#changes.push(line);
-    if (this.#changes.length > 2 * CHANGES_MAX) this.#changes = this.#changes.slice(-CHANGES_MAX);
+    if (this.#changes.length > CHANGES_MAX) this.#changes.shift();
     for (const listener of this.#listeners) listener(line);
   }
 

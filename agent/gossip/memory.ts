@@ -94,7 +94,7 @@ export class Memory {
     store.save({
       incarnation: own.card.incarnation,
       members,
-      history: history.changes,
+      history: [...history.changes],
     });
   }
 

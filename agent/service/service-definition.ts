@@ -49,5 +49,5 @@ export function serviceDefinition(start: ProgramStart, places: ServicePlaces): S
 }
 
 const OPTIONS_OF_EXECUTABLE = v8Flags
-  .filter((flag) => /^--max-(?:old|semi)-space-size=/.test(flag))
+  .filter((flag) => /^--(?:max-(?:old|semi)-space-size=|expose-gc$)/.test(flag))
   .join(' ');

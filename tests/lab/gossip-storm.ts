@@ -4,7 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberState } from '@/common/domain/member';
 import type { Random } from '@/common/random';
 import { runSeconds } from '../bench/process-meter';
-import { atMost, between, type Finding, type GoalOptions, none, noted, within } from './goal';
+import {
+  atMost,
+  between,
+  distribution,
+  type Finding,
+  type GoalOptions,
+  none,
+  noted,
+  within,
+} from './goal';
 import { type GossipHost, GossipHosts } from './support/gossip-hosts';
 
 const PROGRAM = join(import.meta.dirname, '../../dist/agent/opsbro.mjs');
@@ -49,13 +58,19 @@ export async function runGossipStorm(options: GossipStormOptions): Promise<Findi
   const calmMs = performance.now();
   const restedMs = await storm.rest();
   const again = restedMs === undefined ? Number.POSITIVE_INFINITY : restedMs - calmMs;
+  const grownAtOnceMb = storm.memoryGrowthMb();
+  // As long a rest as before the storm, or garbage that was not collected yet would count as growth.
+  await sleep(SETTLED_MS + IDLE_MS);
+  const grownMb = storm.memoryGrowthMb();
   return [
     noted('agents; until all knew each other', `${agents}; ${Math.round(metMs / 1_000)} s`),
     noted('kills; stops', `${storm.kills}; ${storm.stops}`),
     within('all see the same again after the last fault', again, REST_MS),
     none('agents that ended by themselves', storm.endedCount),
     atMost('processor that an agent took at rest, of one core', storm.idlePercent, 1, '%'),
-    atMost('memory that an agent took more, the most of all', storm.memoryGrowthMb(), 5, 'MB'),
+    noted('memory that agents had more as soon as all agreed', distribution(grownAtOnceMb, 'MB')),
+    noted('the same at rest', distribution(grownMb, 'MB')),
+    atMost('memory that an agent had more at rest, the most', Math.max(0, ...grownMb), 5, 'MB'),
   ];
 }
 
@@ -132,12 +147,12 @@ class Storm {
     return this.#lab.hosts.filter(({ hasEnded }) => hasEnded).length;
   }
 
-  memoryGrowthMb(): number {
-    const grown = this.#lab.hosts.flatMap(({ pid }) => {
+  /** Of each agent that was never killed. */
+  memoryGrowthMb(): number[] {
+    return this.#lab.hosts.flatMap(({ pid }) => {
       const before = pid === undefined ? undefined : this.#memoryBefore.get(pid);
       return pid === undefined || before === undefined ? [] : [memoryMb(pid) - before];
     });
-    return Math.max(0, ...grown);
   }
 
   async #start(host: GossipHost): Promise<void> {

@@ -29,17 +29,18 @@ export function idOf(bytes: Uint8Array): string | undefined {
   return lettersOf(bytes);
 }
 
+/** Not letter by letter with `+`: V8 would keep each step, 500 bytes for as long as the id is kept. */
 function lettersOf(bytes: Uint8Array): string {
-  let letters = '';
+  const letters: number[] = [];
   let bits = 0;
   let bitCount = 0;
   for (const byte of bytes) {
     bits = ((bits << 8) | byte) & 0xfff;
     for (bitCount += 8; bitCount >= 5 && letters.length < ID_LENGTH; bitCount -= 5) {
-      letters += ALPHABET.charAt((bits >>> (bitCount - 5)) & 31);
+      letters.push(ALPHABET.charCodeAt((bits >>> (bitCount - 5)) & 31));
     }
   }
-  return letters;
+  return String.fromCharCode(...letters);
 }
 
 /** How a member's seal names it: the first 8 bytes of its id, hexadecimal. */

@@ -109,3 +109,9 @@ test('a disk that takes nothing costs a warning and nothing else', async () => {
   await saved(snapshot);
   expect(JSON.stringify(log.lines)).toContain('the list of members is not stored');
 });
+
+test.each([0, 32, 33, 1_000])('a history of %i changes comes back as it was', async (length) => {
+  const history = Array.from({ length }, (_, incarnation) => ({ ...change, incarnation }));
+  await saved({ ...snapshot, history });
+  expect(open().load()?.history).toEqual(history);
+});
