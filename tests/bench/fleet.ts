@@ -7,6 +7,9 @@
  * The same as `npm run bench -- fleet`. `--postgres` uses Debian's PostgreSQL instead of the embedded
  * database, `--profile` leaves a profile of the server's processor time in a folder. It ends with 1 when an
  * acknowledged sample is missing.
+ *
+ * The server holds the running hour in memory. With `--past` each machine begins with what it measured since
+ * that began: a run that starts at twenty to the hour sees the most that a server ever holds, and its sealing.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
@@ -20,7 +23,7 @@ import { startBenchPostgres } from './bench-postgres';
 import { type BenchServer, startBenchServer } from './bench-server';
 import { firstAccount } from './first-account';
 import { type FleetProcess, startFleet } from './fleet/fleet-process';
-import { SERIES_PER_AGENT } from './fleet/fleet-values';
+import { REPORT_EVERY_MS, SERIES_PER_AGENT } from './fleet/fleet-values';
 import { openPages } from './fleet/page-times';
 import { type ReadBack, readBack } from './fleet/read-back';
 import { percentile } from './percentile';
@@ -31,11 +34,14 @@ const { values } = parseArgs({
     agents: { type: 'string', default: '5000' },
     minutes: { type: 'string', default: '30' },
     postgres: { type: 'boolean', default: false },
+    past: { type: 'boolean', default: false },
     profile: { type: 'string' },
   },
 });
 
 const LOOK_EVERY_MS = 10_000;
+/** A longer run is summed up in parts, so that one that grows slower shows. */
+const SUMMARY_MINUTES = 30;
 const CONNECT_MS_MAX = 1_200_000;
 const MIB = 1024 * 1024;
 
@@ -43,7 +49,7 @@ async function main(): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-fleet-'));
   const postgres = values.postgres ? startBenchPostgres() : undefined;
   const url = postgres?.url('source');
-  const fleet = await startFleet(Number(values.agents));
+  const fleet = await startFleet(Number(values.agents), values.past);
   const directory = join(work, 'server');
   const server = await startBenchServer(directory, {
     environment: url === undefined ? {} : { DATABASE_URL: url },
@@ -96,8 +102,17 @@ async function run(server: BenchServer, fleet: FleetProcess, cookie: string): Pr
     await sleep(250);
   }
   say(`all connected after ${seconds(startedMs)} s`);
+  // The last to come send their past within an interval.
+  await sleep(2 * REPORT_EVERY_MS);
+  await fleet.look();
+  for (let left = Number(values.minutes); left > 0; left -= SUMMARY_MINUTES) {
+    await measure(server, fleet, cookie, Math.min(left, SUMMARY_MINUTES));
+  }
+}
+
+async function measure(server: BenchServer, fleet: FleetProcess, cookie: string, minutes: number) {
   const pages = openPages(server.url, cookie);
-  const tookMs = await watch(server, fleet);
+  const tookMs = await watch(server, fleet, minutes);
   const pageMs = await pages.stop();
   const at = (share: number) => Math.round(percentile(tookMs, share));
   const reports = `p50 ${at(0.5)}, p99 ${at(0.99)}, max ${at(1)} ms`;
@@ -106,10 +121,14 @@ async function run(server: BenchServer, fleet: FleetProcess, cookie: string): Pr
 }
 
 /** A line for each look: memory over time is what a leak shows in. @returns how long reports took */
-async function watch({ pid }: BenchServer, fleet: FleetProcess): Promise<number[]> {
+async function watch(
+  { pid }: BenchServer,
+  fleet: FleetProcess,
+  minutes: number,
+): Promise<number[]> {
   const all: number[] = [];
   const startedMs = performance.now();
-  const endMs = startedMs + Number(values.minutes) * 60_000;
+  const endMs = startedMs + minutes * 60_000;
   let cpuBefore = cpuSeconds(pid);
   while (performance.now() < endMs) {
     const fromMs = performance.now();

@@ -42,10 +42,15 @@ const ROOMY = [
   ...['--max-semi-space-size=64', '--no-allocation-site-pretenuring'],
 ];
 
-/** Starts simulated machines in a process of their own, so that their cost is not the server's. */
-export async function startFleet(agents: number): Promise<FleetProcess> {
+/**
+ * Starts simulated machines in a process of their own, so that their cost is not the server's.
+ * @param hasPast whether each begins with what it has measured since the hour began
+ */
+export async function startFleet(agents: number, hasPast = false): Promise<FleetProcess> {
   const program = fileURLToPath(new URL('./fleet-program.ts', import.meta.url));
-  const child = fork(program, [String(agents)], { execArgv: [...process.execArgv, ...ROOMY] });
+  const child = fork(program, [String(agents), String(hasPast)], {
+    execArgv: [...process.execArgv, ...ROOMY],
+  });
   child.once('exit', (code) => {
     if (code !== 0 && code !== null) throw new Error(`the fleet ended with code ${code}`);
   });

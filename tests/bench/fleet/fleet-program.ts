@@ -6,10 +6,11 @@ import { REPORT_EVERY_MS } from './fleet-values';
 import { SimulatedAgent } from './simulated-agent';
 import type { FleetServer } from './simulated-link';
 
-/** Simulated machines; the argument says how many. Each reports at a moment of its own within the interval. */
+/** Simulated machines; the arguments are those of `startFleet`. Each reports at a moment of its own within the interval. */
 let tookMs: number[] = [];
 let troubles: string[] = [];
 let isReporting = true;
+const hasPast = process.argv[3] === 'true';
 
 const agents = Array.from({ length: Number(process.argv[2]) }, (_, number) => {
   return new SimulatedAgent(number, (ms) => tookMs.push(ms));
@@ -27,10 +28,13 @@ function connect(server: FleetServer): void {
  * join more of them for good. One that was never connected has nothing to say yet.
  */
 async function keepReporting(agent: SimulatedAgent, firstMs: number): Promise<void> {
+  let isFirst = true;
   for (let dueMs = firstMs; ; dueMs += REPORT_EVERY_MS) {
     await sleep(Math.ceil(dueMs - performance.now()));
     if (!isReporting) return;
-    if (agent.isConnected || agent.acknowledgedMs.length > 0) agent.report();
+    if (isFirst && !agent.isConnected) continue;
+    agent.report(isFirst && hasPast);
+    isFirst = false;
   }
 }
 

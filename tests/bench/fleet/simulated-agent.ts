@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServerLink } from '@/agent/uplink/server-link';
 import { systemClock } from '@/common/node/system-clock';
-import type { Report } from '@/common/protocol/report';
+import { REPORT_LIMITS, type Report } from '@/common/protocol/report';
 import { packFrame } from '@/common/protocol/sample-frame';
-import { fleetValue, SERIES_PER_AGENT, seriesOf } from './fleet-values';
+import { HOUR_MS } from '@/common/series/roll-up';
+import { fleetValue, REPORT_EVERY_MS, SERIES_PER_AGENT, seriesOf } from './fleet-values';
 import { type FleetServer, SimulatedLink } from './simulated-link';
 
 const SLOTS = Array.from({ length: SERIES_PER_AGENT }, (_, slot) => slot);
@@ -62,11 +63,18 @@ export class SimulatedAgent {
     }
   }
 
-  /** Closes a report with a sample of every series. */
-  report(): void {
-    const atMs = Math.round(systemClock.wallMs());
-    const values = SLOTS.map((slot) => fleetValue(this.#number, slot, atMs));
-    this.#waiting.push(this.link.reportOf([packFrame(atMs, SLOTS, values)], atMs));
+  /** Closes a report with a sample of every series. @param withPast and with those since the hour began */
+  report(withPast: boolean): void {
+    const nowMs = Math.round(systemClock.wallMs());
+    const past = withPast ? Math.floor((nowMs % HOUR_MS) / REPORT_EVERY_MS) : 0;
+    const frames = Array.from({ length: past + 1 }, (_, place) => {
+      const atMs = nowMs - (past - place) * REPORT_EVERY_MS;
+      const values = SLOTS.map((slot) => fleetValue(this.#number, slot, atMs));
+      return packFrame(atMs, SLOTS, values);
+    });
+    while (frames.length > 0) {
+      this.#waiting.push(this.link.reportOf(frames.splice(0, REPORT_LIMITS.frames), nowMs));
+    }
     void this.#send();
   }
 
@@ -81,7 +89,7 @@ export class SimulatedAgent {
       if (answer.kind === 'refused') throw new Error(`a report was refused: ${answer.reason}`);
       if (answer.kind === 'taken') {
         this.#waiting.shift();
-        this.acknowledgedMs.push(next.atMs);
+        this.acknowledgedMs.push(...next.frames.map(({ atMs }) => atMs));
         this.#onAcknowledged(systemClock.wallMs() - next.atMs);
       } else await sleep(RETRY_MS);
     }

@@ -112,18 +112,15 @@ export async function run(
   readyUrl: string | undefined,
   words: readonly string[],
 ) {
+  if (readyUrl !== undefined && (await answers(readyUrl))) {
+    throw new Error(`Something answers at ${readyUrl} already: end the other benchmark first.`);
+  }
   mkdirSync(directory, { recursive: true });
   const child = spawn(program, words, { cwd: directory, stdio: 'ignore' });
   process.once('exit', () => child.kill('SIGKILL'));
   const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   const endMs = performance.now() + READY_MS_MAX;
-  while (
-    readyUrl !== undefined &&
-    !(await fetch(readyUrl).then(
-      ({ ok }) => ok,
-      () => false,
-    ))
-  ) {
+  while (readyUrl !== undefined && !(await answers(readyUrl))) {
     if (performance.now() > endMs || child.exitCode !== null) {
       child.kill('SIGKILL');
       throw new Error(`${program} did not start`);
@@ -135,6 +132,13 @@ export async function run(
     await gone;
   };
   return { pid: child.pid ?? 0, stop };
+}
+
+function answers(url: string): Promise<boolean> {
+  return fetch(url).then(
+    ({ ok }) => ok,
+    () => false,
+  );
 }
 
 /** Those that are installed; says of the others how to get them. */
