@@ -82,6 +82,7 @@ describe('on one machine, without a key', () => {
     expect(() => second.api.members()).toThrow('has left its cluster');
     expect(await second.api.joinMembers(first.api.cluster().address)).toMatchObject({
       joined: true,
+      reason: '',
     });
     await untilAllSee([first, second, third]);
   });

@@ -147,7 +147,8 @@ describe('reports', () => {
     await rig.untilInTime('it is there too', () => rig.server.samples.length === 3);
     expect(rig.clock.nowMs() - sinceMs).toBeLessThan(61_000);
     expect(rig.server.sessions.length).toBe(sessions);
-    expect(uplink.status().outbox).toMatchObject({ reports: 0, droppedSamples: 0 });
+    await rig.until('the agent has heard so', () => uplink.status().outbox.reports === 0);
+    expect(uplink.status().outbox.droppedSamples).toBe(0);
     await rig.stop(uplink);
   });
 
