@@ -151,11 +151,12 @@ const CHORES: readonly Chore[] = [
     of: 'pg_stat_get_live_tuples(oid) > 2 * reltuples + 200',
   },
   {
-    // What a large fleet leaves behind in an hour would hold everybody up for seconds.
+    // What a large fleet writes and leaves behind in an hour would hold everybody up for seconds.
     name: 'vacuum the journal',
     isDue: (elapsedMs) => elapsedMs >= MINUTE_MS,
     command: 'VACUUM (TRUNCATE false)',
-    of: `relname = 'SampleJournal' AND pg_stat_get_dead_tuples(reltoastrelid) > 10000`,
+    of: `relname = 'SampleJournal' AND
+      pg_stat_get_dead_tuples(reltoastrelid) + pg_stat_get_ins_since_vacuum(reltoastrelid) > 10000`,
   },
 ];
 

@@ -5,6 +5,7 @@ import type { Database, Sql } from '../db/database';
 import type { Claim } from '../jobs/claims';
 import { isAllOf, type Replacement, replacementText } from './journal-replacement';
 import { FRAMES, packRow, type RowVisitor, readRow, SNAPSHOT } from './journal-row';
+import { deletionSteps, type HeldRow, vacuumAsItChanges } from './journal-steps';
 import type { PreparedAppend } from './sample-store';
 
 /** Rows read at once at the start; a row is some hundred kilobytes at most. */
@@ -48,8 +49,8 @@ export interface SampleJournalDeps {
 export class SampleJournal {
   readonly #deps: SampleJournalDeps;
   readonly #rows = new WeakMap<PreparedAppend, JournalRow>();
-  /** Size by id, of the rows whose samples are in memory. */
-  readonly #applied = new Map<number, number>();
+  /** By id, the rows whose samples are in memory. */
+  readonly #applied = new Map<number, HeldRow>();
   /** Rows written here whose COMMIT was not answered yet, and since when. */
   readonly #underWay = new Map<number, number>();
   readonly #damaged = new Set<number>();
@@ -95,7 +96,7 @@ export class SampleJournal {
     row.waiting -= 1;
     if (row.waiting > 0) return;
     this.#underWay.delete(row.id);
-    this.#hold(row.id, row.sizeBytes);
+    this.#hold(row.id, { sizeBytes: row.sizeBytes, isSnapshot: false });
   }
 
   /** Reads every row, snapshots first: what else is there came after them. */
@@ -135,7 +136,9 @@ export class SampleJournal {
     for (const id of gone) this.#drop(id);
     const isCovered = replaced !== undefined && isAllOf(gone, replaced);
     if (gone.length > 0 && !isCovered) return 'outdated';
-    if (isCovered) for (const id of replaced.added) if (there.has(id)) this.#hold(id, 0);
+    for (const id of isCovered ? replaced.added : []) {
+      if (there.has(id)) this.#hold(id, { sizeBytes: 0, isSnapshot: true });
+    }
     this.#forgetLostCommits();
     const missing = [...there].filter((id) => !this.#isKnown(id));
     if (await this.#isAnySnapshot(missing)) return 'outdated';
@@ -168,37 +171,49 @@ export class SampleJournal {
     return [...this.#applied.keys()];
   }
 
-  /**
-   * The snapshot comes, then the rows that it stands for go. Other servers see both at one moment. The
-   * embedded database has none, but one connection, for which reports wait: there the snapshot comes row by
-   * row, and is never in memory as a whole. One that was cut off is read beside what it should have replaced.
-   */
-  async replace(ids: readonly number[], snapshot: SnapshotRows): Promise<void> {
+  /** The snapshot comes, then the rows that it stands for go. */
+  replace(ids: readonly number[], snapshot: SnapshotRows): Promise<void> {
+    const { isShared } = this.#deps.database.channel;
+    return isShared ? this.#replaceAtOnce(ids, snapshot) : this.#replaceInSteps(ids, snapshot);
+  }
+
+  /** Other servers see both at one moment. */
+  async #replaceAtOnce(ids: readonly number[], snapshot: SnapshotRows): Promise<void> {
     const { database, claim } = this.#deps;
-    const isAlone = !database.channel.isShared;
     const packed: Uint8Array[] = [];
-    for await (const data of snapshot) {
-      // Held at once: were the rest to fail, `adopt` would read it over what came later.
-      if (isAlone) this.#hold(await insertRow(database, data), data.length);
-      else packed.push(data);
-    }
+    for await (const data of snapshot) packed.push(data);
     const added = await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
-      const inserted = await insertSnapshot(sql, packed);
-      const { rows } = await sql.query<{ id: bigint }>(
-        'DELETE FROM "SampleJournal" WHERE id = ANY($1::int8[]) RETURNING id',
-        [ids],
-      );
-      const removed = rows.map(({ id }) => Number(id));
-      const news = replacementText(
-        removed,
-        inserted.map(({ id }) => id),
-      );
+      const inserted = new Map<number, Uint8Array>();
+      for (const data of packed) inserted.set(await insertRow(sql, data), data);
+      const news = replacementText(await deleteRows(sql, ids), [...inserted.keys()]);
       await database.channel.tellWithin(sql, REPLACED_TOPIC, news);
       return inserted;
     });
     for (const id of ids) this.#drop(id);
-    for (const { id, sizeBytes } of added) this.#hold(id, sizeBytes);
+    for (const [id, data] of added) this.#hold(id, heldOf(data));
+  }
+
+  /**
+   * The embedded database has one connection, for which reports wait, and a large fleet a journal of 200 MB.
+   * Whatever a crash leaves is read beside the rest. Each row is held at once: were the next to fail, `adopt`
+   * would read it over what came later.
+   */
+  async #replaceInSteps(ids: readonly number[], snapshot: SnapshotRows): Promise<void> {
+    const { database, claim } = this.#deps;
+    const changed = vacuumAsItChanges(database);
+    for await (const data of snapshot) {
+      this.#hold(await insertRow(database, data), heldOf(data));
+      await changed(data.length);
+    }
+    for (const step of deletionSteps(ids, this.#applied)) {
+      await database.transaction(async (sql) => {
+        await claim.assertHeld(sql);
+        await deleteRows(sql, step.ids);
+      });
+      for (const id of step.ids) this.#drop(id);
+      await changed(step.sizeBytes);
+    }
   }
 
   async #idsThere(): Promise<ReadonlySet<number>> {
@@ -236,7 +251,7 @@ export class SampleJournal {
     if (this.#applied.has(id)) return;
     try {
       readRow(data, this.#deps.visitor);
-      this.#hold(id, data.length);
+      this.#hold(id, heldOf(data));
     } catch (error) {
       this.#damaged.add(id);
       this.#deps.log.error('journal row damaged and left where it is', {
@@ -259,14 +274,14 @@ export class SampleJournal {
   }
 
   #drop(id: number): void {
-    this.#sizeBytes -= this.#applied.get(id) ?? 0;
+    this.#sizeBytes -= this.#applied.get(id)?.sizeBytes ?? 0;
     this.#applied.delete(id);
   }
 
-  #hold(id: number, sizeBytes: number): void {
+  #hold(id: number, row: HeldRow): void {
     if (this.#applied.has(id)) return;
-    this.#applied.set(id, sizeBytes);
-    this.#sizeBytes += sizeBytes;
+    this.#applied.set(id, row);
+    this.#sizeBytes += row.sizeBytes;
   }
 }
 
@@ -275,12 +290,17 @@ interface Row {
   readonly data: Uint8Array;
 }
 
-async function insertSnapshot(sql: Sql, snapshot: readonly Uint8Array[]) {
-  const added: { readonly id: number; readonly sizeBytes: number }[] = [];
-  for (const data of snapshot) {
-    added.push({ id: await insertRow(sql, data), sizeBytes: data.length });
-  }
-  return added;
+function heldOf(data: Uint8Array): HeldRow {
+  return { sizeBytes: data.length, isSnapshot: data[1] === SNAPSHOT };
+}
+
+/** @returns those that were there */
+async function deleteRows(sql: Sql, ids: readonly number[]): Promise<number[]> {
+  const { rows } = await sql.query<{ id: bigint }>(
+    'DELETE FROM "SampleJournal" WHERE id = ANY($1::int8[]) RETURNING id',
+    [ids],
+  );
+  return rows.map(({ id }) => Number(id));
 }
 
 async function insertRow(sql: Sql, data: Uint8Array): Promise<number> {

@@ -114,14 +114,17 @@ describe.skipIf(onPostgres)('maintenance', () => {
     expect(statements()).toContain('VACUUM (ANALYZE) "TimelineEntry"');
   });
 
-  test('analyzes a table that grew, once, and vacuums a journal that was replaced', async () => {
+  test('analyzes a table that grew, once, and vacuums a journal that grew or was replaced', async () => {
     const counted = async (work: Promise<unknown>) => {
       await work;
       await database.query('SELECT pg_stat_force_next_flush()');
       await pass(MINUTE_MS);
       return statements();
     };
-    expect(await counted(write(2_100))).toEqual(['ANALYZE "SampleJournal"']);
+    expect(await counted(write(2_100))).toEqual([
+      'ANALYZE "SampleJournal"',
+      'VACUUM (TRUNCATE false) "SampleJournal"',
+    ]);
     expect(await counted(write(10))).toEqual([]);
     expect(await counted(database.query('DELETE FROM "SampleJournal"'))).toEqual([
       'VACUUM (TRUNCATE false) "SampleJournal"',

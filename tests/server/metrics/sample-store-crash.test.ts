@@ -125,3 +125,24 @@ test('a snapshot that replaced nothing does not bring back what was corrected si
   const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
   expect(ids.map((id) => found.get(id)?.values[0])).toEqual([2, 2.1]);
 });
+
+test('a long journal that was deleted in part brings back nothing that was corrected', async () => {
+  const CORRECTIONS = 150;
+  for (let steps = 1, isDone = false; !isDone; steps++) {
+    await clearSamples(database);
+    const store = await openStore(database);
+    for (let value = 1; value <= CORRECTIONS; value++) {
+      await ingest(store, database, frame(0, value));
+      if (value === 1) await store.checkpoint();
+    }
+    const opening = mortalDatabase(database, Number.POSITIVE_INFINITY, 'after');
+    await openStore(opening);
+    const mortal = await openStore(mortalDatabase(database, opening.steps() + steps + 1, 'before'));
+    isDone = await mortal.checkpoint().then(
+      () => true,
+      (error) => (error instanceof Death ? false : Promise.reject(error)),
+    );
+    const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
+    expect(found.get(ids[0] ?? 0)?.values[0], `dead after ${steps} steps`).toBe(CORRECTIONS);
+  }
+});
