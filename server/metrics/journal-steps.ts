@@ -1,9 +1,14 @@
 import type { Sql } from '../db/database';
+import { SNAPSHOT } from './journal-row';
 
 /** A row of the journal whose samples are in memory. */
 export interface HeldRow {
   readonly sizeBytes: number;
   readonly isSnapshot: boolean;
+}
+
+export function heldOf(data: Uint8Array): HeldRow {
+  return { sizeBytes: data.length, isSnapshot: data[1] === SNAPSHOT };
 }
 
 interface DeletionStep {

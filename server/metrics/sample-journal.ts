@@ -5,7 +5,8 @@ import type { Database, Sql } from '../db/database';
 import type { Claim } from '../jobs/claims';
 import { isAllOf, type Replacement, replacementText } from './journal-replacement';
 import { FRAMES, packRow, type RowVisitor, readRow, SNAPSHOT } from './journal-row';
-import { deletionSteps, type HeldRow, vacuumAsItChanges } from './journal-steps';
+import { deletionSteps, type HeldRow, heldOf, vacuumAsItChanges } from './journal-steps';
+import { deleteRows, idsThere, insertRow, isAnySnapshot, type Row } from './journal-table';
 import type { PreparedAppend } from './sample-store';
 
 /** Rows read at once at the start; a row is some hundred kilobytes at most. */
@@ -131,7 +132,7 @@ export class SampleJournal {
    */
   async follow(replaced: Replacement | undefined): Promise<'same' | 'outdated'> {
     const before = [...this.#applied.keys()];
-    const there = await this.#idsThere();
+    const there = await idsThere(this.#deps.database);
     const gone = before.filter((id) => !there.has(id));
     for (const id of gone) this.#drop(id);
     const isCovered = replaced !== undefined && isAllOf(gone, replaced);
@@ -141,7 +142,7 @@ export class SampleJournal {
     }
     this.#forgetLostCommits();
     const missing = [...there].filter((id) => !this.#isKnown(id));
-    if (await this.#isAnySnapshot(missing)) return 'outdated';
+    if (await isAnySnapshot(this.#deps.database, missing)) return 'outdated';
     for (let start = 0; start < missing.length; start += ROWS_AT_ONCE) {
       await this.read(missing.slice(start, start + ROWS_AT_ONCE));
     }
@@ -216,22 +217,6 @@ export class SampleJournal {
     }
   }
 
-  async #idsThere(): Promise<ReadonlySet<number>> {
-    const { database } = this.#deps;
-    const { rows } = await database.query<{ id: bigint }>('SELECT id FROM "SampleJournal"');
-    return new Set(rows.map(({ id }) => Number(id)));
-  }
-
-  async #isAnySnapshot(ids: readonly number[]): Promise<boolean> {
-    if (ids.length === 0) return false;
-    const { rows } = await this.#deps.database.query(
-      `SELECT FROM "SampleJournal"
-       WHERE id = ANY($1::int8[]) AND get_byte(data, 1) = ${SNAPSHOT} LIMIT 1`,
-      [ids],
-    );
-    return rows.length > 0;
-  }
-
   async #readAll(kind: number): Promise<void> {
     for (let after = 0; ; ) {
       const { rows } = await this.#deps.database.query<Row>(
@@ -283,30 +268,4 @@ export class SampleJournal {
     this.#applied.set(id, row);
     this.#sizeBytes += row.sizeBytes;
   }
-}
-
-interface Row {
-  readonly id: bigint;
-  readonly data: Uint8Array;
-}
-
-function heldOf(data: Uint8Array): HeldRow {
-  return { sizeBytes: data.length, isSnapshot: data[1] === SNAPSHOT };
-}
-
-/** @returns those that were there */
-async function deleteRows(sql: Sql, ids: readonly number[]): Promise<number[]> {
-  const { rows } = await sql.query<{ id: bigint }>(
-    'DELETE FROM "SampleJournal" WHERE id = ANY($1::int8[]) RETURNING id',
-    [ids],
-  );
-  return rows.map(({ id }) => Number(id));
-}
-
-async function insertRow(sql: Sql, data: Uint8Array): Promise<number> {
-  const { rows } = await sql.query<{ id: bigint }>(
-    'INSERT INTO "SampleJournal" (data) VALUES ($1) RETURNING id',
-    [data],
-  );
-  return Number(rows[0]?.id);
 }

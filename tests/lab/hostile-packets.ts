@@ -170,11 +170,13 @@ async function restedStatus(victim: ChildProcess, rssBytesBefore: number): Promi
 }
 
 async function answerOf<Answer>(program: ChildProcess): Promise<Answer> {
-  const ended = once(program, 'exit').then(() => {
+  const answered = new AbortController();
+  const ended = once(program, 'exit', { signal: answered.signal }).then(() => {
     throw new Error('a program of the lab ended by itself');
   });
   ended.catch(() => undefined);
   const [answer] = (await Promise.race([once(program, 'message'), ended])) as [Answer];
+  answered.abort();
   return answer;
 }
 
