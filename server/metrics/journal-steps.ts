@@ -1,4 +1,6 @@
-import type { Sql } from '../db/database';
+import { messageOf } from '@/common/errors';
+import type { Log } from '@/common/log';
+import type { Database } from '../db/database';
 import { SNAPSHOT } from './journal-row';
 
 /** A row of the journal whose samples are in memory. */
@@ -44,13 +46,21 @@ export function deletionSteps(
   return steps;
 }
 
-/** @returns is told how many bytes were written or deleted: one VACUUM after all of them would take seconds */
-export function vacuumAsItChanges(sql: Sql): (sizeBytes: number) => Promise<void> {
+/**
+ * One VACUUM after all changes would take seconds. It needs space itself, and a checkpoint goes on without it.
+ * @returns is told how many bytes were written or deleted
+ */
+export function vacuumAsItChanges(
+  database: Pick<Database, 'query' | 'health'>,
+  log: Log,
+): (sizeBytes: number) => Promise<void> {
   let changedBytes = 0;
   return async (sizeBytes) => {
     changedBytes += sizeBytes;
-    if (changedBytes < VACUUM_BYTES) return;
+    if (changedBytes < VACUUM_BYTES || database.health().full) return;
     changedBytes = 0;
-    await sql.query('VACUUM (TRUNCATE false) "SampleJournal"');
+    await database.query('VACUUM (TRUNCATE false) "SampleJournal"').catch((error: unknown) => {
+      log.warn('journal not vacuumed', { reason: messageOf(error) });
+    });
   };
 }

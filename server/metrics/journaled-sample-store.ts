@@ -125,7 +125,7 @@ export class JournaledSampleStore implements SampleStore {
   async open(): Promise<void> {
     this.#unfollowSeries = this.#index.follow();
     this.#follower.start();
-    await this.#exclusive(() => this.#journal.replay());
+    await this.#exclusive(() => this.#rebuild());
     await this.#expiry.open();
     // Another server may have replaced rows between two pages of what was just read.
     if (this.#database.channel.isShared) await this.#follower.check();
@@ -212,7 +212,7 @@ export class JournaledSampleStore implements SampleStore {
     this.#index.forget(nodeId);
   }
 
-  seal(): Promise<void> {
+  seal(signal?: AbortSignal): Promise<void> {
     return this.#exclusive(async () => {
       const isPressed = this.#open.capacityBytes > this.#openBytesMax;
       const hour = isPressed ? Number.POSITIVE_INFINITY : this.#dueHour();
@@ -222,18 +222,19 @@ export class JournaledSampleStore implements SampleStore {
         claim: this.#claim,
         counts: this.#sealed,
         onDamage: this.#onDamage,
+        signal,
       });
       if (chunks > 0) this.#follower.tellSealed(hour);
       await moveLoneHours(this.#database, this.#claim, this.#onDamage);
     });
   }
 
-  checkpoint(): Promise<void> {
+  checkpoint(signal?: AbortSignal): Promise<void> {
     return this.#exclusive(async () => {
       await this.#journal.adopt();
       // Rows applied from here on may be in the snapshot too; replaying them over it is harmless.
       const ids = this.#journal.appliedIds();
-      await this.#journal.replace(ids, packOpen(this.#open));
+      await this.#journal.replace(ids, packOpen(this.#open), signal);
     });
   }
 

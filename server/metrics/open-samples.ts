@@ -15,6 +15,9 @@ export const HOUR_MS = 3_600_000;
 /** One series in one hour takes no more than this: four samples a second, and one chunk at most. */
 export const HOUR_SAMPLES_MAX = 16_384;
 
+/** So many repeats leave room for four samples a second. */
+const REPEATS_MAX = HOUR_SAMPLES_MAX - 4 * 3_600;
+
 const PAGE_BITS = 10;
 const PAGE_MASK = 2 ** PAGE_BITS - 1;
 
@@ -22,6 +25,13 @@ interface Page {
   /** The newest hour of each series; almost every sample goes there. */
   readonly newest: (OpenChunk | undefined)[];
   used: number;
+}
+
+interface OpenSamplesOptions {
+  /** Told of each chunk of which samples are let go, before they are. */
+  readonly onRelease?: (chunk: OpenChunk) => void;
+  /** Of one series and hour, repeats included. */
+  readonly hourSamplesMax?: number;
 }
 
 /**
@@ -35,10 +45,11 @@ export class OpenSamples {
   #sampleCount = 0;
   readonly #room = new SampleRoom();
   readonly #onRelease: (chunk: OpenChunk) => void;
+  readonly #hourSamplesMax: number;
 
-  /** @param onRelease told of each chunk of which samples are let go, before they are */
-  constructor(onRelease: (chunk: OpenChunk) => void = () => undefined) {
-    this.#onRelease = onRelease;
+  constructor(options: OpenSamplesOptions = {}) {
+    this.#onRelease = options.onRelease ?? (() => undefined);
+    this.#hourSamplesMax = options.hourSamplesMax ?? HOUR_SAMPLES_MAX;
   }
 
   get seriesCount(): number {
@@ -71,12 +82,13 @@ export class OpenSamples {
     }
   }
 
-  /** Lets go of everything and holds what another one held. */
+  /** Lets go of everything and holds what another one held, as far as there is room without the repeats. */
   takeOver(other: OpenSamples): void {
     this.#pages = other.#pages;
     this.#pool = other.#pool;
     this.#seriesCount = other.#seriesCount;
     this.#sampleCount = other.#sampleCount;
+    for (const chunk of this.chunks()) if (chunk.count > REPEATS_MAX) this.#tidy(chunk);
   }
 
   /** Tidy samples of a series in [fromMs, toMs), copied. */
@@ -135,8 +147,18 @@ export class OpenSamples {
     if (chunk.count === 0) this.#link(chunk, chunk.earlier);
   }
 
+  #tidy(chunk: OpenChunk): void {
+    const { times, values } = this.borrow([chunk]);
+    if (times.length === chunk.count && chunk.count <= this.#hourSamplesMax) return;
+    this.#sampleCount -= chunk.count;
+    chunk.clear();
+    for (let index = 0; index < times.length; index++) {
+      this.#add(chunk, offsetOf(times[index] as number), values[index] as number);
+    }
+  }
+
   #add(chunk: OpenChunk, offsetMs: number, value: number): void {
-    if (chunk.count === HOUR_SAMPLES_MAX) return;
+    if (chunk.count === this.#hourSamplesMax) return;
     chunk.append(offsetMs, value);
     this.#sampleCount += 1;
   }

@@ -116,7 +116,12 @@ export class SampleJournal {
         'SELECT id, data FROM "SampleJournal" WHERE NOT (id = ANY($1::int8[])) ORDER BY id LIMIT $2',
         [known, ROWS_AT_ONCE],
       );
-      for (const { id, data } of rows) this.#read(Number(id), data);
+      for (const { id, data } of rows) {
+        const row = heldOf(data);
+        // Where no other server writes it was made of this memory, which may have been corrected since.
+        if (row.isSnapshot && !database.channel.isShared) this.#hold(Number(id), row);
+        else this.#read(Number(id), data);
+      }
       if (rows.length < ROWS_AT_ONCE) return;
     }
   }
@@ -173,16 +178,20 @@ export class SampleJournal {
   }
 
   /** The snapshot comes, then the rows that it stands for go. */
-  replace(ids: readonly number[], snapshot: SnapshotRows): Promise<void> {
-    const { isShared } = this.#deps.database.channel;
-    return isShared ? this.#replaceAtOnce(ids, snapshot) : this.#replaceInSteps(ids, snapshot);
+  replace(ids: readonly number[], snapshot: SnapshotRows, signal?: AbortSignal): Promise<void> {
+    return this.#deps.database.channel.isShared
+      ? this.#replaceAtOnce(ids, snapshot, signal)
+      : this.#replaceInSteps(ids, snapshot, signal);
   }
 
   /** Other servers see both at one moment. */
-  async #replaceAtOnce(ids: readonly number[], snapshot: SnapshotRows): Promise<void> {
+  async #replaceAtOnce(ids: readonly number[], snapshot: SnapshotRows, signal?: AbortSignal) {
     const { database, claim } = this.#deps;
     const packed: Uint8Array[] = [];
-    for await (const data of snapshot) packed.push(data);
+    for await (const data of snapshot) {
+      signal?.throwIfAborted();
+      packed.push(data);
+    }
     const added = await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
       const inserted = new Map<number, Uint8Array>();
@@ -197,17 +206,18 @@ export class SampleJournal {
 
   /**
    * The embedded database has one connection, for which reports wait, and a large fleet a journal of 200 MB.
-   * Whatever a crash leaves is read beside the rest. Each row is held at once: were the next to fail, `adopt`
-   * would read it over what came later.
+   * Whatever a crash leaves is read beside the rest.
    */
-  async #replaceInSteps(ids: readonly number[], snapshot: SnapshotRows): Promise<void> {
-    const { database, claim } = this.#deps;
-    const changed = vacuumAsItChanges(database);
+  async #replaceInSteps(ids: readonly number[], snapshot: SnapshotRows, signal?: AbortSignal) {
+    const { database, claim, log } = this.#deps;
+    const changed = vacuumAsItChanges(database, log);
     for await (const data of snapshot) {
+      signal?.throwIfAborted();
       this.#hold(await insertRow(database, data), heldOf(data));
       await changed(data.length);
     }
     for (const step of deletionSteps(ids, this.#applied)) {
+      signal?.throwIfAborted();
       await database.transaction(async (sql) => {
         await claim.assertHeld(sql);
         await deleteRows(sql, step.ids);

@@ -13,7 +13,9 @@ const SEALED_BYTES_MAX = 64_000_000;
 export class SampleMemory {
   readonly sealed = new SealedCache(SEALED_BYTES_MAX);
   /** What is let go of was sealed: the chunk that was read before lacks it. */
-  readonly open = new OpenSamples(({ hour, seriesId }) => this.sealed.forget(hour, seriesId));
+  readonly open = new OpenSamples({
+    onRelease: ({ hour, seriesId }) => this.sealed.forget(hour, seriesId),
+  });
   /** While they are made anew: what they will be. */
   #fresh: OpenSamples | undefined;
 
@@ -35,7 +37,8 @@ export class SampleMemory {
 
   /** @param read has everything read back that there is. */
   async renew(read: () => Promise<void>): Promise<void> {
-    const fresh = new OpenSamples();
+    // A checkpoint that was cut off leaves each sample twice: that must not crowd out the newest.
+    const fresh = new OpenSamples({ hourSamplesMax: Number.POSITIVE_INFINITY });
     this.#fresh = fresh;
     try {
       await read();

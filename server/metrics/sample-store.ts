@@ -175,12 +175,13 @@ export interface SampleStore {
 
   /**
    * Writes the samples of hours that are over as chunks and roll-ups; all, when memory is short.
-   * @throws {AppError} BUSY when another server holds the claim, as does `checkpoint`.
+   * @param signal ends it between two steps, with its reason; nothing is lost by that
+   * @throws {AppError} BUSY when another server holds the claim
    */
-  seal(): Promise<void>;
+  seal(signal?: AbortSignal): Promise<void>;
 
-  /** Replaces the journal by the open samples, compressed. */
-  checkpoint(): Promise<void>;
+  /** Replaces the journal by the open samples, compressed. Is ended and fails as `seal` does. */
+  checkpoint(signal?: AbortSignal): Promise<void>;
 
   /** Deletes what is older than its retention, and what nodes had that are gone, in bounded batches. */
   expire(): Promise<void>;

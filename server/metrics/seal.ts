@@ -20,6 +20,7 @@ export interface SealDeps {
   readonly counts: SealCounts;
   /** Told of sealed chunks that cannot be read and are replaced by what there is now. */
   readonly onDamage: DamageReport;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Since the start of the server. */
@@ -56,6 +57,7 @@ interface Written {
 export async function sealBefore(hour: number, deps: SealDeps): Promise<number> {
   const due = dueChunks(deps.open, hour);
   for (const [first, last] of stretches(due)) {
+    deps.signal?.throwIfAborted();
     await sealTogether(due.slice(first, last), deps);
   }
   return due.length;

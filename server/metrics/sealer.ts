@@ -30,7 +30,10 @@ const CLOCK_JUMP_MS = 600_000;
 const CLOCK_TRUSTED_AFTER_MS = 86_400_000;
 
 export interface Sealer {
-  /** Ends the rounds, waits for the one under way, and leaves a short journal for the next start. */
+  /**
+   * Ends the rounds, and the one under way at its next step. Shortens the journal for the next start, unless it is
+   * so long that this would take longer than a stop may.
+   */
   stop(): Promise<void>;
 }
 
@@ -41,7 +44,7 @@ export interface Sealer {
  */
 export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
   let cancel: Cancel = () => {};
-  let stopped = false;
+  const stopping = new AbortController();
   let round = Promise.resolve();
   let checkpointDueMs = clock.nowMs() + CHECKPOINT_MS;
   let snapshotBytes = 0;
@@ -57,11 +60,13 @@ export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
     log.warn('clock was set, nothing is deleted for a day', { jumpMs });
   }
 
-  async function attempt(what: 'seal' | 'checkpoint' | 'expire'): Promise<boolean> {
+  async function attempt(what: 'seal' | 'checkpoint' | 'expire', signal?: AbortSignal) {
+    if (signal?.aborted) return false;
     try {
-      await store[what]();
+      await store[what](signal);
       return true;
     } catch (error) {
+      if (signal?.aborted && error === signal.reason) return false;
       log.error(`${what} of samples failed`, { error: messageOf(error) });
       return false;
     }
@@ -73,20 +78,21 @@ export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
   }
 
   async function work(): Promise<void> {
-    await attempt('seal');
+    const { signal } = stopping;
+    await attempt('seal', signal);
     const nowMs = clock.nowMs();
     const grownBytes = store.stats().journalBytes - snapshotBytes;
     const isLong = grownBytes > Math.max(JOURNAL_BYTES_MAX, snapshotBytes);
-    if ((nowMs >= checkpointDueMs || isLong) && (await attempt('checkpoint'))) {
+    if ((nowMs >= checkpointDueMs || isLong) && (await attempt('checkpoint', signal))) {
       checkpointDueMs = nowMs + CHECKPOINT_MS;
       snapshotBytes = store.stats().journalBytes;
     }
     lookAtClock();
-    if (nowMs >= expireDueMs && (await attempt('expire'))) expireDueMs = nowMs + EXPIRE_MS;
+    if (nowMs >= expireDueMs && (await attempt('expire', signal))) expireDueMs = nowMs + EXPIRE_MS;
   }
 
   function arm(): void {
-    if (stopped) return;
+    if (stopping.signal.aborted) return;
     cancel = clock.after(ROUND_MS, () => {
       round = runRound();
     });
@@ -95,10 +101,11 @@ export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
   arm();
   return {
     async stop() {
-      stopped = true;
+      stopping.abort();
       cancel();
       await round;
-      if (claim.isHeld) await attempt('checkpoint');
+      const isShort = store.stats().journalBytes <= JOURNAL_BYTES_MAX;
+      if (claim.isHeld && isShort) await attempt('checkpoint');
     },
   };
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import type { Database } from '@/server/db/database';
 import { deletionSteps, vacuumAsItChanges } from '@/server/metrics/journal-steps';
-import { openTestDatabase } from '../../support/test-database';
+import { openTestDatabase, quietLog } from '../../support/test-database';
 
 const MB = 1_000_000;
 
@@ -17,14 +18,22 @@ test('snapshots go first, then the oldest frames, two megabytes at a time', () =
 test('the journal is vacuumed each time that much has changed, and a small one never', async () => {
   await using database = await openTestDatabase();
   let statements = 0;
-  const changed = vacuumAsItChanges({
-    query(text, values) {
-      statements += 1;
-      return database.query(text, values);
-    },
-  });
+  const query: Database['query'] = (text, values) => {
+    statements += 1;
+    return database.query(text, values);
+  };
+  const changed = vacuumAsItChanges({ ...database, query }, quietLog);
   await changed(15 * MB);
   expect(statements).toBe(0);
   for (let step = 0; step < 20; step++) await changed(MB);
   expect(statements).toBe(2);
+});
+
+test('a vacuum that fails is told, and ends no checkpoint', async () => {
+  await using database = await openTestDatabase();
+  const told: string[] = [];
+  const query = () => Promise.reject(new Error('it took too long'));
+  const log = { ...quietLog, warn: (message: string) => told.push(message) };
+  await vacuumAsItChanges({ ...database, query }, log)(16 * MB);
+  expect(told).toEqual(['journal not vacuumed']);
 });

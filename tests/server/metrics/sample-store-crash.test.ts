@@ -146,3 +146,49 @@ test('a long journal that was deleted in part brings back nothing that was corre
     expect(found.get(ids[0] ?? 0)?.values[0], `dead after ${steps} steps`).toBe(CORRECTIONS);
   }
 });
+
+test('nor does a snapshot whose answer was lost', async () => {
+  let isDeaf = false;
+  const query: Database['query'] = async <Row>(...asked: Parameters<Database['query']>) => {
+    const answer = await database.query<Row>(...asked);
+    if (isDeaf && asked[0].startsWith('INSERT')) throw new Death();
+    return answer;
+  };
+  const store = await openStore({ ...database, query });
+  await ingest(store, database, frame(0, 1));
+  isDeaf = true;
+  await store.checkpoint().catch(() => undefined);
+  isDeaf = false;
+  await ingest(store, database, frame(0, 2));
+  await store.checkpoint();
+  const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
+  expect(ids.map((id) => found.get(id)?.values[0])).toEqual([2, 2.1]);
+});
+
+test('what checkpoints that were cut off leave twice takes no room from four samples a second', async () => {
+  const [id = 0] = ids;
+  const clock = new FakeClock(START_MS + HOUR_MS);
+  const frames = Array.from({ length: 14_400 }, (_, at) =>
+    frameOf(START_MS + at * 250, { [id]: at }),
+  );
+  const transaction = () => Promise.reject(new Death());
+  const dying = await openStore({ ...database, transaction }, { clock });
+  await ingest(dying, database, ...frames.slice(0, 9_000));
+  for (let tries = 0; tries < 2; tries++) await expect(dying.checkpoint()).rejects.toThrow(Death);
+  await ingest(dying, database, ...frames.slice(9_000, 10_000));
+  const store = await openStore(database, { clock });
+  await ingest(store, database, ...frames.slice(10_000));
+  const found = await store.samples([id], START_MS, START_MS + HOUR_MS);
+  expect(found.get(id)?.values).toEqual(Float64Array.from(frames.keys()));
+});
+
+test('a seal and a checkpoint that are ended lose nothing', async () => {
+  const clock = new FakeClock(START_MS + 2 * HOUR_MS);
+  const store = await openStore(database, { clock });
+  await ingest(store, database, frame(0, 1));
+  const signal = AbortSignal.abort(new Death());
+  await expect(store.seal(signal)).rejects.toThrow(Death);
+  await expect(store.checkpoint(signal)).rejects.toThrow(Death);
+  const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
+  expect(ids.map((id) => found.get(id)?.values[0])).toEqual([1, 1.1]);
+});

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import type { Log } from '@/common/log';
 import { startSealer } from '@/server/metrics/sealer';
@@ -115,6 +116,19 @@ describe('the sealer', () => {
     expect(minutesOf('expire')).toEqual([1]);
     await clock.advance(2 * HOUR_MS);
     expect(minutesOf('expire')).toHaveLength(2);
+  });
+
+  test('a stop ends the work under way, and leaves a long journal as it is', async () => {
+    const { clock, store, log, claim, state, errors, minutesOf } = workplace();
+    const seal = async (signal?: AbortSignal) => {
+      await once(signal ?? new EventTarget(), 'abort');
+      signal?.throwIfAborted();
+    };
+    const sealer = startSealer({ store: { ...store, seal }, clock, log, claim });
+    state.journalBytes = 100_000_000;
+    await clock.advance(MINUTE_MS);
+    await sealer.stop();
+    expect([...minutesOf('checkpoint'), ...minutesOf('expire'), ...errors]).toEqual([]);
   });
 
   test('leaves a short journal and no timer when it stops', async () => {
