@@ -21,6 +21,8 @@ export interface PlotEvents {
 }
 
 const LINE_WIDTH = 1.5;
+/** More are hairlines: they hide less of one another, and without a graphics card take a third of the time. */
+const WIDE_LINES_MAX = 8;
 const AREA_OPACITY = 0.12;
 const AXIS_WIDTH = 62;
 
@@ -31,6 +33,8 @@ export function plotOptions(
   events: PlotEvents,
 ): Omit<uPlot.Options, 'width' | 'height'> {
   const { palette, unit, valueMax } = look;
+  const isCrowded = plot.lines.filter(isMeasured).length > WIDE_LINES_MAX;
+  const width = isCrowded ? 1 : LINE_WIDTH;
   return {
     ms: 1,
     legend: { show: false },
@@ -41,7 +45,10 @@ export function plotOptions(
       y: { range: (_, min, max) => axisRange(min, max, { unit, valueMax }) },
     },
     axes: axesOf(unit, palette),
-    series: [{}, ...plot.lines.map((line, index) => seriesOf(line, fillOf(plot, index), look))],
+    series: [
+      {},
+      ...plot.lines.map((line, at) => ({ width, ...seriesOf(line, fillOf(plot, at), look) })),
+    ],
     bands: plot.bands.filter(isBetweenLines).map(({ upper, lower, colour }) => ({
       series: [upper + 1, lower + 1],
       fill: tinted(palette.series[colour], AREA_OPACITY),
@@ -112,7 +119,7 @@ function seriesOf(line: PlotLine, fill: number | undefined, look: PlotLook): uPl
     auto: !line.offScale,
     spanGaps: false,
     points: {
-      show: line.style === 'line' || line.style === 'down',
+      show: isMeasured(line),
       size: 4,
       width: 0,
       fill: colour,
@@ -124,12 +131,16 @@ function seriesOf(line: PlotLine, fill: number | undefined, look: PlotLook): uPl
 }
 
 const STYLES: Readonly<Record<PlotLine['style'], (colour: string) => uPlot.Series>> = {
-  line: (colour) => ({ stroke: colour, width: LINE_WIDTH }),
-  down: (colour) => ({ stroke: colour, width: LINE_WIDTH, dash: [4, 2] }),
+  line: (colour) => ({ stroke: colour }),
+  down: (colour) => ({ stroke: colour, dash: [4, 2] }),
   edge: () => ({ width: 0 }),
   peak: (colour) => ({ stroke: tinted(colour, 0.6), width: 1, dash: [2, 3] }),
   reference: (colour) => ({ stroke: colour, width: 1, dash: [5, 4] }),
 };
+
+function isMeasured({ style }: PlotLine): boolean {
+  return style === 'line' || style === 'down';
+}
 
 function fillOf({ bands }: Plot, line: number): number | undefined {
   return bands.some(({ upper, lower }) => upper === line && lower === 'zero')
