@@ -1,6 +1,7 @@
 /**
  * What stores cost that are not flooded: 1,000 hosts with 100 series each, every ten seconds, and then nothing
- * at all. Ours hears from a thousand agents, its peers by remote write in requests of 5,000 samples; all at once.
+ * at all. One server of ours hears from a thousand agents; another one and its peers by remote write, in requests
+ * of 5,000 samples; all at once. The first has a thousand nodes to alert of in the end, the others are idle.
  *
  *     npm run bench -- steady [minutes of samples] [minutes of rest]
  */
@@ -9,11 +10,12 @@ import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type BenchServer, startBenchServer } from './bench-server';
+import { firstAccount, tokenOf } from './first-account';
 import { memoryBytes, runSeconds } from './process-meter';
 import { connectAgents } from './series/agent-flood';
 import { flood } from './series/flood';
 import { type Load, STEP_MS, writeRequests } from './series/load';
-import { installedStores, type RunningStore } from './series/stores';
+import { installedStores } from './series/stores';
 
 const MINUTE_MS = 60_000;
 const [minutes = 10, restMinutes = 60] = process.argv.slice(2).map(Number);
@@ -22,11 +24,14 @@ const SETTLE_MINUTES = 2;
 const FLEET = { hosts: [0, 1_000], series: 100 } as const;
 const rounds = ((SETTLE_MINUTES + minutes) * MINUTE_MS) / STEP_MS;
 
+type Written = Parameters<typeof flood>[0] & { stop(): Promise<void> };
+
 async function main(): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-steady-'));
   const server = await startBenchServer(join(work, 'opsbro'));
-  const peers = new Map<string, RunningStore>();
+  const peers = new Map<string, Written>();
   try {
+    peers.set('OpsBro, remote write', await startWritten(join(work, 'written')));
     for (const kind of installedStores()) {
       mkdirSync(join(work, kind.package));
       peers.set(kind.name, await kind.start(join(work, kind.package)));
@@ -38,12 +43,19 @@ async function main(): Promise<void> {
   }
 }
 
-async function compare(server: BenchServer, peers: ReadonlyMap<string, RunningStore>) {
+async function startWritten(directory: string): Promise<Written> {
+  const server = await startBenchServer(directory);
+  const token = await tokenOf(server, await firstAccount(server));
+  const writeUrl = `${server.url}/api/prometheus/api/v1/write`;
+  return { ...server, writeUrl, headers: { authorization: `Bearer ${token}` } };
+}
+
+async function compare(server: BenchServer, peers: ReadonlyMap<string, Written>) {
   const load: Load = { ...FLEET, rounds, fromMs: Date.now() };
   const lanes = writeRequests(load);
   const agents = await connectAgents(server, load);
   const reports = Array.from({ length: rounds }, () => agents).flat();
-  const stores = [['OpsBro', server] as const, ...peers];
+  const stores = [['OpsBro, its agents', server] as const, ...peers];
   await Promise.all([
     spread(reports, (agent) => agent.report([agent.frameAt(Date.now())])),
     ...[...peers.values()].flatMap((peer) =>
