@@ -1,6 +1,6 @@
 import { messageOf } from '@/common/errors';
 import type { Log } from '@/common/log';
-import type { Database } from '../db/database';
+import type { Sql } from '../db/database';
 import { SNAPSHOT } from './journal-row';
 
 /** A row of the journal whose samples are in memory. */
@@ -47,19 +47,16 @@ export function deletionSteps(
 }
 
 /**
- * One VACUUM after all changes would take seconds. It needs space itself, and a checkpoint goes on without it.
+ * One VACUUM after all changes would take seconds. When one fails the checkpoint goes on.
  * @returns is told how many bytes were written or deleted
  */
-export function vacuumAsItChanges(
-  database: Pick<Database, 'query' | 'health'>,
-  log: Log,
-): (sizeBytes: number) => Promise<void> {
+export function vacuumAsItChanges(sql: Sql, log: Log): (sizeBytes: number) => Promise<void> {
   let changedBytes = 0;
   return async (sizeBytes) => {
     changedBytes += sizeBytes;
-    if (changedBytes < VACUUM_BYTES || database.health().full) return;
+    if (changedBytes < VACUUM_BYTES) return;
     changedBytes = 0;
-    await database.query('VACUUM (TRUNCATE false) "SampleJournal"').catch((error: unknown) => {
+    await sql.query('VACUUM (TRUNCATE false) "SampleJournal"').catch((error: unknown) => {
       log.warn('journal not vacuumed', { reason: messageOf(error) });
     });
   };

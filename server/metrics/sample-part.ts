@@ -37,7 +37,6 @@ export interface SamplePart {
     readonly prometheus: PrometheusService;
     readonly received: SampleReceiver;
   };
-  /** Leaves a short journal for the next start. */
   stop(): Promise<void>;
 }
 
@@ -57,8 +56,8 @@ export async function openSamplePart({
   const metrics = createMetricService({ store: samples, forward: forwarding.take });
   await samples.open();
   const store = {
-    seal: () => samples.seal(),
-    checkpoint: () => samples.checkpoint(),
+    seal: (signal?: AbortSignal) => samples.seal(signal),
+    checkpoint: (signal?: AbortSignal) => samples.checkpoint(signal),
     stats: () => samples.stats(),
     async expire() {
       await samples.expire();

@@ -6,7 +6,7 @@ import type { SampleStore, SampleStoreStats } from './sample-store';
 
 export interface SealerDeps {
   readonly store: Pick<SampleStore, 'seal' | 'checkpoint' | 'expire'> & {
-    stats(): Pick<SampleStoreStats, 'journalBytes'>;
+    stats(): Pick<SampleStoreStats, 'journalBytes' | 'openBytes'>;
   };
   readonly clock: Clock;
   readonly log: Log;
@@ -104,7 +104,8 @@ export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
       stopping.abort();
       cancel();
       await round;
-      const isShort = store.stats().journalBytes <= JOURNAL_BYTES_MAX;
+      const { journalBytes, openBytes } = store.stats();
+      const isShort = Math.max(journalBytes, openBytes) <= JOURNAL_BYTES_MAX;
       if (claim.isHeld && isShort) await attempt('checkpoint');
     },
   };

@@ -22,7 +22,7 @@ test('the journal is vacuumed each time that much has changed, and a small one n
     statements += 1;
     return database.query(text, values);
   };
-  const changed = vacuumAsItChanges({ ...database, query }, quietLog);
+  const changed = vacuumAsItChanges({ query }, quietLog);
   await changed(15 * MB);
   expect(statements).toBe(0);
   for (let step = 0; step < 20; step++) await changed(MB);
@@ -30,10 +30,9 @@ test('the journal is vacuumed each time that much has changed, and a small one n
 });
 
 test('a vacuum that fails is told, and ends no checkpoint', async () => {
-  await using database = await openTestDatabase();
   const told: string[] = [];
   const query = () => Promise.reject(new Error('it took too long'));
   const log = { ...quietLog, warn: (message: string) => told.push(message) };
-  await vacuumAsItChanges({ ...database, query }, log)(16 * MB);
+  await vacuumAsItChanges({ query }, log)(16 * MB);
   expect(told).toEqual(['journal not vacuumed']);
 });

@@ -25,7 +25,7 @@ function workplace() {
     seal: work('seal'),
     checkpoint: work('checkpoint'),
     expire: work('expire'),
-    stats: () => ({ journalBytes: state.journalBytes }),
+    stats: () => ({ journalBytes: state.journalBytes, openBytes: 0 }),
   };
   const minutesOf = (what: Work) =>
     done.filter((entry) => entry.what === what).map(({ minute }) => minute);
