@@ -11,6 +11,7 @@ export interface HeapTrimmerDeps {
 }
 
 const LOOK_MS = 15_000;
+/** What comes and goes at rest. */
 const SLACK_BYTES = 2_000_000;
 /** Of one processor; whoever takes more would grow again at once. */
 const BUSY_SHARE = 0.01;
@@ -21,16 +22,20 @@ const BUSY_SHARE = 0.01;
  */
 export function trimHeap({ clock, heapBytes, cpuMs, collect }: HeapTrimmerDeps): Cancel {
   let leastBytes = 0;
+  let wasAtRest = true;
   let cpuMsBefore = cpuMs();
   let cancel = clock.after(LOOK_MS, look);
 
   function look(): void {
     const isAtRest = cpuMs() - cpuMsBefore < BUSY_SHARE * LOOK_MS;
     leastBytes = Math.min(leastBytes, heapBytes());
-    if (isAtRest && heapBytes() > leastBytes + SLACK_BYTES) {
+    if (isAtRest && heapBytes() > leastBytes + (wasAtRest ? SLACK_BYTES : 0)) {
+      // The first one finds the pages that are nearly empty; the second empties them, and gives them back.
+      collect();
       collect();
       leastBytes = heapBytes();
     }
+    wasAtRest = isAtRest;
     cpuMsBefore = cpuMs();
     cancel = clock.after(LOOK_MS, look);
   }
