@@ -61,7 +61,9 @@ async function main(): Promise<void> {
     await admitAll(server, fleet);
     await run(server, fleet, cookie);
     await fleet.finish(acknowledged);
+    const stoppingMs = performance.now();
     await server.stop();
+    say(`stopped after ${seconds(stoppingMs)} s`);
     const pg = join(directory, 'server', 'pg');
     mkdirSync(pg, { recursive: true });
     const database = await openDatabase({
