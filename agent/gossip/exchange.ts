@@ -1,5 +1,5 @@
 import type { EventLog } from './event-log';
-import { gapTo, standingsIn } from './gap';
+import { gapTo, standingsIn, withEvidence } from './gap';
 import type { GossipDeps } from './gossip-deps';
 import type { Learner } from './learner';
 import type { Mail } from './mail';
@@ -8,7 +8,7 @@ import type { News, Standing, StreamAnswer, StreamRequest } from './message';
 import { isPresent } from './news';
 import type { Own } from './own';
 import type { Roster } from './roster';
-import { BUCKET_COUNT } from './standing-hash';
+import { BUCKET_COUNT, bucketOf } from './standing-hash';
 import { STREAM_FAILURES, type StreamFailure } from './stream-failure';
 import type { Transport } from './transport';
 
@@ -128,8 +128,12 @@ export class Exchange {
   }
 
   #compared({ buckets, events, isJoining }: StreamRequest & { kind: 'compare' }): StreamAnswer {
-    const own = this.#parts.roster.buckets();
-    const differing = ALL_BUCKETS.filter((index) => own[index] !== buckets[index]);
+    const { roster } = this.#parts;
+    const own = roster.buckets();
+    // No hash tells that one who is dead here has left, as others know: those are asked about one at a time.
+    const dead = roster.deadCount === 0 ? undefined : roster.pickDead(this.#deps.random);
+    const asked = dead === undefined ? undefined : bucketOf(dead.id);
+    const differing = ALL_BUCKETS.filter((at) => own[at] !== buckets[at] || at === asked);
     const known = new Set(events);
     const lacked = this.#parts.events.news.filter(({ event }) => !known.has(event.id));
     const news = isJoining ? [...this.#lackedBy([], differing), ...lacked] : lacked;
@@ -185,10 +189,11 @@ export class Exchange {
    * only after it was told of that.
    */
   #learnAll(news: readonly News[], isSpread: boolean, toldBy: string): void {
-    const { learner, mail } = this.#parts;
+    const { learner, mail, roster } = this.#parts;
     const stale = news.filter((piece) => learner.learn(piece, isSpread) === 'stale');
     const better = stale.slice(0, CORRECTIONS_MAX).flatMap((piece) => learner.better(piece) ?? []);
-    if (better.length > 0) mail.send(toldBy, { kind: 'news' }, better);
+    const told = better.flatMap((piece) => withEvidence(piece, roster));
+    if (told.length > 0) mail.send(toldBy, { kind: 'news' }, told);
   }
 
   /** Others settle the rest: each exchange of a healed zone takes its share. */

@@ -55,6 +55,12 @@ export function strangerNews(
   return isPresent(standing.state) ? proof : [];
 }
 
+/** By itself the last card of a dead one would bring it back to life for whoever lacked it. */
+export function withEvidence(news: News, roster: Roster): readonly News[] {
+  const member = news.kind === 'alive' ? roster.get(news.card.id) : undefined;
+  return member?.state === 'dead' ? [news, ...(member.suspicion?.accusations ?? [])] : [news];
+}
+
 /** Of a case that is open here, and not closed there. */
 function chargesOf({ state, suspicion }: Member, standing: Standing | undefined): readonly News[] {
   const isOpen = state === 'suspect' && standing?.state !== 'dead';
@@ -77,7 +83,8 @@ function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member
 
 /**
  * Cards of the dead of whom the other never knew, and of those who left, stay untold. A newer card of a dead one is
- * told: it may be the other's own, from before it lost its state.
+ * told, since it may be the other's own, from before it lost its state; but not to whoever holds it for dead as well,
+ * and would take it for back.
  */
 function lackedOf(member: Member, standing: Standing | undefined): News | undefined {
   if (standing === undefined) return isPresent(member.state) ? member.news : undefined;
@@ -85,5 +92,6 @@ function lackedOf(member: Member, standing: Standing | undefined): News | undefi
     const isTold = standing.state === 'left' || standing.incarnation > member.incarnation;
     return isTold ? undefined : (member.left ?? member.news);
   }
+  if (member.state === 'dead' && standing.state === 'dead') return undefined;
   return member.incarnation > standing.incarnation ? member.news : undefined;
 }

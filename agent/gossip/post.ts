@@ -4,6 +4,7 @@ import { idStartOf, sealOf } from './codec/id-bytes';
 import type { GossipCounters } from './counters';
 import type { Crossing } from './crossing';
 import type { Exchange } from './exchange';
+import { withEvidence } from './gap';
 import type { GossipDeps } from './gossip-deps';
 import type { Horizon } from './horizon';
 import type { Learned, Learner } from './learner';
@@ -77,7 +78,7 @@ export class Post implements Receiver {
     const learned = this.#learn(packet.news, (piece) => this.#parts.learner.learn(piece));
     if (learned.isBehind) this.#parts.onDiffering(address);
     const corrections = [
-      ...learned.corrections.flatMap((piece) => [piece, ...this.#evidenceAgainst(piece)]),
+      ...learned.corrections.flatMap((piece) => withEvidence(piece, this.#parts.roster)),
       ...this.#troubles(address),
     ];
     switch (packet.kind) {
@@ -164,12 +165,6 @@ export class Post implements Receiver {
       if (better !== undefined && corrections.length < CORRECTIONS_MAX) corrections.push(better);
     }
     return { corrections: [...new Set(corrections)], isBehind };
-  }
-
-  /** By itself the last card of a dead one would bring it back to life for whoever lacked it. */
-  #evidenceAgainst(news: News): readonly News[] {
-    const member = news.kind === 'alive' ? this.#parts.roster.get(news.card.id) : undefined;
-    return member?.state === 'dead' ? (member.suspicion?.accusations ?? []) : [];
   }
 
   /**

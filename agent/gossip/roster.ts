@@ -217,13 +217,10 @@ export class Roster {
     member.place = place;
   }
 
-  /** Of other zones who left counts as if it had never been known: most who come later never do. */
   #sum({ bootEpochMs, id, incarnation, zone }: MemberCard, state: MemberState, sign: 1 | -1): void {
-    const isStranger = zone !== this.#zone;
-    if (isStranger && state === 'left') return;
     const standing = { id, incarnation, state, bootEpochMs };
     this.sums.change(bucketOf(id), standingHash(standing), sign);
-    if (isPresent(state) && !isStranger) {
+    if (isPresent(state) && zone === this.#zone) {
       this.view.change(0, standingHash({ ...standing, incarnation: 0, bootEpochMs: 0 }), sign);
     }
   }

@@ -14,14 +14,14 @@ interface DatedStanding extends Standing {
   readonly bootEpochMs: number;
 }
 
-const STATE_CODES = { alive: 1, suspect: 2, left: 3, dead: 0 } as const;
+const STATE_CODES = { alive: 1, suspect: 2 } as const;
 
 /**
- * The dead do not count: who never knew one and who holds it for dead agree, so that nobody is told
- * of the dead of others and each list forgets its own.
+ * Those who are gone do not count: who never knew one and who holds it for dead or left agree, so that nobody is
+ * told of the dead of others and each list forgets its own.
  */
 export function standingHash({ bootEpochMs, id, incarnation, state }: DatedStanding): Hash64 {
-  if (state === 'dead') return { low: 0, high: 0 };
+  if (state === 'dead' || state === 'left') return { low: 0, high: 0 };
   const halves = mix(incarnation / 2 ** 32) ^ mix(bootEpochMs ^ mix(bootEpochMs / 2 ** 32));
   const salt = Math.imul(STATE_CODES[state], 0x9e3779b1) ^ halves;
   return {

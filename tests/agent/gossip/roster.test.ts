@@ -81,7 +81,6 @@ test('the hash tells apart incarnation, state and run; the digest does not tell 
     hashOf({ bootEpochMs: 2_000 }),
     hashOf({ bootEpochMs: 1_000 + 2 ** 33 }),
     hashOf({}, 'suspect'),
-    hashOf({}, 'left'),
     hashOf({}, 'dead'),
   ];
   const hashes = [plain, ...others].map(({ buckets }) => buckets);
@@ -90,11 +89,13 @@ test('the hash tells apart incarnation, state and run; the digest does not tell 
   expect(others[4]?.digest).not.toBe(plain.digest);
 });
 
-test('who never knew a member and who holds it for dead agree', () => {
+const GONE = ['dead', 'left'] as const;
+
+test.each(GONE)('who never knew a member and who holds it for %s agree', (state) => {
   const { roster, members } = rosterOf(['a', 'b']);
   const { roster: other } = rosterOf(['a']);
   expect(roster.digest()).not.toBe(other.digest());
-  if (members[1] !== undefined) roster.change(members[1], { state: 'dead', nowMs: 0 });
+  if (members[1] !== undefined) roster.change(members[1], { state, nowMs: 0 });
   expect(roster.digest()).toBe(other.digest());
   expect(roster.buckets()).toEqual(other.buckets());
 });

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { factsOf, type Member, SmallZone } from './support/small-zone';
+
+const MINUTE_MS = 60_000;
+
+async function zoneOfFive() {
+  const zone = new SmallZone();
+  const members: Member[] = [];
+  for (const name of ['a', 'b', 'c', 'd', 'e']) {
+    const [seed] = members;
+    members.push(await zone.add(name, seed === undefined ? {} : { seed }));
+  }
+  await zone.clock.advance(5_000);
+  return { zone, members: members as [Member, Member, Member, Member, Member] };
+}
+
+/** Does `meanwhile` to a, while d and e are cut off and hold it for dead. @returns those two, afterwards */
+async function afterCut(meanwhile: (a: Member, zone: SmallZone) => Promise<void>) {
+  const { zone, members } = await zoneOfFive();
+  const beyond = members.slice(3);
+  const isBeyond = (address: string) => beyond.some((one) => one.address === address);
+  let isCut = true;
+  zone.passes = (from, to) => !isCut || isBeyond(from) === isBeyond(to);
+  await zone.clock.advance(2 * MINUTE_MS);
+  await meanwhile(members[0], zone);
+  await zone.clock.advance(5 * MINUTE_MS);
+  expect(zone.opinions(beyond, 'a')).toEqual(['dead', 'dead']);
+  isCut = false;
+  await zone.clock.advance(10 * MINUTE_MS);
+  expect(zone.opinions(beyond, 'b')).toEqual(['alive', 'alive']);
+  return { zone, beyond };
+}
+
+test('one that changed and died during a cut is not back when that is over', async () => {
+  const { beyond } = await afterCut(async (a, zone) => {
+    a.gossip.setFacts({ ...factsOf('a', a.address), groups: ['web'] });
+    await zone.clock.advance(10_000);
+    zone.kill(a);
+  });
+  const changes = beyond.flatMap(({ gossip }) => gossip.history());
+  expect(changes.filter(({ name, change }) => name === 'a' && change === 'returned')).toEqual([]);
+});
+
+test('one that left during a cut has left for those who held it for dead', async () => {
+  const { zone, beyond } = await afterCut(async (a) => a.gossip.leave(() => {}));
+  expect(zone.opinions(beyond, 'a')).toEqual(['left', 'left']);
+});
+
+test('whoever never knew one that left has nothing to exchange with those who did', async () => {
+  const { zone, members } = await zoneOfFive();
+  members[0].gossip.leave(() => {});
+  await zone.clock.advance(MINUTE_MS);
+  await zone.add('f', { seed: members[1] });
+  await zone.clock.advance(MINUTE_MS);
+  zone.requests.length = 0;
+  await zone.clock.advance(10 * MINUTE_MS);
+  expect(new Set(zone.requests.map(({ request }) => request.kind))).toEqual(new Set(['compare']));
+});
