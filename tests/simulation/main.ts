@@ -7,6 +7,7 @@
  *     npm run simulate -- keys --seeds 20                   the zone's key changes a hundred times
  *     npm run simulate -- split --seeds 200                 apart for up to a day, and one again
  *     npm run simulate -- scale --nodes 1000 --seeds 100    one joins, ten crash: how long, how much
+ *     npm run simulate -- scale --joining 50 --seeds 3      and fifty join at once
  *     npm run simulate -- pause --seeds 48                  a quarter stands still, beside plain SWIM
  *     npm run simulate -- slow --seeds 48                   their messages wait, as in Lifeguard's paper
  *     npm run simulate -- --from 4711 --seeds 1             one again
@@ -27,7 +28,7 @@ const PROGRESS_MS = 5_000;
 const WORKER = fileURLToPath(new URL('worker.mjs', import.meta.url));
 
 /** Of a seed's story, and therefore part of what tells it again. */
-const STORY = ['nodes', 'loss', 'crashes', 'pausing', 'longest'];
+const STORY = ['nodes', 'loss', 'crashes', 'joining', 'pausing', 'longest'];
 const NUMBERS = ['seeds', 'from', 'workers', 'failures', 'minutes', ...STORY];
 
 const { values, positionals } = readWords();
@@ -74,6 +75,7 @@ function taskOf(kind: string, seed: number): Task {
         seed,
         members: numberOf('nodes', 1_000),
         crashes: numberOf('crashes', 10),
+        joining: numberOf('joining', 0),
         lossRate: numberOf('loss', 0) / 100,
       };
     case 'pause':

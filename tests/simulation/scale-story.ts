@@ -8,11 +8,14 @@ import { FAIR } from './support/weather';
 const WARM_UP_MS = 10_000;
 const AT_REST_MS = 20_000;
 const AFTER_JOIN_MS = 10_000;
-const AFTER_CRASH_MS_MAX = 60_000;
+const PATIENCE_MS = 60_000;
+const LOOK_MS = 250;
 
 export interface ScaleOptions {
   readonly members: number;
   readonly crashes: number;
+  /** So many join at once in the end. */
+  readonly joining?: number;
   readonly lossRate: number;
   readonly config?: GossipConfig;
 }
@@ -24,6 +27,10 @@ export interface ScaleStory {
   /** Until the first and until all knew of a crash; one of each, in the order of the crashes. */
   readonly firstMs: readonly (number | undefined)[];
   readonly crashMs: readonly (number | undefined)[];
+  /** Until all had heard an event. */
+  readonly eventMs: number | undefined;
+  /** Until all knew all of those who joined at once. */
+  readonly stormMs: number | undefined;
   readonly falseSuspicions: number;
   readonly falseDeaths: number;
   /** Of each member, sent, while nothing happened. */
@@ -37,14 +44,14 @@ export interface ScaleStory {
   readonly hash: string;
 }
 
-/** Many members, all well; one joins, some crash at once. */
+/** Many members, all well; one joins, some crash at once, one tells an event, many join at once. */
 export function tellScaleStory(seed: number, options: ScaleOptions): ScaleStory {
-  const { members, crashes, lossRate, config = LAN } = options;
+  const { members, crashes, joining = 0, lossRate, config = LAN } = options;
   const tally = new Tally();
   const cluster = new SimCluster({
     seed,
     members,
-    newcomers: 1,
+    newcomers: 1 + joining,
     config,
     witness: tally,
     isAcquainted: true,
@@ -66,11 +73,11 @@ export function tellScaleStory(seed: number, options: ScaleOptions): ScaleStory 
 
   const crashed = crash(cluster, tally, { seed, members, crashes });
   const others = members + 1 - crashes;
-  const endMs = cluster.agenda.nowMs + AFTER_CRASH_MS_MAX;
   const isKnown = ({ id }: SimMember) => tally.knownMs('died', id, others) !== undefined;
-  do cluster.run(1_000);
-  while (cluster.agenda.nowMs < endMs && !crashed.every(({ member }) => isKnown(member)));
+  runUntil(cluster, () => crashed.every(({ member }) => isKnown(member)));
   const busy = meter.read();
+  const eventMs = tellAll(cluster, tally, others);
+  const stormMs = joinAtOnce(cluster, cluster.members.slice(members + 1));
   const sinceCrash = (count: number) =>
     crashed.map(({ member, atMs }) => since(tally.knownMs('died', member.id, count), atMs));
   return {
@@ -78,6 +85,8 @@ export function tellScaleStory(seed: number, options: ScaleOptions): ScaleStory 
     joinMs: since(joinMs, joinedMs),
     firstMs: sinceCrash(1),
     crashMs: sinceCrash(others),
+    eventMs,
+    stormMs,
     falseSuspicions: tally.falseSuspicions,
     falseDeaths: tally.falseDeaths,
     restPacketsPerSecond: rest.packets,
@@ -88,6 +97,36 @@ export function tellScaleStory(seed: number, options: ScaleOptions): ScaleStory 
     largestPacketBytes: cluster.network.largestPacketBytes,
     hash: cluster.trace.hash,
   };
+}
+
+/** @returns how long it took, by looks of a quarter of a second; undefined where it did not come about */
+function runUntil(cluster: SimCluster, isSo: () => boolean): number | undefined {
+  for (let tookMs = 0; tookMs <= PATIENCE_MS; tookMs += LOOK_MS) {
+    if (isSo()) return tookMs;
+    cluster.run(LOOK_MS);
+  }
+  return undefined;
+}
+
+function tellAll(cluster: SimCluster, tally: Tally, hearers: number): number | undefined {
+  const toldMs = cluster.agenda.nowMs;
+  const event = cluster.members.find(({ gossip }) => gossip !== undefined)?.tell('to all');
+  const heardMs = () => tally.knownMs('event', event?.id ?? '', hearers);
+  runUntil(cluster, () => heardMs() !== undefined);
+  return since(heardMs(), toldMs);
+}
+
+function joinAtOnce(cluster: SimCluster, newcomers: readonly SimMember[]): number | undefined {
+  for (const newcomer of newcomers) newcomer.start(false);
+  const running = cluster.members.filter(({ gossip }) => gossip !== undefined);
+  const knows = ({ gossip }: SimMember, others: readonly SimMember[]) =>
+    others.every(({ id }) => gossip?.find(id) !== undefined);
+  return runUntil(
+    cluster,
+    () =>
+      running.every((one) => knows(one, newcomers)) &&
+      newcomers.every((one) => knows(one, running)),
+  );
 }
 
 interface Crash {

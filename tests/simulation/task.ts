@@ -16,6 +16,7 @@ export type Task = { readonly seed: number } & (
       readonly kind: 'scale';
       readonly members: number;
       readonly crashes: number;
+      readonly joining: number;
       readonly lossRate: number;
     }
   | {
@@ -134,6 +135,8 @@ function performScale(task: Task & { kind: 'scale' }): Outcome {
       'a join is known by 99 %, s': seconds([story.joinMs]),
       'a crash is known by one, s': seconds(story.firstMs),
       'a crash is known by all, s': seconds(story.crashMs),
+      'an event is heard by all, s': seconds([story.eventMs]),
+      ...(task.joining > 0 && { 'all know all who joined at once, s': seconds([story.stormMs]) }),
       'false suspicions': [story.falseSuspicions],
       'false deaths': [story.falseDeaths],
       'packets a member and second, at rest': [story.restPacketsPerSecond],

@@ -1,4 +1,4 @@
-import type { MemberChange } from '@/common/domain/member';
+import type { ClusterEvent, MemberChange } from '@/common/domain/member';
 import type { Agenda } from './agenda';
 import type { SimCluster } from './sim-cluster';
 import type { SimMember, Witness } from './sim-member';
@@ -26,7 +26,15 @@ export class Tally implements Witness {
     if (this.#agenda === undefined) return;
     if (change === 'suspected' && !this.#ill.has(id)) this.falseSuspicions += 1;
     if (change === 'died' && !this.#ill.has(id)) this.falseDeaths += 1;
-    const key = `${change} ${id}`;
+    this.#note(member, `${change} ${id}`);
+  }
+
+  heard(member: SimMember, { id }: ClusterEvent): void {
+    this.#note(member, `event ${id}`);
+  }
+
+  #note(member: SimMember, key: string): void {
+    if (this.#agenda === undefined) return;
     let knowing = this.#knowing.get(key);
     if (knowing === undefined) {
       knowing = new Map();
@@ -35,12 +43,12 @@ export class Tally implements Witness {
     if (!knowing.has(member.machine.index)) knowing.set(member.machine.index, this.#agenda.nowMs);
   }
 
-  heard(): void {
-    // Events are not measured here.
-  }
-
   /** When that many knew it; undefined while fewer do. */
-  knownMs(change: MemberChange['change'], id: string, members: number): number | undefined {
+  knownMs(
+    change: MemberChange['change'] | 'event',
+    id: string,
+    members: number,
+  ): number | undefined {
     const times = [...(this.#knowing.get(`${change} ${id}`)?.values() ?? [])];
     return times.sort((one, other) => one - other)[members - 1];
   }
