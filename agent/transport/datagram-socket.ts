@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { type SocketAddress, unmapped } from './socket-address';
 
 /** A burst waits here. Twice as much would be twice as late while junk floods in, and no less lost. */
@@ -71,7 +72,12 @@ export class DatagramSocket {
   hearAll(group: string): void {
     attempt(() => this.#socket.setBroadcast(true));
     attempt(() => this.#socket.setMulticastTTL(1));
-    attempt(() => this.#socket.addMembership(group));
+    // Left to the system it would hear on the network of the default route alone.
+    attempt(() => {
+      for (const one of Object.values(networkInterfaces()).flat()) {
+        if (one?.family === 'IPv4') attempt(() => this.#socket.addMembership(group, one.address));
+      }
+    });
   }
 
   close(): void {

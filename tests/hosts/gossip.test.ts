@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,6 +48,14 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     for (const port of [0, 1, 2]) await lab.at(port).start('--auto-detect');
     const all = { 'host-0': 'alive', 'host-1': 'alive', 'host-2': 'alive' };
     for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port), LASTING).toEqual(all);
+  });
+
+  test('where no broadcast gets through they find one another by multicast, without a default route too', async () => {
+    await lab.switch.tell('mute');
+    execFileSync('ip', ['-n', lab.at(1).namespace, 'route', 'del', 'default']);
+    for (const port of [0, 1]) await lab.at(port).start();
+    const { output } = await lab.at(0).run('gossip', 'detect', '--timeout', '3');
+    expect(output).toContain('host-1');
   });
 
   test('whoever says goodbye has left, and whoever is killed is dead', async () => {

@@ -10,6 +10,7 @@ last, is the interface NAME of this machine itself, at the next address. Lines o
     part 0,1|2,3      ports of different parts do not reach one another; who is not named is with the first
     cut 1 2           these two do not reach one another
     deafen 1 2        what 1 sends does not reach 2
+    mute              broadcasts of IPv4 reach nobody; multicast and ARP do
     heal              all of these are undone
     count             answers with what was sent so far by each port, in frames and bytes
     datagrams         answers with the UDP datagrams that went from one port to another so far, as JSON: {"0 1": 12}
@@ -84,6 +85,7 @@ class Switch:
         self.port_of_tap = {tap: port for port, tap in enumerate(taps)}
         self.port_of_mac = {mac_of(port): port for port in range(len(taps))}
         self.settings = {"loss": 0.0, "delay_ms": 0.0, "jitter_ms": 0.0, "duplicate": 0.0, "reorder": 0.0}
+        self.has_broadcast = True
         self.parts = [0] * len(taps)
         self.cuts = set()
         self.late = []
@@ -109,7 +111,10 @@ class Switch:
             self.cuts.add((one, other))
             if verb == "cut":
                 self.cuts.add((other, one))
+        elif verb == "mute":
+            self.has_broadcast = False
         elif verb == "heal":
+            self.has_broadcast = True
             self.parts = [0] * len(self.taps)
             self.cuts.clear()
         elif verb == "count":
@@ -135,7 +140,7 @@ class Switch:
                     pair = f"{sender} {target}"
                     self.datagrams[pair] = self.datagrams.get(pair, 0) + 1
                 self.carry(sender, target, frame)
-            elif frame[0] & 1:
+            elif frame[0] & 1 and (self.has_broadcast or frame[0] != 0xFF or frame[12:14] != ETHERTYPE_IPV4):
                 for other in range(len(self.taps)):
                     if other != sender:
                         self.carry(sender, other, frame)
