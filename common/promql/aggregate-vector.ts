@@ -65,28 +65,28 @@ function merged(
   });
 }
 
-/** Each series keeps its values where it is among the first. */
+/** Each series keeps its values where it is among the first; of one moment the first comes first. */
 function ranked(
   group: readonly VectorSeries[],
   compare: (a: number, b: number) => number,
   counts: readonly number[],
 ): VectorSeries[] {
+  // NaN comes last, whichever end is asked for.
+  const order = (a = Number.NaN, b = Number.NaN) =>
+    compare(a, b) || Number(Number.isNaN(a)) - Number(Number.isNaN(b));
   const kept = group.map(({ values }) => Array<number | undefined>(values.length).fill(undefined));
   for (const [step, count] of counts.entries()) {
     const found = group.flatMap(({ values }, place) => {
       const value = values[step];
       return value === undefined ? [] : [{ place, value }];
     });
-    // NaN comes last, whichever end is asked for.
-    found.sort(
-      (a, b) =>
-        compare(a.value, b.value) || Number(Number.isNaN(a.value)) - Number(Number.isNaN(b.value)),
-    );
+    found.sort((a, b) => order(a.value, b.value));
     for (const { place, value } of found.slice(0, Math.max(0, Math.trunc(count)))) {
       (kept[place] as (number | undefined)[])[step] = value;
     }
   }
-  return group.map(({ labels }, place) => ({ labels, values: kept[place] ?? [] }));
+  const series = group.map(({ labels }, place) => ({ labels, values: kept[place] ?? [] }));
+  return counts.length === 1 ? series.sort((a, b) => order(a.values[0], b.values[0])) : series;
 }
 
 function sum(values: readonly number[]): number {

@@ -1,7 +1,8 @@
-import type { SyntaxNode } from '@lezer/common';
+import type { SyntaxNode, Tree } from '@lezer/common';
 import { parser } from '@prometheus-io/lezer-promql';
 import { QueryFault } from '../graphite/query-fault';
 import { parsePromDuration } from './durations';
+import { Offsets } from './offsets';
 import type { Aggregation, Expression, Grouping, Matcher, Operation, Selector } from './syntax';
 
 const QUERY_LENGTH_MAX = 16_384;
@@ -18,42 +19,49 @@ export function parseQuery(text: string): Expression {
   if (text.length > QUERY_LENGTH_MAX) {
     throw new QueryFault(`Expected at most ${QUERY_LENGTH_MAX} characters`);
   }
+  const offsets = new Offsets(text, treeOf(text));
+  const [root] = childrenOf(treeOf(offsets.rest).topNode);
+  if (root === undefined) throw new QueryFault('Expected a query', 0);
+  const expression = new QueryReader(text, offsets).read(root, 0);
+  offsets.assertTaken();
+  return expression;
+}
+
+function treeOf(text: string): Tree {
   const tree = parser.parse(text);
   tree.iterate({
     enter({ type, from }) {
       if (type.isError) throw new QueryFault('This is no PromQL', from);
     },
   });
-  const [root] = childrenOf(tree.topNode);
-  if (root === undefined) throw new QueryFault('Expected a query', 0);
-  return new QueryReader(text).read(root, 0);
+  return tree;
 }
 
 class QueryReader {
   readonly #text: string;
+  readonly #offsets: Offsets;
 
-  constructor(text: string) {
+  constructor(text: string, offsets: Offsets) {
     this.#text = text;
+    this.#offsets = offsets;
   }
 
   read(node: SyntaxNode, depth: number): Expression {
     if (depth > DEPTH_MAX) throw new QueryFault('This is nested too deeply', node.from);
-    const inner = () => this.read(childrenOf(node)[0] ?? node, depth + 1);
     const at = node.from;
     switch (node.name) {
       case 'ParenExpr':
-        return inner();
+        return this.read(childrenOf(node)[0] ?? node, depth + 1);
       case 'NumberDurationLiteral':
         return { kind: 'number', value: this.#number(node), at };
       case 'VectorSelector':
-        return this.#selector(node);
+        return { ...this.#selector(node), offsetMs: this.#offsets.take(node) };
       case 'MatrixSelector':
         return {
           ...this.#selectorIn(node),
           rangeMs: this.#duration(node.getChild('DurationExpr')),
+          offsetMs: this.#offsets.take(node),
         };
-      case 'OffsetExpr':
-        return this.#offset(node, inner());
       case 'UnaryExpr':
         return this.#unary(node, depth);
       case 'BinaryExpr':
@@ -142,19 +150,6 @@ class QueryReader {
       return known;
     });
     return inside;
-  }
-
-  #offset(node: SyntaxNode, inner: Expression): Expression {
-    const word = this.#word(node.getChild('OffsetDurationExpr'));
-    const offsetMs = parsePromDuration(word.replace(/^[-+]\s*/, ''));
-    const isFirst = node.getChild('OffsetExpr') === null;
-    if (inner.kind !== 'selector' || offsetMs === undefined || !isFirst) {
-      throw new QueryFault(
-        'Expected a metric before one offset, and a duration behind it',
-        node.from,
-      );
-    }
-    return { ...inner, offsetMs: word.startsWith('-') ? -offsetMs : offsetMs };
   }
 
   #unary(node: SyntaxNode, depth: number): Expression {

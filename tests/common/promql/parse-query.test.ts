@@ -38,6 +38,8 @@ describe('a query', () => {
     ['a{b="\\x41"}', '\\x is not supported in a text'],
     ['sum(a, b, c)', 'Expected one metric'],
     ['rate(a[5m]) offset 5m', 'Expected a metric before one offset'],
+    ['a offset 1m [5m]', 'Expected a metric before one offset'],
+    ['a + 1 offset 1m', 'Expected a metric before one offset'],
     ['a offset 1m offset 2m', 'Expected a metric before one offset'],
     ['a + fill(0) b', 'fill(0) is not supported'],
     ['"text"', 'is not supported'],
@@ -61,4 +63,15 @@ test('names are those that Prometheus can have, and node is the server’s own l
     exported_node: 'x',
     c_d: '/var',
   });
+});
+
+test.each([
+  ['a - b offset 1d', 'a - (b offset 1d)'],
+  ['a - b offset 1d * 2', 'a - ((b offset 1d) * 2)'],
+  ['-a offset 5m', '-(a offset 5m)'],
+  ['a offset 1m + b # before\n offset 2m - c', '((a offset 1m) + (b offset 2m)) - c'],
+])('an offset is of the selector before it: %s', (text, plain) => {
+  const shape = (query: string) =>
+    JSON.stringify(parseQuery(query), (key, value) => (key === 'at' ? undefined : value));
+  expect(shape(text)).toBe(shape(plain));
 });
