@@ -59,6 +59,8 @@ export type ArgumentsOf<P extends readonly Parameter[]> = {
 export interface QueryRange {
   readonly fromSeconds: number;
   readonly untilSeconds: number;
+  /** So much of its beginning only fills a window of some steps, and must not make these wider. */
+  readonly windowSeconds?: number;
 }
 
 /** What a function may use besides its arguments. */

@@ -28,7 +28,7 @@ export class Evaluation {
     if (expression.kind === 'call') return this.#call(expression, range);
     if (expression.kind === 'literal') throw new QueryFault('Expected metrics', expression.at);
     const { pattern, at } = expression;
-    const key = `${range.fromSeconds} ${range.untilSeconds} ${pattern}`;
+    const key = `${range.fromSeconds} ${range.untilSeconds} ${range.windowSeconds ?? 0} ${pattern}`;
     const found = this.#fetched.get(key) ?? this.#fetch(pattern, range);
     this.#fetched.set(key, found);
     return located(at, () => found);

@@ -2,6 +2,9 @@ import { type Expression, parseTarget } from './parse-target';
 import { QueryFault } from './query-fault';
 import type { TimeSeries } from './time-series';
 
+/** `;mount=/var` */
+const TAG = /;[^;,()=]+=[^;,()]*/g;
+
 /**
  * Words of a series' name, or values of its tags, joined by dots. The name of a call stands for the
  * first metric in it: word 1 of `scale(web.cpu,10)` is `cpu`.
@@ -19,7 +22,7 @@ export function wordsOf(series: TimeSeries, places: readonly (number | string)[]
 function metricIn(name: string): string {
   if (!name.endsWith(')')) return name;
   try {
-    return firstPattern(parseTarget(name)) ?? name;
+    return firstPattern(parseTarget(name.replaceAll(TAG, ''))) ?? name;
   } catch (error) {
     // An alias such as `cpu (%)` is no target.
     if (error instanceof QueryFault) return name;

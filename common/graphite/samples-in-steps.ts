@@ -1,9 +1,13 @@
 import type { Samples } from '../series/samples';
 import type { QueryRange } from './define-function';
-import type { TimeSeries, Value } from './time-series';
+import { addSample, emptyRollUps, GAP, withGaps } from './rolled-up';
+import type { TimeSeries } from './time-series';
 
-/** Widths of a step that samples are fitted into, in seconds; each divides a later one. */
-const STEPS_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1_800, 3_600] as const;
+/** Widths of a step that samples are fitted into, in seconds; each divides an hour. */
+const STEPS_SECONDS = [
+  1, 2, 3, 4, 5, 6, 10, 12, 15, 20, 30, 40, 45, 60, 90, 120, 180, 240, 300, 600, 900, 1_200, 1_800,
+  3_600,
+] as const;
 
 /** Samples come a little late now and then. */
 const TOLERANCE = 1.02;
@@ -16,7 +20,12 @@ export function usualStep({ times }: Samples): number | undefined {
   return STEPS_SECONDS.find((step) => step * TOLERANCE >= usual) ?? 3_600;
 }
 
-export type Steps = Pick<TimeSeries, 'startSeconds' | 'stepSeconds' | 'values'>;
+/** The first step of at least that width with as many samples in each: else what counts up would look jagged. */
+export function widerStep(usualSeconds: number, secondsMin: number): number {
+  return STEPS_SECONDS.find((step) => step >= secondsMin && step % usualSeconds === 0) ?? 3_600;
+}
+
+export type Steps = Pick<TimeSeries, 'startSeconds' | 'stepSeconds' | 'values' | 'rolledUp'>;
 
 export interface StepsWanted extends QueryRange {
   readonly stepSeconds: number;
@@ -42,18 +51,21 @@ export function inSteps({ times, values }: Samples, wanted: StepsWanted): Steps 
   const { startSeconds, stepSeconds, count } = stepsOf(wanted, wanted.stepSeconds);
   const stepMs = stepSeconds * 1_000;
   const phaseMs = wanted.isUsual ? (times[0] ?? 0) % stepMs : stepMs / 2;
-  const sums = new Float64Array(count);
+  const columns = emptyRollUps(count);
+  const last = new Float64Array(count).fill(GAP);
   const counts = new Uint32Array(count);
   for (let index = 0; index < times.length; index++) {
     const time = (times[index] as number) - startSeconds * 1_000;
     const step = Math.round((time - phaseMs) / stepMs);
     if (step < 0 || step >= count) continue;
-    const isFirst = wanted.isCounter || counts[step] === 0;
-    sums[step] = (isFirst ? 0 : (sums[step] as number)) + (values[index] as number);
-    counts[step] = isFirst ? 1 : (counts[step] as number) + 1;
+    const value = values[index] as number;
+    addSample(columns, step, value);
+    last[step] = value;
+    counts[step] = (counts[step] as number) + 1;
   }
-  const found: Value[] = Array.from(counts, (many, step) =>
-    many === 0 ? null : (sums[step] as number) / many,
+  const found = withGaps(
+    wanted.isCounter ? last : columns.sum.map((total, step) => total / (counts[step] as number)),
   );
-  return { startSeconds, stepSeconds, values: found };
+  const rolledUp = wanted.isUsual ? undefined : { values: found, ...columns };
+  return { startSeconds, stepSeconds, values: found, rolledUp };
 }

@@ -4,13 +4,13 @@ import { NO_SAMPLES, type Samples } from '../series/samples';
 import type { RollUps, SeriesRollUps } from '../series/week-roll-ups';
 import type { QueryRange } from './define-function';
 import type { MetricSource as FoundSource } from './metric-tree';
-import { inSteps, type Steps, stepsOf, usualStep } from './samples-in-steps';
-import type { Value } from './time-series';
+import { emptyRollUps, GAP, type RollUpColumns, withGaps } from './rolled-up';
+import { inSteps, type Steps, stepsOf, usualStep, widerStep } from './samples-in-steps';
 
 const HOUR_SECONDS = 3_600;
 const DAY_SECONDS = 24 * HOUR_SECONDS;
 
-/** Ranges up to here come as collected, longer ones in steps of five minutes. */
+/** Ranges up to here come as collected, longer ones in steps of five minutes or a little more. */
 const FINE_SECONDS_MAX = 2 * DAY_SECONDS;
 const MEDIUM_STEP_SECONDS = 300;
 
@@ -62,9 +62,9 @@ export class StepReader {
    * @throws {AppError} INVALID when it is too much
    */
   async read(sources: readonly MetricSource[], range: QueryRange): Promise<Steps[]> {
-    const { fromSeconds, untilSeconds } = range;
+    const { fromSeconds, untilSeconds, windowSeconds = 0 } = range;
     // An hour more, so that "the last 7 days" are among them when they come in.
-    const isCoarse = fromSeconds < this.#deps.beginMs() / 1_000 - HOUR_SECONDS;
+    const isCoarse = fromSeconds + windowSeconds < this.#deps.beginMs() / 1_000 - HOUR_SECONDS;
     const hours = Math.ceil((untilSeconds - fromSeconds) / HOUR_SECONDS) + 1;
     this.#spend((sources.length * hours) / (isCoarse ? HOURS_MAX : CHUNKS_MAX));
     const atOnce = Math.max(1, Math.floor((isCoarse ? HOURS_AT_ONCE : CHUNKS_AT_ONCE) / hours));
@@ -83,19 +83,19 @@ export class StepReader {
   }
 
   async #fine(sources: readonly MetricSource[], range: QueryRange): Promise<Steps[]> {
-    const { fromSeconds, untilSeconds } = range;
-    const isLong = untilSeconds - fromSeconds > FINE_SECONDS_MAX;
+    const { fromSeconds, untilSeconds, windowSeconds = 0 } = range;
+    const isLong = untilSeconds - fromSeconds - windowSeconds > FINE_SECONDS_MAX;
     const samples = await this.#deps.samples(
       sources.map(({ seriesId }) => seriesId),
       (fromSeconds - LEAD_SECONDS) * 1_000,
-      (untilSeconds + MEDIUM_STEP_SECONDS) * 1_000,
+      (untilSeconds + (isLong ? HOUR_SECONDS : MEDIUM_STEP_SECONDS)) * 1_000,
     );
     const usual = new Map([...samples].map(([id, found]) => [id, usualStep(found)]));
     // Those without samples must not make the others coarser where they are combined.
     const others = Math.min(...[...usual.values()].filter((step) => step !== undefined));
     return sources.map(({ seriesId, isCounter }) => {
       const known = usual.get(seriesId) ?? (Number.isFinite(others) ? others : STEP_SECONDS);
-      const stepSeconds = isLong ? Math.max(known, MEDIUM_STEP_SECONDS) : known;
+      const stepSeconds = isLong ? widerStep(known, MEDIUM_STEP_SECONDS) : known;
       const wanted = { ...range, stepSeconds, isUsual: stepSeconds === known, isCounter };
       return inSteps(samples.get(seriesId) ?? NO_SAMPLES, wanted);
     });
@@ -105,26 +105,28 @@ export class StepReader {
     const { startSeconds, stepSeconds, count } = stepsOf(range, HOUR_SECONDS);
     const first = startSeconds / HOUR_SECONDS;
     const ids = sources.map(({ seriesId }) => seriesId);
-    const found = new Map(ids.map((id) => [id, new Float64Array(count).fill(GAP)]));
-    await this.#addUnsealed(sources, range, found);
-    const rolledUp = await this.#deps.hours(ids, first, first + count);
-    const counters = new Set(sources.filter((one) => one.isCounter).map((one) => one.seriesId));
-    for (const { seriesId, rollUps } of rolledUp) {
-      const values = found.get(seriesId);
-      if (values !== undefined)
-        addHours(values, rollUps, { first, isCounter: counters.has(seriesId) });
+    const found = new Map<number, Hourly>(
+      sources.map(({ seriesId, isCounter }) => [
+        seriesId,
+        { ...emptyRollUps(count), values: new Float64Array(count).fill(GAP), isCounter },
+      ]),
+    );
+    await this.#addUnsealed(range, found);
+    for (const { seriesId, rollUps } of await this.#deps.hours(ids, first, first + count)) {
+      const hourly = found.get(seriesId);
+      if (hourly !== undefined) addHours(hourly, rollUps, first);
     }
-    return ids.map((id) => ({
-      ...{ startSeconds, stepSeconds },
-      values: withGaps(found.get(id) ?? NO_SAMPLES.values),
-    }));
+    return ids.map((id) => {
+      const { sum, min, max, ...hourly } = found.get(id) as Hourly;
+      const values = withGaps(hourly.values);
+      return { startSeconds, stepSeconds, values, rolledUp: { values, sum, min, max } };
+    });
   }
 
-  /** Puts the averages of the last hours in, from the samples themselves. */
+  /** Puts the last hours in, from the samples themselves. */
   async #addUnsealed(
-    sources: readonly MetricSource[],
     { untilSeconds, fromSeconds }: QueryRange,
-    found: ReadonlyMap<number, Float64Array>,
+    found: ReadonlyMap<number, Hourly>,
   ): Promise<void> {
     const nowSeconds = this.#deps.clock.wallMs() / 1_000;
     const from = Math.max(fromSeconds, nowSeconds - UNSEALED_SECONDS);
@@ -132,17 +134,19 @@ export class StepReader {
     const range = { fromSeconds: from, untilSeconds };
     const { startSeconds, count } = stepsOf(range, HOUR_SECONDS);
     const samples = await this.#deps.samples(
-      sources.map(({ seriesId }) => seriesId),
+      [...found.keys()],
       startSeconds * 1_000,
       (startSeconds + count * HOUR_SECONDS) * 1_000,
     );
-    for (const { seriesId, isCounter } of sources) {
-      const values = found.get(seriesId) ?? NO_SAMPLES.values;
+    for (const [seriesId, { isCounter, ...to }] of found) {
       const wanted = { ...range, stepSeconds: HOUR_SECONDS, isUsual: false, isCounter };
-      const recent = inSteps(samples.get(seriesId) ?? NO_SAMPLES, wanted).values;
-      for (const [index, value] of recent.entries()) {
-        if (value !== null) values[values.length - count + index] = value;
-      }
+      const { values, rolledUp } = inSteps(samples.get(seriesId) ?? NO_SAMPLES, wanted);
+      const place = to.values.length - count;
+      to.values.set(
+        values.map((value) => value ?? GAP),
+        place,
+      );
+      for (const how of ['sum', 'min', 'max'] as const) to[how].set(rolledUp?.[how] ?? [], place);
     }
   }
 
@@ -156,29 +160,22 @@ export class StepReader {
   }
 }
 
-/** No sample is that, and so no average. */
-const GAP = Number.NaN;
+/** Of one series, a place for each hour. */
+interface Hourly extends RollUpColumns {
+  readonly values: Float64Array;
+  readonly isCounter: boolean;
+}
 
-function addHours(
-  values: Float64Array,
-  { hours, sum, count, last }: RollUps,
-  { first, isCounter }: { readonly first: number; readonly isCounter: boolean },
-): void {
+function addHours(to: Hourly, { hours, sum, min, max, count, last }: RollUps, first: number): void {
   for (let index = 0; index < hours.length; index++) {
     const place = (hours[index] as number) - first;
     // What was worked out from the samples themselves is newer.
-    if (!Number.isNaN(values[place])) continue;
-    values[place] = isCounter
+    if (!Number.isNaN(to.values[place])) continue;
+    to.values[place] = to.isCounter
       ? (last[index] as number)
       : (sum[index] as number) / (count[index] as number);
+    to.sum[place] = sum[index] as number;
+    to.min[place] = min[index] as number;
+    to.max[place] = max[index] as number;
   }
-}
-
-function withGaps(column: Float64Array): Value[] {
-  const values = new Array<Value>(column.length);
-  for (let index = 0; index < column.length; index++) {
-    const value = column[index] as number;
-    values[index] = Number.isNaN(value) ? null : value;
-  }
-  return values;
 }

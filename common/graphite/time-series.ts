@@ -15,6 +15,17 @@ export interface TimeSeries {
   readonly values: readonly Value[];
   /** How several values become one where there is no room for all of them. */
   readonly consolidateBy: AggregationName;
+  /** Where a step holds many samples; see `valuesFor`. */
+  readonly rolledUp?: RolledUp | undefined;
+}
+
+/** Of the samples in each step, NaN where there are none. */
+export interface RolledUp {
+  /** Those that it belongs to: once a function has made others of them, it says nothing any more. */
+  readonly values: readonly Value[];
+  readonly sum: Float64Array;
+  readonly min: Float64Array;
+  readonly max: Float64Array;
 }
 
 /** Where the step after the last value begins. */

@@ -1,6 +1,7 @@
 import type { Unit } from '@/common/domain/metric';
 import type { Range, RangeSeries } from '@/common/domain/range';
-import { aggregate } from '@/common/graphite/aggregations';
+import { type AggregationName, aggregate } from '@/common/graphite/aggregations';
+import { valuesFor } from '@/common/graphite/rolled-up';
 import type { TimeSeries, Value } from '@/common/graphite/time-series';
 
 export interface FittedLine {
@@ -43,13 +44,16 @@ interface Grid {
 }
 
 function rangeSeries({ series, unit }: FittedLine, seriesId: number, grid: Grid): RangeSeries {
-  const mean = new Array<Value>(grid.buckets).fill(null);
-  const [min, max] = [[...mean], [...mean]];
-  for (const [index, values] of bucketsOf(series, grid)) {
-    mean[index] = aggregate(series.consolidateBy, values);
-    min[index] = aggregate('min', values);
-    max[index] = aggregate('max', values);
-  }
+  const column = (how: AggregationName, values: readonly Value[]) => {
+    const made = new Array<Value>(grid.buckets).fill(null);
+    for (const [index, some] of bucketsOf({ ...series, values }, grid)) {
+      made[index] = aggregate(how, some);
+    }
+    return made;
+  };
+  const mean = column(series.consolidateBy, series.values);
+  const min = column('min', valuesFor(series, 'min'));
+  const max = column('max', valuesFor(series, 'max'));
   const { name } = series;
   return { seriesId, metric: name, labels: {}, path: name, unit, kind: 'gauge', mean, min, max };
 }

@@ -1,6 +1,7 @@
 import { defineFunction, SERIES } from '../define-function';
 import { formatGeneral } from '../general-format';
 import { percentile } from '../percentile';
+import { valuesFor } from '../rolled-up';
 import { derived, type TimeSeries, type Value } from '../time-series';
 
 /** What `next` makes of each value and the one before it; a gap on either side is one after it. */
@@ -88,7 +89,7 @@ export const calculateFunctions = [
     apply: ({ seriesList }) =>
       seriesList.map((series) => {
         let total = 0;
-        const values = series.values.map((value) => {
+        const values = valuesFor(series, 'sum').map((value) => {
           total += value ?? 0;
           return value === null ? null : total;
         });

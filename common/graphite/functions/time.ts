@@ -1,5 +1,6 @@
 import { type AggregationName, aggregate } from '../aggregations';
 import { defineFunction, type Interval, type QueryRange, SERIES } from '../define-function';
+import { valuesFor } from '../rolled-up';
 import { derived, endOf, type TimeSeries, type Value } from '../time-series';
 
 const SUMMARY = [
@@ -9,10 +10,12 @@ const SUMMARY = [
 
 /** Values of the intervals that begin at `start`, up to before `end`, each of the steps that begin in it. */
 function summaries(
-  { startSeconds, stepSeconds, values }: TimeSeries,
+  series: TimeSeries,
   { start, end, interval }: { start: number; end: number; interval: number },
   how: AggregationName,
 ): Value[] {
+  const { startSeconds, stepSeconds } = series;
+  const values = valuesFor(series, how);
   const indexAt = (time: number) => Math.max(0, Math.ceil((time - startSeconds) / stepSeconds));
   const made: Value[] = [];
   for (let time = start; time < end; time += interval) {
@@ -87,6 +90,7 @@ export const timeFunctions = [
       const { text, seconds } = shift(timeShift.text, timeShift.seconds);
       const { fromSeconds, untilSeconds } = range;
       const other = await again({
+        ...range,
         fromSeconds: fromSeconds + seconds,
         untilSeconds: untilSeconds + seconds,
       });

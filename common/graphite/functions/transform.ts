@@ -1,6 +1,7 @@
 import { AGGREGATION_NAMES } from '../aggregations';
 import { defineFunction, SERIES } from '../define-function';
 import { formatGeneral } from '../general-format';
+import { valuesFor } from '../rolled-up';
 import { derived, mapped, type Value } from '../time-series';
 
 export const transformFunctions = [
@@ -77,6 +78,7 @@ export const transformFunctions = [
     apply: ({ seriesList, consolidationFunc }) =>
       seriesList.map((series) =>
         derived(series, `consolidateBy(${series.name},"${consolidationFunc.text}")`, {
+          values: valuesFor(series, consolidationFunc.name),
           consolidateBy: consolidationFunc.name,
         }),
       ),

@@ -90,7 +90,8 @@ async function moving(
   const step = Math.max(...list.map(({ stepSeconds }) => stepSeconds));
   const before = isCount ? window * step : Math.abs(window.seconds);
   if (before <= 0) throw new QueryFault('Expected a window of at least one point');
-  const longer = await again({ ...range, fromSeconds: range.fromSeconds - before });
+  const windowSeconds = (range.windowSeconds ?? 0) + (isCount ? before : 0);
+  const longer = await again({ ...range, fromSeconds: range.fromSeconds - before, windowSeconds });
   return longer.map((series) => {
     const { name, values, startSeconds, stepSeconds } = series;
     const width = isCount ? window : Math.max(1, Math.floor(before / stepSeconds));

@@ -1,0 +1,88 @@
+import { expect, test } from 'vitest';
+import { fetchBy, type SampledMetric } from '@/common/graphite/fetch-metrics';
+import { renderTargets } from '@/common/graphite/render';
+import { StepReader } from '@/common/graphite/step-reader';
+import type { TimeSeries } from '@/common/graphite/time-series';
+import { within } from '@/common/series/samples';
+import { rollUpSamples } from '@/common/series/week-roll-ups';
+import { exploredRange } from '@/server/explore/explored-range';
+import { FakeClock } from '../../support/fake-clock';
+
+const DAY = 86_400;
+const NOW = 20_000 * DAY;
+
+interface Collected {
+  readonly everySeconds?: number;
+  readonly isCounter?: boolean;
+  readonly valueAt: (seconds: number) => number;
+}
+
+/** Of one metric, collected for ten days, of which seven are kept as samples. */
+async function render(target: string, days: number, collected: Collected): Promise<TimeSeries> {
+  const { everySeconds = 10, isCounter = false, valueAt } = collected;
+  const length = (10 * DAY) / everySeconds;
+  const times = Float64Array.from(
+    { length },
+    (_, at) => (NOW - 10 * DAY + at * everySeconds) * 1e3,
+  );
+  const all = { times, values: times.map((atMs) => valueAt(atMs / 1e3)) };
+  const reader = new StepReader({
+    clock: new FakeClock(NOW * 1e3),
+    beginMs: () => (NOW - 7 * DAY) * 1e3,
+    samples: async (_, fromMs, toMs) => new Map([[1, within(all, fromMs, toMs)]]),
+    hours: async (_, first, end) => [
+      { seriesId: 1, rollUps: rollUpSamples(within(all, first * 3.6e6, end * 3.6e6)) },
+    ],
+  });
+  const metric = { name: 'x;kind=made', source: { seriesId: 1, isCounter } } as SampledMetric;
+  const range = { fromSeconds: NOW - days * DAY, untilSeconds: NOW };
+  const [series] = await renderTargets(
+    [target],
+    range,
+    fetchBy(async () => [metric], reader),
+  );
+  return series as TimeSeries;
+}
+
+const RANGES_DAYS = [2, 3, 9];
+const PEAK = { valueAt: (seconds: number) => (seconds === NOW - DAY + 50 ? 100 : 0) };
+
+test.each(RANGES_DAYS)('a sum is the same in a chart of %i days', async (days) => {
+  const ten = { valueAt: () => 10 };
+  for (const target of ['x', 'sumSeries(consolidateBy(x,"sum"))']) {
+    const { values } = await render(`summarize(${target},"1d","sum")`, days, ten);
+    expect(values.at(-2)).toBe(DAY);
+  }
+  const { values } = await render('integral(x)', days, PEAK);
+  expect(values.findLast((value) => value !== null)).toBe(100);
+});
+
+test.each(RANGES_DAYS)('a peak is the same in a chart of %i days', async (days) => {
+  expect((await render('summarize(x,"1d","max")', days, PEAK)).values).toContain(100);
+  const series = await render('alias(x,"peak")', days, PEAK);
+  const wanted = { fromMs: (NOW - days * DAY) * 1e3, toMs: NOW * 1e3, points: 100 };
+  expect(exploredRange([{ series, unit: 'count' }], wanted).series[0]?.max).toContain(100);
+});
+
+test('what a function has made is not mixed up with the samples', async () => {
+  const { values } = await render('summarize(scale(x,0),"1d","max")', 9, PEAK);
+  expect(values).not.toContain(100);
+});
+
+test.each([2, 7])('a window of twenty points makes no step of %i days wider', async (days) => {
+  const plain = await render('x', days, PEAK);
+  const { startSeconds, stepSeconds } = await render('movingAverage(x,20)', days, PEAK);
+  expect([startSeconds, stepSeconds]).toEqual([plain.startSeconds, plain.stepSeconds]);
+});
+
+test.each([20, 45, 90, 120, 900])('what counts evenly every %i s is even', async (everySeconds) => {
+  const counter = { everySeconds, isCounter: true, valueAt: (seconds: number) => seconds };
+  for (const days of [1, 3]) {
+    const { values } = await render('perSecond(x)', days, counter);
+    expect(new Set(values)).toEqual(new Set([null, 1]));
+  }
+});
+
+test('a name with tags has its words within a call too', async () => {
+  expect((await render('aliasByNode(perSecond(x),0)', 1, PEAK)).name).toBe('x');
+});
