@@ -1,9 +1,8 @@
 import type { Cancel, Clock } from '@/common/clock';
 import type { Range, RangeQuery, SeriesRow, SeriesSelector } from '@/common/domain/range';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
 import type { Database, Sql } from '../db/database';
 import { type Claim, HELD } from '../jobs/claims';
+import { createDamageLog } from './damage-log';
 import { JournalFollower } from './journal-follower';
 import { packFrames } from './journal-row';
 import { withLastSamples } from './last-samples';
@@ -25,8 +24,8 @@ import type {
 } from './sample-store';
 import { type SealCounts, sealBefore } from './seal';
 import { releaseSealed } from './sealed-elsewhere';
-import type { DamageReport } from './sealed-samples';
 import { SeriesIndex } from './series-index';
+import { WokenSeries } from './woken-series';
 
 /** An hour is sealed this long after its end, so that most late samples still find it open. */
 const SEAL_GRACE_MS = 120_000;
@@ -57,9 +56,11 @@ const OPEN_BYTES_MAX = 512_000_000;
 export class JournaledSampleStore implements SampleStore {
   readonly #database: Database;
   readonly #clock: Clock;
-  readonly #log: Log;
   readonly #expiry: SampleExpiry;
-  readonly #memory = new SampleMemory();
+  readonly #woken = new WokenSeries();
+  readonly #memory = new SampleMemory((seriesId) => {
+    if (this.#claim.isHeld) this.#woken.add(seriesId);
+  });
   readonly #open = this.#memory.open;
   readonly #index: SeriesIndex;
   readonly #intake: SampleIntake;
@@ -71,7 +72,7 @@ export class JournaledSampleStore implements SampleStore {
   #unfollowSeries: Cancel = () => undefined;
   readonly #sealed: SealCounts = { chunks: 0, samples: 0, sizeBytes: 0, left: 0 };
   readonly #openBytesMax: number;
-  readonly #damagedChunks = new Set<string>();
+  readonly #damage: ReturnType<typeof createDamageLog>;
   #appendedSamples = 0;
   /** The end of the queue in which seal, checkpoint and expire wait for one another. */
   #maintenance: Promise<void> = Promise.resolve();
@@ -80,7 +81,7 @@ export class JournaledSampleStore implements SampleStore {
     const { retention = DEFAULT_RETENTION, openBytesMax = OPEN_BYTES_MAX } = options;
     this.#database = database;
     this.#clock = clock;
-    this.#log = log;
+    this.#damage = createDamageLog(log);
     this.#expiry = new SampleExpiry({ database, clock, retention });
     this.#openBytesMax = openBytesMax;
     this.#claim = options.claim ?? HELD;
@@ -110,7 +111,7 @@ export class JournaledSampleStore implements SampleStore {
         releaseSealed(hour ?? this.#dueHour(), {
           open: this.#open,
           database,
-          onDamage: this.#onDamage,
+          onDamage: this.#damage.report,
         }),
     });
     this.#reader = new RangeReader({
@@ -118,7 +119,7 @@ export class JournaledSampleStore implements SampleStore {
       index: this.#index,
       open: this.#open,
       cache: this.#memory.sealed,
-      onDamage: this.#onDamage,
+      onDamage: this.#damage.report,
     });
   }
 
@@ -214,6 +215,7 @@ export class JournaledSampleStore implements SampleStore {
 
   seal(signal?: AbortSignal): Promise<void> {
     return this.#exclusive(async () => {
+      await this.#woken.mark(this.#database, this.#clock.wallMs(), (id) => this.forget(id));
       const isPressed = this.#open.capacityBytes > this.#openBytesMax;
       const hour = isPressed ? Number.POSITIVE_INFINITY : this.#dueHour();
       const chunks = await sealBefore(hour, {
@@ -221,11 +223,11 @@ export class JournaledSampleStore implements SampleStore {
         database: this.#database,
         claim: this.#claim,
         counts: this.#sealed,
-        onDamage: this.#onDamage,
+        onDamage: this.#damage.report,
         signal,
       });
       if (chunks > 0) this.#follower.tellSealed(hour);
-      await moveLoneHours(this.#database, this.#claim, this.#onDamage);
+      await moveLoneHours(this.#database, this.#claim, this.#damage.report);
     });
   }
 
@@ -261,17 +263,9 @@ export class JournaledSampleStore implements SampleStore {
       refused: { ...refused, 'too-many': refused['too-many'] + this.#sealed.left },
       clamped,
       damagedRows: this.#journal.damagedRows,
-      damagedChunks: this.#damagedChunks.size,
+      damagedChunks: this.#damage.count(),
     };
   }
-
-  /** Pages read the same chunk again and again; a person needs to hear of it once. */
-  readonly #onDamage: DamageReport = ({ seriesId, startMs, error }) => {
-    const chunk = `${seriesId}/${startMs}`;
-    if (this.#damagedChunks.has(chunk)) return;
-    this.#damagedChunks.add(chunk);
-    this.#log.error('chunk damaged and left out', { seriesId, startMs, error: messageOf(error) });
-  };
 
   /** Hours before it are over, and their late samples are here. */
   #dueHour(): number {

@@ -8,7 +8,7 @@ export const LIVE_KEPT_MS = 3_600_000;
 
 /**
  * Series that had samples since `sinceMs` are marked, as `Series.liveDay`, with this day or a later one. So are
- * some that ended a little earlier. The mark comes when an hour is sealed, and so a little late.
+ * some that ended a little earlier. The mark comes when an hour is sealed, and within a minute to one that is back.
  * @returns days since 1970; 0 for all series
  */
 export function liveDayOf(sinceMs: number, nowMs: number): number {

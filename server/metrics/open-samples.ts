@@ -30,6 +30,8 @@ interface Page {
 interface OpenSamplesOptions {
   /** Told of each chunk of which samples are let go, before they are. */
   readonly onRelease?: (chunk: OpenChunk) => void;
+  /** Told of each series that gets a sample while it has none. */
+  readonly onFirst?: (seriesId: number) => void;
   /** Of one series and hour, repeats included. */
   readonly hourSamplesMax?: number;
 }
@@ -45,10 +47,12 @@ export class OpenSamples {
   #sampleCount = 0;
   readonly #room = new SampleRoom();
   readonly #onRelease: (chunk: OpenChunk) => void;
+  readonly #onFirst: (seriesId: number) => void;
   readonly #hourSamplesMax: number;
 
   constructor(options: OpenSamplesOptions = {}) {
     this.#onRelease = options.onRelease ?? (() => undefined);
+    this.#onFirst = options.onFirst ?? (() => undefined);
     this.#hourSamplesMax = options.hourSamplesMax ?? HOUR_SAMPLES_MAX;
   }
 
@@ -198,6 +202,7 @@ export class OpenSamples {
     page.newest[seriesId & PAGE_MASK] = chunk;
     page.used += added;
     this.#seriesCount += added;
+    if (added > 0) this.#onFirst(seriesId);
     this.#pages[place] = page.used === 0 ? undefined : page;
   }
 }

@@ -12,12 +12,18 @@ const SEALED_BYTES_MAX = 64_000_000;
  */
 export class SampleMemory {
   readonly sealed = new SealedCache(SEALED_BYTES_MAX);
-  /** What is let go of was sealed: the chunk that was read before lacks it. */
-  readonly open = new OpenSamples({
-    onRelease: ({ hour, seriesId }) => this.sealed.forget(hour, seriesId),
-  });
+  readonly open: OpenSamples;
   /** While they are made anew: what they will be. */
   #fresh: OpenSamples | undefined;
+
+  /** @param onFirst told of each series that gets a sample while it has no open ones */
+  constructor(onFirst: (seriesId: number) => void) {
+    this.open = new OpenSamples({
+      onFirst,
+      // What is let go of was sealed: the chunk that was read before lacks it.
+      onRelease: ({ hour, seriesId }) => this.sealed.forget(hour, seriesId),
+    });
+  }
 
   /** Takes in what was committed here. @returns how many samples had no room. */
   append(frame: SeriesFrame): number {

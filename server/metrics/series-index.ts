@@ -119,8 +119,7 @@ export class SeriesIndex {
     );
     const nodes: ResolvedNode[] = [];
     for (const one of wanted) {
-      const limits = { seriesMax, isEmpty: empty.has(one.nodeId) };
-      nodes.push(lookUp(one, await this.#load(sql, one.nodeId, limits), seriesMax));
+      nodes.push(lookUp(one, await this.#load(sql, one.nodeId, empty.has(one.nodeId)), seriesMax));
     }
     await this.#insert(sql, nodes);
     return nodes.map(idsOf);
@@ -176,16 +175,11 @@ export class SeriesIndex {
   }
 
   /** What is known of a node; remembered only when what `sql` sees is committed. */
-  async #load(
-    sql: Sql,
-    nodeId: string,
-    { seriesMax, isEmpty }: { readonly seriesMax: number; readonly isEmpty: boolean },
-  ): Promise<KnownSeries> {
+  async #load(sql: Sql, nodeId: string, isEmpty: boolean): Promise<KnownSeries> {
     const today = this.#today();
     const remembered = this.#nodes.get(nodeId);
-    // Of a node that is full some may be over by now, once a day.
-    const isGood = remembered?.day === today || (remembered?.idByKey.size ?? 0) < seriesMax;
-    if (remembered !== undefined && isGood) {
+    // Once a day: what is over by now makes room, and is marked as alive when it comes back.
+    if (remembered?.day === today) {
       return sql === this.#database ? remembered : new KnownSeries(remembered.day, remembered);
     }
     const known = new KnownSeries(today);

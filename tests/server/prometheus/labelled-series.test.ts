@@ -48,6 +48,20 @@ test('a series is found as soon as its node tells of it, and soon by the node’
   expect(await found('disk_free{mount="/srv"}')).toEqual(['files /srv']);
 });
 
+test('a series that is back after days is found at once when it is told of, else with the next round', async () => {
+  await addNamedNode(database, { id: 'd4', name: 'lab' });
+  const of = (mount: string) => gauge(`nap.${mount}`, { metric: 'nap', labels: { mount } });
+  const [, quiet = 0] = await store.resolve(database, 'd4', [of('/told'), of('/quiet')]);
+  await clock.advance(3 * DAY_MS);
+  expect(await found('nap')).toEqual([]);
+  await store.resolve(database, 'd4', [of('/told')]);
+  await clock.advance(60_000);
+  expect(await found('nap')).toEqual(['lab /told']);
+  await ingest(store, database, frameOf(clock.wallMs(), { [quiet]: 1 }));
+  await store.seal();
+  expect(await found('nap')).toEqual(['lab /quiet', 'lab /told']);
+});
+
 test('a series that has been over since the time that is asked for is not found, nor its labels', async () => {
   await addNamedNode(database, { id: 'c3', name: 'shop' });
   const of = (mount: string, label: string) =>
