@@ -49,7 +49,8 @@ export function strangerNews(
 ): readonly News[] {
   const isUp = isPresent(member.state);
   if (standing === undefined) return isUp ? [member.news] : [];
-  if (standing.incarnation > member.incarnation) return [];
+  const isDeadToBoth = member.state === 'dead' && standing.state === 'dead';
+  if (isDeadToBoth || standing.incarnation > member.incarnation) return [];
   const proof = isUp || farewell === null ? [] : [farewell];
   if (standing.incarnation < member.incarnation) return [member.news, ...proof];
   return isPresent(standing.state) ? proof : [];

@@ -72,7 +72,8 @@ export class DatagramSocket {
   hearAll(group: string): void {
     attempt(() => this.#socket.setBroadcast(true));
     attempt(() => this.#socket.setMulticastTTL(1));
-    // Left to the system it would hear on the network of the default route alone.
+    attempt(() => this.#socket.addMembership(group));
+    // That was the network of the default route alone.
     attempt(() => {
       for (const one of Object.values(networkInterfaces()).flat()) {
         if (one?.family === 'IPv4') attempt(() => this.#socket.addMembership(group, one.address));

@@ -1,6 +1,7 @@
 import type { Fetch } from './evaluate';
 import type { FoundMetric, MetricSource } from './metric-tree';
 import { QueryFault } from './query-fault';
+import { valuesFor } from './rolled-up';
 import type { StepReader } from './step-reader';
 import type { TimeSeries } from './time-series';
 
@@ -15,6 +16,16 @@ export function hasSource(metric: FoundMetric): metric is SampledMetric {
   return metric.source !== undefined;
 }
 
+/**
+ * What statsd counted between two flushes, ours or etsy's: a wider step has the sum of it, as in a carbon that is set up
+ * as statsd asks (its docs/graphite.md, "Storage Aggregation").
+ */
+function isSummed(name: string): boolean {
+  const [path = ''] = name.split(';', 1);
+  const isCounted = /(^|\.)statsd?[._](counters|timers|histograms)[._]/.test(path);
+  return path.startsWith('stats_counts.') || (isCounted && /[._](count|sum)$/.test(path));
+}
+
 /** Reads what the patterns of a request name, of metrics that had samples since it begins. */
 export function fetchBy(
   find: (pattern: string, sinceMs: number) => Promise<readonly SampledMetric[]>,
@@ -27,12 +38,10 @@ export function fetchBy(
       metrics.map(({ source }) => source),
       wanted,
     );
-    return metrics.map(({ name, tags = { name } }, index) => ({
-      name,
-      pathExpression: pattern,
-      tags,
-      ...(steps[index] as (typeof steps)[number]),
-      consolidateBy: 'average',
-    }));
+    return metrics.map(({ name, tags = { name } }, index) => {
+      const read = steps[index] as (typeof steps)[number];
+      const values = isSummed(name) ? valuesFor(read, 'sum') : read.values;
+      return { name, pathExpression: pattern, tags, ...read, values, consolidateBy: 'average' };
+    });
   };
 }

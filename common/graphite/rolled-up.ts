@@ -23,7 +23,7 @@ export function addSample({ sum, min, max }: RollUpColumns, step: number, value:
  * not its averages: else a sum would shrink, and a peak vanish, the longer the time that is looked at.
  */
 export function valuesFor(
-  { values, rolledUp }: TimeSeries,
+  { values, rolledUp }: Pick<TimeSeries, 'values' | 'rolledUp'>,
   how: AggregationName,
 ): readonly Value[] {
   const isKept = how === 'sum' || how === 'min' || how === 'max';

@@ -63,9 +63,9 @@ export function inSteps({ times, values }: Samples, wanted: StepsWanted): Steps 
     last[step] = value;
     counts[step] = (counts[step] as number) + 1;
   }
-  const found = withGaps(
-    wanted.isCounter ? last : columns.sum.map((total, step) => total / (counts[step] as number)),
-  );
-  const rolledUp = wanted.isUsual ? undefined : { values: found, ...columns };
+  const { isCounter, isUsual } = wanted;
+  const sum = isCounter ? last : columns.sum;
+  const found = withGaps(isCounter ? last : sum.map((total, at) => total / (counts[at] as number)));
+  const rolledUp = isUsual ? undefined : { ...columns, sum, values: found };
   return { startSeconds, stepSeconds, values: found, rolledUp };
 }

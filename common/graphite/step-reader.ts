@@ -14,6 +14,9 @@ const DAY_SECONDS = 24 * HOUR_SECONDS;
 const FINE_SECONDS_MAX = 2 * DAY_SECONDS;
 const MEDIUM_STEP_SECONDS = 300;
 
+/** A longer window is of long steps, or too much to read sample by sample. */
+const WINDOW_SECONDS_MAX = 3 * HOUR_SECONDS;
+
 /** Where no metric has two samples to tell. */
 const STEP_SECONDS = 60;
 
@@ -62,9 +65,9 @@ export class StepReader {
    * @throws {AppError} INVALID when it is too much
    */
   async read(sources: readonly MetricSource[], range: QueryRange): Promise<Steps[]> {
-    const { fromSeconds, untilSeconds, windowSeconds = 0 } = range;
+    const { fromSeconds, untilSeconds } = range;
     // An hour more, so that "the last 7 days" are among them when they come in.
-    const isCoarse = fromSeconds + windowSeconds < this.#deps.beginMs() / 1_000 - HOUR_SECONDS;
+    const isCoarse = shownFrom(range) < this.#deps.beginMs() / 1_000 - HOUR_SECONDS;
     const hours = Math.ceil((untilSeconds - fromSeconds) / HOUR_SECONDS) + 1;
     this.#spend((sources.length * hours) / (isCoarse ? HOURS_MAX : CHUNKS_MAX));
     const atOnce = Math.max(1, Math.floor((isCoarse ? HOURS_AT_ONCE : CHUNKS_AT_ONCE) / hours));
@@ -83,8 +86,8 @@ export class StepReader {
   }
 
   async #fine(sources: readonly MetricSource[], range: QueryRange): Promise<Steps[]> {
-    const { fromSeconds, untilSeconds, windowSeconds = 0 } = range;
-    const isLong = untilSeconds - fromSeconds - windowSeconds > FINE_SECONDS_MAX;
+    const { fromSeconds, untilSeconds } = range;
+    const isLong = untilSeconds - shownFrom(range) > FINE_SECONDS_MAX;
     const samples = await this.#deps.samples(
       sources.map(({ seriesId }) => seriesId),
       (fromSeconds - LEAD_SECONDS) * 1_000,
@@ -160,6 +163,10 @@ export class StepReader {
   }
 }
 
+function shownFrom({ fromSeconds, windowSeconds = 0 }: QueryRange): number {
+  return fromSeconds + Math.min(windowSeconds, WINDOW_SECONDS_MAX);
+}
+
 /** Of one series, a place for each hour. */
 interface Hourly extends RollUpColumns {
   readonly values: Float64Array;
@@ -174,7 +181,7 @@ function addHours(to: Hourly, { hours, sum, min, max, count, last }: RollUps, fi
     to.values[place] = to.isCounter
       ? (last[index] as number)
       : (sum[index] as number) / (count[index] as number);
-    to.sum[place] = sum[index] as number;
+    to.sum[place] = (to.isCounter ? last : sum)[index] as number;
     to.min[place] = min[index] as number;
     to.max[place] = max[index] as number;
   }

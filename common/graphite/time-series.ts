@@ -23,6 +23,7 @@ export interface TimeSeries {
 export interface RolledUp {
   /** Those that it belongs to: once a function has made others of them, it says nothing any more. */
   readonly values: readonly Value[];
+  /** Of a counter its last reading, in which all before it are. */
   readonly sum: Float64Array;
   readonly min: Float64Array;
   readonly max: Float64Array;

@@ -215,7 +215,8 @@ export class JournaledSampleStore implements SampleStore {
 
   seal(signal?: AbortSignal): Promise<void> {
     return this.#exclusive(async () => {
-      await this.#woken.mark(this.#database, this.#clock.wallMs(), (id) => this.forget(id));
+      const back = await this.#woken.mark(this.#database, this.#open, this.#clock.wallMs());
+      for (const nodeId of back) this.forget(nodeId);
       const isPressed = this.#open.capacityBytes > this.#openBytesMax;
       const hour = isPressed ? Number.POSITIVE_INFINITY : this.#dueHour();
       const chunks = await sealBefore(hour, {

@@ -1,7 +1,6 @@
 import { defineFunction, SERIES } from '../define-function';
 import { formatGeneral } from '../general-format';
 import { percentile } from '../percentile';
-import { valuesFor } from '../rolled-up';
 import { derived, type TimeSeries, type Value } from '../time-series';
 
 /** What `next` makes of each value and the one before it; a gap on either side is one after it. */
@@ -89,7 +88,7 @@ export const calculateFunctions = [
     apply: ({ seriesList }) =>
       seriesList.map((series) => {
         let total = 0;
-        const values = valuesFor(series, 'sum').map((value) => {
+        const values = series.values.map((value) => {
           total += value ?? 0;
           return value === null ? null : total;
         });

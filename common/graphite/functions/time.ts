@@ -15,7 +15,8 @@ function summaries(
   how: AggregationName,
 ): Value[] {
   const { startSeconds, stepSeconds } = series;
-  const values = valuesFor(series, how);
+  // Not sums: beside those of what a function has made, which are of averages, they would be out of proportion.
+  const values = how === 'sum' ? series.values : valuesFor(series, how);
   const indexAt = (time: number) => Math.max(0, Math.ceil((time - startSeconds) / stepSeconds));
   const made: Value[] = [];
   for (let time = start; time < end; time += interval) {

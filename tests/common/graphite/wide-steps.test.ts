@@ -12,6 +12,7 @@ const DAY = 86_400;
 const NOW = 20_000 * DAY;
 
 interface Collected {
+  readonly name?: string;
   readonly everySeconds?: number;
   readonly isCounter?: boolean;
   readonly valueAt: (seconds: number) => number;
@@ -19,7 +20,7 @@ interface Collected {
 
 /** Of one metric, collected for ten days, of which seven are kept as samples. */
 async function render(target: string, days: number, collected: Collected): Promise<TimeSeries> {
-  const { everySeconds = 10, isCounter = false, valueAt } = collected;
+  const { name = 'x;kind=made', everySeconds = 10, isCounter = false, valueAt } = collected;
   const length = (10 * DAY) / everySeconds;
   const times = Float64Array.from(
     { length },
@@ -34,7 +35,7 @@ async function render(target: string, days: number, collected: Collected): Promi
       { seriesId: 1, rollUps: rollUpSamples(within(all, first * 3.6e6, end * 3.6e6)) },
     ],
   });
-  const metric = { name: 'x;kind=made', source: { seriesId: 1, isCounter } } as SampledMetric;
+  const metric = { name, source: { seriesId: 1, isCounter } } as SampledMetric;
   const range = { fromSeconds: NOW - days * DAY, untilSeconds: NOW };
   const [series] = await renderTargets(
     [target],
@@ -45,16 +46,34 @@ async function render(target: string, days: number, collected: Collected): Promi
 }
 
 const RANGES_DAYS = [2, 3, 9];
+const COUNTED = [
+  'web.statsd.counters.hits.count',
+  'statsd_timers_db_sum;node=web',
+  'stats_counts.hits',
+];
 const PEAK = { valueAt: (seconds: number) => (seconds === NOW - DAY + 50 ? 100 : 0) };
 
 test.each(RANGES_DAYS)('a sum is the same in a chart of %i days', async (days) => {
-  const ten = { valueAt: () => 10 };
-  for (const target of ['x', 'sumSeries(consolidateBy(x,"sum"))']) {
-    const { values } = await render(`summarize(${target},"1d","sum")`, days, ten);
-    expect(values.at(-2)).toBe(DAY);
-  }
-  const { values } = await render('integral(x)', days, PEAK);
-  expect(values.findLast((value) => value !== null)).toBe(100);
+  const daily = async (target: string, name: string) =>
+    (await render(`summarize(${target},"1d","sum")`, days, { name, valueAt: () => 10 })).values.at(
+      -2,
+    );
+  expect(await daily('sumSeries(consolidateBy(x,"sum"))', 'web.hits')).toBe(DAY);
+  for (const name of COUNTED) expect(await daily('sumSeries(x)', name)).toBe(DAY);
+  expect(await daily('x', 'web.hits')).toBe(await daily('sumSeries(x)', 'web.hits'));
+});
+
+test.each(RANGES_DAYS)('readings of a counter are not summed up in %i days', async (days) => {
+  const counter = { isCounter: true, valueAt: (seconds: number) => seconds };
+  const { values } = await render('perSecond(consolidateBy(x,"sum"))', days, counter);
+  expect(new Set(values)).toEqual(new Set([null, 1]));
+});
+
+test('a window of many long steps is read in hours', async () => {
+  const { values } = await render('movingAverage(summarize(x,"1d","max"),9)', 1, {
+    valueAt: (seconds) => (seconds === NOW - 8 * DAY ? 90 : 0),
+  });
+  expect(values.at(-1)).toBe(10);
 });
 
 test.each(RANGES_DAYS)('a peak is the same in a chart of %i days', async (days) => {
