@@ -16,6 +16,7 @@ import {
   type CardNews,
   compareCards,
   type EventNews,
+  isOfTwoRuns,
   isPresent,
   type LeftNews,
   subjectOf,
@@ -161,9 +162,8 @@ export class Learner {
   }
 
   #update(member: Member, news: CardNews): void {
-    const { counters, history, horizon, judge, onMoved, onReturned, roster } = this.#parts;
-    const { state, isRemembered } = member;
-    const before = member.news.card;
+    const { counters, history, horizon, judge, mail, onMoved, onReturned, roster } = this.#parts;
+    const { state, isRemembered, news: former } = member;
     judge.close(member);
     member.left = null;
     member.verdict = null;
@@ -177,9 +177,11 @@ export class Learner {
     } else if (state !== 'alive' && isSeen && !isRemembered) {
       history.add(news.card, 'returned', `${state} → alive`);
     }
-    for (const [change, detail] of differences(before, news.card)) {
+    for (const [change, detail] of differences(former.card, news.card)) {
       history.add(news.card, change, detail);
     }
+    // It lost its last incarnation with the power: told so, it takes the next, and all hear of this run.
+    if (isOfTwoRuns(former, news)) mail.send(member.address, { kind: 'news' }, [former]);
     if (roster.isStranger(member)) onMoved(member);
     else if (state === 'dead') onReturned(member);
   }

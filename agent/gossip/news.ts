@@ -53,3 +53,8 @@ export function compareCards(a: CardNews, b: CardNews): number {
 export function isPresent(state: Standing['state'] | undefined): boolean {
   return state === 'alive' || state === 'suspect';
 }
+
+/** Whether two runs of a member show the same incarnation, which lists do not tell apart. */
+export function isOfTwoRuns({ card: one }: CardNews, { card: other }: CardNews): boolean {
+  return one.incarnation === other.incarnation && one.bootEpochMs !== other.bootEpochMs;
+}

@@ -56,3 +56,15 @@ test('whoever never knew one that left has nothing to exchange with those who di
   await zone.clock.advance(10 * MINUTE_MS);
   expect(new Set(zone.requests.map(({ request }) => request.kind))).toEqual(new Set(['compare']));
 });
+
+test('a run that begins with the last incarnation of the one before is told so, and takes the next', async () => {
+  const { zone, members } = await zoneOfFive();
+  const [a, b] = members;
+  a.gossip.stop();
+  const { incarnation } = a.gossip.self.card;
+  const snapshot = a.store.snapshot && { ...a.store.snapshot, incarnation: incarnation - 1 };
+  const again = await zone.add('a', { snapshot });
+  await zone.clock.advance(5_000);
+  expect(again.gossip.self.card.incarnation).toBe(incarnation + 1);
+  expect(b.gossip.find('a')?.card).toEqual(again.gossip.self.card);
+});
