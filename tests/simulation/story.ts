@@ -116,7 +116,10 @@ class Play {
 
   #judge(told: ReadonlyMap<string, number>): void {
     const cluster = this.#cluster;
-    const world: World = { cluster, standing: standingOf(cluster), told, liarId: this.#liarId };
+    const liarId = this.#liarId;
+    const isFindingOut = (observer: string, subject: string) =>
+      liarId !== undefined && this.#rules.hasJustMet(observer, subject);
+    const world: World = { cluster, standing: standingOf(cluster), told, liarId, isFindingOut };
     for (const { sentence, broken } of REST_RULES) {
       const detail = broken(world);
       if (detail !== undefined) this.#breach(sentence, detail);

@@ -18,6 +18,8 @@ export interface World {
   readonly told: ReadonlyMap<string, number>;
   /** Says of itself what it likes, so that nothing of it is compared. */
   readonly liarId: string | undefined;
+  /** A liar may show the last card of a dead one to whoever never knew it, who then has to find out. */
+  readonly isFindingOut?: (observer: string, subject: string) => boolean;
 }
 
 const HISTORY_MAX = 10_000;
@@ -37,7 +39,9 @@ export const REST_RULES: readonly Rule[] = [
     sentence: 'whoever is gone is held for that by all who know of it',
     broken: (world) =>
       firstView(world, ({ observer, subject, state }) =>
-        world.standing.gone.has(subject) && (state === 'alive' || state === 'suspect')
+        world.standing.gone.has(subject) &&
+        (state === 'alive' || state === 'suspect') &&
+        !world.isFindingOut?.(observer, subject)
           ? `${observer} holds ${subject} for ${state}`
           : undefined,
       ),

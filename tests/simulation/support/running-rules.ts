@@ -16,6 +16,9 @@ interface Memory {
   readonly heard: Set<string>;
 }
 
+/** A probe, and the longest suspicion of a small cluster. */
+const JUST_MS = 20_000;
+
 /** What must hold at every moment. Looks when it is told to, and listens to what members say. */
 export class RunningRules implements Witness {
   readonly breaches: Breach[] = [];
@@ -24,6 +27,8 @@ export class RunningRules implements Witness {
   /** Whoever says of itself what it likes may well be taken for dead. */
   liarId: string | undefined;
   readonly #memories = new Map<string, Memory>();
+  /** When one first heard of another, by both their ids. */
+  readonly #metMs = new Map<string, number>();
   #cluster: SimCluster | undefined;
 
   watch(cluster: SimCluster): void {
@@ -31,6 +36,7 @@ export class RunningRules implements Witness {
   }
 
   changed(member: SimMember, change: MemberChange): void {
+    if (change.change === 'joined') this.#metMs.set(`${member.id} ${change.id}`, this.#nowMs);
     const isAccused = change.change === 'suspected' || change.change === 'died';
     if (isAccused && change.accusations.length === 0) {
       this.#breach('nobody is held for gone without evidence', `${member.id}: ${change.id}`);
@@ -53,6 +59,10 @@ export class RunningRules implements Witness {
 
   hasHeard(member: SimMember, event: ClusterEvent): boolean {
     return this.#memoryOf(member).heard.has(event.id);
+  }
+
+  hasJustMet(observer: string, subject: string): boolean {
+    return this.#nowMs - (this.#metMs.get(`${observer} ${subject}`) ?? -Infinity) < JUST_MS;
   }
 
   look(): void {
@@ -107,6 +117,10 @@ export class RunningRules implements Witness {
   }
 
   #breach(rule: string, detail: string): void {
-    this.breaches.push({ rule, atMs: this.#cluster?.agenda.nowMs ?? 0, detail });
+    this.breaches.push({ rule, atMs: this.#nowMs, detail });
+  }
+
+  get #nowMs(): number {
+    return this.#cluster?.agenda.nowMs ?? 0;
   }
 }
