@@ -131,7 +131,9 @@ export class BorderExchange {
     if (standing?.state === 'dead') own.refute(standing.incarnation, `the zone ${zone}`);
     // Held for a relay that it is no more, it says so once.
     const isUnknown = standing === undefined && this.#isOwnShared(zone);
-    const isLacked = isUnknown || (standing?.incarnation ?? incarnation) < incarnation;
+    const isOfAnother = isPresent(standing?.state) && !this.#isOwnShared(zone);
+    const isLacked =
+      isUnknown || isOfAnother || (standing?.incarnation ?? incarnation) < incarnation;
     return isLacked && own.left === null && wanted.has(bucketOf(id)) ? [own.news] : [];
   }
 
@@ -142,9 +144,10 @@ export class BorderExchange {
       if (horizon.isShared(zone, card)) {
         return strangerNews(member, standing, verdicts.farewellOf(member));
       }
-      // It moved, or speaks for its zone no more: they know it, and are to forget it.
+      // It moved, or speaks for its zone no more: they know it, and are to forget it. With the same incarnation
+      // they have the card of another run, such as that of a copy.
       const isHeldUp = standing !== undefined && isPresent(standing.state);
-      return isHeldUp && standing.incarnation < member.incarnation ? [member.news] : [];
+      return isHeldUp && standing.incarnation <= member.incarnation ? [member.news] : [];
     }
     // Of their own members they hear whom they do not know, and who is said to be gone: it may object.
     const isAtOdds = standing === undefined || standing.incarnation === member.incarnation;
