@@ -111,6 +111,11 @@ async function expectWhole({ clock, acknowledged, inDoubt }: Life, when: string)
   expect(await storedHours(database), when).toEqual(naiveHours(sealed));
 }
 
+async function firstValuesAfterStart() {
+  const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
+  return ids.map((id) => found.get(id)?.values[0]);
+}
+
 test('a snapshot that replaced nothing does not bring back what was corrected since', async () => {
   let failure: Error | undefined;
   const transaction: Database['transaction'] = (work) =>
@@ -122,8 +127,7 @@ test('a snapshot that replaced nothing does not bring back what was corrected si
   failure = undefined;
   await ingest(store, database, frame(0, 2));
   await store.checkpoint();
-  const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
-  expect(ids.map((id) => found.get(id)?.values[0])).toEqual([2, 2.1]);
+  expect(await firstValuesAfterStart()).toEqual([2, 2.1]);
 });
 
 test('a long journal that was deleted in part brings back nothing that was corrected', async () => {
@@ -161,8 +165,7 @@ test('nor does a snapshot whose answer was lost', async () => {
   isDeaf = false;
   await ingest(store, database, frame(0, 2));
   await store.checkpoint();
-  const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
-  expect(ids.map((id) => found.get(id)?.values[0])).toEqual([2, 2.1]);
+  expect(await firstValuesAfterStart()).toEqual([2, 2.1]);
 });
 
 test('what checkpoints that were cut off leave twice takes no room from four samples a second', async () => {
@@ -189,6 +192,5 @@ test('a seal and a checkpoint that are ended lose nothing', async () => {
   const signal = AbortSignal.abort(new Death());
   await expect(store.seal(signal)).rejects.toThrow(Death);
   await expect(store.checkpoint(signal)).rejects.toThrow(Death);
-  const found = await (await openStore(database)).samples(ids, START_MS, START_MS + HOUR_MS);
-  expect(ids.map((id) => found.get(id)?.values[0])).toEqual([1, 1.1]);
+  expect(await firstValuesAfterStart()).toEqual([1, 1.1]);
 });
