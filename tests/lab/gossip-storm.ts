@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberState } from '@/common/domain/member';
+import { messageOf } from '@/common/errors';
 import type { Random } from '@/common/random';
 import { runSeconds } from '../bench/process-meter';
 import {
@@ -79,6 +80,8 @@ class Storm {
   readonly #lab: GossipHosts;
   readonly #random: Random;
   readonly #memoryBefore = new Map<number, number>();
+  /** And not up again yet. */
+  readonly #killed = new Set<GossipHost>();
   readonly #noPacks: string;
   /** Of one core, the mean of all while nothing happened. */
   idlePercent = 0;
@@ -119,13 +122,15 @@ class Storm {
       { length: Math.ceil(this.#options.agents * STOPPED_SHARE) },
       (_, place) => this.#stopAgain(place),
     );
-    while (performance.now() < endMs && !isOver()) {
-      await this.#killOne();
+    // By the clock: on a loaded machine a start takes longer than there is between two kills.
+    const killing: Promise<void>[] = [];
+    for (let dueMs = performance.now(); dueMs < endMs && !isOver(); dueMs += KILL_EVERY_MS) {
+      killing.push(this.#killOne().catch((error: unknown) => say(messageOf(error))));
+      await sleep(Math.max(0, Math.min(dueMs + KILL_EVERY_MS, endMs) - performance.now()));
       say(`${this.kills} killed, ${this.stops} stopped, ${this.endedCount} ended by themselves`);
-      await sleep(Math.min(KILL_EVERY_MS, Math.max(0, endMs - performance.now())));
     }
     this.#isOver = true;
-    await Promise.all(stopping);
+    await Promise.all([...stopping, ...killing]);
     await this.#tell(0, 0, 0, 0);
   }
 
@@ -165,10 +170,12 @@ class Storm {
 
   async #killOne(): Promise<void> {
     const host = this.#any();
+    this.#killed.add(host);
     await host.kill('SIGKILL');
     this.kills += 1;
     await sleep(between(this.#random, 0, 20_000));
     await this.#start(host);
+    this.#killed.delete(host);
   }
 
   /** Of one fifth after the other somebody stands still, for as long as it lasts. */
@@ -186,7 +193,8 @@ class Storm {
   }
 
   #any(): GossipHost {
-    return this.#lab.at(Math.floor(this.#random.next() * this.#options.agents));
+    const running = this.#lab.hosts.filter((host) => !this.#killed.has(host));
+    return running[Math.floor(this.#random.next() * running.length)] ?? this.#lab.at(0);
   }
 
   async #agreed(timeoutMs: number): Promise<number | undefined> {

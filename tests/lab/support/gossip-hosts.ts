@@ -137,7 +137,8 @@ export class GossipHost {
 
   /** Whether its agent ended by itself. */
   get hasEnded(): boolean {
-    return this.#child !== undefined && this.#child.exitCode !== null;
+    // One that runs out of memory or crashes has no code: a signal ends it.
+    return this.#child !== undefined && (this.#child.exitCode ?? this.#child.signalCode) !== null;
   }
 
   /** Runs a command there. */
