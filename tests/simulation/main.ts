@@ -8,7 +8,7 @@
  *     npm run simulate -- split --seeds 200                 apart for up to a day, and one again
  *     npm run simulate -- scale --nodes 1000 --seeds 100    one joins, ten crash: how long, how much
  *     npm run simulate -- scale --joining 50 --seeds 3      and fifty join at once
- *     npm run simulate -- pause --seeds 48                  a quarter stands still, beside plain SWIM
+ *     npm run simulate -- pause --seeds 200                 up to a quarter stands still, beside plain SWIM
  *     npm run simulate -- slow --seeds 48                   their messages wait, as in Lifeguard's paper
  *     npm run simulate -- --from 4711 --seeds 1             one again
  *

@@ -12,7 +12,7 @@ const BREAKS_MS = [1, 4, 16, 64, 256, 1_024, 4_096, 16_384];
 
 export interface PauseOptions {
   readonly members: number;
-  /** So many of them, chosen by chance, pause together, go on together, and so on. */
+  /** From one up to so many of them, chosen by chance, pause together, go on together, and so on. */
   readonly pausing: number;
   readonly pauseMsMax: number;
   readonly durationMs: number;
@@ -59,7 +59,8 @@ export function tellPauseStory(seed: number, options: PauseOptions): PauseStory 
   ];
   const pauseMs = lengthsMs[seed % lengthsMs.length] ?? 0;
   const breakMs = BREAKS_MS[Math.floor(seed / lengthsMs.length) % BREAKS_MS.length] ?? 0;
-  while (ill.size < options.pausing) {
+  const pausing = wholeBetween(random, 1, options.pausing);
+  while (ill.size < pausing) {
     ill.add(ward.members[wholeBetween(random, 0, options.members - 1)]?.id ?? '');
   }
   const patients = ward.members.filter(({ id }) => ill.has(id));

@@ -150,7 +150,7 @@ function performScale(task: Task & { kind: 'scale' }): Outcome {
   };
 }
 
-const PAUSES_MS = 120_000;
+const PAUSES_MS = 300_000;
 
 function performPause(task: Task & { kind: 'pause' | 'slow' }): Outcome {
   const told = (protocol: 'ours' | 'plain SWIM') =>

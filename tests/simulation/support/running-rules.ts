@@ -83,12 +83,13 @@ export class RunningRules implements Witness {
       const detail = `${member.id}: ${id} from ${before} to ${incarnation}`;
       this.#breach('no incarnation goes backwards', detail);
     }
-    memory.incarnations.set(id, incarnation);
+    if (incarnation !== before) memory.incarnations.set(id, incarnation);
   }
 
   /** It may have started and left once more before this member heard of either. */
   #returned(member: SimMember, memory: Memory, card: MemberCard, state: string): void {
     const { id, bootEpochMs } = card;
+    if (!memory.left.has(id)) return;
     const instances = this.#instancesOf(id);
     const isGone = instances.length === 1 && instances[0]?.hasLeft === true;
     if (!isGone) memory.left.delete(id);
