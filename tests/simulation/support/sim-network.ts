@@ -2,6 +2,7 @@ import type { Packet, StreamAnswer, StreamRequest } from '@/agent/gossip/message
 import type { StreamFailure } from '@/agent/gossip/stream-failure';
 import type { Receiver, Sender, Transport, Way } from '@/agent/gossip/transport';
 import type { Keyring } from '@/agent/transport/keyring';
+import { STREAM_LIMITS } from '@/agent/transport/stream-limits';
 import type { Random } from '@/common/random';
 import type { Agenda } from './agenda';
 import type { SimClock } from './sim-clock';
@@ -203,9 +204,13 @@ export class SimNetwork {
     if (!target.isOn) this.#agenda.in(UNREACHABLE_MS, () => end('unreachable'));
     this.#agenda.in(connectMs, () => {
       if (!isThere()) return;
-      if (target.listener === undefined) return end('refused');
-      this.#agenda.in(segment(SEGMENT_TIMEOUT_MS), () => {
-        if (!isThere()) return;
+      const { listener } = target;
+      if (listener === undefined) return end('refused');
+      const questionMs = segment(SEGMENT_TIMEOUT_MS);
+      // A connection ends when it has taken too long, and with the process that took it.
+      if (questionMs > STREAM_LIMITS.totalMs) return;
+      this.#agenda.in(questionMs, () => {
+        if (!isThere() || target.listener !== listener) return;
         this.#deliver(from, target, exchange, (answer) => {
           target.streamedBytes += streamBytes(answer);
           this.#agenda.in(segment(SEGMENT_TIMEOUT_MS), () => {
