@@ -118,7 +118,7 @@ class Play {
     const cluster = this.#cluster;
     const liarId = this.#liarId;
     const isFindingOut = (observer: string, subject: string) =>
-      liarId !== undefined && this.#rules.hasJustMet(observer, subject);
+      liarId !== undefined && this.#rules.wasJustShown(observer, subject);
     const world: World = { cluster, standing: standingOf(cluster), told, liarId, isFindingOut };
     for (const { sentence, broken } of REST_RULES) {
       const detail = broken(world);

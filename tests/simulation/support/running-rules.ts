@@ -27,8 +27,8 @@ export class RunningRules implements Witness {
   /** Whoever says of itself what it likes may well be taken for dead. */
   liarId: string | undefined;
   readonly #memories = new Map<string, Memory>();
-  /** When one first heard of another, by both their ids. */
-  readonly #metMs = new Map<string, number>();
+  /** When one was shown a card that it had never seen, of another that it did not hold for up; by both their ids. */
+  readonly #shownMs = new Map<string, number>();
   #cluster: SimCluster | undefined;
 
   watch(cluster: SimCluster): void {
@@ -36,7 +36,7 @@ export class RunningRules implements Witness {
   }
 
   changed(member: SimMember, change: MemberChange): void {
-    if (change.change === 'joined') this.#metMs.set(`${member.id} ${change.id}`, this.#nowMs);
+    if (this.#isShown(member, change)) this.#shownMs.set(`${member.id} ${change.id}`, this.#nowMs);
     const isAccused = change.change === 'suspected' || change.change === 'died';
     if (isAccused && change.accusations.length === 0) {
       this.#breach('nobody is held for gone without evidence', `${member.id}: ${change.id}`);
@@ -61,8 +61,8 @@ export class RunningRules implements Witness {
     return this.#memoryOf(member).heard.has(event.id);
   }
 
-  hasJustMet(observer: string, subject: string): boolean {
-    return this.#nowMs - (this.#metMs.get(`${observer} ${subject}`) ?? -Infinity) < JUST_MS;
+  wasJustShown(observer: string, subject: string): boolean {
+    return this.#nowMs - (this.#shownMs.get(`${observer} ${subject}`) ?? -Infinity) < JUST_MS;
   }
 
   look(): void {
@@ -75,6 +75,12 @@ export class RunningRules implements Witness {
         else this.#returned(member, memory, card, state);
       }
     }
+  }
+
+  #isShown(member: SimMember, { change, id }: MemberChange): boolean {
+    if (change !== 'returned') return change === 'joined';
+    const before = this.#memoryOf(member).incarnations.get(id) ?? -1;
+    return (member.gossip?.find(id)?.card.incarnation ?? -1) > before;
   }
 
   #incarnation(member: SimMember, memory: Memory, id: string, incarnation: number): void {
