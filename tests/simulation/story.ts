@@ -92,14 +92,18 @@ class Play {
     if (event !== undefined) this.#judgeEvent(event);
   }
 
-  /** Whoever knows nobody and finds no seed stays alone, rightly; a seed that was cloned may be silent. */
+  /**
+   * Whoever knows nobody and finds no seed stays alone, rightly; a seed that was cloned, or lies, may be
+   * silent. So one is started, and where none is left all are given another.
+   */
   #bringSeed(): void {
     const { members, seeds } = this.#cluster;
-    const { present } = standingOf(this.#cluster);
-    if (present.some((member) => seeds.includes(member))) return;
+    const well = this.#well();
+    if (well.some((member) => seeds.includes(member))) return;
     const isCloned = ({ id }: SimMember) => members.filter((one) => one.id === id).length > 1;
-    const seed = seeds.find((member) => !isCloned(member)) ?? seeds[0];
-    seed?.start(true);
+    const seed = seeds.find((member) => !isCloned(member) && member.id !== this.#liarId);
+    if (seed !== undefined) seed.start(true);
+    else for (const { gossip } of well) gossip?.setSeeds(well.map(({ address }) => address));
   }
 
   #runUntil(untilMs: number): void {
