@@ -3,8 +3,10 @@
  *
  *     npm run simulate -- --seeds 12000                     faults of all kinds in small clusters
  *     npm run simulate -- --seeds 1000 --nodes 32           in larger ones
+ *     npm run simulate -- --nodes 100 --longest 100         with at most 100 s of faults
  *     npm run simulate -- zones --seeds 1000                zones stacked in one another
  *     npm run simulate -- keys --seeds 20                   the zone's key changes a hundred times
+ *     npm run simulate -- keys --uplink-loss 0              every ten seconds: only gossip loses packets
  *     npm run simulate -- split --seeds 200                 apart for up to a day, and one again
  *     npm run simulate -- scale --nodes 1000 --seeds 100    one joins, ten crash: how long, how much
  *     npm run simulate -- scale --joining 50 --seeds 3      and fifty join at once
@@ -28,7 +30,7 @@ const PROGRESS_MS = 5_000;
 const WORKER = fileURLToPath(new URL('worker.mjs', import.meta.url));
 
 /** Of a seed's story, and therefore part of what tells it again. */
-const STORY = ['nodes', 'loss', 'crashes', 'joining', 'pausing', 'longest'];
+const STORY = ['nodes', 'loss', 'uplink-loss', 'crashes', 'joining', 'pausing', 'longest'];
 const NUMBERS = ['seeds', 'from', 'workers', 'failures', 'minutes', ...STORY];
 
 const { values, positionals } = readWords();
@@ -56,13 +58,17 @@ function numberOf<T>(name: string, otherwise: T): number | T {
 function taskOf(kind: string, seed: number): Task {
   switch (kind) {
     case 'storm':
-      return { kind, seed, members: numberOf('nodes', null) };
+      return {
+        ...{ kind, seed, members: numberOf('nodes', null) },
+        stormMsMax: numberOf('longest', 240) * 1_000,
+      };
     case 'zones':
       return { kind, seed };
     case 'keys':
       return {
         ...{ kind, seed, members: numberOf('nodes', 20) },
         lossRate: numberOf('loss', 30) / 100,
+        uplinkLossRate: numberOf('uplink-loss', numberOf('loss', 30)) / 100,
       };
     case 'split':
       return {
@@ -127,7 +133,11 @@ class Run {
   #work(): Promise<void> {
     const worker = fork(WORKER, [], {
       // A world makes much that is soon forgotten: with little room for it half of the time goes there.
-      execArgv: ['--max-old-space-size=12288', '--max-semi-space-size=64'],
+      execArgv: [
+        '--max-old-space-size=12288',
+        '--min-semi-space-size=128',
+        '--max-semi-space-size=128',
+      ],
     });
     return new Promise((resolve, reject) => {
       const more = () => {
@@ -164,8 +174,9 @@ class Run {
     const words = [...rest, ['from', seed], ['seeds', 1]].map(
       ([name, value]) => `--${name} ${value}`,
     );
+    // On another Node a power may differ in its last bit, and with it the order of two packets.
     const again = ['npm run simulate --', this.#kind, ...words].join(' ');
-    process.stdout.write(`${failure}\nAgain: ${again}\n`);
+    process.stdout.write(`${failure}\nAgain, on Node ${process.versions.node}: ${again}\n`);
   }
 
   #say(): void {

@@ -25,7 +25,10 @@ const SETTLED_MS = 30_000;
 
 export interface RotationOptions {
   readonly members: number;
+  /** Between members. */
   readonly lossRate: number;
+  /** Between them and the server. */
+  readonly uplinkLossRate: number;
   readonly durationMs: number;
   /** Without it the same happens, and no key changes. */
   readonly isRotating: boolean;
@@ -63,7 +66,7 @@ class RotationPlay {
   readonly #thief: SimMember | undefined;
 
   constructor(seed: number, options: RotationOptions) {
-    const { members, lossRate } = options;
+    const { members, lossRate, uplinkLossRate } = options;
     this.#seed = seed;
     this.#options = options;
     this.#cluster = new SimCluster({
@@ -79,14 +82,14 @@ class RotationPlay {
     });
     this.#rules.watch(this.#cluster);
     this.#cluster.network.weather = { ...FAIR, lossRate };
-    this.#server = new KeyServer(this.#cluster, seed);
+    this.#server = new KeyServer(this.#cluster, seed, { ...FAIR, lossRate: uplinkLossRate });
     this.#thief = this.#cluster.members[members];
     for (const member of this.#honest) this.#server.connect(member);
   }
 
   toTheEnd(): RotationStory {
     const { agenda } = this.#cluster;
-    if (this.#options.isRotating) this.#rotateLater();
+    if (this.#options.isRotating) this.#rotateLater(ROTATE_MS);
     this.#churnLater(chance(this.#seed, 'churn'));
     agenda.in(REST_MS, () => this.#takeAway(0));
     while (agenda.nowMs < this.#options.durationMs) {
@@ -126,10 +129,11 @@ class RotationPlay {
     );
   }
 
-  #rotateLater(): void {
-    this.#cluster.agenda.in(ROTATE_MS, () => {
-      this.#server.rotate();
-      this.#rotateLater();
+  /** One is due every ten seconds; where the last is not over by then, it begins as soon as that is. */
+  #rotateLater(dueMs: number): void {
+    const { agenda } = this.#cluster;
+    agenda.at(Math.max(dueMs, agenda.nowMs + LOOK_MS), () => {
+      this.#rotateLater(this.#server.rotate() ? dueMs + ROTATE_MS : dueMs);
     });
   }
 

@@ -19,6 +19,9 @@ const EVENT_MS = 20_000;
 const SPREAD_MS = 15_000;
 const LOOK_MS = 1_000;
 
+/** So much longer than its faults a story lasts. */
+export const CALM_MS = REST_MS + AFTERWARDS_MS;
+
 export interface Story {
   readonly schedule: Schedule;
   readonly breaches: readonly Breach[];

@@ -2,15 +2,20 @@ import { type PauseStory, tellPauseStory } from './pause-story';
 import { rotationFailure, tellRotationStory } from './rotation-story';
 import { tellScaleStory } from './scale-story';
 import { splitFailure, tellSplitStory } from './split-story';
-import { failureText, tellStory } from './story';
+import { CALM_MS, failureText, tellStory } from './story';
 import { type ScheduleLimits, SMALL } from './support/schedule';
 import { tellZoneStory } from './zone-story';
 
 /** One seed of one kind of story, as it is handed to a process of its own. */
 export type Task = { readonly seed: number } & (
-  | { readonly kind: 'storm'; readonly members: number | null }
+  | { readonly kind: 'storm'; readonly members: number | null; readonly stormMsMax: number }
   | { readonly kind: 'zones' }
-  | { readonly kind: 'keys'; readonly members: number; readonly lossRate: number }
+  | {
+      readonly kind: 'keys';
+      readonly members: number;
+      readonly lossRate: number;
+      readonly uplinkLossRate: number;
+    }
   | { readonly kind: 'split'; readonly members: number; readonly apartMsMax: number }
   | {
       readonly kind: 'scale';
@@ -55,8 +60,8 @@ export function perform(task: Task): Outcome {
   }
 }
 
-function performStorm({ seed, members }: Task & { kind: 'storm' }): Outcome {
-  const story = tellStory(seed, members === null ? SMALL : limitsOf(members));
+function performStorm({ seed, members, stormMsMax }: Task & { kind: 'storm' }): Outcome {
+  const story = tellStory(seed, members === null ? SMALL : limitsOf(members, stormMsMax));
   const { breaches, simulatedMs } = story;
   return {
     seed,
@@ -78,7 +83,7 @@ function performZones({ seed }: Task): Outcome {
   };
 }
 
-/** A hundred keys take the place of one another. */
+/** A hundred keys and more take the place of one another. */
 const KEYS_MS = 3_000_000;
 
 function performKeys({ seed, ...task }: Task & { kind: 'keys' }): Outcome {
@@ -90,6 +95,7 @@ function performKeys({ seed, ...task }: Task & { kind: 'keys' }): Outcome {
     seed,
     figures: {
       'keys that were retired': [story.changes],
+      'from one change to the next, s': [KEYS_MS / 1_000 / story.changes],
       'back after two missed changes, s': story.backMs.map((ms) => ms / 1_000),
       'false suspicions': [story.falseSuspicions],
       'false suspicions without changes of keys': [still.falseSuspicions],
@@ -113,15 +119,22 @@ function performSplit({ seed, ...options }: Task & { kind: 'split' }): Outcome {
   };
 }
 
-/** The more members, the more happens to them. */
-function limitsOf(members: number): ScheduleLimits {
+const STORY_MS_MIN = 120_000;
+/** Within this each member has between a quarter of a fault and a whole one. */
+const FAULT_MS = 150_000;
+
+/** The more members, the more happens to them; in a shorter storm as much in each second. */
+function limitsOf(members: number, longestMs: number): ScheduleLimits {
+  const stormMsMin = Math.max(longestMs / 4, STORY_MS_MIN - CALM_MS);
+  const stormMsMax = Math.max(longestMs, stormMsMin);
+  const faults = (members * (stormMsMin + stormMsMax)) / 2 / FAULT_MS;
   return {
     membersMin: members,
     membersMax: members,
-    faultsMin: Math.ceil(members / 4),
-    faultsMax: members,
-    stormMsMin: 60_000,
-    stormMsMax: 240_000,
+    faultsMin: Math.ceil(faults / 4),
+    faultsMax: Math.ceil(faults),
+    stormMsMin,
+    stormMsMax,
   };
 }
 

@@ -7,7 +7,7 @@ import type { Random } from '@/common/random';
 import { chance } from './chance';
 import type { SimCluster } from './sim-cluster';
 import type { SimMember } from './sim-member';
-import { segmentMs } from './weather';
+import { segmentMs, type Weather } from './weather';
 
 const REPORT_MS = 10_000;
 const LOOK_MS = 5_000;
@@ -29,11 +29,12 @@ interface Session {
 
 /**
  * The server, as far as it gives out the key of a zone and changes it: the steps and the rule of
- * server/zones/zone-keys.ts, over connections that are as late as TCP is in the weather of the world.
+ * server/zones/zone-keys.ts, over connections that are as late as TCP is in their weather.
  */
 export class KeyServer {
   readonly #cluster: SimCluster;
   readonly #random: Random;
+  readonly #weather: Weather;
   readonly #sessions = new Map<SimMember, Session>();
   readonly #heardMs = new Map<SimMember, number>();
   /** The revision of the ring that each has confirmed. */
@@ -43,8 +44,9 @@ export class KeyServer {
   #made = 1;
   #changes = 0;
 
-  constructor(cluster: SimCluster, seed: number) {
+  constructor(cluster: SimCluster, seed: number, weather: Weather) {
     this.#cluster = cluster;
+    this.#weather = weather;
     this.#random = chance(seed, 'server');
     this.#lookLater();
   }
@@ -204,7 +206,7 @@ export class KeyServer {
   }
 
   #segmentMs(timeoutMs: number): number {
-    return segmentMs(this.#cluster.network.weather, this.#random, timeoutMs);
+    return segmentMs(this.#weather, this.#random, timeoutMs);
   }
 }
 

@@ -69,7 +69,7 @@ export class RunningRules implements Witness {
     for (const member of this.#cluster?.members ?? []) {
       if (member.gossip === undefined || member.isStill) continue;
       const memory = this.#memoryOf(member);
-      for (const { card, state } of member.gossip.members()) {
+      for (const { card, state } of member.takeChanged()) {
         this.#incarnation(member, memory, card.id, card.incarnation);
         if (state === 'left') memory.left.set(card.id, card.bootEpochMs);
         else this.#returned(member, memory, card, state);

@@ -5,7 +5,7 @@ import { Gossip } from '@/agent/gossip/gossip';
 import type { CardFacts, GossipDeps, MemberKeys } from '@/agent/gossip/gossip-deps';
 import type { News } from '@/agent/gossip/message';
 import type { Keyring } from '@/agent/transport/keyring';
-import type { ClusterEvent, MemberChange } from '@/common/domain/member';
+import type { ClusterEvent, MemberChange, MemberView } from '@/common/domain/member';
 import type { Log } from '@/common/log';
 import type { Random } from '@/common/random';
 import type { Circle } from './circle';
@@ -13,6 +13,7 @@ import { type MachineTime, SimClock } from './sim-clock';
 import type { SimDisk } from './sim-disk';
 import type { Port, SimNetwork } from './sim-network';
 import { followElection, type SimZones } from './sim-zones';
+import { WatchedRoster } from './watched-roster';
 
 /** What a machine of the simulated world is made of. */
 export interface Machine {
@@ -43,6 +44,7 @@ export class SimMember {
   readonly machine: Machine;
   readonly #witness: Witness;
   #run: { readonly gossip: Gossip; readonly clock: SimClock } | undefined;
+  #roster: WatchedRoster | undefined;
   #runs = 0;
   #groupsVersion = 0;
   zone: string;
@@ -96,7 +98,17 @@ export class SimMember {
     if (this.hasLeft) this.crash();
     if (this.#run !== undefined) return;
     if (!hasState) machine.disk.wipe();
-    this.#start(seeds, { store: machine.disk });
+    this.#roster = new WatchedRoster(this.zone);
+    this.#start(seeds, { store: machine.disk, roster: this.#roster });
+  }
+
+  /** @returns what it holds of itself, and of those of whom that changed since it was asked last */
+  takeChanged(): Pick<MemberView, 'card' | 'state'>[] {
+    const { gossip } = this;
+    if (gossip === undefined) return [];
+    if (this.#roster === undefined) return [...gossip.members()];
+    const others = this.#roster.takeTouched();
+    return [gossip.self, ...others.map(({ news, state }) => ({ card: news.card, state }))];
   }
 
   #start(seeds: readonly string[], kept: Pick<GossipDeps, 'store' | 'roster'>): void {
