@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Packet, StreamAnswer } from '@/agent/gossip/message';
 import type { StreamFailure } from '@/agent/gossip/stream-failure';
 import type { Transport } from '@/agent/gossip/transport';
+import { STREAM_LIMITS } from '@/agent/transport/stream-limits';
 import { Agenda } from './support/agenda';
 import { chance } from './support/chance';
 import { SMALL, scheduleOf } from './support/schedule';
@@ -147,6 +148,25 @@ describe('the network', () => {
     world.ports[1].isOn = false;
     expect(asked(world, 500)).toEqual(['timeout']);
     expect(asked(world, 10_000)).toEqual(['unreachable']);
+  });
+
+  test('whoever has given up on a stream does not go on trying to open it', () => {
+    const world = pair();
+    world.network.weather = { ...FAIR, lossRate: 0.5 };
+    const askedMs: number[] = [];
+    world.transports[1].listen({
+      packet: () => undefined,
+      request: () => {
+        askedMs.push(world.agenda.nowMs);
+        return { kind: 'pong' };
+      },
+    });
+    for (let sent = 0; sent < 200; sent++) {
+      world.transports[0].request('10.0.0.2:1', { kind: 'ping', target: 'b' }, 500, () => {});
+    }
+    world.agenda.runUntil(120_000);
+    expect(askedMs.length).toBeGreaterThan(10);
+    expect(Math.max(...askedMs)).toBeLessThan(500 + STREAM_LIMITS.totalMs);
   });
 
   test('two sides of a partition do not reach one another until it is over', () => {

@@ -178,7 +178,13 @@ export class SimNetwork {
   ask(from: Port, to: string, exchange: Exchange): void {
     const asker = from.listener;
     if (asker === undefined) return;
-    const finish = once(exchange.done);
+    let isOver = false;
+    const finish = (answer: StreamAnswer | StreamFailure) => {
+      if (isOver) return;
+      isOver = true;
+      exchange.done(answer);
+    };
+    const isWanted = () => !isOver && from.listener === asker;
     const cancel = asker.clock.after(exchange.timeoutMs, () => finish('timeout'));
     const end = (answer: StreamAnswer | StreamFailure) => {
       asker.clock.deliver(() => {
@@ -187,14 +193,14 @@ export class SimNetwork {
       }, Number.POSITIVE_INFINITY);
     };
     from.streamedBytes += streamBytes(exchange.request);
-    const connect = () => this.#connect(from, this.port(to), exchange, end);
+    const connect = () => this.#connect(from, this.port(to), { ...exchange, isWanted }, end);
     asker.clock.deliver(connect, Number.POSITIVE_INFINITY);
   }
 
   #connect(
     from: Port,
     target: Port,
-    exchange: Pick<Exchange, 'zone' | 'request'>,
+    exchange: Pick<Exchange, 'zone' | 'request'> & { isWanted(): boolean },
     end: (answer: StreamAnswer | StreamFailure) => void,
   ): void {
     const isThere = () => this.passes(from, target) && this.passes(target, from);
@@ -203,7 +209,8 @@ export class SimNetwork {
     const connectMs = segment(SYN_TIMEOUT_MS) + latencyMs(this.weather, this.#random);
     if (!target.isOn) this.#agenda.in(UNREACHABLE_MS, () => end('unreachable'));
     this.#agenda.in(connectMs, () => {
-      if (!isThere()) return;
+      // Whoever gave up, or ended, has closed its socket: no further SYN, and no question.
+      if (!isThere() || !exchange.isWanted()) return;
       const { listener } = target;
       if (listener === undefined) return end('refused');
       const questionMs = segment(SEGMENT_TIMEOUT_MS);
@@ -266,13 +273,4 @@ function opens({ listener }: Port, zone: string, keyId: number | undefined): boo
 
 function wayOf(from: Port, to: Port): number {
   return from.index * 2 ** 20 + to.index;
-}
-
-function once<T>(callback: (value: T) => void): (value: T) => void {
-  let isDone = false;
-  return (value) => {
-    if (isDone) return;
-    isDone = true;
-    callback(value);
-  };
 }
