@@ -38,7 +38,10 @@ export interface GossipConfig {
    * often each hears of it, so about e^-8 of a small zone miss it. Higher: fewer, and more traffic.
    */
   readonly transmitFactor: number;
-  /** Two lists are compared this often; above 32 members scaled by 1 + log2(n / 32). */
+  /**
+   * Two lists are compared this often; above 128 members scaled by 1 + log2(n / 128). Whoever missed a death
+   * finds out by this, and then waits as a lone accuser does: together they are to stay within a minute.
+   */
   readonly exchangeIntervalMs: number;
   /** So often a relay compares lists with a relay of each neighbouring zone; news goes at once besides. */
   readonly borderIntervalMs: number;
@@ -78,7 +81,7 @@ export const LAN: GossipConfig = {
   gossipIntervalMs: 200,
   gossipFanout: 3,
   transmitFactor: 4,
-  exchangeIntervalMs: 30_000,
+  exchangeIntervalMs: 20_000,
   borderIntervalMs: 10_000,
   exchangeTimeoutMs: 10_000,
   deadPingsExpected: 2,

@@ -10,7 +10,7 @@ const ASKED_MAX = 5;
 /** Asked at once by whoever is not: some may be gone for good, and one is enough to meet the others. */
 const STRANGERS_MAX = 3;
 /** Above so many members, lists are compared less often. */
-const SMALL_ZONE = 32;
+const SMALL_ZONE = 128;
 const SOON_MS_MIN = 200;
 const SOON_MS_MAX = 5_000;
 const SOON_MS_A_MEMBER = 10;

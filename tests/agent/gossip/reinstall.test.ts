@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { LAN } from '@/agent/gossip/config';
 import { type Member, SmallZone } from './support/small-zone';
 import { accusedNews } from './support/test-news';
 
@@ -35,8 +36,9 @@ test('a new agent on the machine of a dead one is at rest with those that rememb
   await zone.clock.advance(120_000);
   const told = zone.packets.slice(sent).filter(({ packet }) => packet.news.length > 0);
   expect(told).toEqual([]);
-  // Each of five compares lists every half a minute, in two steps at most.
-  expect(zone.requests.length - asked).toBeLessThan(50);
+  // Each of five compares lists at its usual pace, by chance a quarter more often, in two steps at most.
+  const comparisons = (5 * 1.25 * 120_000) / LAN.exchangeIntervalMs;
+  expect(zone.requests.length - asked).toBeLessThan(2 * comparisons);
   expect(zone.opinions([...again, fresh], 'f')).toEqual(Array(5).fill('alive'));
 });
 

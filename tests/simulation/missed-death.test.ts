@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { LAN } from '@/agent/gossip/config';
+import { RunningRules } from './support/running-rules';
+import { SimCluster } from './support/sim-cluster';
+import type { SimMember } from './support/sim-member';
+
+/** By then all others have buried it, and speak of it no more. */
+const TOLD_MS = 12_000;
+
+test('of a hundred, whoever missed the news of a death finds out within a minute', {
+  timeout: 60_000,
+}, () => {
+  let unaware = 0;
+  for (let seed = 1; seed <= 12; seed++) {
+    const witness = new RunningRules();
+    const cluster = new SimCluster({
+      seed,
+      members: 100,
+      config: LAN,
+      witness,
+      isAcquainted: true,
+    });
+    const [gone, deaf] = cluster.members as [SimMember, SimMember];
+    const state = () => deaf.gossip?.find(gone.id)?.state;
+    const hearAgain = withoutNews(deaf);
+    gone.crash();
+    cluster.run(TOLD_MS);
+    hearAgain();
+    if (state() === 'alive') unaware += 1;
+    cluster.run(60_000);
+    expect(state(), `seed ${seed}`).toBe('dead');
+  }
+  expect(unaware).toBeGreaterThan(5);
+});
+
+/** It answers probes, and is told nothing with them. @returns what ends that */
+function withoutNews({ machine: { port } }: SimMember): () => void {
+  const { receiver } = port;
+  if (receiver === undefined) throw new Error('nobody listens');
+  port.receiver = {
+    packet: (from, packet) => receiver.packet(from, { ...packet, news: [] }),
+    request: (from, request) => receiver.request(from, request),
+  };
+  return () => {
+    port.receiver = receiver;
+  };
+}
