@@ -18,7 +18,7 @@ export interface World {
   readonly told: ReadonlyMap<string, number>;
   /** Says of itself what it likes, so that nothing of it is compared. */
   readonly liarId: string | undefined;
-  /** A liar may show the last card of a dead one to whoever never saw that card, who then has to find out. */
+  /** A liar may show the last card of a dead one to whoever has not seen it in this run, who then has to find out. */
   readonly isFindingOut?: (observer: string, subject: string) => boolean;
 }
 

@@ -1,3 +1,4 @@
+import { isPresent } from '@/agent/gossip/news';
 import type { ClusterEvent, MemberCard, MemberChange } from '@/common/domain/member';
 import type { SimCluster } from './sim-cluster';
 import { isMeant } from './sim-keys';
@@ -14,10 +15,12 @@ interface Memory {
   /** The run that left, by member: `bootEpochMs` of its card. */
   readonly left: Map<string, number>;
   readonly heard: Set<string>;
+  /** The newest card with which it held each for up in this run, and since when. */
+  readonly shown: Map<string, { readonly incarnation: number; readonly atMs: number }>;
 }
 
-/** A probe, and the longest suspicion of a small cluster. */
-const JUST_MS = 20_000;
+/** Until lists are compared, a probe, and what a lone accuser among a hundred waits. */
+const JUST_MS = 25_000 + 1_000 + 24_000;
 
 /** What must hold at every moment. Looks when it is told to, and listens to what members say. */
 export class RunningRules implements Witness {
@@ -27,8 +30,6 @@ export class RunningRules implements Witness {
   /** Whoever says of itself what it likes may well be taken for dead. */
   liarId: string | undefined;
   readonly #memories = new Map<string, Memory>();
-  /** When one was shown a card that it had never seen, of another that it did not hold for up; by both their ids. */
-  readonly #shownMs = new Map<string, number>();
   #cluster: SimCluster | undefined;
 
   watch(cluster: SimCluster): void {
@@ -36,7 +37,6 @@ export class RunningRules implements Witness {
   }
 
   changed(member: SimMember, change: MemberChange): void {
-    if (this.#isShown(member, change)) this.#shownMs.set(`${member.id} ${change.id}`, this.#nowMs);
     const isAccused = change.change === 'suspected' || change.change === 'died';
     if (isAccused && change.accusations.length === 0) {
       this.#breach('nobody is held for gone without evidence', `${member.id}: ${change.id}`);
@@ -61,26 +61,32 @@ export class RunningRules implements Witness {
     return this.#memoryOf(member).heard.has(event.id);
   }
 
+  /** A card that it had not seen since it was started. */
   wasJustShown(observer: string, subject: string): boolean {
-    return this.#nowMs - (this.#shownMs.get(`${observer} ${subject}`) ?? -Infinity) < JUST_MS;
+    return this.#instancesOf(observer).some(
+      (one) => this.#nowMs - (this.#memoryOf(one).shown.get(subject)?.atMs ?? -Infinity) < JUST_MS,
+    );
   }
 
   look(): void {
     for (const member of this.#cluster?.members ?? []) {
-      if (member.gossip === undefined || member.isStill) continue;
-      const memory = this.#memoryOf(member);
-      for (const { card, state } of member.takeChanged()) {
-        this.#incarnation(member, memory, card.id, card.incarnation);
-        if (state === 'left') memory.left.set(card.id, card.bootEpochMs);
-        else this.#returned(member, memory, card, state);
-      }
+      if (member.gossip !== undefined && !member.isStill) this.#lookAt(member);
     }
   }
 
-  #isShown(member: SimMember, { change, id }: MemberChange): boolean {
-    if (change !== 'returned') return change === 'joined';
-    const before = this.#memoryOf(member).incarnations.get(id) ?? -1;
-    return (member.gossip?.find(id)?.card.incarnation ?? -1) > before;
+  #lookAt(member: SimMember): void {
+    const memory = this.#memoryOf(member);
+    for (const { card, state } of member.takeChanged()) {
+      this.#incarnation(member, memory, card.id, card.incarnation);
+      if (isPresent(state)) this.#shown(memory, card);
+      if (state === 'left') memory.left.set(card.id, card.bootEpochMs);
+      else this.#returned(member, memory, card, state);
+    }
+  }
+
+  #shown({ shown }: Memory, { id, incarnation }: MemberCard): void {
+    const isNew = incarnation > (shown.get(id)?.incarnation ?? -1);
+    if (isNew) shown.set(id, { incarnation, atMs: this.#nowMs });
   }
 
   #incarnation(member: SimMember, memory: Memory, id: string, incarnation: number): void {
@@ -108,7 +114,7 @@ export class RunningRules implements Witness {
     const key = `${member.machine.index}.${member.runs}`;
     let memory = this.#memories.get(key);
     if (memory === undefined) {
-      memory = { incarnations: new Map(), left: new Map(), heard: new Set() };
+      memory = { incarnations: new Map(), left: new Map(), heard: new Set(), shown: new Map() };
       this.#memories.set(key, memory);
     }
     return memory;
