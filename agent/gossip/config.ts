@@ -40,7 +40,7 @@ export interface GossipConfig {
   readonly transmitFactor: number;
   /**
    * Two lists are compared this often; above 128 members scaled by 1 + log2(n / 128). Whoever missed a death
-   * finds out by this, and then waits as a lone accuser does: together they are to stay within a minute.
+   * finds out by this, and then waits as one of two accusers does: together they are to stay within a minute.
    */
   readonly exchangeIntervalMs: number;
   /** So often a relay compares lists with a relay of each neighbouring zone; news goes at once besides. */

@@ -33,7 +33,7 @@ export function gapTo(
       // The other may remember them from its last run, and would hold them for dead.
       ...own.flatMap((member) => (seen(member) === undefined ? (member.left ?? []) : [])),
     ],
-    doubted: own.filter((member) => seen(member)?.state === 'dead' && member.state === 'alive'),
+    doubted: own.filter((member) => seen(member)?.state === 'dead' && isUndecided(member)),
     revived: own.filter((member) => isPresent(seen(member)?.state) && member.state === 'dead'),
   };
 }
@@ -60,6 +60,11 @@ export function strangerNews(
 export function withEvidence(news: News, roster: Roster): readonly News[] {
   const member = news.kind === 'alive' ? roster.get(news.card.id) : undefined;
   return member?.state === 'dead' ? [news, ...(member.suspicion?.accusations ?? [])] : [news];
+}
+
+/** Nothing speaks against it here, or the word of one alone. */
+function isUndecided({ state, suspicion }: Member): boolean {
+  return state === 'alive' || (state === 'suspect' && suspicion?.accusations.length === 1);
 }
 
 /** Of a case that is open here, and not closed there. */

@@ -79,10 +79,15 @@ export class Judge {
     member.verdict = null;
   }
 
-  /** Somebody else holds it for dead: looked at, not taken on trust. */
+  /** Somebody else holds it for dead: looked at, not taken on trust. Where that fails, they are two. */
   verify(member: Member): void {
     this.#parts.probe(member, (outcome) => {
-      if (outcome.is === 'failed') this.accuse(member, outcome);
+      if (outcome.is !== 'failed') return;
+      this.accuse(member, outcome);
+      const { suspicion } = member;
+      if (suspicion === null || suspicion.isOver) return;
+      suspicion.isBuriedElsewhere = true;
+      this.#await(member, suspicion);
     });
   }
 
@@ -111,7 +116,10 @@ export class Judge {
       if (!suspicion.isOver && !suspicion.isConfirmed) this.#witness(member, suspicion);
     });
     const isWitness = random.next() * this.#parts.roster.presentCount < config.witnessesExpected;
-    if (isWitness && !suspicion.hasAccuser(keys.id)) this.verify(member);
+    if (!isWitness || suspicion.hasAccuser(keys.id)) return;
+    this.#parts.probe(member, (outcome) => {
+      if (outcome.is === 'failed') this.accuse(member, outcome);
+    });
   }
 
   #await(member: Member, suspicion: Suspicion): void {

@@ -16,6 +16,11 @@ export class Suspicion {
   /** Oldest first; one of each accuser. */
   readonly accusations: AccusedNews[] = [];
   readonly sinceMs: number;
+  /**
+   * Who has buried a member accuses it no more, so whoever is late would stay alone. Another's list is
+   * signed by nobody: it counts as a second accuser where there is none, and never as a third.
+   */
+  isBuriedElsewhere = false;
   readonly #clock: Clock;
   readonly #config: GossipConfig;
   readonly #presentCount: number;
@@ -78,7 +83,8 @@ export class Suspicion {
     const minMs = suspicionFactor * scale * probeIntervalMs * this.#share();
     const wanted = this.#confirmationsWanted;
     if (wanted === 0) return minMs;
-    const confirmed = Math.min(wanted, Math.max(0, this.accusations.length - 1));
+    const others = Math.max(this.accusations.length - 1, this.isBuriedElsewhere ? 1 : 0);
+    const confirmed = Math.min(wanted, others);
     const progress = Math.log(confirmed + 1) / Math.log(wanted + 1);
     return minMs * (suspicionMaxFactor - (suspicionMaxFactor - 1) * progress);
   }

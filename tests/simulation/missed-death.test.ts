@@ -6,8 +6,10 @@ import type { SimMember } from './support/sim-member';
 
 /** By then all others have buried it, and speak of it no more. */
 const TOLD_MS = 12_000;
+/** Until lists are compared, a probe, and what one of two accusers waits (alone: 24 s), on a slow clock. */
+const FOUND_OUT_MS = (25_000 + 1_000 + 14_000) * 1.05;
 
-test('of a hundred, whoever missed the news of a death finds out within a minute', {
+test('of a hundred, whoever missed the news of a death finds out well within a minute', {
   timeout: 60_000,
 }, () => {
   let unaware = 0;
@@ -27,7 +29,7 @@ test('of a hundred, whoever missed the news of a death finds out within a minute
     cluster.run(TOLD_MS);
     hearAgain();
     if (state() === 'alive') unaware += 1;
-    cluster.run(60_000);
+    cluster.run(FOUND_OUT_MS - TOLD_MS);
     expect(state(), `seed ${seed}`).toBe('dead');
   }
   expect(unaware).toBeGreaterThan(5);
