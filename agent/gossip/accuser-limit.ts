@@ -9,7 +9,10 @@ interface Account {
   minuteStartMs: number;
   inMinuteCount: number;
   reproachCount: number;
+  sentenceCount: number;
 }
+
+const NEW_MINUTE = { inMinuteCount: 0, reproachCount: 0, sentenceCount: 0 };
 
 /**
  * How much is believed of one accuser: a member that lost its own network, or that lies, can cast
@@ -38,9 +41,9 @@ export class AccuserLimit {
   /** @returns whether it is believed once more that a member of its zone, of so many, is dead */
   sentence(accuser: string, memberCount: number, nowMs: number): boolean {
     const account = this.#account(accuser, nowMs);
-    if (account.inMinuteCount >= Math.max(NEW_A_MINUTE_MAX, memberCount)) return false;
-    account.inMinuteCount += 1;
-    return true;
+    // Counted apart: another zone can make a relay speak often, which is not to silence it in its own.
+    account.sentenceCount += 1;
+    return account.sentenceCount <= Math.max(NEW_A_MINUTE_MAX, memberCount);
   }
 
   /** The case is over, one way or the other. */
@@ -59,14 +62,12 @@ export class AccuserLimit {
   #account(accuser: string, nowMs: number): Account {
     const known = this.#accounts.get(accuser);
     if (known === undefined) {
-      const account = { openCount: 0, minuteStartMs: nowMs, inMinuteCount: 0, reproachCount: 0 };
+      const account = { openCount: 0, minuteStartMs: nowMs, ...NEW_MINUTE };
       this.#accounts.set(accuser, account);
       return account;
     }
     if (nowMs - known.minuteStartMs > MINUTE_MS) {
-      known.minuteStartMs = nowMs;
-      known.inMinuteCount = 0;
-      known.reproachCount = 0;
+      Object.assign(known, NEW_MINUTE, { minuteStartMs: nowMs });
     }
     return known;
   }

@@ -6,7 +6,7 @@ import type { Horizon } from './horizon';
 import type { Learner } from './learner';
 import type { Member } from './member';
 import type { News, Standing, StreamAnswer, StreamRequest } from './message';
-import { isPresent } from './news';
+import { type CardNews, isPresent } from './news';
 import type { Own } from './own';
 import type { Roster } from './roster';
 import type { SilentZones } from './silent-zones';
@@ -22,6 +22,11 @@ export interface BorderExchangeParts {
   readonly verdicts: Verdicts;
   readonly silent: SilentZones;
 }
+
+export type BorderOutcome =
+  | (ExchangeOutcome & { readonly is: 'failed' })
+  /** `unlisted`: of those who are up here and whom the other should know better, whom it does not hold so. */
+  | { readonly is: 'done'; readonly unlisted: readonly CardNews[] };
 
 type Comparing = StreamRequest & { readonly kind: 'compare' | 'exchange' };
 
@@ -40,7 +45,7 @@ export class BorderExchange {
   }
 
   /** @param zone the neighbouring one, of which somebody listens there */
-  begin(zone: string, address: string, done: (outcome: ExchangeOutcome) => void): void {
+  begin(zone: string, address: string, done: (outcome: BorderOutcome) => void): void {
     const { config, transport } = this.#deps;
     const { horizon } = this.#parts;
     const way = transport.wayTo(horizon.keyZoneOf(zone));
@@ -50,7 +55,7 @@ export class BorderExchange {
       const compared = answerOf(answer, 'compared');
       if (typeof compared === 'string') return done({ is: 'failed', reason: compared });
       const { buckets, standings } = compared;
-      if (buckets.length === 0) return done({ is: 'done' });
+      if (buckets.length === 0) return done({ is: 'done', unlisted: [] });
       const exchange = {
         kind: 'exchange',
         zone: horizon.zone,
@@ -62,7 +67,7 @@ export class BorderExchange {
         const exchanged = answerOf(second, 'exchanged');
         if (typeof exchanged === 'string') return done({ is: 'failed', reason: exchanged });
         this.#learnAll(zone, exchanged.news);
-        done({ is: 'done' });
+        done({ is: 'done', unlisted: this.#unlistedBy(zone, standings, buckets) });
       });
     });
   }
@@ -85,10 +90,25 @@ export class BorderExchange {
   #learnAll(zone: string, news: readonly News[]): readonly News[] {
     const { crossing, learner } = this.#parts;
     return news.flatMap((piece) => {
-      const learned = crossing.learn(zone, piece);
-      if (learned === 'dropped') return crossing.denialOf(zone, piece) ?? [];
-      return learned === 'stale' ? (learner.better(piece) ?? []) : [];
+      return crossing.learn(zone, piece) === 'stale' ? (learner.better(piece) ?? []) : [];
     });
+  }
+
+  #unlistedBy(zone: string, theirs: readonly Standing[], buckets: readonly number[]): CardNews[] {
+    const { horizon } = this.#parts;
+    const standings = new Map(theirs.map((standing) => [standing.id, standing]));
+    const differing = new Set(buckets);
+    const isUnlisted = ({ id, incarnation }: Member) => {
+      const standing = standings.get(id);
+      if (standing !== undefined && !isPresent(standing.state)) return true;
+      // A zone below takes a card that it lacks, and looks for itself; one above takes none of its own from here.
+      const isLacked = differing.has(bucketOf(id)) && (standing?.incarnation ?? -1) < incarnation;
+      return isLacked && zone === horizon.above;
+    };
+    return [...this.#shared(zone)]
+      .filter(({ news, state }) => state === 'alive' && !horizon.isOurs(zone, news.card.zone))
+      .filter(isUnlisted)
+      .map(({ news }) => news);
   }
 
   #hashes(zone: string): bigint[] {
@@ -150,7 +170,11 @@ export class BorderExchange {
       return isHeldUp && standing.incarnation <= member.incarnation ? [member.news] : [];
     }
     // Of their own members they hear whom they do not know, and who is said to be gone: it may object.
-    const isAtOdds = standing === undefined || standing.incarnation === member.incarnation;
+    // And of a later card, which one that lost its state has to outbid; unless that would raise the dead there.
+    const isAtOdds =
+      standing === undefined ||
+      standing.incarnation === member.incarnation ||
+      isPresent(standing.state);
     return isAtOdds ? strangerNews(member, standing, member.left ?? member.verdict) : [];
   }
 

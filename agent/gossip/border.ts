@@ -4,10 +4,11 @@ import type { GossipDeps, RememberedMember } from './gossip-deps';
 import type { Horizon } from './horizon';
 import type { Member } from './member';
 import type { News } from './message';
-import { newsKey } from './news';
+import { type CardNews, newsKey } from './news';
 import type { Own } from './own';
 import type { Roster } from './roster';
 import type { SilentZones } from './silent-zones';
+import type { Unlisted } from './unlisted';
 import type { Verdicts } from './verdicts';
 
 /** Relays of a neighbouring zone that are told at once: one of them may be gone. */
@@ -26,6 +27,7 @@ interface BorderParts {
   readonly verdicts: Verdicts;
   readonly exchange: BorderExchange;
   readonly silent: SilentZones;
+  readonly unlisted: Unlisted;
 }
 
 /**
@@ -196,17 +198,27 @@ export class Border {
     for (const zone of horizon.neighbours) this.#compareWith(zone, this.#placesIn(zone));
   }
 
-  /** One after another until somebody answers. */
-  #compareWith(zone: string, [address, ...others]: readonly string[]): void {
-    const { exchange, silent } = this.#parts;
+  /**
+   * One after another, until each who is held for up through that zone was in somebody's list.
+   * @param lacked by all who answered so far; null while nobody did
+   */
+  #compareWith(
+    zone: string,
+    [address, ...others]: readonly string[],
+    lacked: ReadonlySet<CardNews> | null = null,
+  ): void {
+    const { exchange, silent, unlisted } = this.#parts;
     if (!this.#isRunning) return;
-    if (address === undefined) {
-      silent.missed(zone, (gone) => this.recall(gone));
+    if (address === undefined || lacked?.size === 0) {
+      if (lacked === null) silent.missed(zone, (gone) => this.recall(gone));
+      else unlisted.note(zone, [...lacked]);
       return;
     }
-    exchange.begin(zone, address, ({ is }) => {
-      if (is === 'done') silent.heard(zone);
-      else this.#compareWith(zone, others);
+    exchange.begin(zone, address, (outcome) => {
+      if (outcome.is === 'failed') return this.#compareWith(zone, others, lacked);
+      silent.heard(zone);
+      const still = outcome.unlisted.filter((news) => lacked?.has(news) ?? true);
+      this.#compareWith(zone, others, new Set(still));
     });
   }
 

@@ -1,49 +1,46 @@
-import type { Clock } from '@/common/clock';
 import type { GossipCounters } from './counters';
-import type { GossipDeps, MemberKeys } from './gossip-deps';
+import type { GossipDeps } from './gossip-deps';
 import type { Horizon } from './horizon';
 import type { Learned, Learner } from './learner';
+import type { Member } from './member';
 import type { News } from './message';
-import type { AccusedNews } from './news';
+import type { AccusedNews, CardNews } from './news';
 import type { Own } from './own';
 import type { Roster } from './roster';
-import type { Verdicts } from './verdicts';
 
 interface CrossingParts {
   readonly horizon: Horizon;
   readonly own: Own;
   readonly roster: Roster;
   readonly learner: Learner;
-  readonly verdicts: Verdicts;
   readonly counters: GossipCounters;
   /** Tells the relays of a neighbouring zone. */
   readonly tell: (zone: string, news: News) => void;
 }
-
-/** A member that began so long ago knows all of its zone. */
-const SETTLED_MS = 60_000;
 
 /**
  * What comes in from another zone. The key of a lower one is in more hands than that of this: it opens
  * the way for news of that zone and of those below it, and for nothing else.
  */
 export class Crossing {
-  readonly #clock: Clock;
-  readonly #keys: MemberKeys;
+  readonly #deps: GossipDeps;
   readonly #parts: CrossingParts;
+  /** When those above were last told what is held of one of theirs below. */
+  readonly #passedMs = new WeakMap<Member, number>();
 
-  constructor({ clock, keys }: Pick<GossipDeps, 'clock' | 'keys'>, parts: CrossingParts) {
-    this.#clock = clock;
-    this.#keys = keys;
+  constructor(deps: GossipDeps, parts: CrossingParts) {
+    this.#deps = deps;
     this.#parts = parts;
   }
 
   /** @param zone the neighbouring one that says it */
   learn(zone: string, news: News): Learned {
     const { counters, horizon, learner } = this.#parts;
+    if (news.kind === 'accused' && zone !== horizon.above) this.#object(zone, news);
     const mayCome = zone === horizon.above || this.#mayComeFrom(zone, news);
     if (news.kind === 'event' || !mayCome) {
       counters.dropped.zone += 1;
+      if (news.kind === 'alive') this.#passUp(news);
       return 'dropped';
     }
     const learned = learner.learn(news);
@@ -51,24 +48,19 @@ export class Crossing {
     return learned;
   }
 
-  /**
-   * A lower zone holds somebody for a member of this one that nobody here knows: gone for so long that
-   * it was forgotten. @returns what says so, once this member has had time to hear of all others
-   */
-  denialOf(zone: string, news: News): News | undefined {
-    const { horizon, own, roster, verdicts } = this.#parts;
-    if (news.kind !== 'alive' || zone === horizon.above) return undefined;
-    const { card } = news;
-    const isUnknown = card.id !== own.card.id && roster.get(card.id) === undefined;
-    const isSettled = this.#clock.wallMs() - own.sinceMs > SETTLED_MS;
-    return isUnknown && isSettled && card.zone === horizon.zone ? verdicts.over(card) : undefined;
+  /** From below it is no charge, whoever signed it; but nothing less than a new card ends what is held there. */
+  #object(zone: string, { accusation }: AccusedNews): void {
+    const { own } = this.#parts;
+    const isHeldDead = accusation.subject === own.card.id && accusation.failure === 'judged';
+    if (isHeldDead) own.refute(accusation.incarnation, `the zone ${zone}`);
   }
 
   /** Who leaves says so itself, and who is dead is so by one of its own zone: both prove themselves. */
   #mayComeFrom(zone: string, news: News): boolean {
+    const { horizon, own } = this.#parts;
     switch (news.kind) {
       case 'alive':
-        return this.#parts.horizon.isWithin(zone, news.card.zone);
+        return horizon.isWithin(zone, news.card.zone) || news.card.id === own.card.id;
       case 'left':
         return news.by === 'itself';
       case 'accused':
@@ -86,16 +78,37 @@ export class Crossing {
     if (newsOf(subject)?.card.zone !== horizon.zone) return true;
     const witness = newsOf(accuser);
     const isOurs = witness?.card.zone === horizon.zone;
-    return isOurs && this.#keys.verify(news, witness.lineage);
+    return isOurs && this.#deps.keys.verify(news, witness.lineage);
   }
 
-  /** Held for dead above and not here, by a word that this zone does not take: its own may object. */
+  /** Held for dead abroad and not here, by a word that this zone does not take: its own may object. */
   #passOn(news: AccusedNews): void {
-    const { horizon, roster } = this.#parts;
+    const { horizon, roster, tell } = this.#parts;
     const { incarnation, subject } = news.accusation;
     const member = roster.get(subject);
     if (member?.state !== 'alive' || member.incarnation !== incarnation) return;
-    const zone = horizon.below.find((each) => horizon.isWithin(each, member.news.card.zone));
-    if (zone !== undefined) this.#parts.tell(zone, news);
+    const zone = horizon.wayTo(member.news.card.zone);
+    if (zone === undefined) return;
+    if (zone !== horizon.above || this.#isDue(member)) tell(zone, news);
+  }
+
+  /** Of one above that lost its state, a card from before: not believed here, and for that one to outbid. */
+  #passUp(news: CardNews): void {
+    const { horizon, roster, tell } = this.#parts;
+    const member = roster.get(news.card.id);
+    if (member?.state !== 'alive' || member.incarnation >= news.card.incarnation) return;
+    const { zone } = member.news.card;
+    const { above } = horizon;
+    const isAbove = zone === news.card.zone && horizon.wayTo(zone) === above;
+    if (above !== null && isAbove && this.#isDue(member)) tell(above, news);
+  }
+
+  /** A key from far below is not to make those above object as fast as they can. */
+  #isDue(member: Member): boolean {
+    const { clock, config } = this.#deps;
+    const lastMs = this.#passedMs.get(member) ?? Number.NEGATIVE_INFINITY;
+    if (clock.nowMs() - lastMs < config.borderIntervalMs) return false;
+    this.#passedMs.set(member, clock.nowMs());
+    return true;
   }
 }

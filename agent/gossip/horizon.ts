@@ -54,6 +54,12 @@ export class Horizon {
     return relation === 'same' || relation === 'below';
   }
 
+  /** The neighbour through which news of a zone comes; none for this one, and for those beside it. */
+  wayTo(zone: string): string | undefined {
+    if (this.#tree.relation(this.zone, zone) === 'above') return this.above ?? undefined;
+    return this.below.find((each) => this.isWithin(each, zone));
+  }
+
   /**
    * Of two neighbours one knows better of each member: the lower of its own zone and those below, the
    * upper of all others.

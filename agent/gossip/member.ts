@@ -15,7 +15,7 @@ export class Member {
   /** While it is a suspect; of one that is dead, why. */
   suspicion: Suspicion | null = null;
   left: LeftNews | null = null;
-  /** Of one that is dead: what a relay of its zone says to other zones. */
+  /** Of one that is gone: what a relay says of it to other zones, or has given it up by. */
   verdict: AccusedNews | null = null;
   roundTrip: RoundTrip | null = null;
   /** Of the last run, and not heard of in this: dead for want of knowledge, not by evidence. */
@@ -46,7 +46,8 @@ export class Member {
   /** Why it is held for gone: in its own zone by many, elsewhere by the word of a relay. */
   get #evidence(): readonly AccusedNews[] {
     if (this.suspicion !== null) return this.suspicion.accusations;
-    return this.verdict === null ? [] : [this.verdict];
+    const isOutOfSight = this.state === 'left' && this.left === null;
+    return this.verdict === null || isOutOfSight ? [] : [this.verdict];
   }
 
   /** @param wallOf what the wall clock showed at a monotonic time */

@@ -23,7 +23,6 @@ interface OwnParts {
 
 /** What this member says of itself: it alone raises its incarnation. */
 export class Own {
-  readonly sinceMs: number;
   readonly #deps: GossipDeps;
   readonly #parts: OwnParts;
   #facts: CardFacts;
@@ -37,7 +36,6 @@ export class Own {
     this.#deps = deps;
     this.#parts = parts;
     this.#facts = deps.facts;
-    this.sinceMs = deps.clock.wallMs();
     this.#toldMs = deps.clock.nowMs();
     this.#news = this.#signed(incarnation);
     parts.roster.countSelf(this.card, 1);

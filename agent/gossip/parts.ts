@@ -24,6 +24,7 @@ import { Roster } from './roster';
 import { SilentZones } from './silent-zones';
 import { Strangers } from './strangers';
 import { Twin } from './twin';
+import { Unlisted } from './unlisted';
 import { Verdicts } from './verdicts';
 
 /** When this member has to fall silent. */
@@ -98,7 +99,8 @@ function createBorder(
   const crossing = new Crossing(deps, { ...parts, tell });
   const silent = new SilentZones(deps, parts);
   const borderExchange = new BorderExchange(deps, { ...parts, crossing, silent });
-  const border: Border = new Border(deps, { ...parts, exchange: borderExchange, silent });
+  const unlisted = new Unlisted(deps, parts);
+  const border: Border = new Border(deps, { ...parts, exchange: borderExchange, silent, unlisted });
   parts.mail.follow(
     (news) => border.told(news),
     (proof) => parts.learner.hearProof(proof),

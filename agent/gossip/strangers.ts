@@ -48,7 +48,7 @@ export class Strangers {
 
   /** A relay says that one of its zone is dead, of the incarnation that is known here. */
   sentence(member: Member, news: AccusedNews): Learned {
-    const { horizon, limit, mail, roster } = this.#parts;
+    const { limit, mail, roster } = this.#parts;
     if (!roster.isStranger(member)) {
       // Abroad one of ours is held for dead, which is no charge here: it hears of it, and objects.
       mail.send(member.address, { kind: 'news' }, [news]);
@@ -58,17 +58,16 @@ export class Strangers {
     const witness = roster.get(accuser);
     if (witness === undefined) return 'behind';
     const { canRelay, isRelay, zone } = witness.news.card;
-    // It may have lost its post since, which makes nothing untrue. Of a zone that is silent the one above speaks.
-    const isSpeaker = (isRelay || canRelay) && horizon.isWithin(zone, member.news.card.zone);
-    if (!isSpeaker) return this.#drop('accuser');
+    // It may have lost its post since, which makes nothing untrue.
+    if (!(isRelay || canRelay) || !this.#maySpeak(zone, member)) return this.#drop('accuser');
     if (!this.#deps.keys.verify(news, witness.news.lineage)) return this.#drop('signature');
     const isBelieved = limit.sentence(accuser, roster.size, this.#deps.clock.nowMs());
-    return isBelieved ? this.#bury(member, news) : this.#drop('accuser');
+    return isBelieved ? this.#end(member, news) : this.#drop('accuser');
   }
 
-  /** Nobody of its zone is heard of any more, by any relay of this one. */
+  /** Nobody answers for it any more: all of its zone are silent, or it is in none of their lists. */
   giveUp(member: Member): void {
-    this.#bury(member, this.#parts.verdicts.over(member.news.card));
+    this.#end(member, this.#parts.verdicts.over(member.news.card));
   }
 
   /** Zones stand otherwise in one another: who is seen no more is gone, and who is again is back. */
@@ -77,20 +76,34 @@ export class Strangers {
     const nowMs = this.#deps.clock.nowMs();
     for (const member of [...roster.all()]) {
       if (!roster.isStranger(member) || member.left !== null || member.state === 'dead') continue;
+      if (member.verdict !== null) continue;
       const state = horizon.sees(member.news.card) ? 'alive' : 'left';
       if (state !== member.state) roster.change(member, { state, nowMs });
     }
   }
 
-  #bury(member: Member, news: AccusedNews): Learned {
+  /** A zone speaks of its own and of those below it to all, and of those above to itself and those below. */
+  #maySpeak(zone: string, { news }: Member): boolean {
+    const { horizon } = this.#parts;
+    return horizon.isWithin(zone, news.card.zone) || horizon.isWithin(zone, horizon.zone);
+  }
+
+  #end(member: Member, news: AccusedNews): Learned {
     const { counters, history, horizon, mail, roster } = this.#parts;
-    member.verdict = news;
-    roster.change(member, { state: 'dead', nowMs: this.#deps.clock.nowMs() });
-    counters.deaths += 1;
+    const { card } = member.news;
     const witness = roster.get(news.accusation.accuser)?.news.card.zone ?? horizon.zone;
-    const isOfItsZone = witness === member.news.card.zone;
-    const reason = isOfItsZone ? 'said by a relay of its zone' : 'all of its zone are silent';
-    history.add(member.news.card, 'died', `alive → dead: ${reason}`, [news]);
+    // From below, a relay that died looks like one that has handed its post over: it is out of sight, no more.
+    const isDead = horizon.isWithin(witness, card.zone);
+    member.verdict = news;
+    roster.change(member, { state: isDead ? 'dead' : 'left', nowMs: this.#deps.clock.nowMs() });
+    if (isDead) {
+      counters.deaths += 1;
+      const isOfItsZone = witness === card.zone;
+      const reason = isOfItsZone
+        ? 'said by a relay of its zone'
+        : 'no relay answers for it any more';
+      history.add(card, 'died', `alive → dead: ${reason}`, [news]);
+    }
     mail.spread(news, RANKS.accusation);
     return 'new';
   }

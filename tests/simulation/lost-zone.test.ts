@@ -13,15 +13,20 @@ const tree = new ZoneTree([
   { name: 'deep', parent: 'low' },
 ]);
 
+function stacked(seed: number): SimCluster {
+  const witness = new RunningRules();
+  const zoneOf = (member: number) => ZONES[member % ZONES.length] ?? '';
+  const zones = { tree, isStacked: true, zoneOf };
+  const cluster = new SimCluster({ seed, members: 9, zones, config: LAN, witness });
+  witness.watch(cluster);
+  return cluster;
+}
+
 test.each([1, 2])(
   'zones that die as a whole are gone above, and only then (seed %i)',
   { timeout: 60_000 },
   (seed) => {
-    const witness = new RunningRules();
-    const zoneOf = (member: number) => ZONES[member % ZONES.length] ?? '';
-    const zones = { tree, isStacked: true, zoneOf };
-    const cluster = new SimCluster({ seed, members: 9, zones, config: LAN, witness });
-    witness.watch(cluster);
+    const cluster = stacked(seed);
     const above = cluster.members.filter(({ zone }) => zone === 'top');
     const below = cluster.members.filter(({ zone }) => zone !== 'top');
     const states = () =>
@@ -46,3 +51,64 @@ test.each([1, 2])(
     expect(states()).toEqual(new Set(['alive']));
   },
 );
+
+test.each([1, 2])(
+  'relays that were given up two zones below are not called dead, hear of it, and object (seed %i)',
+  { timeout: 60_000 },
+  (seed) => {
+    const cluster = stacked(seed);
+    const of = (name: string) => cluster.members.filter(({ zone }) => zone === name);
+    cluster.run(MINUTE_MS);
+    const relays = of('top').filter(({ gossip }) => gossip?.self.card.isRelay);
+    const isRelay = (id: string) => relays.some((relay) => relay.id === id);
+    const states = () =>
+      new Set(of('deep').flatMap(({ gossip }) => relays.map(({ id }) => gossip?.find(id)?.state)));
+
+    cluster.network.partition(new Map(of('top').map(({ address }) => [address, 1])));
+    for (const member of of('low')) member.crash();
+    for (const member of of('low')) member.start(false);
+    cluster.run(MINUTE_MS);
+    expect(states()).toEqual(new Set(['left']));
+    const told = of('deep').flatMap(({ gossip }) => gossip?.history() ?? []);
+    expect(told.filter(({ change, id }) => change === 'died' && isRelay(id))).toEqual([]);
+
+    cluster.network.partition(new Map());
+    cluster.network.rejoin();
+    cluster.run(MINUTE_MS);
+    expect(states()).toEqual(new Set(['alive']));
+  },
+);
+
+test.each(ZONES)('nobody is dead because %s learns first that zones stand otherwise', (first) => {
+  const cluster = stacked(1);
+  cluster.run(MINUTE_MS);
+  const flat = new ZoneTree(ZONES.map((name) => ({ name, parent: name === 'top' ? null : 'top' })));
+  for (const { gossip, zone } of cluster.members) {
+    if (zone === first) gossip?.setPlaces(flat.seenFrom(zone));
+  }
+  cluster.run(1.5 * MINUTE_MS);
+  const told = cluster.members.flatMap(({ gossip }) => gossip?.history() ?? []);
+  expect(told.filter(({ change }) => change === 'died')).toEqual([]);
+});
+
+test.each([
+  { wiped: ['top', 'low'], kept: 'deep' },
+  { wiped: ['low', 'deep'], kept: 'top' },
+])('when $wiped lose their state, $kept comes to hold their new cards', ({ wiped, kept }) => {
+  const cluster = stacked(1);
+  const lost = cluster.members.filter(({ zone }) => wiped.includes(zone));
+  const others = cluster.members.filter(({ zone }) => zone === kept);
+  for (let round = 0; round < 6; round++) {
+    cluster.run(MINUTE_MS / 6);
+    for (const member of lost) member.change();
+  }
+  cluster.run(MINUTE_MS);
+  for (const member of lost) member.crash();
+  for (const member of lost) member.start(false);
+  cluster.run(2 * MINUTE_MS);
+  const cards = lost.flatMap(({ gossip }) => gossip?.self.card ?? []);
+  for (const card of cards.filter((one) => tree.sees(kept, one))) {
+    const views = others.map(({ gossip }) => gossip?.find(card.id));
+    expect(views).toMatchObject(others.map(() => ({ state: 'alive', card })));
+  }
+});

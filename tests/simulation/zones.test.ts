@@ -13,6 +13,20 @@ test('whatever happens to stacked zones, a minute later each sees what it may', 
   }
 });
 
+test.each([
+  [457, 'the zone between never heard of a former relay'],
+  [1681, 'whoever is left above was started since'],
+  [2283, 'the verdict is of somebody unknown above'],
+  [2613, 'the last card reached the zone below alone'],
+  [3022, 'the zone between lost its memory'],
+  [3031, 'the only one above lost its incarnation'],
+  [4086, 'the last card reached the zone above alone'],
+  [4814, 'each of two zones takes it for a member of the other'],
+])('so it is in seed %i, where %s', { timeout: 60_000 }, (seed) => {
+  const story = tellZoneStory(seed);
+  if (story.breaches.length > 0) expect.fail(failureText(story));
+});
+
 test('so it is with real keys and encoded messages', { timeout: 120_000 }, () => {
   const story = tellZoneStory(2, true);
   if (story.breaches.length > 0) expect.fail(failureText(story));

@@ -38,7 +38,7 @@ test('a lower zone that dies as a whole is held for gone above, and is back when
   expect(states()).toEqual(Array(4).fill('alive'));
   await zone.until(() => states().every((state) => state === 'dead'), 120_000);
   const [died] = above[0].gossip.history().filter(({ change }) => change === 'died');
-  expect(died?.detail).toBe('alive → dead: all of its zone are silent');
+  expect(died?.detail).toBe('alive → dead: no relay answers for it any more');
 
   Object.assign(zone, { passes, streamsPass });
   for (const { gossip } of below) gossip.stop();
@@ -60,4 +60,18 @@ test('a relay that is cut off from the zone below does not take it for dead: ano
   expect(zone.opinions(above, 'l')).toEqual(['alive', 'alive']);
   const changes = above.flatMap(({ gossip }) => gossip.history()).map(({ change }) => change);
   expect(changes).not.toContain('died');
+});
+
+test('of a lower zone that is cut in two nobody is given up above, though each half has buried the other', async () => {
+  const names = ['l', 'm', 'n', 'o'];
+  const { zone, above, below } = await stacked(names);
+  const sideOf = (address: string) => below.findIndex((one) => one.address === address) >> 1;
+  zone.passes = (from, to) => sideOf(from) + sideOf(to) !== 1;
+  await zone.clock.advance(120_000);
+  expect(zone.opinions(below, 'l')).toEqual(['alive', 'alive', 'dead', 'dead']);
+  const told = () => above.flatMap(({ gossip }) => gossip.history());
+  const before = told();
+  await zone.clock.advance(600_000);
+  expect(told()).toEqual(before);
+  expect(names.flatMap((name) => zone.opinions(above, name))).toEqual(Array(8).fill('alive'));
 });

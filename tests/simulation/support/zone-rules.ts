@@ -63,8 +63,9 @@ function relationOf(
   const isAbove = tree.above(observer.zone).includes(home);
   const [lower, upper] = isAbove ? [observer.zone, home] : [home, observer.zone];
   if (!isJoined(standing, tree, lower, upper)) return undefined;
-  const isMourned = standing.present.some(({ zone }) => zone === home);
-  // Of a zone that is gone as a whole nobody can say so.
+  // Of a zone that is gone as a whole nobody can say so, nor that a member moved out of it before.
+  const homes = [home, observer.gossip?.find(subject.id)?.card.zone ?? home];
+  const isMourned = homes.every((name) => standing.present.some(({ zone }) => zone === name));
   const isGone = isMourned && (standing.gone.has(subject.id) || standing.left.has(subject.id));
   if (!isPresent && !isGone) return undefined;
   const isRelay = subject.gossip?.self.card.isRelay ?? false;
