@@ -41,7 +41,7 @@ export interface RotationStory {
   readonly changes: number;
   /** Of members that were up, well and reached all along: the network loses a lot. */
   readonly falseSuspicions: number;
-  /** How long each that was away took to be a member again. */
+  /** How long each that was away while its key was retired took to be a member again. */
   readonly backMs: readonly number[];
   readonly hash: string;
 }
@@ -147,6 +147,8 @@ class RotationPlay {
       agenda.in(downMs, () => {
         member.start(true);
         this.#server.connect(member);
+        // The key that it speaks was retired meanwhile: it is as one that was away.
+        if (!this.#server.isCurrent(member)) this.#awaitBack([member], agenda.nowMs);
       });
       this.#churnLater(random);
     });
@@ -180,12 +182,14 @@ class RotationPlay {
         member.start(true);
         this.#server.connect(member);
       }
-      this.#awaitBack(round, agenda.nowMs, this.#away);
+      const goOn = () => agenda.in(REST_MS, () => this.#takeAway(round + 1));
+      this.#awaitBack(this.#away, agenda.nowMs, goOn);
     });
   }
 
-  #awaitBack(round: number, sinceMs: number, awaited: readonly SimMember[]): void {
+  #awaitBack(awaited: readonly SimMember[], sinceMs: number, done = () => {}): void {
     const { agenda } = this.#cluster;
+    for (const member of awaited) this.#unsettledMs.set(member, Number.POSITIVE_INFINITY);
     agenda.in(LOOK_MS, () => {
       const tookMs = agenda.nowMs - sinceMs;
       const missing = awaited.filter((member) => !this.#isBack(member));
@@ -197,13 +201,14 @@ class RotationPlay {
       if (missing.length > 0 && tookMs > BACK_MS_MAX) {
         const detail = missing.map(nameOf).join();
         this.#breach('whoever was away is back within a minute', detail);
-      } else if (missing.length > 0) return this.#awaitBack(round, sinceMs, missing);
-      agenda.in(REST_MS, () => this.#takeAway(round + 1));
+      } else if (missing.length > 0) return this.#awaitBack(missing, sinceMs, done);
+      done();
     });
   }
 
-  /** All that are well hold it alive, and it them. */
+  /** All that are well hold it alive, and it them; and not by a key that some have yet to hear the end of. */
   #isBack(member: SimMember): boolean {
+    if (!this.#server.isCurrent(member)) return false;
     const others = this.#settled;
     const holds = (one: SimMember, other: SimMember) =>
       one.gossip?.find(other.id)?.state === 'alive';

@@ -96,7 +96,7 @@ function performKeys({ seed, ...task }: Task & { kind: 'keys' }): Outcome {
     figures: {
       'keys that were retired': [story.changes],
       'from one change to the next, s': [KEYS_MS / 1_000 / story.changes],
-      'back after two missed changes, s': story.backMs.map((ms) => ms / 1_000),
+      'back after missed changes, s': story.backMs.map((ms) => ms / 1_000),
       'false suspicions': [story.falseSuspicions],
       'false suspicions without changes of keys': [still.falseSuspicions],
     },

@@ -61,6 +61,12 @@ export class KeyServer {
     return this.#changes;
   }
 
+  /** Whether the key that a member speaks with is not retired. */
+  isCurrent({ machine }: SimMember): boolean {
+    const used = machine.keyring?.used(DEFAULT_ZONE);
+    return used !== undefined && new Keyring(this.#ring).accepted(used.id) !== undefined;
+  }
+
   /** @returns false while a key is being changed: one change after another */
   rotate(): boolean {
     const [used] = this.#ring;
