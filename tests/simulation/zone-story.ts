@@ -107,7 +107,12 @@ class ZonePlay {
       present.filter((other) => {
         return tree.above(zone).includes(other.zone) && isJoined(standing, tree, zone, other.zone);
       });
-    const mortal = present.filter((one) => matesOf(one).length > 2 && aboveOf(one).length > 0);
+    // A copy that was not silenced, as seals would see to, goes on in its place.
+    const isSingle = (one: SimMember) =>
+      this.#cluster.members.every((other) => other === one || other.id !== one.id);
+    const mortal = present
+      .filter(isSingle)
+      .filter((one) => matesOf(one).length > 2 && aboveOf(one).length > 0);
     if (mortal.length === 0) return undefined;
     const victim = oneOf(chance(this.#schedule.seed, 'death'), mortal);
     victim.crash();

@@ -63,17 +63,16 @@ function relationOf(
   const isAbove = tree.above(observer.zone).includes(home);
   const [lower, upper] = isAbove ? [observer.zone, home] : [home, observer.zone];
   if (!isJoined(standing, tree, lower, upper)) return undefined;
-  // Of a zone that is gone as a whole nobody can say so, nor that a member moved out of it before.
-  const homes = [home, observer.gossip?.find(subject.id)?.card.zone ?? home];
-  const isMourned = homes.every((name) => standing.present.some(({ zone }) => zone === name));
-  const isGone = isMourned && (standing.gone.has(subject.id) || standing.left.has(subject.id));
-  if (!isPresent && !isGone) return undefined;
   const isRelay = subject.gossip?.self.card.isRelay ?? false;
-  return {
-    is: isPresent ? 'up' : 'gone',
-    isSeen: tree.sees(observer.zone, { zone: home, isRelay }),
-    isSameZone: observer.zone === home,
-  };
+  const isSeen = tree.sees(observer.zone, { zone: home, isRelay });
+  const isSameZone = observer.zone === home;
+  if (isPresent && isSeen) return { is: 'up', isSeen, isSameZone };
+  // Of a zone that is gone as a whole nobody can say so, nor that a member has moved out of it.
+  const homes = [home, observer.gossip?.find(subject.id)?.card.zone ?? home];
+  if (!homes.every((name) => standing.present.some(({ zone }) => zone === name))) return undefined;
+  if (isPresent) return { is: 'up', isSeen, isSameZone };
+  const isGone = standing.gone.has(subject.id) || standing.left.has(subject.id);
+  return isGone ? { is: 'gone', isSeen, isSameZone } : undefined;
 }
 
 /** News goes from zone to zone: where nobody is in one between, it ends. */
