@@ -58,7 +58,10 @@ export function createParts(deps: GossipDeps, ends: Ends) {
     ...basis,
     ...ends,
     ...{ own, twin, judge, strangers },
-    onReturned: callOn,
+    onReturned: (member) => {
+      callOn(member);
+      prober.welcome(member);
+    },
     onMoved: (member) => prober.end(member),
   });
   const exchange = new Exchange(deps, {

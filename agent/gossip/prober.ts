@@ -35,6 +35,7 @@ export class Prober {
   readonly #probes = new Map<Member, Probe>();
   readonly #favours = new Set<number>();
   #usual: RoundTrip | null = null;
+  #returned: Member | undefined;
   #cancel: Cancel = () => {};
 
   constructor(deps: GossipDeps, parts: ProberParts) {
@@ -67,6 +68,14 @@ export class Prober {
     if (this.#probes.size > EXTRA_PROBES_MAX || this.#probes.has(member)) return false;
     this.#probe(member, done);
     return true;
+  }
+
+  /**
+   * One that was dead is back by its card, which anybody may have kept. It is probed with the next
+   * interval; of many who return together, as after a cut, the last.
+   */
+  welcome(member: Member): void {
+    this.#returned = member;
   }
 
   /** Whatever probe of it is under way has no outcome. */
@@ -133,8 +142,10 @@ export class Prober {
     const { awareness, onFailure, roster } = this.#parts;
     const delayMs = config.probeIntervalMs * awareness.scale;
     this.#cancel = clock.after(delayMs, () => this.#tick());
-    const member = roster.nextToProbe(random);
-    if (member !== undefined && !this.#probes.has(member)) {
+    const returned = this.#returned?.state === 'alive' ? this.#returned : undefined;
+    this.#returned = undefined;
+    for (const member of [roster.nextToProbe(random), returned]) {
+      if (member === undefined || this.#probes.has(member) || roster.isStranger(member)) continue;
       this.#probe(member, (outcome) => {
         if (outcome.is === 'failed') onFailure(member, outcome);
       });

@@ -11,6 +11,8 @@ const ASKED_MAX = 5;
 const STRANGERS_MAX = 3;
 /** Above so many members, lists are compared less often. */
 const SMALL_ZONE = 128;
+/** Tried in turn until one answers: a missed death is found out no sooner than that. */
+const PARTNERS_MAX = 3;
 const SOON_MS_MIN = 200;
 const SOON_MS_MAX = 5_000;
 const SOON_MS_A_MEMBER = 10;
@@ -88,9 +90,15 @@ export class Rendezvous {
     const scale = 1 + Math.max(0, Math.log2(this.#parts.roster.presentCount / SMALL_ZONE));
     const delayMs = config.exchangeIntervalMs * scale * (0.75 + random.next() / 2);
     this.#cancelUsual = clock.after(delayMs, () => {
-      const [member] = this.#parts.roster.pick(1, random);
-      if (member !== undefined) this.#parts.exchange.begin(member.address, false, () => {});
+      this.#compareWith(this.#parts.roster.pick(PARTNERS_MAX, random));
       this.#awaitUsual();
+    });
+  }
+
+  #compareWith([member, ...others]: readonly Member[]): void {
+    if (member === undefined || !this.#isRunning) return;
+    this.#parts.exchange.begin(member.address, false, ({ is }) => {
+      if (is === 'failed') this.#compareWith(others);
     });
   }
 

@@ -14,14 +14,7 @@ test('of a hundred, whoever missed the news of a death finds out well within a m
 }, () => {
   let unaware = 0;
   for (let seed = 1; seed <= 12; seed++) {
-    const witness = new RunningRules();
-    const cluster = new SimCluster({
-      seed,
-      members: 100,
-      config: LAN,
-      witness,
-      isAcquainted: true,
-    });
+    const cluster = hundred(seed);
     const [gone, deaf] = cluster.members as [SimMember, SimMember];
     const state = () => deaf.gossip?.find(gone.id)?.state;
     const hearAgain = withoutNews(deaf);
@@ -34,6 +27,28 @@ test('of a hundred, whoever missed the news of a death finds out well within a m
   }
   expect(unaware).toBeGreaterThan(5);
 });
+
+test('whoever is shown the last card of a dead one, which it had missed, looks for itself at once', {
+  timeout: 60_000,
+}, () => {
+  for (let seed = 1; seed <= 4; seed++) {
+    const cluster = hundred(seed);
+    const [gone, shown] = cluster.members as [SimMember, SimMember];
+    const state = () => shown.gossip?.find(gone.id)?.state;
+    gone.crash();
+    cluster.run(FOUND_OUT_MS);
+    expect(state()).toBe('dead');
+    expect(shown.gossip?.submit(gone.introduction(9))).toBe(true);
+    withoutNews(shown);
+    cluster.run(2 * LAN.probeIntervalMs);
+    expect(state(), `seed ${seed}`).toBe('suspect');
+  }
+});
+
+function hundred(seed: number): SimCluster {
+  const witness = new RunningRules();
+  return new SimCluster({ seed, members: 100, config: LAN, witness, isAcquainted: true });
+}
 
 /** It answers probes, and is told nothing with them. @returns what ends that */
 function withoutNews({ machine: { port } }: SimMember): () => void {

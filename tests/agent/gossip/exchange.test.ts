@@ -68,3 +68,17 @@ test('a run that begins with the last incarnation of the one before is told so, 
   expect(again.gossip.self.card.incarnation).toBe(incarnation + 1);
   expect(b.gossip.find('a')?.card).toEqual(again.gossip.self.card);
 });
+
+test('lists are compared with another where the first does not answer', async () => {
+  const { zone, members } = await zoneOfFive();
+  const [asker, ...others] = members;
+  const shut = others.slice(1).map(({ address }) => address);
+  zone.streamsPass = (from, to) => from !== asker.address || !shut.includes(to);
+  zone.requests.length = 0;
+  await zone.clock.advance(20 * MINUTE_MS);
+  const compared = zone.requests.filter(({ from, to, request }) => {
+    return from === asker.address && !shut.includes(to) && request.kind === 'compare';
+  });
+  // Sixty are due, and one in four would go to the one who answers.
+  expect(compared.length).toBeGreaterThan(30);
+});
