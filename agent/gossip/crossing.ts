@@ -20,7 +20,8 @@ interface CrossingParts {
 
 /**
  * What comes in from another zone. The key of a lower one is in more hands than that of this: it opens
- * the way for news of that zone and of those below it, and for nothing else.
+ * the way for news of that zone and of those below it. What it says of a member here or above is not
+ * believed, and only brought to that member, who answers with a new card.
  */
 export class Crossing {
   readonly #deps: GossipDeps;
