@@ -56,7 +56,8 @@ async function upsert(
      SELECT n.id, s.key, s.metric, s.labels::jsonb, s.path, s.unit, s.kind, s.help, $9
      FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[])
        WITH ORDINALITY AS s("nodeId", key, metric, labels, path, unit, kind, help, place)
-     JOIN (SELECT id FROM "Node" UNION ALL SELECT id FROM "SampleSource") n ON n.id = s."nodeId"
+     JOIN (SELECT id FROM "Node" UNION ALL SELECT id FROM "SampleSource") n
+       ON n.id = s."nodeId" AND n.id = ANY($10::text[])
      ORDER BY s.place
      ON CONFLICT ("nodeId", key) DO UPDATE
        SET path = excluded.path, unit = excluded.unit, kind = excluded.kind, help = excluded.help,
@@ -72,6 +73,8 @@ async function upsert(
       column(({ kind }) => kind),
       column(({ help }) => help),
       day,
+      // Else PostgreSQL reads all nodes for the series of each.
+      [...new Set(series.map(({ nodeId }) => nodeId))],
     ],
   );
   return rows;

@@ -106,3 +106,23 @@ describe('series', () => {
     expect(store.seriesVersion(NODE)).toBeGreaterThan(version);
   });
 });
+
+test('the series of one node are written without a look at all the others', async () => {
+  await database.query(
+    `INSERT INTO "Node" (id, "publicKey", hostname, name)
+     SELECT 'other-' || n, int4send(n), n, n FROM generate_series(1, 2000) AS n`,
+  );
+  await database.query('ANALYZE "Node"');
+  const nodesRead = await database.transaction(async (sql) => {
+    const counted = async () => {
+      const { rows } = await sql.query<{ count: number }>(
+        `SELECT pg_stat_get_xact_tuples_returned('"Node"'::regclass)::int4 AS count`,
+      );
+      return rows[0]?.count ?? Number.NaN;
+    };
+    const before = await counted();
+    await store.resolve(sql, NODE, cores(50));
+    return (await counted()) - before;
+  });
+  expect(nodesRead).toBeLessThan(10);
+});
