@@ -5,6 +5,7 @@ import type { Log } from '@/common/log';
 import { type AlertOrders, ORDERS_MAX, type OrderedChannel } from '@/common/protocol/alert-orders';
 import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
 import type { Database } from '../db/database';
+import { SharedRead } from '../db/shared-read';
 import type { Bus } from '../live/bus';
 import type { AlertSeal } from './alert-seal';
 import { listChannels } from './channel-store';
@@ -66,17 +67,20 @@ const PART_BYTES_MAX = {
 /** What agents need to tell people while no server does; read once for all of them. */
 export class AlertOrderBook {
   readonly #deps: AlertOrderBookDeps;
-  #edition: Promise<Edition> | undefined;
-  /** When its reading began; infinite while it is still to begin. */
-  #readMs = 0;
+  readonly #editions: SharedRead<Edition>;
 
   constructor(deps: AlertOrderBookDeps) {
     this.#deps = deps;
+    this.#editions = new SharedRead({
+      clock: deps.clock,
+      read: () => this.#compose(),
+      restMsAfter: ({ restMs }) => restMs,
+    });
   }
 
   /** @param sinceMs nothing that was read until then will do */
   async read(sinceMs: number): Promise<OrdersOf> {
-    const edition = await this.#read(sinceMs);
+    const edition = await this.#editions.since(sinceMs);
     return (nodeId) => {
       const zone = edition.tellers.get(nodeId);
       const known = edition.byZone.get(zone);
@@ -86,28 +90,6 @@ export class AlertOrderBook {
       edition.byZone.set(zone, written);
       return written;
     };
-  }
-
-  #read(sinceMs: number): Promise<Edition> {
-    if (this.#edition !== undefined && this.#readMs > sinceMs) return this.#edition;
-    const edition = this.#after(this.#edition);
-    // What failed is read again by the next who asks.
-    edition.catch(() => {
-      if (this.#edition === edition) this.#edition = undefined;
-    });
-    this.#edition = edition;
-    return edition;
-  }
-
-  async #after(before: Promise<Edition> | undefined): Promise<Edition> {
-    const { clock } = this.#deps;
-    const beforeMs = this.#readMs;
-    this.#readMs = Number.POSITIVE_INFINITY;
-    const { restMs = 0 } = (await before?.catch(() => undefined)) ?? {};
-    const waitMs = beforeMs + restMs - clock.nowMs();
-    if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve));
-    this.#readMs = clock.nowMs();
-    return this.#compose();
   }
 
   async #compose(): Promise<Edition> {
