@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { networkWords } from '@/common/node/delivery/network-words';
 import { packWriteRequest } from '../prometheus/pack-write-request';
-import type { WrittenSeries } from '../prometheus/write-request';
+import type { WrittenSeries } from '../prometheus/series-batch';
 import type { ForwardEnd, ForwardedSample, ForwardTarget } from './forward-target';
 
 const TIMEOUT_MS = 30_000;

@@ -26,8 +26,8 @@ export function createRemoteWriteHandler(services: Services): Handler {
         response.setHeader('connection', 'close');
         return sendText(response, refusal.status, `${refusal.sentence}\n`);
       }
-      const series = readWriteRequest(await readBytes(request, BODY_MIB_MAX));
-      const { samples, problem } = await services.received.take(series, actor);
+      const batch = readWriteRequest(await readBytes(request, BODY_MIB_MAX));
+      const { samples, problem } = await services.received.take(batch, actor);
       if (problem === '') response.writeHead(204).end();
       else sendText(response, 400, `${samples} samples were taken; others were not: ${problem}.\n`);
     } catch (thrown) {

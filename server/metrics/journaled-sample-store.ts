@@ -154,6 +154,10 @@ export class JournaledSampleStore implements SampleStore {
     return this.#index.signs(nodeId);
   }
 
+  byteSigns(nodeId: string) {
+    return this.#index.byteSigns(nodeId);
+  }
+
   prepare(frames: readonly SeriesFrame[]): PreparedAppend {
     const { frames: admitted, refused } = this.#intake.admit(frames);
     let samples = 0;

@@ -6,6 +6,7 @@ import { sentSamples } from '@/common/domain/sent-samples';
 import { storedQuery } from '@/common/domain/stored-samples';
 import { machineText } from '@/common/domain/text';
 import { describeFunctions } from '@/common/graphite/function-table';
+import { batchOf } from '../prometheus/series-batch';
 import { operatorProcedure, router, viewerProcedure } from '../trpc/init';
 import { askNodeSamples } from './node-samples';
 
@@ -45,11 +46,13 @@ export const metricRouter = router({
   /** Takes in samples of a script, which stand below the name of its token; see remote write too. */
   write: operatorProcedure.input(sentSamples).mutation(({ ctx, input }) =>
     ctx.services.received.take(
-      input.series.map(({ labels, samples }) => ({
-        labels: Object.entries(labels),
-        times: samples.map(([atMs]) => atMs),
-        values: samples.map(([, value]) => value),
-      })),
+      batchOf(
+        input.series.map(({ labels, samples }) => ({
+          labels: Object.entries(labels),
+          times: samples.map(([atMs]) => atMs),
+          values: samples.map(([, value]) => value),
+        })),
+      ),
       ctx.actor,
     ),
   ),

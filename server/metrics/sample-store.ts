@@ -5,6 +5,7 @@ import type { Log } from '@/common/log';
 import type { Samples } from '@/common/series/samples';
 import type { Database, Sql } from '../db/database';
 import type { Claim } from '../jobs/claims';
+import type { ByteMap } from './byte-map';
 import { JournaledSampleStore } from './journaled-sample-store';
 import type { Retention } from './retention';
 import type { WantedSeries } from './series-index';
@@ -119,6 +120,9 @@ export interface SampleStore {
    * for they are gone as soon as the ids may be others.
    */
   signs(nodeId: string): Map<string, number>;
+
+  /** The same for a sender that calls them by bytes. */
+  byteSigns(nodeId: string): ByteMap;
 
   /**
    * Checks and packs frames of one or of several reports. Values that are not finite and samples

@@ -10,6 +10,7 @@ import {
 import type { SeriesSelector } from '@/common/domain/range';
 import { AppError } from '@/common/errors';
 import type { Database, Sql } from '../db/database';
+import { ByteMap } from './byte-map';
 import { type WrittenSeries, writeSeries } from './write-series';
 
 /** Of those that had a sample today or yesterday: what is over makes room. */
@@ -45,6 +46,8 @@ class KnownSeries {
   readonly idByKey: Map<string, number>;
   /** @see SampleStore.signs */
   readonly signs = new Map<string, number>();
+  /** Made when it is first asked for: agents have none. */
+  byteSigns: ByteMap | undefined;
   readonly #hashById: Map<number, number>;
   /** When they were read, in days since 1970. */
   readonly day: number;
@@ -128,6 +131,14 @@ export class SeriesIndex {
   /** @see SampleStore.signs */
   signs(nodeId: string): Map<string, number> {
     return this.#nodes.get(nodeId)?.signs ?? new Map();
+  }
+
+  /** @see SampleStore.byteSigns */
+  byteSigns(nodeId: string): ByteMap {
+    const known = this.#nodes.get(nodeId);
+    if (known === undefined) return new ByteMap();
+    known.byteSigns ??= new ByteMap();
+    return known.byteSigns;
   }
 
   /** Series of a node; `selectors` undefined means all of them. */

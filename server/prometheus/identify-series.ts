@@ -4,24 +4,24 @@ import { describeSeries } from '@/common/prometheus/describe-series';
 import type { Sql } from '../db/database';
 import type { SampleStore } from '../metrics/sample-store';
 import { NOT_KEPT } from '../metrics/series-index';
-import type { WrittenSeries } from './write-request';
+import type { SentLabels, SeriesBatch } from './series-batch';
 
 /** Of one source; a Prometheus has as many as a thousand machines with an exporter of a hundred. */
 const SERIES_PER_SOURCE_MAX = 100_000;
 
 /** Whoever sends the labels of a series in another order each time is not remembered for ever. */
-const SIGNS_MAX = 2 * SERIES_PER_SOURCE_MAX;
+const SIGNS_BYTES_MAX = 1_000 * SERIES_PER_SOURCE_MAX;
 
 export interface IdentifyDeps {
   readonly database: Sql;
-  readonly store: Pick<SampleStore, 'resolve' | 'signs'>;
+  readonly store: Pick<SampleStore, 'resolve' | 'byteSigns'>;
 }
 
 export interface Identified {
   /** In the order of the series; `NOT_KEPT` for those that are not. */
   readonly ids: readonly number[];
-  /** Those that are not kept for their names or labels. */
-  readonly misnamed: readonly WrittenSeries[];
+  /** Places of those that are not kept for their names or labels. */
+  readonly misnamed: readonly number[];
   /** Why some are not kept. */
   readonly problems: ReadonlySet<string>;
 }
@@ -32,48 +32,56 @@ export interface Identified {
  * @throws {AppError} INVALID for a series without a name, or with a label twice
  */
 export async function identifySeries(
-  series: readonly WrittenSeries[],
+  batch: SeriesBatch,
   source: string,
   { database, store }: IdentifyDeps,
 ): Promise<Identified> {
-  const signs = store.signs(source);
-  const ids = series.map(({ sign = '' }) => signs.get(sign) ?? NOT_KEPT);
-  const { strangers, misnamed } = describeStrangers(series, ids);
+  const signs = store.byteSigns(source);
+  const ids = batch.ends.map((_, place) => {
+    const sign = batch.signAt(place);
+    return (sign && signs.get(sign)) ?? NOT_KEPT;
+  });
+  const { strangers, misnamed } = describeStrangers(batch, ids);
   const problems = new Set(misnamed.length === 0 ? [] : ['some names or labels are too long']);
   if (strangers.length === 0) return { ids, misnamed, problems };
   const descriptions = strangers.map(({ description }) => description);
   const found = await store.resolve(database, source, descriptions, SERIES_PER_SOURCE_MAX);
-  const known = store.signs(source);
-  for (const [index, { place, sign }] of strangers.entries()) {
+  const known = store.byteSigns(source);
+  for (const [index, { place }] of strangers.entries()) {
     const id = found[index] ?? NOT_KEPT;
+    const sign = batch.signAt(place);
     ids[place] = id;
     if (id === NOT_KEPT) problems.add(`there are more than ${SERIES_PER_SOURCE_MAX} series`);
-    else if (sign !== undefined && known.size < SIGNS_MAX) known.set(sign, id);
+    else if (sign !== undefined && known.sizeBytes < SIGNS_BYTES_MAX) known.set(sign, id);
   }
   return { ids, misnamed, problems };
 }
 
+/** Places of those that are `NOT_KEPT`. */
+export function unkeptOf(ids: readonly number[]): number[] {
+  const places: number[] = [];
+  for (let place = 0; place < ids.length; place++) if (ids[place] === NOT_KEPT) places.push(place);
+  return places;
+}
+
 interface Stranger {
   readonly place: number;
-  readonly sign: string | undefined;
   readonly description: SeriesDescription;
 }
 
-function describeStrangers(series: readonly WrittenSeries[], ids: readonly number[]) {
+function describeStrangers(batch: SeriesBatch, ids: readonly number[]) {
   const strangers: Stranger[] = [];
-  const misnamed: WrittenSeries[] = [];
-  for (const [place, each] of series.entries()) {
-    if (ids[place] !== NOT_KEPT) continue;
-    // Not before: to ask for labels is to read them.
-    const description = describe(each.labels);
-    if (description === undefined) misnamed.push(each);
-    else strangers.push({ place, sign: each.sign, description });
+  const misnamed: number[] = [];
+  for (const place of unkeptOf(ids)) {
+    const description = describe(batch.labelsAt(place));
+    if (description === undefined) misnamed.push(place);
+    else strangers.push({ place, description });
   }
   return { strangers, misnamed };
 }
 
 /** @returns `undefined` for one that is too long for the store */
-function describe(labels: WrittenSeries['labels']): SeriesDescription | undefined {
+function describe(labels: SentLabels): SeriesDescription | undefined {
   const own = labels.filter(([label]) => label !== '__name__');
   const name = labels.find(([label]) => label === '__name__')?.[1] ?? '';
   const shown = labels

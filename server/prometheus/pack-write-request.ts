@@ -1,6 +1,6 @@
 import { PbfWriter } from 'pbf';
 import { compress } from 'snappyjs';
-import type { WrittenSeries } from './write-request';
+import type { WrittenSeries } from './series-batch';
 
 /** A `WriteRequest` of remote write 1.0 as it travels. Labels must be in the order of their names. */
 export function packWriteRequest(series: readonly WrittenSeries[]): Uint8Array {

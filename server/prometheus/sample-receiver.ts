@@ -6,8 +6,8 @@ import { noReceivedCounts } from '../metrics/received-counts';
 import { addRefusals } from '../metrics/sample-intake';
 import type { SampleStore, SeriesFrame } from '../metrics/sample-store';
 import { NOT_KEPT } from '../metrics/series-index';
-import { type IdentifyDeps, identifySeries } from './identify-series';
-import type { WrittenSeries } from './write-request';
+import { type IdentifyDeps, identifySeries, unkeptOf } from './identify-series';
+import type { SeriesBatch } from './series-batch';
 
 /** Requests that wait for the database; beyond it whoever sends is told to come back. */
 const WAITING_MAX = 64;
@@ -25,17 +25,16 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
   const counts = noReceivedCounts();
   let waiting = 0;
 
-  async function write(series: readonly WrittenSeries[], source: string): Promise<TakenSamples> {
-    const { ids, misnamed, problems } = await identifySeries(series, source, { database, store });
-    const append = store.prepare(framesOf(series, ids));
+  async function write(batch: SeriesBatch, source: string): Promise<TakenSamples> {
+    const { ids, misnamed, problems } = await identifySeries(batch, source, { database, store });
+    const append = store.prepare(framesOf(batch, ids));
     await database.transaction((sql) => store.journal(sql, append));
     store.apply(append);
-    const unkept = series.filter((_, place) => ids[place] === NOT_KEPT);
     counts.samples += append.samples;
     addRefusals(counts.refused, {
       ...append.refused,
-      'bad-name': countOf(misnamed),
-      'too-many-series': countOf(unkept) - countOf(misnamed),
+      'bad-name': countOf(batch, misnamed),
+      'too-many-series': countOf(batch, unkeptOf(ids)) - countOf(batch, misnamed),
     });
     return { samples: append.samples, problem: [...problems].join(', and ') };
   }
@@ -46,7 +45,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
      * is no number, or older than samples are kept, is left out.
      * @throws {AppError} INVALID for a series without a name; BUSY while nothing can be written
      */
-    async take(series: readonly WrittenSeries[], { door, user }: Actor): Promise<TakenSamples> {
+    async take(batch: SeriesBatch, { door, user }: Actor): Promise<TakenSamples> {
       if (database.health().full) {
         throw new AppError('BUSY', 'The server’s disk is full; send this again later.');
       }
@@ -61,7 +60,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
           name: isToken ? door.name : user.name,
         };
         await remember(source);
-        return await write(series, source.id);
+        return await write(batch, source.id);
       } finally {
         waiting -= 1;
       }
@@ -83,26 +82,25 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
 }
 
 /** Samples of one moment together, as they are stored. */
-function framesOf(series: readonly WrittenSeries[], ids: readonly number[]): SeriesFrame[] {
+function framesOf({ times, values, ends }: SeriesBatch, ids: readonly number[]): SeriesFrame[] {
   const moments = new Map<number, Moment>();
   let moment: Moment | undefined;
-  for (const [place, { times, values }] of series.entries()) {
+  let place = 0;
+  for (let index = 0; index < times.length; index++) {
+    while (index >= (ends[place] as number)) place += 1;
     const id = ids[place] as number;
-    if (id === NOT_KEPT) continue;
-    for (let index = 0; index < times.length; index++) {
-      const atMs = times[index] as number;
-      const value = values[index] ?? Number.NaN;
-      // Prometheus says with a NaN of its own that a series is over.
-      if (!Number.isFinite(value)) continue;
-      if (moment?.atMs !== atMs) moment = momentOf(moments, atMs);
-      moment.ids.push(id);
-      moment.values.push(value);
-    }
+    const atMs = times[index] as number;
+    const value = values[index] as number;
+    // Prometheus says with a NaN of its own that a series is over.
+    if (id === NOT_KEPT || !Number.isFinite(value)) continue;
+    if (moment?.atMs !== atMs) moment = momentOf(moments, atMs);
+    moment.ids.push(id);
+    moment.values.push(value);
   }
   return [...moments.values()].map(({ atMs, ...moment }) => ({
     atMs,
-    seriesIds: Uint32Array.from(moment.ids),
-    values: Float64Array.from(moment.values),
+    seriesIds: new Uint32Array(moment.ids),
+    values: new Float64Array(moment.values),
   }));
 }
 
@@ -119,10 +117,7 @@ function momentOf(moments: Map<number, Moment>, atMs: number): Moment {
 }
 
 /** Without those that are no numbers, which nobody misses. */
-function countOf(series: readonly WrittenSeries[]): number {
-  let count = 0;
-  for (const { values } of series) {
-    for (const value of values) if (Number.isFinite(value)) count += 1;
-  }
-  return count;
+function countOf({ values, ends }: SeriesBatch, places: readonly number[]): number {
+  const own = places.flatMap((place) => values.slice(ends[place - 1] ?? 0, ends[place]));
+  return own.filter(Number.isFinite).length;
 }

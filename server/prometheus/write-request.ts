@@ -1,17 +1,9 @@
 import { PbfReader } from 'pbf';
 import { uncompress } from 'snappyjs';
 import { AppError, messageOf } from '@/common/errors';
+import type { Span } from '../metrics/byte-map';
+import type { SentLabels, SeriesBatch } from './series-batch';
 import { snappyLength } from './snappy-length';
-
-/** One series of a request, with its samples in the order that they were sent. */
-export interface WrittenSeries {
-  readonly labels: readonly (readonly [name: string, value: string])[];
-  /** Milliseconds since the epoch. */
-  readonly times: readonly number[];
-  readonly values: readonly number[];
-  /** The labels as they were sent, byte by byte: who knows them need not read them again. */
-  readonly sign?: string;
-}
 
 const MIB = 1_048_576;
 /** Prometheus sends some hundred kilobytes; its samples shrink to a fifth. */
@@ -20,50 +12,90 @@ const SERIES_MAX = 100_000;
 const SAMPLES_MAX = 500_000;
 const LABELS_MAX = 64;
 
-/** Nearly all series of a request are known, so their labels are read only where somebody asks. */
-class SentSeries implements WrittenSeries {
-  readonly times: number[] = [];
-  readonly values: number[] = [];
-  sign = '';
-
-  /** @throws {AppError} INVALID for too many */
-  get labels(): WrittenSeries['labels'] {
-    const reader = new PbfReader(Buffer.from(this.sign, 'latin1'));
-    const labels: (readonly [string, string])[] = [];
-    reader.readFields(() => {
-      if (labels.length === LABELS_MAX) throw tooMany();
-      const [name, value] = reader.readMessage(readLabel, ['', '']);
-      labels.push([name, value]);
-    }, undefined);
-    return labels;
-  }
-}
-
 /**
  * Reads a `WriteRequest` of Prometheus' remote write 1.0, packed with snappy. Exemplars, native
  * histograms and metadata are left out.
  * Source: https://prometheus.io/docs/specs/prw/remote_write_spec/
  * @throws {AppError} INVALID
  */
-export function readWriteRequest(body: Uint8Array): WrittenSeries[] {
+export function readWriteRequest(body: Uint8Array): SeriesBatch {
   const bytes = unpacked(body);
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const series: SentSeries[] = [];
-  let samples = 0;
-  const reader = new PbfReader(bytes);
-  try {
-    reader.readFields((tag) => {
-      if (tag !== 1) return;
-      const sent = readSeries(reader, text);
-      samples += sent.times.length;
-      if (series.length === SERIES_MAX || samples > SAMPLES_MAX) throw tooMany();
-      series.push(sent);
+  return told(() => new WriteRequest(bytes));
+}
+
+/** Nearly all series of a request are known, so their labels are read only where somebody asks. */
+class WriteRequest implements SeriesBatch {
+  readonly times: number[] = [];
+  readonly values: number[] = [];
+  readonly ends: number[] = [];
+  /** Of each series, from its first label to the end of its last. */
+  readonly #labelStarts: number[] = [];
+  readonly #labelEnds: number[] = [];
+  /** Series with something else between their labels, which will not come again just so. */
+  readonly #scattered = new Set<number>();
+  readonly #reader: PbfReader;
+  readonly #bytes: Uint8Array;
+  readonly #view: DataView;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#reader = new PbfReader(bytes);
+    this.#reader.readFields((field) => {
+      if (field === 1) this.#readSeries();
     }, undefined);
-  } catch (error) {
-    throw AppError.is(error) ? error : notOne(messageOf(error));
+    if (this.#reader.pos > bytes.length) throw notOne('it is cut off');
   }
-  if (reader.pos > bytes.length) throw notOne('it is cut off');
-  return series;
+
+  labelsAt(place: number): SentLabels {
+    const bytes = this.#bytes.subarray(this.#labelStarts[place], this.#labelEnds[place]);
+    return told(() => new PbfReader(bytes).readFields(readLabel, []));
+  }
+
+  signAt(place: number): Span | undefined {
+    if (this.#scattered.has(place)) return undefined;
+    const start = this.#labelStarts[place] as number;
+    return { view: this.#view, start, end: this.#labelEnds[place] as number };
+  }
+
+  /** Without a call for each field, of which a request has ten thousands. */
+  #readSeries(): void {
+    if (this.ends.length === SERIES_MAX) throw tooMany();
+    const reader = this.#reader;
+    const end = reader.readVarint() + reader.pos;
+    let labelStart = 0;
+    let labelEnd = 0;
+    while (reader.pos < end) {
+      const start = reader.pos;
+      const field = reader.nextField(end);
+      if (field === 0) throw notOne('a field has the number 0');
+      if (field === 2) this.#readSample();
+      else reader.skip(reader.type);
+      if (field !== 1) continue;
+      if (labelEnd === 0) labelStart = start;
+      else if (labelEnd !== start) this.#scattered.add(this.ends.length);
+      labelEnd = reader.pos;
+    }
+    this.#labelStarts.push(labelStart);
+    this.#labelEnds.push(labelEnd);
+    this.ends.push(this.times.length);
+  }
+
+  #readSample(): void {
+    if (this.times.length === SAMPLES_MAX) throw tooMany();
+    const reader = this.#reader;
+    const end = reader.readVarint() + reader.pos;
+    let value = 0;
+    let atMs = 0;
+    while (reader.pos < end) {
+      const field = reader.nextField(end);
+      if (field === 1) value = reader.readDouble();
+      else if (field === 2) atMs = reader.readVarint(true);
+      else reader.skip(reader.type);
+    }
+    this.values.push(value);
+    this.times.push(atMs);
+  }
 }
 
 function unpacked(body: Uint8Array): Uint8Array {
@@ -77,44 +109,23 @@ function unpacked(body: Uint8Array): Uint8Array {
   }
 }
 
-/** Without a call for each field, of which a request has ten thousands. */
-function readSeries(reader: PbfReader, text: Buffer): SentSeries {
-  const sent = new SentSeries();
-  const end = reader.readVarint() + reader.pos;
-  // Labels come one after the other, and are taken together.
-  let [firstLabel, labelsEnd] = [reader.pos, reader.pos];
-  while (reader.pos < end) {
-    const start = reader.pos;
-    const field = reader.nextField(end);
-    if (field === 1) {
-      if (start !== labelsEnd) {
-        sent.sign += text.toString('latin1', firstLabel, labelsEnd);
-        firstLabel = start;
-      }
-      reader.skip(reader.type);
-      labelsEnd = reader.pos;
-    } else if (field === 2) readSample(reader, sent);
-    else reader.skip(reader.type);
-  }
-  sent.sign += text.toString('latin1', firstLabel, labelsEnd);
-  return sent;
+function readLabel(field: number, labels: [string, string][], reader: PbfReader): void {
+  if (field !== 1) return;
+  if (labels.length === LABELS_MAX) throw tooMany();
+  labels.push(reader.readMessage(readText, ['', '']));
 }
 
-function readSample(reader: PbfReader, { times, values }: SentSeries): void {
-  let [value, atMs] = [0, 0];
-  const end = reader.readVarint() + reader.pos;
-  while (reader.pos < end) {
-    const field = reader.nextField(end);
-    if (field === 1) value = reader.readDouble();
-    else if (field === 2) atMs = reader.readVarint(true);
-    else reader.skip(reader.type);
-  }
-  values.push(value);
-  times.push(atMs);
+function readText(field: number, label: [string, string], reader: PbfReader): void {
+  if (field === 1 || field === 2) label[field - 1] = reader.readString();
 }
 
-function readLabel(tag: number, label: [string, string], reader: PbfReader): void {
-  if (tag === 1 || tag === 2) label[tag - 1] = reader.readString();
+/** Says in a sentence what the reader of protobuf stumbles over. */
+function told<Result>(read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw AppError.is(error) ? error : notOne(messageOf(error));
+  }
 }
 
 function tooMany(): AppError {

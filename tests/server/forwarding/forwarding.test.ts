@@ -6,13 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openForwarding } from '@/server/forwarding/forwarding';
-import { readWriteRequest } from '@/server/prometheus/write-request';
 import { until } from '../../scripts/launched';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
 import { addNamedNode, gauge } from '../graphite/fleet';
 import { frameOf, openStore, SECOND_MS, START_MS } from '../metrics/store-fixture';
+import { writtenSeries } from '../prometheus/written-series';
 
 let database: TestDatabase;
 let id = 0;
@@ -94,9 +94,7 @@ test('remote write gets series with labels, and the authorisation of the file', 
     await clock.advance(10 * SECOND_MS);
     return forwarding.stats().sent === 2;
   });
-  const written = bodies.map((body) =>
-    readWriteRequest(body).map(({ labels, times, values }) => ({ labels, times, values })),
-  );
+  const written = bodies.map(writtenSeries);
   expect(written).toEqual([
     [
       {

@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { systemClock as clock } from '@/common/node/system-clock';
 import { type LinePort, openLinePort } from '@/server/graphite/lines/open-line-port';
+import { batchOf } from '@/server/prometheus/series-batch';
 import { openTestDatabase, quietLog, type TestDatabase } from '../../support/test-database';
 import { startTestServer, type TestServer, viewer } from '../../support/test-server';
 import { openStore } from '../metrics/store-fixture';
@@ -41,7 +42,8 @@ test('samples that are refused are counted by why, however they came', async () 
     ...{ times: [atMs], values: [1] },
   });
   const actor = { user: viewer, door: { kind: 'console' }, address: '' } as const;
-  await server.services.received.take([sample('up', 1), sample('x'.repeat(201), 1)], actor);
+  const batch = batchOf([sample('up', 1), sample('x'.repeat(201), 1)]);
+  await server.services.received.take(batch, actor);
   expect(await exposed('opsbro_samples_refused_total')).toEqual({ 'too-old': 1 });
   const port = await openPort();
   const lines = 'a.up 1\na.up one\na..up 1\na..up 2\na.up 1 1\na.up 1e999\n';

@@ -1,7 +1,9 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { NOT_KEPT } from '@/server/metrics/series-index';
 import { identifySeries } from '@/server/prometheus/identify-series';
-import type { WrittenSeries } from '@/server/prometheus/write-request';
+import { packWriteRequest } from '@/server/prometheus/pack-write-request';
+import { batchOf, type WrittenSeries } from '@/server/prometheus/series-batch';
+import { readWriteRequest } from '@/server/prometheus/write-request';
 import { openTestDatabase } from '../../support/test-database';
 import { crowdedLabels, openStore } from '../metrics/store-fixture';
 
@@ -9,18 +11,13 @@ test('labels are read once, and again when the ids may be others', async () => {
   await using database = await openTestDatabase();
   const store = await openStore(database);
   await database.query(`INSERT INTO "SampleSource" (id, name) VALUES ('s', 'script')`);
-  let reads = 0;
-  const up: WrittenSeries = {
-    get labels() {
-      reads += 1;
-      return [['__name__', 'up']] as const;
-    },
-    ...{ times: [1], values: [1], sign: 'up' },
-  };
-  const identify = async () => (await identifySeries([up], 's', { database, store })).ids;
+  const up: WrittenSeries = { labels: [['__name__', 'up']], times: [1], values: [1] };
+  const batch = readWriteRequest(packWriteRequest([up]));
+  const reads = vi.spyOn(batch, 'labelsAt');
+  const identify = async () => (await identifySeries(batch, 's', { database, store })).ids;
   const ids = await identify();
   expect(await identify()).toEqual(ids);
-  expect(reads).toBe(1);
+  expect(reads).toHaveBeenCalledOnce();
   await database.query('DELETE FROM "Series"');
   store.forget('s');
   expect(await identify()).not.toEqual(ids);
@@ -34,7 +31,7 @@ test('labels that are too long together are a problem of their series alone', as
   const series = [crowdedLabels(), []].map(
     (labels): WrittenSeries => ({ labels: [['__name__', 'up'], ...labels], times: [], values: [] }),
   );
-  const { ids, problems } = await identifySeries(series, 's', { database, store });
+  const { ids, problems } = await identifySeries(batchOf(series), 's', { database, store });
   expect(ids.map((id) => id !== NOT_KEPT)).toEqual([false, true]);
   expect([...problems]).toEqual(['some names or labels are too long']);
   await store.close();

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { AppError } from '@/common/errors';
 import { packWriteRequest } from '@/server/prometheus/pack-write-request';
 import { readWriteRequest } from '@/server/prometheus/write-request';
+import { writtenSeries } from './written-series';
 
 const series = fc.record({
   labels: fc.array(fc.tuple(fc.string({ unit: 'grapheme' }), fc.string()), { maxLength: 5 }),
@@ -18,10 +19,17 @@ test('what is packed is read', () => {
         times: samples.map(([atMs]) => atMs),
         values: samples.map(([, value]) => value),
       }));
-      const read = readWriteRequest(packWriteRequest(sent));
-      expect(read.map(({ labels, times, values }) => ({ labels, times, values }))).toEqual(sent);
+      expect(writtenSeries(packWriteRequest(sent))).toEqual(sent);
     }),
   );
+});
+
+test('labels with a sample between them are read, and are no sign of their series', () => {
+  const label = (name: number) => [0x0a, 6, 0x0a, 1, name, 0x12, 1, 0x78];
+  const message = [...label(0x61), ...[0x12, 2, 0x10, 7], ...label(0x62)];
+  const batch = readWriteRequest(compress(Uint8Array.of(0x0a, message.length, ...message)));
+  expect(Object.fromEntries(batch.labelsAt(0))).toEqual({ a: 'x', b: 'x' });
+  expect([batch.times, batch.signAt(0)]).toEqual([[7], undefined]);
 });
 
 test('whatever else is sent is refused in a sentence, or read', () => {
@@ -35,7 +43,7 @@ test('whatever else is sent is refused in a sentence, or read', () => {
   fc.assert(
     fc.property(fc.oneof(bent, packed, fc.uint8Array()), (body) => {
       try {
-        readWriteRequest(body);
+        writtenSeries(body);
       } catch (error) {
         expect(AppError.is(error) && error.code).toBe('INVALID');
       }
