@@ -55,14 +55,15 @@ function merged(
   group: readonly VectorSeries[],
   make: (values: readonly number[]) => number,
 ): Column {
-  return (group[0]?.values ?? []).map((_, step) => {
-    const known: number[] = [];
-    for (const { values } of group) {
+  const steps = (group[0]?.values ?? []).map((): number[] => []);
+  // Series by series, as they lie in memory.
+  for (const { values } of group) {
+    for (let step = 0; step < steps.length; step++) {
       const value = values[step];
-      if (value !== undefined) known.push(value);
+      if (value !== undefined) steps[step]?.push(value);
     }
-    return known.length === 0 ? undefined : make(known);
-  });
+  }
+  return steps.map((known) => (known.length === 0 ? undefined : make(known)));
 }
 
 /** Each series keeps its values where it is among the first; of one moment the first comes first. */

@@ -1,8 +1,9 @@
 import { AppError } from '../errors';
 import { parsePromDuration } from './durations';
 import type { Steps } from './evaluate-query';
+import { matrixText, numberText } from './matrix-text';
 import type { PrometheusSource } from './query-source';
-import type { Column, Labels, Outcome } from './vector';
+import type { Labels, Outcome } from './vector';
 
 /** As Prometheus has it: more than any chart has pixels. */
 const STEPS_MAX = 11_000;
@@ -138,32 +139,6 @@ class AnswerText {
   }
 }
 
-/** Written piece by piece: of a day of one series most time would go into an array for each value. */
-function matrixText(
-  series: readonly { readonly labels: Labels; readonly values: Column }[],
-  { startMs, stepMs, count }: Steps,
-): string {
-  const moments = Array.from(
-    { length: count },
-    (_, step) => `[${(startMs + step * stepMs) / 1_000},"`,
-  );
-  const result = series.map(({ labels, values }) => {
-    let points = '';
-    for (let step = 0; step < count; step++) {
-      const value = values[step];
-      if (value === undefined) continue;
-      points += `${points === '' ? '' : ','}${moments[step]}${numberText(value)}"]`;
-    }
-    return `{"metric":${JSON.stringify(labels)},"values":[${points}]}`;
-  });
-  return `{"resultType":"matrix","result":[${result.join(',')}]}`;
-}
-
 function pointOf(atMs: number, value: number): [seconds: number, value: string] {
   return [atMs / 1_000, numberText(value)];
-}
-
-function numberText(value: number): string {
-  if (Number.isFinite(value) || Number.isNaN(value)) return String(value);
-  return value > 0 ? '+Inf' : '-Inf';
 }

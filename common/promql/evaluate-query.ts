@@ -2,7 +2,7 @@ import { QueryFault } from '../graphite/query-fault';
 import type { Samples } from '../series/samples';
 import { aggregateVector } from './aggregate-vector';
 import { operate } from './operate';
-import { latest, RANGE_FUNCTIONS, type RangeFunction } from './range-functions';
+import { latest, RANGE_FUNCTIONS, type RangeFunction, slide } from './range-functions';
 import type { Aggregation, Call, Expression, Matcher, Selector } from './syntax';
 import { VALUE_FUNCTIONS } from './value-functions';
 import { type Column, type Labels, type Outcome, vectorOf, withoutName } from './vector';
@@ -109,16 +109,14 @@ export class QueryEvaluation {
     make: RangeFunction,
   ): Column {
     const column: (number | undefined)[] = [];
-    let [begin, end] = [0, 0];
+    // One for all steps: a thousand series would leave more garbage than they have samples.
+    const window = { times, values, begin: 0, end: 0, startMs: 0, endMs: 0 };
     for (const time of this.#times) {
-      const endMs = time - offsetMs;
-      const startMs = endMs - rangeMs;
-      while (end < times.length && (times[end] as number) <= endMs) end += 1;
-      while (begin < end && (times[begin] as number) <= startMs) begin += 1;
+      slide(window, time - offsetMs - rangeMs, time - offsetMs);
+      const length = window.end - window.begin;
       // Going through a window costs little for each sample.
-      this.#spend(1 + (end - begin) / 16);
-      const window = { times, values, begin, end, startMs, endMs };
-      column.push(begin === end ? undefined : make(window));
+      this.#spend(1 + length / 16);
+      column.push(length === 0 ? undefined : make(window));
     }
     return column;
   }

@@ -1,6 +1,7 @@
 import type { SyntaxNode, Tree } from '@lezer/common';
 import { parser } from '@prometheus-io/lezer-promql';
 import { QueryFault } from '../graphite/query-fault';
+import { Recent } from '../recent';
 import { parsePromDuration } from './durations';
 import { Offsets } from './offsets';
 import type { Aggregation, Expression, Grouping, Matcher, Operation, Selector } from './syntax';
@@ -11,11 +12,18 @@ const DEPTH_MAX = 64;
 const ALL: Grouping = { isOnly: false, labels: [] };
 const NONE: Grouping = { isOnly: true, labels: [] };
 
+/** A dashboard asks the same every few seconds. */
+const PARSED = new Recent<string, Expression>(64);
+
 /**
  * Reads a query with Prometheus' own grammar.
  * @throws {QueryFault} for what is no PromQL, and for the part of it that is not supported
  */
 export function parseQuery(text: string): Expression {
+  return PARSED.get(text) ?? PARSED.put(text, parsed(text));
+}
+
+function parsed(text: string): Expression {
   if (text.length > QUERY_LENGTH_MAX) {
     throw new QueryFault(`Expected at most ${QUERY_LENGTH_MAX} characters`);
   }

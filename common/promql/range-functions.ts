@@ -11,6 +11,22 @@ export interface Window {
   readonly endMs: number;
 }
 
+/** Moves a window on to a later time; there it may be empty. */
+export function slide(
+  window: { -readonly [Part in keyof Window]: Window[Part] },
+  startMs: number,
+  endMs: number,
+): void {
+  const { times } = window;
+  let { begin, end } = window;
+  while (end < times.length && (times[end] as number) <= endMs) end += 1;
+  while (begin < end && (times[begin] as number) <= startMs) begin += 1;
+  window.begin = begin;
+  window.end = end;
+  window.startMs = startMs;
+  window.endMs = endMs;
+}
+
 export type RangeFunction = (window: Window) => number | undefined;
 
 /** Functions over `metric[5m]`. */

@@ -72,10 +72,13 @@ export function decodeIntegers(reader: BitReader, column: Float64Array): void {
   for (let start = 2; code !== STEADY && start < length; start += BLOCK) {
     decodeBlock(reader, column, { start, end: Math.min(start + BLOCK, length) });
   }
-  const order = Math.min(code, 2);
-  for (let pass = 0; pass < order; pass++) accumulate(column);
+  if (code >= 2) accumulate(column);
+  // The last of the sums on the way: queries spend much of their time here.
+  const isSummed = code >= 1;
+  let scaled = 0;
   for (let index = 1; index < length; index++) {
-    column[index] = first + divisor * (column[index] as number);
+    scaled = (isSummed ? scaled : 0) + (column[index] as number);
+    column[index] = first + divisor * scaled;
   }
 }
 

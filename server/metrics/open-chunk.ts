@@ -124,14 +124,19 @@ export class OpenChunk {
 
 /** The shortest from which the value comes back to the last bit. */
 function formOf(before: number, value: number): number {
-  if (Object.is(before, value)) return SAME;
+  if (isSame(before, value)) return SAME;
   if (isReached(WHOLES, before, value)) return WHOLES;
   return isReached(HUNDREDTHS, before, value) ? HUNDREDTHS : DOUBLE;
 }
 
 function isReached(form: number, before: number, value: number): boolean {
   const step = stepOf(form, before, value);
-  return Math.abs(step) < STEP_MAX && Object.is(stepped(form, before, step), value);
+  return Math.abs(step) < STEP_MAX && isSame(stepped(form, before, step), value);
+}
+
+/** `Object.is` alone is a call out of compiled code, and among finite numbers it differs for zeros only. */
+function isSame(one: number, other: number): boolean {
+  return one === other && (one !== 0 || Object.is(one, other));
 }
 
 /** Cut to 32 bits: one that is larger does not reach its value. */

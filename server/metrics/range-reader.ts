@@ -114,11 +114,15 @@ export class RangeReader {
     const unpacker = new ChunkUnpacker(this.#deps.onDamage);
     for (const [place, id] of seriesIds.entries()) {
       const { times, values } = open[place] ?? NO_SAMPLES;
-      const room = unpacker.unpack(sealed.get(id) ?? []);
-      const added = room.add(times.length);
-      added.times.set(times);
-      added.values.set(values);
-      yield tidySamples(room.all());
+      const chunks = sealed.get(id) ?? [];
+      const room = unpacker.unpack(chunks);
+      if (times.length > 0) {
+        const added = room.add(times.length);
+        added.times.set(times);
+        added.values.set(values);
+      }
+      // Each part is tidy by itself.
+      yield chunks.length + Math.sign(times.length) > 1 ? tidySamples(room.all()) : room.all();
     }
   }
 
