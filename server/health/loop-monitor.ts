@@ -7,7 +7,8 @@ export interface LoopDelay {
   readonly maxMs: number;
 }
 
-const RESOLUTION_MS = 20;
+/** Each look wakes the process, which is much of what an idle server takes. A stall may seem shorter by so much. */
+const RESOLUTION_MS = 100;
 const WINDOW_MS = 60_000;
 const NS_PER_MS = 1e6;
 
