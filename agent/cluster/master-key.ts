@@ -1,8 +1,8 @@
-import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
+import { createPrivateKey } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { AppError, messageOf } from '@/common/errors';
 import { writeFileAtomic } from '@/common/node/atomic-file';
-import { type Signer, signerOf } from '@/common/node/ed25519';
+import { newPrivateKey, type Signer, signerOf } from '@/common/node/ed25519';
 
 /**
  * The key that may say of any member of a zone that it left, made unless the file has it already. It
@@ -11,7 +11,7 @@ import { type Signer, signerOf } from '@/common/node/ed25519';
  */
 export function openMasterKey(path: string): Uint8Array {
   if (existsSync(path)) return readMasterKey(path, '').publicKey;
-  const { privateKey } = generateKeyPairSync('ed25519');
+  const privateKey = newPrivateKey();
   writeFileAtomic(path, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
   return signerOf(privateKey).publicKey;
 }

@@ -1,4 +1,4 @@
-import { createPrivateKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { createPrivateKey, type KeyObject } from 'node:crypto';
 import {
   closeSync,
   constants,
@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { AppError } from '@/common/errors';
 import { fsyncDirectory, hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
-import { type Signer, signerOf } from '@/common/node/ed25519';
+import { newPrivateKey, type Signer, signerOf } from '@/common/node/ed25519';
 import { nodeIdOf } from '@/common/node/node-id';
 import type { KeyLineage } from '../gossip/message';
 import { endorseNextKey, readLineage } from './lineage-file';
@@ -160,7 +160,7 @@ function openNoFollow(path: string): number | undefined {
 }
 
 function makeKeyFile(path: string): string {
-  const { privateKey } = generateKeyPairSync('ed25519');
+  const privateKey = newPrivateKey();
   const pem = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
   writeFileAtomic(path, pem);
   return pem;

@@ -3,6 +3,7 @@ import {
   createPrivateKey,
   createPublicKey,
   type KeyObject,
+  randomBytes,
   sign as signWith,
   verify,
 } from 'node:crypto';
@@ -31,8 +32,20 @@ const PKCS8_HEAD = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /** @param seed 32 bytes */
 export function signerOfSeed(seed: Uint8Array): Signer {
+  return signerOf(privateKeyOf(seed));
+}
+
+/**
+ * Any 32 random bytes are a key (RFC 8032 §5.1.5). Not by `generateKeyPairSync`: when what it leaves behind is
+ * collected just while its key is written as a JSON Web Key, Node 20 waits for a lock of its own for ever.
+ */
+export function newPrivateKey(): KeyObject {
+  return privateKeyOf(randomBytes(32));
+}
+
+function privateKeyOf(seed: Uint8Array): KeyObject {
   const key = Buffer.concat([PKCS8_HEAD, seed]);
-  return signerOf(createPrivateKey({ key, format: 'der', type: 'pkcs8' }));
+  return createPrivateKey({ key, format: 'der', type: 'pkcs8' });
 }
 
 /** @param publicKey raw, 32 bytes */

@@ -1,4 +1,4 @@
-import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
+import { createPrivateKey } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { AppError } from '@/common/errors';
@@ -8,7 +8,7 @@ import {
   unlinkIfThere,
   writeFileAtomic,
 } from '@/common/node/atomic-file';
-import { type Signer, signerOf } from '@/common/node/ed25519';
+import { newPrivateKey, type Signer, signerOf } from '@/common/node/ed25519';
 
 /** The private keys of a server: they lie in files alone, never in the database. */
 export interface ServerKeyFile {
@@ -56,7 +56,7 @@ export function openKeyDirectory(directory: string): string {
 }
 
 function makeKey(path: string): Signer {
-  const { privateKey } = generateKeyPairSync('ed25519');
+  const privateKey = newPrivateKey();
   writeFileAtomic(path, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
   return signerOf(privateKey);
 }

@@ -1,15 +1,14 @@
-import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { decodePacket, encodePacket } from '@/agent/gossip/codec/packet-codec';
 import { lineageOf, lineageUpTo, succeeded } from '@/agent/gossip/key-lineage';
 import { MemberSignatures, signLeftByMaster } from '@/agent/gossip/member-signature';
 import type { News } from '@/agent/gossip/message';
-import { type Signer, signerOf } from '@/common/node/ed25519';
+import { newPrivateKey, type Signer, signerOf } from '@/common/node/ed25519';
 import { nodeIdOf } from '@/common/node/node-id';
 import { seededRandom } from '@/common/random';
 import { GossipSamples } from '../../support/gossip-samples';
 
-const newKey = () => signerOf(generateKeyPairSync('ed25519').privateKey);
+const newKey = () => signerOf(newPrivateKey());
 const member = (signer: Signer) =>
   new MemberSignatures({ signer, lineage: lineageOf(signer.publicKey) });
 

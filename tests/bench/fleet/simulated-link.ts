@@ -1,11 +1,10 @@
-import { generateKeyPairSync } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Backoff } from '@/agent/uplink/backoff';
 import { newEpoch } from '@/agent/uplink/epoch';
 import { meetServer } from '@/agent/uplink/meet-server';
 import { connectServer, type ReportAnswer, type ServerLink } from '@/agent/uplink/server-link';
 import { AppError } from '@/common/errors';
-import { signerOf } from '@/common/node/ed25519';
+import { newPrivateKey, signerOf } from '@/common/node/ed25519';
 import { nodeIdOf } from '@/common/node/node-id';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
@@ -20,7 +19,7 @@ export interface FleetServer {
 /** The agent's own connection and proofs, for a machine that is not there: without files, so that thousands fit into a process. */
 export class SimulatedLink {
   readonly epoch = newEpoch(systemClock, systemRandom());
-  readonly #signer = signerOf(generateKeyPairSync('ed25519').privateKey);
+  readonly #signer = signerOf(newPrivateKey());
   readonly publicKey = this.#signer.publicKey;
   readonly nodeId = nodeIdOf(this.publicKey);
   readonly #name: string;
