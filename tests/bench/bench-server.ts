@@ -1,5 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { on, once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -68,21 +68,9 @@ export async function startBenchServer(
   }
 
   async function admitAll(nodes: readonly NewNode[]): Promise<void> {
-    let left = nodes.length;
-    const answered = new Promise<void>((resolve) => {
-      const count = () => {
-        left -= 1;
-        if (left > 0) return;
-        child.off('message', count);
-        resolve();
-      };
-      child.on('message', count);
-    });
-    for (const { publicKey, hostname } of nodes) {
-      const key = Buffer.from(publicKey).toString('base64');
-      child.send({ kind: 'enrol', publicKey: key, hostname });
+    for (let start = 0; start < nodes.length; start += ADMITTED_AT_ONCE) {
+      await admitTogether(child, nodes.slice(start, start + ADMITTED_AT_ONCE));
     }
-    await answered;
   }
 
   return {
@@ -116,6 +104,23 @@ export async function startBenchServer(
     start,
     stop,
   };
+}
+
+/** Of thousands some would wait too long for a connection to PostgreSQL. */
+const ADMITTED_AT_ONCE = 100;
+
+/** @throws {Error} with what the server said of one that it did not let in */
+async function admitTogether(child: ChildProcess, nodes: readonly NewNode[]): Promise<void> {
+  const answers = on(child, 'message');
+  for (const { publicKey, hostname } of nodes) {
+    child.send({ kind: 'enrol', publicKey: Buffer.from(publicKey).toString('base64'), hostname });
+  }
+  let left = nodes.length;
+  for await (const [{ kind, message }] of answers) {
+    if (kind !== 'enrolled') throw new Error(`a node was not let in: ${message}`);
+    left -= 1;
+    if (left === 0) return;
+  }
 }
 
 interface Ready {
