@@ -69,7 +69,11 @@ export function createAgentSessions(deps: AgentSessionsDeps) {
   const live = createLiveSessions({ ...deps, standing });
   const unproven = createUnproven(deps.clock);
   const opener = createSessionOpener({ ...deps, tick, live });
-  const queue = createHandshakeQueue(deps.clock, () => database.health().waiting);
+  const queue = createHandshakeQueue(
+    deps.clock,
+    () => database.health().waiting,
+    deps.committer.isBehind,
+  );
   const enrolments = createEnrolmentTurns(deps.admitter);
   const parts = { ...deps, tick, live, unproven, opener, queue };
   return {

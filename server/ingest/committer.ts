@@ -22,7 +22,12 @@ interface Waiting {
 
 /** Reports that may wait; beyond it agents are told to come back, and keep what they have. */
 const QUEUE_MAX = 2_000;
-/** What one transaction takes, in reports that hold nothing but samples. */
+/** From so many on it is behind: one more session would have it refuse reports sooner. */
+const QUEUE_BEHIND = 500;
+/**
+ * What one transaction takes, in reports that hold nothing but samples; of a long queue it takes half. Each of its
+ * statements waits for a turn of the event loop, and the turns of a busy server are long.
+ */
 const BATCH_MAX = 256;
 /** Checks, facts and events take statements of their own, while pages wait for the one connection. */
 const WITH_PARTS = 16;
@@ -94,6 +99,8 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
     /** Commits what waits for others, while the database is still open. */
     stop: () => delay.end(),
 
+    isBehind: () => queue.length >= QUEUE_BEHIND,
+
     stats: () => ({ ...stats, waiting: queue.length + delayed.length, ...spreadOf(commitTimesMs) }),
   };
 }
@@ -108,10 +115,11 @@ function spreadOf(commitTimesMs: readonly number[]) {
 
 /** How many of those that wait go together, at least one. */
 function batchLength(queue: readonly Waiting[]): number {
+  const weightMax = Math.max(BATCH_MAX, queue.length / 2);
   let weight = 0;
   const end = queue.findIndex(({ checked }) => {
     weight += hasParts(checked.report) ? WITH_PARTS : 1;
-    return weight > BATCH_MAX;
+    return weight > weightMax;
   });
   return end === -1 ? queue.length : Math.max(1, end);
 }

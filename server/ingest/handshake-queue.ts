@@ -32,6 +32,7 @@ export interface HandshakeQueue {
 export function createHandshakeQueue(
   clock: Clock,
   statementsWaiting: () => number = () => 0,
+  areReportsBehind: () => boolean = () => false,
 ): HandshakeQueue {
   let tokens = AT_ONCE_MAX;
   let countedMs = clock.nowMs();
@@ -42,7 +43,7 @@ export function createHandshakeQueue(
       const nowMs = clock.nowMs();
       tokens = Math.min(AT_ONCE_MAX, tokens + (nowMs - countedMs) / PLACE_MS);
       countedMs = nowMs;
-      const isBehind = statementsWaiting() > STATEMENTS_WAITING_MAX;
+      const isBehind = statementsWaiting() > STATEMENTS_WAITING_MAX || areReportsBehind();
       if (tokens >= 1 && !isBehind) {
         tokens -= 1;
         return;

@@ -52,6 +52,16 @@ test('reports of samples go together by the hundred', async () => {
   expect(await batchesOf(plain, 300)).toEqual([256, 44]);
 });
 
+test('of a long queue half goes at once, and until it is short the committer is behind', async () => {
+  const lengths: number[] = [];
+  const committer = committerOf(new FakeClock(), lengths);
+  const sent = Array.from({ length: 1 + 1_600 }, () => committer.commit(checkedOf('n', plain)));
+  expect(committer.isBehind()).toBe(true);
+  await Promise.all(sent);
+  expect(lengths).toEqual([1, 800, 400, 256, 144]);
+  expect(committer.isBehind()).toBe(false);
+});
+
 test('of those that tell more a few go at once, so that pages come in between', async () => {
   expect(await batchesOf(withEvent, 40)).toEqual([16, 16, 8]);
 });

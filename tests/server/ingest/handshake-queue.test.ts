@@ -67,3 +67,15 @@ test('while the database is behind nobody else is let in, and 400 agents are tol
   await clock.advance(10_000);
   expect(ask(queue)).toBeUndefined();
 });
+
+test('nor while the reports of those that are in wait for their commit', () => {
+  let isBehind = true;
+  const queue = createHandshakeQueue(
+    new FakeClock(),
+    () => 0,
+    () => isBehind,
+  );
+  expect(ask(queue)).toBeGreaterThan(0);
+  isBehind = false;
+  expect(ask(queue)).toBeUndefined();
+});
