@@ -51,10 +51,7 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
   async function work(): Promise<void> {
     if (working) return;
     working = true;
-    while (queue.length > 0) {
-      const batch = queue.splice(0, batchLength(queue));
-      await together(batch).catch(() => apart(batch));
-    }
+    while (queue.length > 0) await settle(queue.splice(0, batchLength(queue)));
     working = false;
   }
 
@@ -70,10 +67,18 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
     commitTimesMs.splice(0, commitTimesMs.length - TIMES_KEPT);
   }
 
-  /** One report that the database refuses must not take the others of its batch with it. */
-  async function apart(batch: readonly Waiting[]): Promise<void> {
-    for (const waiting of batch) {
-      await together([waiting]).catch((error) => waiting.reject(refusal(error)));
+  /**
+   * One report that the database refuses must not take the others of its batch with it. By halves: one by one,
+   * a batch that failed by chance would hold up a large fleet for minutes.
+   */
+  async function settle(batch: readonly Waiting[]): Promise<void> {
+    try {
+      await together(batch);
+    } catch (error) {
+      if (batch.length === 1) return batch[0]?.reject(refusal(error));
+      const half = Math.ceil(batch.length / 2);
+      await settle(batch.slice(0, half));
+      await settle(batch.slice(half));
     }
   }
 

@@ -66,6 +66,36 @@ test('of those that tell more a few go at once, so that pages come in between', 
   expect(await batchesOf(withEvent, 40)).toEqual([16, 16, 8]);
 });
 
+/** 256 reports in one batch, each named by its place. @returns those that were refused, and the transactions */
+async function afterFailures(isFailing: (nodeIds: readonly string[], tries: number) => boolean) {
+  let tries = -1;
+  const committer = createCommitter({
+    async commit(batch) {
+      tries += 1;
+      const nodeIds = batch.map(({ nodeId }) => nodeId);
+      if (isFailing(nodeIds, tries)) throw new Error('not committed');
+      return batch;
+    },
+    health: () => ({ full: false }) as never,
+    clock: new FakeClock(),
+  });
+  void committer.commit(checkedOf('before', plain));
+  const ends = await Promise.allSettled(
+    Array.from({ length: 256 }, (_, place) => committer.commit(checkedOf(`n${place}`, plain))),
+  );
+  const refused = ends.flatMap(({ status }, place) => (status === 'rejected' ? [place] : []));
+  return { refused, tries };
+}
+
+test('a batch that fails once is written with two more transactions', async () => {
+  expect(await afterFailures((_, tries) => tries === 1)).toEqual({ refused: [], tries: 3 });
+});
+
+test('a report that is never taken is found by halves, and takes no other with it', async () => {
+  const found = await afterFailures((nodeIds) => nodeIds.includes('n100'));
+  expect(found).toEqual({ refused: [100], tries: 17 });
+});
+
 /** A committer to which so many nodes reported in the second before. */
 async function afterReportsOf(nodes: number) {
   const clock = new FakeClock(Date.now());
