@@ -2,6 +2,7 @@ import type { StateSince } from '@/common/domain/availability';
 import { PAST_KEPT_MS } from '@/common/domain/node-past';
 import type { PastStanding } from '@/common/domain/past-view';
 import type { Database, Sql } from '../db/database';
+import { UNLESS_BUSY } from './silence-store';
 import { standingSql } from './standing-sql';
 
 /** How long it is known how nodes stood: a row of about 80 bytes each time that this changed. */
@@ -21,7 +22,8 @@ export async function recordStandings(sql: Sql, before: Date, now: Date): Promis
   const state = standingSql({ staleBefore: '$1' });
   await sql.query(
     `WITH standing AS MATERIALIZED (
-       SELECT id, ${state} AS state, "recordedState" AS earlier FROM "Node" WHERE "recordedState" <> ${state}),
+       SELECT id, ${state} AS state, "recordedState" AS earlier FROM "Node" WHERE "recordedState" <> ${state}
+       ${UNLESS_BUSY}),
      changed AS (
        UPDATE "Node" node SET "recordedState" = standing.state FROM standing WHERE standing.id = node.id
        RETURNING node.id, standing.state, node."lastReportAt", standing.earlier)

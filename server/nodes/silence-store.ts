@@ -1,5 +1,8 @@
 import type { Sql } from '../db/database';
 
+/** A node whose report is being written is seen next time: to wait for it while holding others is a deadlock. */
+export const UNLESS_BUSY = 'FOR NO KEY UPDATE SKIP LOCKED';
+
 export interface Silence {
   readonly id: string;
   readonly lastReportMs: number;
@@ -17,9 +20,9 @@ export interface Return {
  */
 export async function markSilent(sql: Sql, before: Date, now: Date): Promise<readonly Silence[]> {
   const { rows } = await sql.query<{ id: string; lastReportAt: Date }>(
-    `UPDATE "Node" SET "silentToldAt" = $2
-     WHERE "silentToldAt" IS NULL AND "lastReportAt" < $1
-       AND admission = 'active' AND "admissionAt" < $1
+    `UPDATE "Node" SET "silentToldAt" = $2 WHERE id = ANY(ARRAY(
+       SELECT id FROM "Node" WHERE "silentToldAt" IS NULL AND "lastReportAt" < $1
+         AND admission = 'active' AND "admissionAt" < $1 ${UNLESS_BUSY}))
      RETURNING id, "lastReportAt"`,
     [before, now],
   );
@@ -29,9 +32,10 @@ export async function markSilent(sql: Sql, before: Date, now: Date): Promise<rea
 /** Takes the mark off those that have reported since it was set. */
 export async function markReturned(sql: Sql, before: Date, now: Date): Promise<readonly Return[]> {
   const { rows } = await sql.query<{ id: string; toldAt: Date }>(
-    `UPDATE "Node" node SET "silentToldAt" = NULL
-     FROM "Node" earlier
-     WHERE earlier.id = node.id AND node."silentToldAt" IS NOT NULL AND node."lastReportAt" >= $1
+    `WITH earlier AS MATERIALIZED (
+       SELECT id, "silentToldAt" FROM "Node"
+       WHERE "silentToldAt" IS NOT NULL AND "lastReportAt" >= $1 ${UNLESS_BUSY})
+     UPDATE "Node" node SET "silentToldAt" = NULL FROM earlier WHERE earlier.id = node.id
      RETURNING node.id, earlier."silentToldAt" AS "toldAt"`,
     [before],
   );

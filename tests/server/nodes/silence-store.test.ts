@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { deferred } from '@/server/db/deferred';
+import { recordStandings } from '@/server/nodes/node-event-store';
+import { markReturned, markSilent } from '@/server/nodes/silence-store';
+import { openTestDatabase } from '../../support/test-database';
+import { onPostgres } from '../../support/test-postgres';
+import { addNode } from '../metrics/store-fixture';
+
+test.skipIf(!onPostgres)(
+  'a node whose report is being written is left for the next look',
+  async () => {
+    await using database = await openTestDatabase();
+    for (const id of ['busy', 'free']) await addNode(database, id);
+    await database.query('UPDATE "Node" SET "lastReportAt" = $1, "admissionAt" = $1', [
+      new Date(0),
+    ]);
+    const [locked, written] = [deferred<void>(), deferred<void>()];
+    const writing = database.transaction(async (sql) => {
+      await sql.query(`UPDATE "Node" SET load1 = 1 WHERE id = 'busy'`);
+      locked.resolve();
+      await written.promise;
+    });
+    await locked.promise;
+    const now = new Date();
+    expect(await markSilent(database, now, now)).toMatchObject([{ id: 'free' }]);
+    await recordStandings(database, now, now);
+    expect(await database.prisma.nodeEvent.findMany()).toMatchObject([{ nodeId: 'free' }]);
+    written.resolve();
+    await writing;
+    expect(await markSilent(database, now, now)).toMatchObject([{ id: 'busy' }]);
+    expect(await markReturned(database, new Date(0), now)).toHaveLength(2);
+  },
+);
