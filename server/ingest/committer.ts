@@ -15,13 +15,18 @@ export type Committer = ReturnType<typeof createCommitter>;
 
 interface Waiting {
   readonly checked: CheckedReport;
+  readonly weight: number;
   readonly arrivedMs: number;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** Reports that may wait; beyond it agents are told to come back, and keep what they have. */
-const QUEUE_MAX = 2_000;
+/**
+ * What may wait, in reports of a few samples; beyond it agents are told to come back, and keep what they have.
+ * There is room for those of a whole fleet: an agent that waits costs nothing, while thousands that are refused
+ * ask again and again, and leave the event loop no turn for the commit.
+ */
+const QUEUE_MAX = 32_000;
 /** From so many on it is behind: one more session would have it refuse reports sooner. */
 const QUEUE_BEHIND = 500;
 /**
@@ -31,6 +36,10 @@ const QUEUE_BEHIND = 500;
 const BATCH_MAX = 256;
 /** Checks, facts and events take statements of their own, while pages wait for the one connection. */
 const WITH_PARTS = 16;
+/** So many samples count as one more report. */
+const SAMPLES_A_REPORT = 1_250;
+/** Of the longest queue. */
+const LONG_BATCH_MAX = 2_048;
 const TIMES_KEPT = 512;
 
 /**
@@ -47,11 +56,16 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
     void work();
   });
   let working = false;
+  let waitingWeight = 0;
 
   async function work(): Promise<void> {
     if (working) return;
     working = true;
-    while (queue.length > 0) await settle(queue.splice(0, batchLength(queue)));
+    while (queue.length > 0) {
+      const batch = queue.splice(0, batchLength(queue));
+      for (const { weight } of batch) waitingWeight -= weight;
+      await settle(batch);
+    }
     working = false;
   }
 
@@ -92,11 +106,13 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
       if (health().full) {
         throw new AppError('BUSY', "The server's disk is full; the agent keeps its reports.");
       }
-      if (queue.length >= QUEUE_MAX) {
+      if (waitingWeight >= QUEUE_MAX) {
         throw new AppError('BUSY', 'The server has too many reports to write; come back later.');
       }
       return new Promise((resolve, reject) => {
-        delayed.push({ checked, arrivedMs: clock.nowMs(), resolve, reject });
+        const weight = weightOf(checked);
+        waitingWeight += weight;
+        delayed.push({ checked, weight, arrivedMs: clock.nowMs(), resolve, reject });
         delay.add(checked);
       });
     },
@@ -118,12 +134,16 @@ function spreadOf(commitTimesMs: readonly number[]) {
   };
 }
 
+function weightOf({ report, append }: CheckedReport): number {
+  return (hasParts(report) ? WITH_PARTS : 1) + Math.floor(append.samples / SAMPLES_A_REPORT);
+}
+
 /** How many of those that wait go together, at least one. */
 function batchLength(queue: readonly Waiting[]): number {
-  const weightMax = Math.max(BATCH_MAX, queue.length / 2);
+  const weightMax = Math.min(LONG_BATCH_MAX, Math.max(BATCH_MAX, queue.length / 2));
   let weight = 0;
-  const end = queue.findIndex(({ checked }) => {
-    weight += hasParts(checked.report) ? WITH_PARTS : 1;
+  const end = queue.findIndex((waiting) => {
+    weight += waiting.weight;
     return weight > weightMax;
   });
   return end === -1 ? queue.length : Math.max(1, end);

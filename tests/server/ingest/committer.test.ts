@@ -62,6 +62,22 @@ test('of a long queue half goes at once, and until it is short the committer is 
   expect(committer.isBehind()).toBe(false);
 });
 
+test.each([
+  ['of a few samples', 32_000, plain, 50],
+  ['that tell more', 2_000, withEvent, 0],
+  ['that are full of samples', 2_000, plain, 19_000],
+])(
+  'of reports %s there is room for %i, and again when they are written',
+  async (_, room, report, samples) => {
+    const committer = committerOf(new FakeClock(), []);
+    const checked = { ...checkedOf('n', report), append: { samples } } as CheckedReport;
+    const sent = Array.from({ length: 1 + room }, () => committer.commit(checked));
+    expect(() => committer.commit(checked)).toThrow(/too many reports/);
+    await Promise.all(sent);
+    await committer.commit(checked);
+  },
+);
+
 test('of those that tell more a few go at once, so that pages come in between', async () => {
   expect(await batchesOf(withEvent, 40)).toEqual([16, 16, 8]);
 });
