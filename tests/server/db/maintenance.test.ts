@@ -44,7 +44,9 @@ afterEach(async () => {
 
 /** Lets time pass, and waits until what fell due is done. */
 async function pass(durationMs: number): Promise<void> {
-  await clock.advance(durationMs);
+  // In one step: else a look that the database answers at once would be over before the time is.
+  clock.freeze(durationMs);
+  await clock.advance(0);
   await vi.waitFor(() => expect(clock.pendingTimers).toBe(1), 10_000);
 }
 
