@@ -2,17 +2,28 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { GossipHost } from '../lab/support/gossip-hosts';
 import { lacksSwitch, openSwitch, type Switch } from '../lab/support/switch';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { must } from './support/run';
-import { STACK, STACKED_NAMES, STACKED_ZONES, StackedZones, zoneOf } from './support/stacked-zones';
+import {
+  STACK,
+  STACKED_NAMES,
+  STACKED_ZONES,
+  type StackedZone,
+  StackedZones,
+  zoneOf,
+} from './support/stacked-zones';
 import { startJoined } from './support/start-joined';
 
 /** A relay is missed, another elected, and every zone has heard of it. */
 const LASTING = { timeout: 90_000, interval: 500 };
 const WATCHED_MS = 20_000;
+const WATCHES_MAX = 5;
+/** Until all that may know a new card have it. */
+const SPREAD_MS = 3_000;
 
 const NO_FAULTS: readonly string[] = [];
 
@@ -53,6 +64,23 @@ describe.skipIf(lacksSwitch() !== undefined)('zones stacked in one another', () 
     await expect.poll(() => zones.faults(), LASTING).toEqual(NO_FAULTS);
     expect(await zones.relays('paris')).not.toContain(killed);
     return { killed, before };
+  }
+
+  /**
+   * What is sent while no card changes. Relays tell other zones of a new one at once, and in its first minute
+   * each agent has one for the first results of its checks.
+   */
+  async function datagramsAtRest() {
+    for (let watch = 0; watch < WATCHES_MAX; watch += 1) {
+      const cards = await zones.incarnations();
+      await sleep(SPREAD_MS);
+      const before = await network.tell('datagrams');
+      await sleep(WATCHED_MS);
+      const after = await network.tell('datagrams');
+      if (isDeepStrictEqual(await zones.incarnations(), cards))
+        return datagramsSince(before, after);
+    }
+    throw new Error('the cards of the members never stopped changing');
   }
 
   describe('on one machine, without a key', () => {
@@ -123,13 +151,13 @@ describe.skipIf(lacksSwitch() !== undefined)('zones stacked in one another', () 
     });
 
     test('nobody is probed from another zone, and brothers exchange nothing at all', async () => {
-      const before = countDatagrams(await network.tell('datagrams'));
-      await sleep(WATCHED_MS);
-      const after = countDatagrams(await network.tell('datagrams'));
-      expect(after.between - before.between).toBe(0);
-      expect(after.within - before.within).toBeGreaterThan(
-        (STACKED_NAMES.length * WATCHED_MS) / 1_000,
-      );
+      const pairs = await datagramsAtRest();
+      const between = pairs.filter(({ source, target }) => source !== target);
+      expect(between.filter(({ count }) => count > 0)).toEqual([]);
+      const count = pairs.reduce((sum, pair) => sum + pair.count, 0);
+      expect(count).toBeGreaterThan((STACKED_NAMES.length * WATCHED_MS) / 1_000);
+      // The switch lists whoever sent anything since the start, news too.
+      expect(between.filter(({ source, target }) => !areNeighbours(source, target))).toEqual([]);
     });
 
     test('a relay that is killed has a successor, and is dead to the zones above', async () => {
@@ -163,14 +191,17 @@ describe.skipIf(lacksSwitch() !== undefined)('zones stacked in one another', () 
   });
 });
 
-/** @param answer of the switch: datagrams from one port to another */
-function countDatagrams(answer: string): { readonly within: number; readonly between: number } {
-  const counts = { within: 0, between: 0 };
-  for (const [pair, count] of Object.entries<number>(JSON.parse(answer))) {
-    const [source, target] = pair.split(' ').map((port) => STACKED_NAMES[Number(port)]);
+function areNeighbours(one: StackedZone, other: StackedZone): boolean {
+  return STACK[one].above[0] === other || STACK[other].above[0] === one;
+}
+
+/** @returns datagrams from one agent to another between two answers of the switch, with the zones of both */
+function datagramsSince(before: string, after: string) {
+  const earlier: Record<string, number> = JSON.parse(before);
+  return Object.entries<number>(JSON.parse(after)).flatMap(([ports, count]) => {
+    const [from, to] = ports.split(' ').map((port) => STACKED_NAMES[Number(port)]);
     // The server is on the switch too.
-    if (source === undefined || target === undefined) continue;
-    counts[zoneOf(source) === zoneOf(target) ? 'within' : 'between'] += count;
-  }
-  return counts;
+    if (from === undefined || to === undefined) return [];
+    return [{ source: zoneOf(from), target: zoneOf(to), count: count - (earlier[ports] ?? 0) }];
+  });
 }

@@ -64,6 +64,16 @@ export class StackedZones {
     return namesOf(relays.filter(({ card }) => card.zone === zone));
   }
 
+  /** Of each agent, as it has its own card. */
+  incarnations(): Promise<(number | undefined)[]> {
+    return Promise.all(
+      this.hosts.map(async ({ client, name }) => {
+        const members = await client.members();
+        return members.find(({ card }) => card.name === name)?.card.incarnation;
+      }),
+    );
+  }
+
   /** Whatever is otherwise than promised, in sentences; none when all see what they may. */
   async faults(): Promise<string[]> {
     const relays = new Map<StackedZone, readonly string[]>();
