@@ -58,6 +58,25 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     expect(output).toContain('host-1');
   });
 
+  test('"gossip detect" joins whom it finds with --auto-join alone, and ends with 2 when there is nobody', async () => {
+    const detect = (...words: string[]) =>
+      lab.at(2).run('gossip', 'detect', '--timeout', '2', ...words);
+    await lab.at(2).start();
+    expect(await detect('--auto-join')).toMatchObject({
+      code: 2,
+      output: expect.stringContaining('No agent answered'),
+    });
+    await startAll(2);
+    expect(await detect()).toMatchObject({ code: 0, output: expect.stringContaining('host-0') });
+    expect(await viewOf(2)).toEqual({ 'host-2': 'alive' });
+    expect(await detect('--auto-join')).toMatchObject({
+      code: 0,
+      output: expect.stringMatching(/^Joining host-[01] at 10\.78\.[\d.]+:6768: OK/m),
+    });
+    const all = { 'host-0': 'alive', 'host-1': 'alive', 'host-2': 'alive' };
+    for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port), SOON).toEqual(all);
+  });
+
   test('whoever says goodbye has left, and whoever is killed is dead', async () => {
     await startAll(4);
     expect(await lab.at(3).run('gossip', 'leave')).toMatchObject({ code: 0 });

@@ -1,0 +1,105 @@
+import { randomInt } from 'node:crypto';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { createLocalClient } from '@/agent/local-api/local-client';
+import { socketPath } from '@/agent/local-api/socket-path';
+import { BuiltAgent, exitOf } from './built-agent';
+
+/** `watcher` runs all along; each test brings the agents that it watches. */
+let built: BuiltAgent;
+beforeAll(async () => {
+  built = new BuiltAgent().build();
+  built.collector('fine', `return { kind: 'data', data: { value: 1 } };`);
+  await start('watcher');
+});
+afterAll(() => built.end());
+
+const HOST = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}`;
+const EASY = ['--gossip-profile', 'local', '--gossip-listen', HOST];
+const data = (name: string) => join(built.directory, name);
+const client = (name: string) => createLocalClient(socketPath(data(name)));
+const start = (name: string, ...words: string[]) =>
+  built.startAt(data(name), '--name', name, ...EASY, ...words);
+
+/** What the watcher saw become of a member, oldest first. */
+async function changesOf(name: string): Promise<string[]> {
+  const history = await client('watcher').memberHistory();
+  return history.filter((line) => line.name === name).map(({ change }) => change);
+}
+
+async function stateOf(name: string) {
+  return (await client('watcher').members()).find(({ card }) => card.name === name)?.state;
+}
+
+async function startWatched(name: string) {
+  const child = await start(name, '--gossip-seeds', (await client('watcher').cluster()).address);
+  await expect.poll(() => stateOf(name)).toBe('alive');
+  return child;
+}
+
+test('a stop is no leave: by "agent stop" as by SIGTERM an agent is dead to the others', async () => {
+  await startWatched('stopped');
+  const signalled = await startWatched('signalled');
+  expect((await built.run(['agent', 'stop', '--data', data('stopped')])).code).toBe(0);
+  signalled.kill('SIGTERM');
+  expect(await exitOf(signalled)).toBe(0);
+  for (const name of ['stopped', 'signalled']) {
+    await expect.poll(() => stateOf(name)).toMatch(/dead|left/);
+    expect((await changesOf(name)).slice(-2)).toEqual(['suspected', 'died']);
+  }
+});
+
+describe("the original's paths", () => {
+  test('/agent/leave with its own id has it left for the others, and its agent runs on', async () => {
+    await startWatched('leaver');
+    const { id } = await client('leaver').cluster();
+    const answer = await built.callAt(data('leaver'), 'GET', `/agent/leave/${id}`);
+    expect(answer).toEqual({ status: 200, body: null });
+    expect(await client('leaver').cluster()).toMatchObject({ state: 'left' });
+    await expect.poll(() => stateOf('leaver')).toBe('left');
+    expect(await changesOf('leaver')).not.toContain('died');
+  });
+
+  test('/agent/zone moves it to a zone, named bare or as JSON, and not to what is none', async () => {
+    await startWatched('mover');
+    const put = async (body: string) =>
+      (await built.callAt(data('mover'), 'PUT', '/agent/zone', body)).body;
+    expect(await put('Big Paris')).toEqual({
+      success: false,
+      text: 'Big Paris cannot be the name of a zone.',
+    });
+    expect(await client('mover').cluster()).toMatchObject({ zone: 'default' });
+    for (const [body, zone] of [
+      ['paris\n', 'paris'],
+      ['"lyon"', 'lyon'],
+    ] as const) {
+      expect(await put(body)).toEqual({
+        success: true,
+        text: expect.stringContaining(`in the zone ${zone} until`),
+      });
+      expect(await client('mover').cluster()).toMatchObject({ state: 'on', zone });
+    }
+    await expect.poll(() => stateOf('mover')).toBe('left');
+  });
+
+  test('/agent/detect lists who answers, without itself, and joins nobody', async () => {
+    await start('seeker');
+    const detect = (seconds: string) =>
+      built.callAt(data('seeker'), 'GET', `/agent/detect?timeout=${seconds}`);
+    await expect.poll(() => client('watcher').cluster()).toMatchObject({ isRelay: true });
+    const { address } = await client('watcher').cluster();
+    const port = Number(address.split(':')[1]);
+    const { body } = await detect('2');
+    // Agents of other tests on this machine may answer as well.
+    expect(body).toContainEqual({
+      name: 'watcher',
+      zone: 'default',
+      addr: HOST,
+      port,
+      is_proxy: true,
+    });
+    expect(body).not.toContainEqual(expect.objectContaining({ name: 'seeker' }));
+    expect(await client('seeker').members()).toHaveLength(1);
+    for (const seconds of ['0', '61', 'soon']) expect((await detect(seconds)).status).toBe(400);
+  });
+});
