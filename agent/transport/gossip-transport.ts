@@ -144,6 +144,12 @@ export class GossipTransport implements Transport {
     return answer === undefined ? undefined : encodeAnswer(answer);
   }
 
+  /** By a card, which only that member can sign; the head of a frame anybody with the zone's key can make. */
+  isOutrun(from: Sender, epochMs: number): boolean {
+    const later = this.#receiver?.laterRun?.(from);
+    return later?.kind === 'alive' && later.card.bootEpochMs > epochMs;
+  }
+
   #staleAnswer(from: Sender): StreamAnswer {
     const proof = this.#receiver?.laterRun?.(from);
     return { kind: 'declined', reason: STALE, ...(proof === undefined ? {} : { proof }) };

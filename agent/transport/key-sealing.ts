@@ -11,8 +11,8 @@ import {
   unsealFrame,
 } from './frame';
 import type { Keyring } from './keyring';
-import type { ReplayGuard } from './replay-guard';
-import type { Opened, OpenedQuestion, SealedQuestion, Sealing } from './sealing';
+import type { Freshness, ReplayGuard } from './replay-guard';
+import type { Challenge, Opened, OpenedQuestion, SealedQuestion, Sealing } from './sealing';
 import type { DropCause } from './transport-counters';
 import type { ZoneKey } from './zone-key';
 
@@ -26,6 +26,7 @@ export interface KeySealingOptions {
 
 /** Derived keys that are remembered: each of them costs a hundred bytes, and several hashes to make. */
 const KEYS_MAX = 16_384;
+const NOTHING = new Uint8Array();
 
 /**
  * Frames under the keys of zones. Each sender's run has a key of its own, so that its counters are
@@ -54,7 +55,7 @@ export class KeySealing implements Sealing {
   openDatagram(frame: Buffer): Opened | DropCause {
     const found = this.#judge('datagram', frame);
     if (typeof found === 'string') return found;
-    if (found.isStale) return 'stale';
+    if (found.freshness !== 'fresh') return found.freshness;
     return this.#unseal('datagram', found, frame);
   }
 
@@ -63,7 +64,11 @@ export class KeySealing implements Sealing {
     if (zoneKey === undefined) return undefined;
     const head = this.#nextHead('stream', zoneKey);
     const frame = sealFrame(this.#ownKey(zoneKey, 'stream', head), head, plaintext);
-    return { frame, open: (answer) => openAnswer(zoneKey, headBytes(head), answer) };
+    return {
+      frame,
+      open: (answer) => openAnswer(zoneKey, headBytes(head), answer),
+      meet: (challenge) => this.#answer(zoneKey, challenge.subarray(0, HEAD_BYTES), NOTHING),
+    };
   }
 
   judgeQuestion(start: Buffer): DropCause | undefined {
@@ -76,13 +81,28 @@ export class KeySealing implements Sealing {
     if (typeof found === 'string') return found;
     const opened = this.#unseal('stream', found, frame);
     if (typeof opened === 'string') return opened;
-    const question = headBytes(found.head);
-    const answer = (plaintext: Uint8Array) => this.#answer(found.zoneKey, question, plaintext);
-    return { ...opened, isStale: found.isStale, answer };
+    const { head, zoneKey, freshness } = found;
+    const question = headBytes(head);
+    const isAccepted = () => this.#options.keyring.accepted(zoneKey.id) !== undefined;
+    return {
+      ...opened,
+      epochMs: head.epochMs,
+      ...(freshness !== 'fresh' && { challenge: this.#challenge(zoneKey, question, freshness) }),
+      answer: (plaintext) =>
+        isAccepted() ? this.#answer(zoneKey, question, plaintext) : undefined,
+    };
   }
 
-  #answer(zoneKey: ZoneKey, question: Uint8Array, plaintext: Uint8Array): Buffer | undefined {
-    if (this.#options.keyring.accepted(zoneKey.id) === undefined) return undefined;
+  /** No head of this member's comes twice: it is the nonce, and the reply an answer to it. */
+  #challenge(zoneKey: ZoneKey, question: Uint8Array, cause: Challenge['cause']): Challenge {
+    const frame = this.#answer(zoneKey, question, NOTHING);
+    const isMetBy = (reply: Buffer) =>
+      this.#options.keyring.accepted(zoneKey.id) !== undefined &&
+      typeof openAnswer(zoneKey, frame.subarray(0, HEAD_BYTES), reply) !== 'string';
+    return { cause, frame, isMetBy };
+  }
+
+  #answer(zoneKey: ZoneKey, question: Uint8Array, plaintext: Uint8Array): Buffer {
     const head = this.#nextHead('stream', zoneKey);
     return sealFrame(deriveKey(zoneKey, 'answer', head, question), head, plaintext);
   }
@@ -98,17 +118,17 @@ export class KeySealing implements Sealing {
     if (!Number.isSafeInteger(head.counter)) return 'forged';
     const isOwn = head.seal === seal && head.epochMs <= epoch.valueMs;
     if (isOwn && head.epochMs === epoch.valueMs) return 'own';
-    const freshness = isOwn ? 'stale' : guard.judge(purpose, head);
-    return freshness === 'replayed' ? freshness : { head, zoneKey, isStale: freshness === 'stale' };
+    return { head, zoneKey, freshness: isOwn ? 'stale' : guard.judge(purpose, head) };
   }
 
-  #unseal(purpose: Purpose, { head, zoneKey, isStale }: Judged, frame: Buffer): Opened | DropCause {
+  #unseal(purpose: Purpose, judged: Judged, frame: Buffer): Opened | DropCause {
+    const { head, zoneKey, freshness } = judged;
     const name = nameOf(purpose, head);
     const known = this.#keys.get(name);
     const key = known ?? deriveKey(zoneKey, purpose, head);
     const plaintext = unsealFrame(key, frame);
     if (plaintext === undefined) return 'forged';
-    if (!isStale) {
+    if (freshness === 'fresh') {
       if (known === undefined) this.#keys.put(name, key);
       this.#options.guard.take(purpose, head);
     }
@@ -134,7 +154,7 @@ export class KeySealing implements Sealing {
 interface Judged {
   readonly head: FrameHead;
   readonly zoneKey: ZoneKey;
-  readonly isStale: boolean;
+  readonly freshness: Freshness;
 }
 
 function openAnswer(zoneKey: ZoneKey, question: Uint8Array, frame: Buffer): Opened | DropCause {

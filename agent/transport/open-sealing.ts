@@ -7,14 +7,18 @@ export const openSealing: Sealing = {
   overheadBytes: OPEN_HEAD_BYTES,
   sealDatagram: openFrame,
   openDatagram: read,
-  sealQuestion: (plaintext): SealedQuestion => ({ frame: openFrame(plaintext), open: read }),
+  sealQuestion: (plaintext): SealedQuestion => ({
+    frame: openFrame(plaintext),
+    open: read,
+    meet: openFrame,
+  }),
   judgeQuestion(start) {
     const found = read(start);
     return typeof found === 'string' ? found : undefined;
   },
   openQuestion(frame): OpenedQuestion | DropCause {
     const found = read(frame);
-    return typeof found === 'string' ? found : { ...found, isStale: false, answer: openFrame };
+    return typeof found === 'string' ? found : { ...found, epochMs: 0, answer: openFrame };
   },
 };
 

@@ -96,6 +96,7 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
       ...options,
       streams: {
         ...wire,
+        isOutrun: (from, epochMs) => transport.isOutrun(from, epochMs),
         asked: (asked) => takers[asked.body.purpose].question(asked),
       },
       datagrams: {

@@ -1,6 +1,6 @@
 import { HEAD_BYTES, TAG_BYTES } from './frame';
 import { RecordReader } from './record-reader';
-import type { OpenedQuestion, Sealing } from './sealing';
+import type { Challenge, OpenedQuestion, Sealing } from './sealing';
 import { decodeBody, type StreamBody } from './stream-body';
 import type { DropCause } from './transport-counters';
 
@@ -11,11 +11,15 @@ export interface ReadQuestion {
   readonly rest: Buffer;
 }
 
+type Read = ReadQuestion | Challenge | DropCause;
+
 /** Gathers the question of one stream; who has no key is found out by its first bytes. */
 export class QuestionReader {
   readonly #sealing: Sealing;
-  readonly #reader: RecordReader;
+  #reader: RecordReader;
   #isLikely = false;
+  /** The question whose sender was challenged. */
+  #doubted: OpenedQuestion | undefined;
 
   constructor(sealing: Sealing, sizeBytesMax: number) {
     this.#sealing = sealing;
@@ -27,14 +31,20 @@ export class QuestionReader {
     return this.#isLikely;
   }
 
-  /** @returns `undefined` until all is here, why it is none, or the question */
-  push(chunk: Buffer): ReadQuestion | DropCause | undefined {
+  /**
+   * @returns `undefined` until all is here, why it is none, or the question; before one that is not fresh, the
+   *   challenge to send, after which it reads on
+   */
+  push(chunk: Buffer): Read | undefined {
     this.#reader.push(chunk);
     if (this.#reader.isTooLarge) return 'too-large';
     const cause = this.#judgeStart();
     if (cause !== undefined) return cause;
     const done = this.#reader.done();
-    return done === undefined ? undefined : this.#open(done.record, done.rest);
+    if (done === undefined) return undefined;
+    if (this.#doubted === undefined) return this.#open(done.record, done.rest);
+    const isMet = this.#doubted.challenge?.isMetBy(done.record);
+    return isMet ? decoded(this.#doubted, done.rest) : 'forged';
   }
 
   #judgeStart(): DropCause | undefined {
@@ -44,10 +54,19 @@ export class QuestionReader {
     return cause;
   }
 
-  #open(record: Buffer, rest: Buffer): ReadQuestion | DropCause {
+  #open(record: Buffer, rest: Buffer): Read {
     const opened = this.#sealing.openQuestion(record);
     if (typeof opened === 'string') return opened;
-    const body = decodeBody(opened.plaintext);
-    return body === undefined ? 'malformed' : { opened, body, rest };
+    if (opened.challenge === undefined) return decoded(opened, rest);
+    // Nothing that came before the challenge can meet it.
+    if (rest.length > 0) return opened.challenge.cause;
+    this.#doubted = opened;
+    this.#reader = new RecordReader(HEAD_BYTES + TAG_BYTES);
+    return opened.challenge;
   }
+}
+
+function decoded(opened: OpenedQuestion, rest: Buffer): ReadQuestion | DropCause {
+  const body = decodeBody(opened.plaintext);
+  return body === undefined ? 'malformed' : { opened, body, rest };
 }

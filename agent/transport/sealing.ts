@@ -14,10 +14,25 @@ export interface Opened extends Origin {
 
 /** A question that arrived over a stream. */
 export interface OpenedQuestion extends Opened {
-  /** A later run of its sender is known: it is told so, and nothing else. */
-  readonly isStale: boolean;
+  /** Of the run of its sender; 0 where nothing is sealed. */
+  readonly epochMs: number;
+  /** Only of one that is not fresh, which counts when its sender has met this. */
+  readonly challenge?: Challenge;
   /** Ties the answer to this very question. @returns nothing when its key was retired meanwhile */
   answer(plaintext: Uint8Array): Buffer | undefined;
+}
+
+/**
+ * Whoever has a zone's key can seal under another member's name, and so use up its counters or show a later run
+ * of it. Its own questions then look like old ones that somebody sends again; but only their sender can seal
+ * a reply to a frame that is new.
+ */
+export interface Challenge {
+  /** What speaks against the question. */
+  readonly cause: 'replayed' | 'stale';
+  /** An answer that says nothing. */
+  readonly frame: Buffer;
+  isMetBy(reply: Buffer): boolean;
 }
 
 /** A question to be sent over a stream. */
@@ -25,6 +40,8 @@ export interface SealedQuestion {
   readonly frame: Buffer;
   /** Opens the answer to this very question. */
   open(answer: Buffer): Opened | DropCause;
+  /** @param challenge an answer to it that was opened, and says nothing */
+  meet(challenge: Buffer): Buffer;
 }
 
 /** Makes frames of what is said, and finds out of frames what was said and by whom. */

@@ -8,7 +8,7 @@ import type { Opened, Sealing } from './sealing';
 import type { SocketAddress } from './socket-address';
 import { decodeBody, encodeBody, type StreamBody } from './stream-body';
 import type { StreamLimits } from './stream-limits';
-import type { TransportCounters } from './transport-counters';
+import type { DropCause, TransportCounters } from './transport-counters';
 
 export interface StreamClientOptions {
   readonly clock: Clock;
@@ -35,7 +35,10 @@ export interface Answered extends Pick<Opened, 'seal' | 'zone'> {
   readonly socket: Socket;
 }
 
-/** Asks one question over a stream of its own; `done` is called once. @returns how to give it up */
+/**
+ * Asks one question over a stream of its own, and meets one challenge; `done` is called once.
+ * @returns how to give it up
+ */
 export function askByStream(
   question: Question,
   options: StreamClientOptions,
@@ -50,7 +53,8 @@ export function askByStream(
   }
   counters.streamsOut += 1;
   const socket = connect({ ...question.to, ...sourceOf(question, options), noDelay: true });
-  const reader = new RecordReader(limits.answerBytes);
+  let reader = new RecordReader(limits.answerBytes);
+  let isChallenged = false;
   let isOver = false;
   const finish = (answer: Answered | StreamFailure) => {
     if (isOver) return;
@@ -71,27 +75,39 @@ export function askByStream(
       counters.drop(cause);
       return finish('unanswered');
     }
-    const record = recordBytes(sealed.frame);
-    counters.streamBytesOut += record.length;
-    socket.write(record);
+    write(sealed.frame);
   });
   socket.on('data', (chunk) => {
     counters.streamBytesIn += chunk.length;
     reader.push(chunk);
     const complete = reader.done();
-    if (complete === undefined && !reader.isTooLarge) return;
-    finish(answerOf(complete));
+    if (reader.isTooLarge) return drop('too-large');
+    if (complete !== undefined) hear(complete.record, complete.rest);
   });
 
-  function answerOf(complete: ReturnType<RecordReader['done']>): Answered | StreamFailure {
-    const opened = complete === undefined ? 'too-large' : sealed?.open(complete.record);
-    const body = typeof opened === 'object' ? decodeBody(opened.plaintext) : undefined;
-    if (complete === undefined || typeof opened !== 'object' || body === undefined) {
-      counters.drop(typeof opened === 'string' ? opened : 'malformed');
-      return 'unreachable';
+  const hear = (record: Buffer, rest: Buffer) => {
+    const opened = sealed.open(record);
+    if (typeof opened === 'string') return drop(opened);
+    if (opened.plaintext.length === 0 && !isChallenged) {
+      isChallenged = true;
+      reader = new RecordReader(limits.answerBytes);
+      return write(sealed.meet(record));
     }
-    if (complete.rest.length > 0) socket.unshift(complete.rest);
-    return { seal: opened.seal, zone: opened.zone, bytes: body.bytes, socket };
+    const body = decodeBody(opened.plaintext);
+    if (body === undefined) return drop('malformed');
+    if (rest.length > 0) socket.pause().unshift(rest);
+    finish({ seal: opened.seal, zone: opened.zone, bytes: body.bytes, socket });
+  };
+
+  function write(frame: Buffer): void {
+    const record = recordBytes(frame);
+    counters.streamBytesOut += record.length;
+    socket.write(record);
+  }
+
+  function drop(cause: DropCause): void {
+    counters.drop(cause);
+    finish('unreachable');
   }
 
   return () => finish('unreachable');

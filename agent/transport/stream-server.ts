@@ -3,7 +3,7 @@ import type { Cancel, Clock } from '@/common/clock';
 import { QuestionReader, type ReadQuestion } from './question-reader';
 import type { Reach } from './reach';
 import { recordBytes } from './record-reader';
-import type { OpenedQuestion, Sealing } from './sealing';
+import type { Challenge, OpenedQuestion, Sealing } from './sealing';
 import { type SocketAddress, socketAddressText, unmapped } from './socket-address';
 import { encodeBody, type StreamBody } from './stream-body';
 import type { StreamLimits } from './stream-limits';
@@ -16,6 +16,8 @@ export interface StreamServerOptions {
   readonly reach: Reach;
   readonly counters: TransportCounters;
   readonly limits: StreamLimits;
+  /** Whether a run of that member later than this one has shown its signed card. */
+  readonly isOutrun: (from: Asked['from'], epochMs: number) => boolean;
   /**
    * A question that is authentic, but for the word of a run that is over.
    * @returns what to answer; nothing to close without a word; `taken` when the socket is its own now
@@ -26,6 +28,7 @@ export interface StreamServerOptions {
 /** A question of somebody who has the key of a zone. */
 export interface Asked {
   readonly from: { readonly seal: string; readonly zone: string; readonly address: string };
+  /** A later run of its sender is known: it is told so, and nothing else. */
   readonly isStale: boolean;
   readonly body: StreamBody;
   /** Says yes, after which the socket is the caller's: paused, with what came behind the question. */
@@ -135,6 +138,7 @@ export class StreamServer {
       counters.streamBytesIn += chunk.length;
       const read = visitor.reader.push(chunk);
       if (read === undefined) return;
+      if (typeof read === 'object' && 'cause' in read) return this.#challenge(socket, read);
       socket.pause().removeAllListeners('data');
       visitor.state = 'answered';
       if (typeof read === 'string') this.#refuse(socket, read);
@@ -150,12 +154,19 @@ export class StreamServer {
     socket.destroy();
   }
 
+  /** Counted whatever comes of it: where its sender meets it, somebody else has sealed under that name. */
+  #challenge(socket: Socket, { cause, frame }: Challenge): void {
+    this.#options.counters.drop(cause);
+    this.#write(socket, frame);
+  }
+
   #answer(socket: Socket, { opened, body, rest }: ReadQuestion): void {
-    const { seal, zone, isStale } = opened;
+    const { seal, zone, epochMs, challenge } = opened;
+    const from = { seal, zone, address: addressOf(socket) };
     const say = (bytes: Uint8Array) => this.#say(socket, opened, { ...body, bytes });
     const answer = this.#options.asked({
-      from: { seal, zone, address: addressOf(socket) },
-      isStale,
+      from,
+      isStale: challenge?.cause === 'stale' && this.#options.isOutrun(from, epochMs),
       body,
       take: (bytes) => {
         this.#visitors.get(socket)?.cancelDeadline();
@@ -178,7 +189,10 @@ export class StreamServer {
 
   #say(socket: Socket, opened: OpenedQuestion, body: StreamBody): void {
     const frame = opened.answer(encodeBody(body));
-    if (frame === undefined) return;
+    if (frame !== undefined) this.#write(socket, frame);
+  }
+
+  #write(socket: Socket, frame: Buffer): void {
     const record = recordBytes(frame);
     this.#options.counters.streamBytesOut += record.length;
     socket.write(record);

@@ -131,12 +131,28 @@ describe('an answer', () => {
     expect(opened.answer(text('a'))).toBeUndefined();
   });
 
-  test('is given, of a run that is over, to say that it is', () => {
+  test('to a run that is over begins with a challenge', () => {
     const [sender, judge] = [one(), other()];
     sender.epoch.valueMs = 2_000;
     asked(sender, judge);
     sender.epoch.valueMs = 1_000;
-    expect(asked(sender, judge).opened.isStale).toBe(true);
+    expect(asked(sender, judge).opened.challenge?.cause).toBe('stale');
+  });
+
+  test('to a question that came before begins with one too, which no earlier reply meets', () => {
+    const judge = other();
+    const { question, opened } = asked(one(), judge);
+    expect(opened.challenge).toBeUndefined();
+    const challenged = () => {
+      const again = judge.sealing.openQuestion(question.frame);
+      if (typeof again === 'string' || again.challenge === undefined) throw new Error('none');
+      return again.challenge;
+    };
+    const [first, second] = [challenged(), challenged()];
+    const reply = question.meet(first.frame);
+    expect([first.isMetBy(reply), second.isMetBy(reply)]).toEqual([true, false]);
+    judge.keyring.replace([{ zone: ZONE, bytes: keyOf('k'), state: 'retired' }]);
+    expect(first.isMetBy(reply)).toBe(false);
   });
 });
 

@@ -165,7 +165,7 @@ describe('who connects', () => {
     expect(rig.dropped[cause]).toBe(1);
   });
 
-  test('with a question that was recorded is closed without a byte', async () => {
+  test('with a question that was recorded is challenged, and has no answer', async () => {
     const recorded: Buffer[] = [];
     const tap = createServer((near) => {
       const far = connect(rig.open.address);
@@ -183,13 +183,18 @@ describe('who connects', () => {
     });
     await vi.waitUntil(() => answers.length > 0);
     expect(answers).toEqual([{ kind: 'pong' }]);
-    const outBytes = rig.open.counters.streamBytesOut;
+    const asked = vi.fn(() => ({ kind: 'pong' }) as const);
+    rig.open.transport.listen({ packet: () => undefined, request: asked });
     const { socket, heard } = await visit();
-    socket.write(Buffer.concat(recorded));
+    const question = Buffer.concat(recorded);
+    socket.write(question);
+    const [challenge] = await once(socket, 'data');
+    socket.write(challenge);
     await vi.waitUntil(() => heard.isClosed);
-    expect(heard.bytes).toBe(0);
-    expect(rig.dropped.replayed).toBe(1);
-    expect(rig.open.counters.streamBytesOut).toBe(outBytes);
+    expect(heard.bytes).toBe(challenge.length);
+    expect(heard.bytes).toBeLessThan(question.length);
+    expect(rig.dropped).toMatchObject({ replayed: 1, forged: 1 });
+    expect(asked).not.toHaveBeenCalled();
     tap.close();
   });
 
@@ -213,11 +218,20 @@ describe('who connects', () => {
     door.close();
   });
 
-  test('as a run that is over is told so', async () => {
+  test('as a run that is over is told so, where the later one has shown its card', async () => {
     expect(await ask()).toEqual({ kind: 'pong' });
-    const former = { valueMs: guest.epoch.valueMs - 1_000 };
+    const bootEpochMs = guest.epoch.valueMs;
     guest.stop();
-    await guest.start({ epoch: former });
+    await guest.start({ epoch: { valueMs: bootEpochMs - 1_000 } });
+    expect(await ask()).toEqual({ kind: 'pong' });
+    const card = { ...some.card(), bootEpochMs };
+    const lineage = { firstKey: some.bytes(32), successions: [] };
+    const laterRun = () => ({ kind: 'alive', card, lineage, signature: some.bytes(64) }) as const;
+    rig.open.transport.listen({
+      packet: () => undefined,
+      request: () => ({ kind: 'pong' }),
+      laterRun,
+    });
     expect(await ask()).toMatchObject({
       kind: 'declined',
       reason: expect.stringContaining('Another run'),

@@ -1,0 +1,119 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { sealOf } from '@/agent/gossip/codec/id-bytes';
+import { deriveKey, type FrameHead, type Purpose, sealFrame } from '@/agent/transport/frame';
+import { parseKeyFile, writeKeyFile, type ZoneKeys } from '@/agent/transport/key-file';
+import { Keyring } from '@/agent/transport/keyring';
+import { recordBytes } from '@/agent/transport/record-reader';
+import { parseSocketAddress } from '@/agent/transport/socket-address';
+import { makeZoneKeyText } from '@/agent/transport/zone-key';
+import { ClusterRig, type RiggedMember, stateOf } from './cluster-rig';
+
+const WITHIN = { timeout: 20_000, interval: 50 };
+const ZONE = 'default';
+
+type Forgery = (epochMs: number) => Pick<FrameHead, 'epochMs' | 'counter'>;
+
+const LATER_RUN: Forgery = () => ({ epochMs: 2 ** 48 - 1, counter: 0 });
+const LAST_COUNTER: Forgery = (epochMs) => ({ epochMs, counter: Number.MAX_SAFE_INTEGER });
+
+let rig: ClusterRig;
+let keys: ZoneKeys;
+
+beforeEach(() => {
+  rig = new ClusterRig();
+  keys = parseKeyFile(makeZoneKeyText(), ZONE, 'here');
+});
+afterEach(() => rig.end());
+
+async function startAll(...names: string[]): Promise<RiggedMember[]> {
+  const members: RiggedMember[] = [];
+  for (const name of names) {
+    const member = rig.create(name, { seeds: members.map(addressOf) });
+    writeKeyFile(member.dataDirectory, ZONE, keys);
+    await member.cluster.start();
+    members.push(member);
+  }
+  const isKnown = (of: RiggedMember) => members.every((who) => stateOf(who, of) === 'alive');
+  await vi.waitUntil(() => members.every(isKnown), WITHIN);
+  return members;
+}
+
+function addressOf({ api }: RiggedMember): string {
+  return api.cluster().address;
+}
+
+function wireOf({ cluster: { wire } }: RiggedMember) {
+  if (wire === undefined) throw new Error('it does not gossip');
+  return wire;
+}
+
+/** A datagram and a question under the name of one member, after which another takes its own for old. */
+async function deafen(to: RiggedMember, as: RiggedMember, forgery: Forgery): Promise<void> {
+  const key = new Keyring(keys.entries).used(ZONE);
+  const place = parseSocketAddress(addressOf(to));
+  if (key === undefined || place === undefined) throw new Error('no key, or no address');
+  const head = { keyId: key.id, seal: sealOf(as.nodeId), ...forgery(wireOf(as).epoch.valueMs) };
+  const frame = (purpose: Purpose) => sealFrame(deriveKey(key, purpose, head), head, Buffer.of(9));
+  const socket = createSocket('udp4');
+  await new Promise((resolve) => socket.send(frame('datagram'), place.port, place.host, resolve));
+  socket.close();
+  await once(
+    connect(place)
+      .end(recordBytes(frame('stream')))
+      .resume(),
+    'close',
+  );
+}
+
+async function cutOff(victim: RiggedMember, others: RiggedMember[], forgery: Forgery) {
+  for (const other of others) {
+    await deafen(other, victim, forgery);
+    await deafen(victim, other, forgery);
+  }
+}
+
+/** The outcome of a probe of its own, for which one that is under way leaves no room. */
+function probe(by: RiggedMember, of: RiggedMember) {
+  return vi.waitUntil(async () => {
+    const answer = await by.api.pingMember(of.nodeId);
+    return !answer.reason.includes('under way') && answer;
+  }, WITHIN);
+}
+
+test.each([
+  ['a later run', LATER_RUN],
+  ['the last counter', LAST_COUNTER],
+])('who forges %s of a member makes nobody suspect it', async (_, forgery) => {
+  const [victim, ...others] = await startAll('web-1', 'web-2', 'web-3');
+  if (victim === undefined) throw new Error('nobody started');
+  await cutOff(victim, others, forgery);
+  for (const other of others) {
+    expect(await probe(other, victim)).toMatchObject({ answered: true });
+    expect(await probe(victim, other)).toMatchObject({ answered: true });
+  }
+  for (const { api } of [victim, ...others]) {
+    expect(api.memberHistory().map(({ change }) => change)).not.toContain('suspected');
+  }
+});
+
+test('one whom the thief has cut off, and its own members accuse, answers whoever looks for itself', async () => {
+  const [victim, honest, ...thieves] = await startAll('web-1', 'web-2', 'thief-1', 'thief-2');
+  if (victim === undefined || honest === undefined) throw new Error('nobody started');
+  await cutOff(victim, [honest, ...thieves], LATER_RUN);
+  const { incarnation } = honest.api.member(victim.nodeId).card;
+  for (const { keys, transport } of thieves.map(wireOf)) {
+    const accusation = {
+      ...{ subject: victim.nodeId, incarnation, accuser: keys.id, atMs: Date.now() },
+      ...{ failure: 'refused' as const, helpers: [] },
+    };
+    const unsigned = { kind: 'accused', accusation } as const;
+    const news = [{ ...unsigned, signature: keys.sign(unsigned) }];
+    transport.send(addressOf(honest), { kind: 'news', news });
+  }
+  const changes = () => honest.api.memberHistory().map(({ change }) => change);
+  await vi.waitUntil(() => changes().includes('refuted'), WITHIN);
+  expect(changes()).not.toContain('died');
+});
