@@ -7,7 +7,8 @@ import type { GossipSelf, ZoneOrders, ZonesTaken } from '@/common/protocol/zone-
 import type { Database } from '../db/database';
 import type { Bus } from '../live/bus';
 import { givenKey, noteGiven } from './given-keys';
-import { peersOf, saveSelf, saveTaken } from './peer-store';
+import { PeerBook } from './peer-book';
+import { saveSelf, saveTaken } from './peer-store';
 import type { ZoneKeys } from './zone-keys';
 import type { ZoneProgress } from './zone-progress';
 import { listKeys, listZones, type StoredZone } from './zone-store';
@@ -35,6 +36,7 @@ const RINGS_MAX = 256;
 
 export function createAgentZones(deps: AgentZonesDeps): AgentZones {
   const { database, bus, clock, log, progress } = deps;
+  const book = new PeerBook(deps);
 
   /**
    * Nothing for a node that was shut out or removed, whose session may last a moment longer, and where this
@@ -49,7 +51,7 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
     if (node === null) return undefined;
     const zone = node.zone || DEFAULT_ZONE;
     try {
-      const { orders, keys } = await compose(deps, { nodeId, ...node, zone });
+      const { orders, keys } = await compose(deps, book, { nodeId, ...node, zone });
       return (await noteGiven(database, { nodeId, zone, keys })) ? orders : undefined;
     } catch (error) {
       if (!AppError.is(error) || error.code === 'BUSY') throw error;
@@ -95,9 +97,10 @@ interface Asker {
 /** @returns what it is told, and the names of the keys in that, as `givenKey` has them */
 async function compose(
   deps: AgentZonesDeps,
+  book: PeerBook,
   asker: Asker,
 ): Promise<{ readonly orders: ZoneOrders; readonly keys: readonly string[] }> {
-  const { database, clock } = deps;
+  const { database } = deps;
   const [zones, allKeys] = await Promise.all([listZones(database), listKeys(database)]);
   const tree = new ZoneTree(zones);
   const { zone } = asker;
@@ -110,12 +113,11 @@ async function compose(
     return { zone: name, keys: [...deps.keys.ringOf(own)] };
   });
   const parent = tree.parentOf(zone);
-  const wanted = { ...asker, parent, nowMs: clock.wallMs() };
   const orders = {
     zone,
     zones: placesOf(tree, zones, zone),
     rings: rings.filter(({ keys }) => keys.length > 0),
-    peers: isGossiping(zone) ? [...(await peersOf(database, wanted))] : [],
+    peers: isGossiping(zone) ? await book.peersOf({ ...asker, parent }) : [],
   };
   return { orders, keys: allKeys.filter((key) => heard.includes(key.zone)).map(givenKey) };
 }

@@ -3,44 +3,21 @@ import { type GossipSelf, PEERS_MAX, type ZonesTaken } from '@/common/protocol/z
 import type { Sql } from '../db/database';
 import { ZONE_OF_NODE } from './zone-store';
 
-/** Of the peers, those of the zone above: enough to reach its relays by. */
-const ABOVE_MAX = 4;
-
-interface Peer {
+export interface Gossiper {
   readonly id: string;
   readonly address: string;
+  readonly zone: string;
+  readonly mayRelay: boolean;
 }
 
-/**
- * Others for a node to begin with: of its zone, and of those in the zone above that may relay. Each
- * node gets its own choice, always the same while the same report.
- */
-export async function peersOf(
-  sql: Sql,
-  asker: {
-    readonly nodeId: string;
-    readonly zone: string;
-    readonly parent: string | null;
-    readonly nowMs: number;
-  },
-): Promise<readonly Peer[]> {
-  const { rows } = await sql.query<Peer>(
-    `WITH here AS (
-       SELECT id, "gossipAddresses"[1] AS address, ${ZONE_OF_NODE} AS zone, "mayRelay",
-         md5(id || $1) AS turn FROM "Node"
-       WHERE id <> $1 AND admission = 'active' AND GREATEST("lastReportAt", "zoneKeysAt") >= $4
-         AND cardinality("gossipAddresses") > 0)
-     (SELECT id, address FROM here WHERE zone = $2 ORDER BY turn LIMIT $5)
-     UNION ALL
-     (SELECT id, address FROM here WHERE zone = $3 AND "mayRelay" ORDER BY turn LIMIT $6)`,
-    [
-      asker.nodeId,
-      asker.zone,
-      asker.parent,
-      new Date(asker.nowMs - STALE_AFTER_MS),
-      PEERS_MAX - ABOVE_MAX,
-      ABOVE_MAX,
-    ],
+/** Nodes that report and have said where they gossip, in the order of their ids. */
+export async function listGossipers(sql: Sql, nowMs: number): Promise<readonly Gossiper[]> {
+  const { rows } = await sql.query<Gossiper>(
+    `SELECT id, "gossipAddresses"[1] AS address, ${ZONE_OF_NODE} AS zone, "mayRelay" FROM "Node"
+     WHERE admission = 'active' AND GREATEST("lastReportAt", "zoneKeysAt") >= $1
+       AND cardinality("gossipAddresses") > 0
+     ORDER BY id COLLATE "C"`,
+    [new Date(nowMs - STALE_AFTER_MS)],
   );
   return rows;
 }
