@@ -27,8 +27,11 @@ interface Waiting {
  * ask again and again, and leave the event loop no turn for the commit.
  */
 const QUEUE_MAX = 32_000;
-/** From so many on it is behind: one more session would have it refuse reports sooner. */
-const QUEUE_BEHIND = 500;
+/**
+ * It is behind when a report has waited so long, or half of the room is taken. Not by their number: agents with
+ * a backlog each have one waiting however fast they are written, and would keep all others out.
+ */
+const BEHIND_MS = 4_000;
 /**
  * What one transaction takes, in reports that hold nothing but samples; of a long queue it takes half. Each of its
  * statements waits for a turn of the event loop, and the turns of a busy server are long.
@@ -120,7 +123,11 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
     /** Commits what waits for others, while the database is still open. */
     stop: () => delay.end(),
 
-    isBehind: () => queue.length >= QUEUE_BEHIND,
+    /** One more session would have it refuse reports, or agents give up waiting. */
+    isBehind(): boolean {
+      const waitedMs = clock.nowMs() - (queue[0]?.arrivedMs ?? Number.POSITIVE_INFINITY);
+      return waitedMs >= BEHIND_MS || waitingWeight >= QUEUE_MAX / 2;
+    },
 
     stats: () => ({ ...stats, waiting: queue.length + delayed.length, ...spreadOf(commitTimesMs) }),
   };

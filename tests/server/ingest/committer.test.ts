@@ -52,14 +52,33 @@ test('reports of samples go together by the hundred', async () => {
   expect(await batchesOf(plain, 300)).toEqual([256, 44]);
 });
 
-test('of a long queue half goes at once, and until it is short the committer is behind', async () => {
+test('of a long queue half goes at once, and its length alone keeps nobody out', async () => {
   const lengths: number[] = [];
   const committer = committerOf(new FakeClock(), lengths);
   const sent = Array.from({ length: 1 + 1_600 }, () => committer.commit(checkedOf('n', plain)));
-  expect(committer.isBehind()).toBe(true);
+  expect(committer.isBehind()).toBe(false);
   await Promise.all(sent);
   expect(lengths).toEqual([1, 800, 400, 256, 144]);
+});
+
+test('it is behind while a report has waited for seconds, or half of the room is taken', async () => {
+  const clock = new FakeClock();
+  const committer = createCommitter({
+    commit: (batch) => new Promise((resolve) => clock.after(5_000, () => resolve(batch))),
+    health: () => ({ full: false }) as never,
+    clock,
+  });
+  const send = (count: number) =>
+    Array.from({ length: count }, () => committer.commit(checkedOf('n', withEvent)));
+  send(2);
+  await clock.advance(3_999);
   expect(committer.isBehind()).toBe(false);
+  await clock.advance(1);
+  expect(committer.isBehind()).toBe(true);
+  await clock.advance(1_000);
+  expect(committer.isBehind()).toBe(false);
+  send(1_000);
+  expect(committer.isBehind()).toBe(true);
 });
 
 test.each([
