@@ -44,8 +44,13 @@ export async function lastHeardMs(sql: Sql): Promise<number | undefined> {
   return rows[0]?.at?.getTime();
 }
 
-/** No server was there from then on: how nodes stood is not known until they are seen again. */
+/**
+ * No server was there from then on: how nodes stood is not known until they are seen again.
+ * @param sql of a transaction
+ */
 export async function recordUnwatched(sql: Sql, sinceMs: number): Promise<void> {
+  // None may be left out, and row by row it would deadlock with the reports of the fleet that comes back.
+  await sql.query('LOCK TABLE "Node" IN EXCLUSIVE MODE');
   await sql.query(
     `WITH changed AS (UPDATE "Node" SET "recordedState" = 'unwatched'
        WHERE "recordedState" NOT IN ('', 'unwatched') RETURNING id)

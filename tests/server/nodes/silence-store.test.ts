@@ -1,6 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { deferred } from '@/server/db/deferred';
-import { recordStandings } from '@/server/nodes/node-event-store';
+import { recordStandings, recordUnwatched } from '@/server/nodes/node-event-store';
 import { markReturned, markSilent } from '@/server/nodes/silence-store';
 import { openTestDatabase } from '../../support/test-database';
 import { onPostgres } from '../../support/test-postgres';
@@ -29,5 +29,29 @@ test.skipIf(!onPostgres)(
     await writing;
     expect(await markSilent(database, now, now)).toMatchObject([{ id: 'busy' }]);
     expect(await markReturned(database, new Date(0), now)).toHaveLength(2);
+  },
+);
+
+test.skipIf(!onPostgres)(
+  'an outage is written down for all nodes, in whatever order their reports are written',
+  async () => {
+    await using database = await openTestDatabase();
+    for (const id of ['first', 'second']) await addNode(database, id);
+    await database.query(`UPDATE "Node" SET "recordedState" = 'live'`);
+    const [locked, waited] = [deferred<void>(), deferred<void>()];
+    const writing = database.transaction(async (sql) => {
+      await sql.query(`UPDATE "Node" SET load1 = 1 WHERE id = 'second'`);
+      locked.resolve();
+      await waited.promise;
+      await sql.query(`UPDATE "Node" SET load1 = 1 WHERE id = 'first'`);
+    });
+    await locked.promise;
+    const recording = database.transaction((sql) => recordUnwatched(sql, 0));
+    await vi.waitUntil(
+      async () => (await database.query('SELECT FROM pg_locks WHERE NOT granted')).rows.length > 0,
+    );
+    waited.resolve();
+    await Promise.all([writing, recording]);
+    expect(await database.prisma.nodeEvent.count({ where: { state: 'unwatched' } })).toBe(2);
   },
 );
