@@ -9,6 +9,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { flood } from './series/flood';
 import { type Load, STEP_MS, samplesOf, writeRequests } from './series/load';
 import { type Found, measureOpsbro } from './series/opsbro';
@@ -16,10 +17,10 @@ import { ask } from './series/questions';
 import { installedStores, type StoreKind } from './series/stores';
 
 const HOUR_MS = 3_600_000;
-const endMs = Math.floor(Date.now() / HOUR_MS) * HOUR_MS;
-const endS = endMs / 1_000;
-const crowdMs = Math.floor(Date.now() / STEP_MS) * STEP_MS - HOUR_MS / 2;
+const RUN_MS = 8 * 60_000;
 const rounds = Number(process.argv[2] ?? 60);
+const endMs = await hourWithRoom();
+const endS = endMs / 1_000;
 const hosts = Number(process.argv[3] ?? 1_000);
 const peers = process.argv[4]?.split(',');
 
@@ -31,7 +32,21 @@ const DAY: readonly Load[] = [
     ...{ rounds: 359, fromMs: endMs - HOUR_MS + 10_000 },
   },
 ];
-const CROWD: Load = { hosts: [0, hosts], series: 100, rounds, fromMs: crowdMs };
+const CROWD: Load = { hosts: [0, hosts], series: 100, rounds, fromMs: endMs + STEP_MS };
+
+/**
+ * The flood is of the running hour, as the samples of a fleet are. In one that is over ours would seal it
+ * meanwhile, at four times the cost, and the figure would tell the time of day.
+ * @returns the start of an hour of which the flood's minutes are past, and the run's still to come
+ */
+async function hourWithRoom(): Promise<number> {
+  const startMs = Math.floor((Date.now() + RUN_MS) / HOUR_MS) * HOUR_MS;
+  const waitMs = startMs + Math.min(rounds * STEP_MS, HOUR_MS - RUN_MS) - Date.now();
+  if (waitMs > 0)
+    console.info(`waits ${Math.ceil(waitMs / 60_000)} minutes for the next hour to have room`);
+  await sleep(Math.max(0, waitMs));
+  return startMs;
+}
 
 async function main(): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-series-'));
