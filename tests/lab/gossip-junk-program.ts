@@ -1,29 +1,78 @@
 import { createSocket } from 'node:dgram';
-import { setInterval } from 'node:timers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@/common/random';
 import { JunkFrames } from './junk-frames';
+import { sayByStream } from './support/one-stream';
 
-/** Sends junk to a member, so many a second, for so long: port, seed, rate, milliseconds. */
-const [port = 0, seed = 1, rate = 20_000, holdMs = 10_000] = process.argv.slice(2).map(Number);
+export type JunkOrder = { readonly holdMs: number } & (
+  | { readonly kind: 'datagrams'; readonly perSecond: number }
+  /** As fast as they are taken, until all are sent or the time is over. */
+  | { readonly kind: 'streams'; readonly count: number }
+);
+
+export interface JunkReport {
+  readonly sent: number;
+  readonly elapsedMs: number;
+  /** What came back. */
+  readonly answerBytes: number;
+}
+
+/** Sends junk to a member as its parent orders, and ends with it: port, seed. */
+const [port = 0, seed = 1] = process.argv.slice(2).map(Number);
 const TICK_MS = 5;
 /** Made before the first is sent: sending is to be the only work. */
 const KINDS = 4_000;
+/** More than are read of one address at a time, so that some wait for their turn. */
+const STREAMS_AT_ONCE = 8;
 
 const junk = new JunkFrames(seededRandom(seed));
 const frames = Array.from({ length: KINDS }, () => junk.datagram());
 const socket = createSocket('udp4');
+let answerBytes = 0;
 socket.on('error', () => undefined);
-const startedMs = performance.now();
-let sent = 0;
+socket.on('message', ({ length }) => {
+  answerBytes += length;
+});
 
-const timer = setInterval(() => {
-  const elapsedMs = performance.now() - startedMs;
-  for (const due = Math.floor((elapsedMs / 1_000) * rate); sent < due; sent++) {
-    const frame = frames[sent % KINDS];
-    if (frame !== undefined) socket.send(frame, port, '127.0.0.1');
+async function sendDatagrams(perSecond: number, holdMs: number): Promise<number> {
+  const startMs = performance.now();
+  let sent = 0;
+  for (let elapsedMs = 0; elapsedMs < holdMs; ) {
+    await sleep(TICK_MS);
+    elapsedMs = performance.now() - startMs;
+    for (const due = Math.floor((elapsedMs / 1_000) * perSecond); sent < due; sent++) {
+      const frame = frames[sent % KINDS];
+      if (frame !== undefined) socket.send(frame, port, '127.0.0.1');
+    }
   }
-  if (elapsedMs < holdMs) return;
-  clearInterval(timer);
-  process.send?.({ sent, elapsedMs });
-  socket.close(() => process.disconnect());
-}, TICK_MS);
+  return sent;
+}
+
+/** Each is made anew: of the insider's, one that came twice would be dropped before it is read. */
+async function sendStreams(count: number, holdMs: number): Promise<number> {
+  const endMs = performance.now() + holdMs;
+  let sent = 0;
+  const oneAfterAnother = async () => {
+    while (sent < count && performance.now() < endMs) {
+      sent++;
+      const sizeBytes = await sayByStream(port, junk.stream());
+      answerBytes += sizeBytes;
+    }
+  };
+  await Promise.all(Array.from({ length: STREAMS_AT_ONCE }, oneAfterAnother));
+  return sent;
+}
+
+async function obey(order: JunkOrder): Promise<void> {
+  const startMs = performance.now();
+  const sent = await (order.kind === 'datagrams'
+    ? sendDatagrams(order.perSecond, order.holdMs)
+    : sendStreams(order.count, order.holdMs));
+  const elapsedMs = performance.now() - startMs;
+  process.send?.({ sent, elapsedMs, answerBytes } satisfies JunkReport);
+  answerBytes = 0;
+}
+
+process.on('message', (order: JunkOrder) => void obey(order));
+process.on('disconnect', () => process.exit(0));
+process.send?.('ready');

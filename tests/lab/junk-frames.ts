@@ -1,17 +1,20 @@
 import { deflateRawSync } from 'node:zlib';
 import { encodePacket } from '@/agent/gossip/codec/packet-codec';
 import { decodeRequest, encodeRequest } from '@/agent/gossip/codec/stream-codec';
-import { KeySealing } from '@/agent/transport/key-sealing';
+import type { KeySealing } from '@/agent/transport/key-sealing';
 import { recordBytes } from '@/agent/transport/record-reader';
-import { ReplayGuard } from '@/agent/transport/replay-guard';
 import { encodeBody } from '@/agent/transport/stream-body';
 import type { Random } from '@/common/random';
-import { ringOf, ZONE } from '../agent/transport/transport-rig';
 import { GossipSamples } from '../support/gossip-samples';
 import { mutated } from '../support/mutate';
+import { sealed, sealingOf, ZONE, zoneRing } from './support/zone-sealing';
 
 /** How much of the junk is sealed with the right key, by somebody who went bad. */
 const INSIDER_SHARE = 0.1;
+/** Each is inflated to 8 MiB, which takes as long as fifty other streams. */
+const BOMB_SHARE = 0.002;
+const OTHER_KEY_BYTE = 120;
+const KINDS = 200;
 
 /** What is thrown at a member: noise, damaged and foreign frames, and nonsense under the right key. */
 export class JunkFrames {
@@ -19,22 +22,23 @@ export class JunkFrames {
   readonly #samples: GossipSamples;
   readonly #insider: KeySealing;
   readonly #stranger: KeySealing;
-  readonly #recorded: Buffer[];
+  readonly #recorded: Uint8Array[];
+  readonly #asked: Uint8Array[];
+  readonly #requests: Uint8Array[];
 
   constructor(random: Random) {
     this.#random = random;
     this.#samples = new GossipSamples(random);
-    const sealing = (letter: string) =>
-      new KeySealing({
-        keyring: ringOf(letter),
-        seal: Buffer.from(this.#samples.bytes(8)).toString('hex'),
-        epoch: { valueMs: 1_700_000_000_000 },
-        guard: new ReplayGuard(undefined),
-      });
-    this.#insider = sealing('k');
-    this.#stranger = sealing('x');
+    const some = this.#samples;
+    this.#insider = sealingOf(some.bytes(8));
+    this.#stranger = sealingOf(some.bytes(8), zoneRing(OTHER_KEY_BYTE));
+    // No buffers: `mutated` would harm them in place, since their slices are no copies.
+    const many = (make: () => Uint8Array) =>
+      Array.from({ length: KINDS }, () => new Uint8Array(make()));
+    this.#requests = many(() => encodeRequest(some.request()));
     // Sealed with the right key and never sent: a change of any bit makes them forgeries.
-    this.#recorded = Array.from({ length: 200 }, () => this.#genuine(sealing('k')));
+    this.#recorded = many(() => this.#genuine(sealingOf(some.bytes(8))));
+    this.#asked = many(() => frameOf(sealingOf(some.bytes(8)), this.#goodBody()));
   }
 
   datagram(): Uint8Array {
@@ -45,46 +49,53 @@ export class JunkFrames {
       case 1:
         return this.#genuine(this.#stranger);
       default:
-        return this.#damaged();
+        return this.#damaged(this.#recorded);
     }
   }
 
   /** A stream to its last byte, or what is left out of it. */
   stream(): Uint8Array {
-    switch (this.#samples.below(5)) {
+    const chance = this.#random.next();
+    if (chance < BOMB_SHARE) return recordBytes(frameOf(this.#insider, bomb));
+    if (chance < INSIDER_SHARE) return recordBytes(frameOf(this.#insider, this.#damagedBody()));
+    switch (this.#samples.below(6)) {
       case 0:
         return Uint8Array.from([0xff, 0xff, 0xff, 0xff, ...this.#samples.bytes(64)]);
       case 1:
-        return this.#samples.bytes(200);
+        return this.#samples.bytes(1 + this.#samples.below(200));
       case 2:
-        return recordBytes(this.#damaged());
-      case 3:
-        return this.#question(Buffer.concat([Buffer.of(0x80), bomb]));
+        return recordBytes(frameOf(this.#stranger, this.#goodBody()));
+      case 3: {
+        const record = recordBytes(this.#oneOf(this.#asked));
+        return record.subarray(0, this.#samples.below(record.length));
+      }
       default:
-        return this.#question(this.#damagedBody());
+        return recordBytes(this.#damaged(this.#asked));
     }
   }
 
+  #goodBody(): Uint8Array {
+    return Buffer.concat([Buffer.of(0), this.#oneOf(this.#requests)]);
+  }
+
   #damagedBody(): Uint8Array {
-    const bytes = encodeRequest(this.#samples.request());
+    const bytes = this.#oneOf(this.#requests);
     const harmed = Buffer.concat([mutated(bytes, bytes, this.#random), Buffer.of(0xff)]);
     // A damage may make another good question, to which whoever has the key gets an answer.
     if (decodeRequest(harmed) !== undefined) return this.#damagedBody();
     return encodeBody({ purpose: 'question', bytes: harmed });
   }
 
-  #question(body: Uint8Array): Uint8Array {
-    const question = this.#insider.sealQuestion(body, ZONE);
-    if (question === undefined) throw new Error('no key');
-    return recordBytes(question.frame);
-  }
-
-  #damaged(): Uint8Array {
-    const one = this.#recorded[this.#samples.below(this.#recorded.length)] ?? bomb;
-    const other = this.#recorded[this.#samples.below(this.#recorded.length)] ?? bomb;
+  #damaged(frames: readonly Uint8Array[]): Uint8Array {
+    const one = this.#oneOf(frames);
+    const other = this.#oneOf(frames);
     const harmed = mutated(one, other, this.#random);
     const isWhole = [one, other].some((frame) => Buffer.compare(frame, harmed) === 0);
-    return isWhole ? this.#damaged() : harmed;
+    return isWhole ? this.#damaged(frames) : harmed;
+  }
+
+  #oneOf(all: readonly Uint8Array[]): Uint8Array {
+    return all[this.#samples.below(all.length)] ?? bomb;
   }
 
   /** Counts of millions, kinds that there are not, packets that go on behind their end. */
@@ -92,18 +103,18 @@ export class JunkFrames {
     const packet = encodePacket(this.#samples.packet()).subarray(0, 1_300);
     const starts = [[0], [9], [5, 1, 0xff, 0xff, 0xff, 0xff, 0x0f], [3, 0, 0, 0, 0, 9]];
     const start = starts[this.#samples.below(starts.length)] ?? [];
-    const frame = this.#insider.sealDatagram(Buffer.concat([Buffer.from(start), packet]), ZONE);
-    if (frame === undefined) throw new Error('no key');
-    return frame;
+    return sealed(this.#insider.sealDatagram(Buffer.concat([Buffer.from(start), packet]), ZONE));
   }
 
   #genuine(sealing: KeySealing): Buffer {
     const ack = { kind: 'ack', sequence: 1, news: [this.#samples.news()] } as const;
-    const frame = sealing.sealDatagram(encodePacket(ack).subarray(0, 1_300), ZONE);
-    if (frame === undefined) throw new Error('no key');
-    return frame;
+    return sealed(sealing.sealDatagram(encodePacket(ack).subarray(0, 1_300), ZONE));
   }
 }
 
-/** 64 MiB in 65 kB. */
-const bomb = deflateRawSync(Buffer.alloc(64 * 1024 * 1024));
+function frameOf(sealing: KeySealing, body: Uint8Array): Buffer {
+  return sealed(sealing.sealQuestion(body, ZONE)).frame;
+}
+
+/** A body of 64 MiB in 65 kB. */
+const bomb = Buffer.concat([Buffer.of(0x80), deflateRawSync(Buffer.alloc(64 * 1024 * 1024))]);

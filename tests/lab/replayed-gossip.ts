@@ -2,11 +2,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
 import { WAN } from '@/agent/gossip/config';
 import type { GossipStore, Snapshot } from '@/agent/gossip/gossip-deps';
+import { HEAD_BYTES, TAG_BYTES } from '@/agent/transport/frame';
 import type { Clock } from '@/common/clock';
 import { systemClock } from '@/common/node/system-clock';
+import type { Random } from '@/common/random';
 import { openRealGossip, type RealGossip } from '../support/real-gossip';
 import { type Finding, type GoalOptions, none, noted } from './goal';
-import { type Plug, Wire, type Written } from './support/wire';
+import { sayByStream } from './support/one-stream';
+import { type Plug, Wire, type Written, type WrittenStream } from './support/wire';
 
 export interface ReplayedGossipOptions extends GoalOptions {
   /** So long everything is written down. */
@@ -22,6 +25,8 @@ const TELL_MS = 1_000;
 const JOIN_MS_MAX = 60_000;
 const SETTLE_MS = 5_000;
 const DAY_MS = 86_400_000;
+/** A record whose frame says nothing; every answer is longer. */
+const CHALLENGE_BYTES = 4 + HEAD_BYTES + TAG_BYTES;
 
 /** Goal G9: whoever wrote down what members said to one another can do nothing with it. */
 export async function runReplayedGossip(options: ReplayedGossipOptions): Promise<Finding[]> {
@@ -29,7 +34,7 @@ export async function runReplayedGossip(options: ReplayedGossipOptions): Promise
   try {
     await zone.open();
     await zone.live();
-    const findings = [noted('datagrams written down', String(zone.recordedCount))];
+    const findings = [noted('written down', zone.recordedWords)];
     findings.push(...(await zone.replay('at once')));
     await sleep(options.pauseMs);
     findings.push(...(await zone.replay(`after ${options.pauseMs / 1_000} s`)));
@@ -53,6 +58,7 @@ class RecordedZone {
   readonly #wire = new Wire();
   readonly #members: WiredMember[] = [];
   #recorded: readonly Written[] = [];
+  #recordedStreams: readonly WrittenStream[] = [];
   #changes: string[] = [];
   #events = 0;
 
@@ -60,8 +66,8 @@ class RecordedZone {
     this.#options = options;
   }
 
-  get recordedCount(): number {
-    return this.#recorded.length;
+  get recordedWords(): string {
+    return `${this.#recorded.length} datagrams, ${this.#recordedStreams.length} streams`;
   }
 
   async open(): Promise<void> {
@@ -71,17 +77,20 @@ class RecordedZone {
     await this.#untilAllKnowAll();
   }
 
-  /** Somebody says something each second: a zone at rest hears nothing but probes. */
+  /** Somebody says something and compares lists each second: a zone at rest hears little but probes. */
   async live(): Promise<void> {
     const { isOver, random, recordMs, say } = this.#options;
     const endMs = performance.now() + recordMs;
     while (performance.now() < endMs && !isOver()) {
-      const teller = this.#members[Math.floor(random.next() * this.#members.length)];
+      const [teller, other] = shuffled(this.#members, random);
       teller?.gossip.tell('lab', `at ${Math.round(performance.now())}`);
+      if (other !== undefined) teller?.gossip.join(other.plug.address, () => undefined);
       await sleep(TELL_MS);
     }
     this.#recorded = [...this.#wire.written];
-    say(`${this.#recorded.length.toLocaleString('en')} datagrams written down`);
+    this.#recordedStreams = this.#wire.streams.filter(({ chunks }) => chunks.length > 0);
+    if (this.#recordedStreams.length === 0) throw new Error('no stream was written down');
+    say(`${this.recordedWords} written down`);
     await sleep(SETTLE_MS);
   }
 
@@ -97,26 +106,49 @@ class RecordedZone {
 
   /** Everything again, in any order, each three times. */
   async replay(when: string): Promise<Finding[]> {
-    const { random, say } = this.#options;
-    const again = Array.from({ length: TIMES }, () => this.#recorded).flat();
-    const keyed = again.map((written) => ({ written, key: random.next() }));
-    const shuffled = keyed.sort((one, other) => one.key - other.key).map(({ written }) => written);
     this.#changes = [];
     this.#events = 0;
-    const before = this.#counts();
-    for (let at = 0; at < shuffled.length; at += BATCH) {
-      await this.#pass(shuffled.slice(at, at + BATCH));
-    }
+    const findings = [...(await this.#replayDatagrams(when)), ...(await this.#replayStreams(when))];
     await sleep(SETTLE_MS);
-    const after = this.#counts();
-    const dropped = after.dropped - before.dropped;
-    say(`${when}: ${dropped.toLocaleString('en')} of ${shuffled.length.toLocaleString('en')}`);
-    if (this.#changes.length > 0) say(this.#changes.slice(0, 5).join('\n'));
+    if (this.#changes.length > 0) this.#options.say(this.#changes.slice(0, 5).join('\n'));
     return [
-      none(`of ${shuffled.length} sent again ${when}, not dropped`, shuffled.length - dropped),
+      ...findings,
       none(`changes of members ${when}`, this.#changes.length),
       none(`events heard ${when}`, this.#events),
     ];
+  }
+
+  async #replayDatagrams(when: string): Promise<Finding[]> {
+    const again = this.#again(this.#recorded);
+    const before = this.#counts();
+    for (let at = 0; at < again.length; at += BATCH) await this.#pass(again.slice(at, at + BATCH));
+    const dropped = this.#counts().dropped - before.dropped;
+    this.#options.say(`${when}: ${dropped} of ${again.length} datagrams dropped`);
+    return [none(`of ${again.length} datagrams ${when}, not dropped`, again.length - dropped)];
+  }
+
+  /** Past the wire: so the protocol may be asked as often as a stream passes it, and no more. */
+  async #replayStreams(when: string): Promise<Finding[]> {
+    const again = this.#again(this.#recordedStreams);
+    const before = this.#counts();
+    const passedBefore = this.#wire.streams.length - this.#wire.openStreamCount;
+    let answered = 0;
+    for (const { to, chunks } of again) {
+      if ((await sayByStream(to.port, Buffer.concat(chunks))) > CHALLENGE_BYTES) answered++;
+    }
+    const after = this.#counts();
+    const dropped = after.dropped - before.dropped;
+    const heard = after.asked - before.asked - (this.#wire.streams.length - passedBefore);
+    this.#options.say(`${when}: ${dropped} of ${again.length} streams dropped`);
+    return [
+      none(`of ${again.length} streams ${when}, not dropped`, again.length - dropped),
+      none(`that got through to the protocol ${when}`, Math.max(0, heard)),
+      none(`that got more than a challenge ${when}`, answered),
+    ];
+  }
+
+  #again<Item>(items: readonly Item[]): Item[] {
+    return shuffled(Array.from({ length: TIMES }, () => items).flat(), this.#options.random);
   }
 
   close(): void {
@@ -176,10 +208,18 @@ class RecordedZone {
     while (this.#counts().dropped < wanted && performance.now() < endMs) await turn();
   }
 
-  #counts(): { dropped: number } {
+  #counts(): { dropped: number; asked: number } {
     const causes = this.#members.map(({ open }) => open.counters.dropped);
-    return { dropped: causes.reduce((sum, { replayed, stale }) => sum + replayed + stale, 0) };
+    return {
+      dropped: causes.reduce((sum, { replayed, stale }) => sum + replayed + stale, 0),
+      asked: this.#members.reduce((sum, { gossip }) => sum + gossip.counters.streamsAnswered, 0),
+    };
   }
+}
+
+function shuffled<Item>(items: readonly Item[], random: Random): Item[] {
+  const keyed = items.map((item) => ({ item, key: random.next() }));
+  return keyed.sort((one, other) => one.key - other.key).map(({ item }) => item);
 }
 
 function inMemory(): GossipStore {

@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { connect, createServer, type Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 
 const HOST = '127.0.0.1';
 
@@ -9,6 +9,12 @@ export interface Written {
   readonly from: Plug;
   readonly to: Plug;
   readonly frame: Buffer;
+}
+
+/** All that somebody said who opened a stream. */
+export interface WrittenStream {
+  readonly to: Plug;
+  readonly chunks: Buffer[];
 }
 
 /** Where others reach a member: everything to it passes through here. */
@@ -20,24 +26,35 @@ export interface Plug {
   port: number;
 }
 
-/** The wire between members on this machine, with somebody who writes down every datagram. */
+/** The wire between members on this machine, with somebody who writes down every datagram and stream. */
 export class Wire {
   readonly written: Written[] = [];
+  readonly streams: WrittenStream[] = [];
+  /** Of those, how many are still under way. */
+  openStreamCount = 0;
   readonly #plugs: Plug[] = [];
 
   /** @param port of the member that is behind it */
   async plug(port: number): Promise<Plug> {
-    const socket = createSocket('udp4');
-    socket.bind(0, HOST);
-    await once(socket, 'listening');
-    const { port: open } = socket.address();
     const server = createServer((asker) => {
       const asked = connect(plug.port, HOST);
       for (const end of [asker, asked]) end.on('error', () => undefined);
+      const chunks: Buffer[] = [];
+      this.streams.push({ to: plug, chunks });
+      asker.on('data', (chunk) => chunks.push(chunk));
+      this.openStreamCount += 1;
+      asked.once('close', () => {
+        this.openStreamCount -= 1;
+      });
       asker.pipe(asked).pipe(asker);
     });
-    server.listen(open, HOST);
+    // TCP chooses: its ports stay taken for a minute after a stream, those of UDP do not.
+    server.listen(0, HOST);
     await once(server, 'listening');
+    const { port: open } = server.address() as AddressInfo;
+    const socket = createSocket('udp4');
+    socket.bind(open, HOST);
+    await once(socket, 'listening');
     const plug: Plug = { address: `${HOST}:${open}`, socket, server, port };
     socket.on('message', (frame, sender) => {
       const from = this.#plugs.find((one) => one.port === sender.port);

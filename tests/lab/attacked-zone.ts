@@ -1,0 +1,103 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { build } from 'esbuild';
+import { sealOf } from '@/agent/gossip/codec/id-bytes';
+import { LAN } from '@/agent/gossip/config';
+import v8Flags from '@/agent/v8-flags.json';
+import { TransportRig } from '../agent/transport/transport-rig';
+import { openRealGossip, type RealGossip } from '../support/real-gossip';
+import type { VictimStatus } from './gossip-victim-program';
+import { answerOf } from './support/program';
+import { ZONE, zoneRing } from './support/zone-sealing';
+
+const PEERS = ['peer-1', 'peer-2'];
+const JOIN_MS_MAX = 30_000;
+const PROBED_EVERY_MS = 20;
+/** For the answers to the last probes. */
+const LINGER_MS = 300;
+
+/** Three real members: the victim in a process of its own, with the agent's flags of V8, and two here. */
+export class AttackedZone {
+  readonly #peers: RealGossip[] = [];
+  readonly #prober = new TransportRig(zoneRing(), 72);
+  #victim: ChildProcess | undefined;
+  #changes = 0;
+  #sequence = 0;
+
+  /** Settles when all know all. */
+  async open(folder: string): Promise<void> {
+    await this.#prober.start({ zone: ZONE });
+    for (const name of PEERS) {
+      const listen = { host: '127.0.0.1', port: 0 };
+      const own = join(folder, name);
+      this.#peers.push(await openRealGossip({ name, listen, folder: own, config: LAN }));
+    }
+    const ids = [this.#prober.id, ...this.#peers.map(({ gossip }) => gossip.self.card.id)];
+    const words = [join(folder, 'victim'), ...ids.map(sealOf)];
+    this.#victim = fork(await builtVictim(folder), words, { execArgv: v8Flags, stdio: 'inherit' });
+    const { port } = await answerOf<VictimStatus>(this.#victim);
+    for (const { gossip } of this.#peers) {
+      gossip.onChange(() => this.#changes++);
+      gossip.onEvent(() => this.#changes++);
+      gossip.setSeeds([`127.0.0.1:${port}`]);
+      gossip.start();
+    }
+    await this.#untilAllKnowAll();
+  }
+
+  /** The victim's, with the changes that the others saw besides. */
+  async status(): Promise<VictimStatus> {
+    if (this.#victim === undefined) throw new Error('not opened');
+    const status = await answerOf<VictimStatus>(this.#victim, 'status');
+    return { ...status, changes: status.changes + this.#changes };
+  }
+
+  /** Pings the victim while something is done. A ping that is never acknowledged took for ever. */
+  async probedDuring<Done>(act: () => Promise<Done>): Promise<[Done, roundTripsMs: number[]]> {
+    const { id, port } = await this.status();
+    const { transport } = this.#prober.open;
+    const probes = new Map<number, { readonly askedMs: number; roundTripMs: number }>();
+    transport.listen({
+      packet(_, packet) {
+        const probe = packet.kind === 'ack' ? probes.get(packet.sequence) : undefined;
+        if (probe !== undefined) probe.roundTripMs = performance.now() - probe.askedMs;
+      },
+      request: () => ({ kind: 'pong' }),
+    });
+    const timer = setInterval(() => {
+      const sequence = ++this.#sequence;
+      probes.set(sequence, { askedMs: performance.now(), roundTripMs: Number.POSITIVE_INFINITY });
+      transport.send(`127.0.0.1:${port}`, { kind: 'ping', sequence, target: id, news: [] });
+    }, PROBED_EVERY_MS);
+    const done = await act().finally(() => clearInterval(timer));
+    await sleep(LINGER_MS);
+    return [done, [...probes.values()].map(({ roundTripMs }) => roundTripMs)];
+  }
+
+  close(): void {
+    this.#prober.remove();
+    this.#victim?.kill();
+    for (const { gossip, open } of this.#peers) {
+      gossip.stop();
+      open.close();
+    }
+  }
+
+  async #untilAllKnowAll(): Promise<void> {
+    const endMs = performance.now() + JOIN_MS_MAX;
+    const knowsAll = ({ gossip }: RealGossip) => gossip.members().length > PEERS.length;
+    while ((await this.status()).aliveCount <= PEERS.length || !this.#peers.every(knowsAll)) {
+      if (performance.now() > endMs) throw new Error('the members did not find one another');
+      await sleep(100);
+    }
+  }
+}
+
+/** One file, as the agent is: a loader of TypeScript would count as its memory. */
+async function builtVictim(folder: string): Promise<string> {
+  const outfile = join(folder, 'victim.mjs');
+  const entryPoints = [join(import.meta.dirname, 'gossip-victim-program.ts')];
+  await build({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
+  return outfile;
+}

@@ -1,0 +1,170 @@
+import { decodePacket, encodePacket } from '@/agent/gossip/codec/packet-codec';
+import {
+  decodeAnswer,
+  decodeRequest,
+  encodeAnswer,
+  encodeRequest,
+} from '@/agent/gossip/codec/stream-codec';
+import { decodeDiscovery, encodeDiscovery, NONCE_BYTES } from '@/agent/transport/discovery-message';
+import type { FrameHead, Purpose } from '@/agent/transport/frame';
+import { openSealing } from '@/agent/transport/open-sealing';
+import { QuestionReader } from '@/agent/transport/question-reader';
+import { RecordReader, recordBytes } from '@/agent/transport/record-reader';
+import { ReplayGuard } from '@/agent/transport/replay-guard';
+import type { Opened, Sealing } from '@/agent/transport/sealing';
+import { decodeBody, encodeBody } from '@/agent/transport/stream-body';
+import { STREAM_LIMITS } from '@/agent/transport/stream-limits';
+import type { GossipSamples } from '../support/gossip-samples';
+import { sealed, sealingOf, ZONE, zoneRing } from './support/zone-sealing';
+
+/** A decoder, and well-formed inputs of its own kind. */
+export interface FuzzTarget {
+  readonly name: string;
+  readonly corpus: readonly Uint8Array[];
+  /** @returns `READ`, or why not; throws when it takes what nobody sealed */
+  readonly decode: (bytes: Buffer) => string;
+}
+
+export const READ = 'read';
+const CORPUS_SIZE = 300;
+const SENDER_SEAL = Buffer.alloc(8, 1);
+const RECEIVER_SEAL = Buffer.alloc(8, 2);
+/** In a record, behind its length. */
+const KEY_AT = 4 + 3;
+const SENDER_AT = 4 + 7;
+
+/** Every decoder that bytes from the ports of gossip reach, from the outside in. */
+export function fuzzTargets(some: GossipSamples): FuzzTarget[] {
+  return [
+    datagrams(some),
+    records(some),
+    plain('decodeBody', decodeBody, () => bodyOf(some)),
+    plain('decodePacket', decodePacket, () => encodePacket(some.packet())),
+    plain('decodeRequest', decodeRequest, () => encodeRequest(some.request())),
+    plain('decodeAnswer', decodeAnswer, () => encodeAnswer(some.answer())),
+    plain('decodeDiscovery', decodeDiscovery, () => discoveryOf(some)),
+  ];
+}
+
+function plain(name: string, read: (bytes: Buffer) => unknown, make: () => Uint8Array): FuzzTarget {
+  const decode = (bytes: Buffer) => (read(bytes) === undefined ? 'malformed' : READ);
+  return { name, corpus: Array.from({ length: CORPUS_SIZE }, make), decode };
+}
+
+/** Under a key and, as members of one machine have them, without. */
+function datagrams(some: GossipSamples): FuzzTarget {
+  const { sender, receiver, guard } = twoEnds();
+  const corpus = Array.from({ length: CORPUS_SIZE }, (_, place) => {
+    const sealing = place % 4 === 0 ? openSealing : sender;
+    return sealed(sealing.sealDatagram(encodePacket(some.packet()), ZONE));
+  });
+  guard.hear(corpus, (frame) => receiver.openDatagram(frame));
+  const vouch = voucherOf(corpus);
+  const decode = (bytes: Buffer) => {
+    const opened = receiver.openDatagram(bytes);
+    if (typeof opened !== 'string') return vouch(bytes);
+    return typeof openSealing.openDatagram(bytes) === 'string' ? opened : READ;
+  };
+  return { name: 'UDP frames', corpus, decode };
+}
+
+/** As the listener reads questions, with and without a key, and as whoever asked reads the answer. */
+function records(some: GossipSamples): FuzzTarget {
+  const { sender, receiver, guard } = twoEnds();
+  const asked = sealed(sender.sealQuestion(bodyOf(some), ZONE));
+  const heard = receiver.openQuestion(asked.frame);
+  if (typeof heard === 'string') throw new Error(`a good question was dropped as ${heard}`);
+  const frames = Array.from({ length: CORPUS_SIZE }, (_, place) => {
+    if (place % 4 === 1) return sealed(heard.answer(bodyOf(some)));
+    return sealed((place % 4 === 0 ? openSealing : sender).sealQuestion(bodyOf(some), ZONE)).frame;
+  });
+  guard.hear(frames, (frame) => receiver.openQuestion(frame));
+  const vouch = voucherOf(frames);
+  const decode = (bytes: Buffer) => {
+    const pieces = piecesOf(bytes, some);
+    // Mostly to the reader that it was meant for, by the first byte of its key and of its sender.
+    const isAstray = some.below(8) === 0;
+    if ((bytes[KEY_AT] === 0) !== isAstray) return readQuestion(openSealing, pieces);
+    const isAnswer = bytes[SENDER_AT] === RECEIVER_SEAL[0] && some.below(8) > 0;
+    const outcome = isAnswer ? readAnswer(asked.open, pieces) : readQuestion(receiver, pieces);
+    return outcome === READ ? vouch(bytes.subarray(4, 4 + bytes.readUInt32BE())) : outcome;
+  };
+  return { name: 'TCP records', corpus: frames.map(recordBytes), decode };
+}
+
+/** Cut anywhere, within the length too, and where the record says that it ends. */
+function piecesOf(bytes: Buffer, some: GossipSamples): Buffer[] {
+  const first = some.below(some.below(2) === 0 ? 60 : bytes.length);
+  const second = Math.max(first, bytes.length < 4 ? 0 : 4 + bytes.readUInt32BE());
+  const pieces = [bytes.subarray(0, first), bytes.subarray(first, second), bytes.subarray(second)];
+  return pieces.filter(({ length }) => length > 0);
+}
+
+function readQuestion(sealing: Sealing, pieces: readonly Buffer[]): string {
+  const reader = new QuestionReader(sealing, STREAM_LIMITS.questionBytes);
+  let outcome = 'unfinished';
+  for (const piece of pieces) {
+    const read = reader.push(piece);
+    if (read === undefined) continue;
+    if (typeof read === 'string') return read;
+    if ('body' in read) return READ;
+    outcome = 'challenged';
+  }
+  return outcome;
+}
+
+function readAnswer(open: (frame: Buffer) => Opened | string, pieces: readonly Buffer[]): string {
+  const reader = new RecordReader(STREAM_LIMITS.answerBytes);
+  for (const piece of pieces) {
+    reader.push(piece);
+    if (reader.isTooLarge) return 'too-large';
+    const done = reader.done();
+    if (done === undefined) continue;
+    const opened = open(done.record);
+    return typeof opened === 'string' ? opened : READ;
+  }
+  return 'unfinished';
+}
+
+/** Harm may undo harm, so some frames are whole; no other may open. */
+function voucherOf(frames: readonly Buffer[]): (frame: Buffer) => string {
+  const genuine = new Set(frames.map((frame) => frame.toString('latin1')));
+  return (frame) => {
+    if (!genuine.has(frame.toString('latin1'))) throw new Error('a forgery was opened');
+    return READ;
+  };
+}
+
+function twoEnds() {
+  const guard = new SettledGuard(undefined);
+  const receiver = sealingOf(RECEIVER_SEAL, zoneRing(), guard);
+  return { sender: sealingOf(SENDER_SEAL), receiver, guard };
+}
+
+/** Learns nothing once the fuzzing began: else all would soon be replays, which nobody unseals. */
+class SettledGuard extends ReplayGuard {
+  #isSettled = false;
+
+  /** The first fifth of the frames was taken before. */
+  hear(frames: readonly Buffer[], open: (frame: Buffer) => unknown): void {
+    for (const frame of frames.slice(0, frames.length / 5)) open(frame);
+    this.#isSettled = true;
+  }
+
+  override take(purpose: Purpose, head: FrameHead): void {
+    if (!this.#isSettled) super.take(purpose, head);
+  }
+}
+
+/** The larger ones are deflated. */
+function bodyOf(some: GossipSamples): Buffer {
+  const purpose = (['question', 'tunnel', 'letter'] as const)[some.below(3)] ?? 'question';
+  return encodeBody({ purpose, bytes: encodeRequest(some.request()) });
+}
+
+function discoveryOf(some: GossipSamples): Uint8Array {
+  const nonce = some.bytes(NONCE_BYTES);
+  if (some.below(4) === 0) return encodeDiscovery({ kind: 'detect', nonce });
+  const { name, zone, isRelay } = some.card();
+  return encodeDiscovery({ kind: 'detected', nonce, name, zone, isRelay });
+}

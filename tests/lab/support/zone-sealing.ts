@@ -1,0 +1,27 @@
+import { KeySealing } from '@/agent/transport/key-sealing';
+import { Keyring } from '@/agent/transport/keyring';
+import { ReplayGuard } from '@/agent/transport/replay-guard';
+
+/** Zone and key of the members that `openRealGossip` makes. */
+export const ZONE = 'default';
+const KEY_BYTE = 7;
+
+export function zoneRing(keyByte = KEY_BYTE): Keyring {
+  return new Keyring([{ zone: ZONE, bytes: new Uint8Array(32).fill(keyByte), state: 'use' }]);
+}
+
+/** Of somebody who seals and opens frames, and is no member. */
+export function sealingOf(
+  seal: Uint8Array,
+  keyring = zoneRing(),
+  guard = new ReplayGuard(undefined),
+): KeySealing {
+  const epoch = { valueMs: 1_700_000_000_000 };
+  return new KeySealing({ keyring, seal: Buffer.from(seal).toString('hex'), epoch, guard });
+}
+
+/** For what is missing only where there is no key. */
+export function sealed<Frame>(frame: Frame | undefined): Frame {
+  if (frame === undefined) throw new Error(`there is no key of the zone ${ZONE}`);
+  return frame;
+}
