@@ -105,12 +105,17 @@ export function unsealFrame(key: Uint8Array, frame: Buffer): Buffer | undefined 
   decipher.setAAD(frame.subarray(0, HEAD_BYTES));
   decipher.setAuthTag(frame.subarray(tagAt));
   const plaintext = decipher.update(frame.subarray(HEAD_BYTES, tagAt));
+  // Node says "forged" by an error alone, whose stack costs as much as all the rest.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
   try {
     decipher.final();
     return plaintext;
   } catch {
     // Which of its bytes is wrong nobody is to learn.
     return undefined;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
   }
 }
 

@@ -22,6 +22,13 @@ import type { DropCause, TransportCounters } from './transport-counters';
 /** The largest datagram that passes everywhere without being cut into pieces. */
 const DATAGRAM_BYTES_MAX = 1_400;
 
+/**
+ * Forged datagrams in a second, a tenth of a processor's work, beyond which it is a flood. A newcomer is then
+ * reached by streams until one of its datagrams comes early in a second.
+ */
+const FORGED_MAX = 2_000;
+const SECOND_MS = 1_000;
+
 /** What whoever runs twice is told, instead of silence. */
 const STALE =
   'Another run of the same agent, which began later, is known here: this one is a copy of it, or its clock was set back.';
@@ -45,6 +52,7 @@ export class GossipTransport implements Transport {
   readonly newsBytesMax: number;
   readonly #options: GossipTransportOptions;
   #receiver: Receiver | undefined;
+  #forged = { count: 0, untilMs: 0 };
 
   constructor(options: GossipTransportOptions) {
     this.#options = options;
@@ -123,10 +131,9 @@ export class GossipTransport implements Transport {
 
   #receive(bytes: Buffer, from: SocketAddress): DropCause | undefined {
     if (bytes.length > DATAGRAM_BYTES_MAX) return 'too-large';
-    const { sealing, reach } = this.#options;
-    const cause = reach.againstDatagram(from);
+    const cause = this.#options.reach.againstDatagram(from);
     if (cause !== undefined) return cause;
-    const opened = sealing.openDatagram(bytes);
+    const opened = this.#open(bytes);
     if (typeof opened === 'string') return opened;
     if (this.#options.otherDatagram(opened, from)) return undefined;
     const packet = decodePacket(opened.plaintext);
@@ -134,6 +141,15 @@ export class GossipTransport implements Transport {
     const { seal, zone } = opened;
     this.#receiver?.packet({ seal, zone, address: socketAddressText(from) }, packet);
     return undefined;
+  }
+
+  #open(bytes: Buffer): Opened | DropCause {
+    const { clock, sealing } = this.#options;
+    const nowMs = clock.nowMs();
+    if (nowMs >= this.#forged.untilMs) this.#forged = { count: 0, untilMs: nowMs + SECOND_MS };
+    const opened = sealing.openDatagram(bytes, this.#forged.count >= FORGED_MAX);
+    if (opened === 'forged') this.#forged.count += 1;
+    return opened;
   }
 
   /** What somebody asked over a stream. @returns what to answer, or nothing for no question */

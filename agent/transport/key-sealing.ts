@@ -52,10 +52,12 @@ export class KeySealing implements Sealing {
     return sealFrame(this.#ownKey(zoneKey, 'datagram', head), head, plaintext);
   }
 
-  openDatagram(frame: Buffer): Opened | DropCause {
+  openDatagram(frame: Buffer, isFlooded = false): Opened | DropCause {
     const found = this.#judge('datagram', frame);
     if (typeof found === 'string') return found;
     if (found.freshness !== 'fresh') return found.freshness;
+    if (isFlooded && this.#keys.get(nameOf('datagram', found.head)) === undefined)
+      return 'too-many';
     return this.#unseal('datagram', found, frame);
   }
 

@@ -50,7 +50,8 @@ export interface Sealing {
   readonly overheadBytes: number;
   /** @returns nothing where there is no key for that zone */
   sealDatagram(plaintext: Uint8Array, zone: string): Buffer | undefined;
-  openDatagram(frame: Buffer): Opened | DropCause;
+  /** @param isFlooded only those of a run that was heard before are opened: the others cost twice as much */
+  openDatagram(frame: Buffer, isFlooded?: boolean): Opened | DropCause;
   sealQuestion(plaintext: Uint8Array, zone: string): SealedQuestion | undefined;
   /** Judges a question by its first bytes, before the rest of it is waited for. */
   judgeQuestion(start: Buffer): DropCause | undefined;

@@ -26,7 +26,7 @@ export const DROP_CAUSES = [
   'not-loopback',
   /** Of another user of this machine, without a key. */
   'other-user',
-  /** More streams at once than are taken. */
+  /** More streams at once than are taken; a datagram of an unknown run, in a flood of forged ones. */
   'too-many',
   /** A stream that did not say all in time. */
   'slow',

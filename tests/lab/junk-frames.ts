@@ -1,6 +1,7 @@
 import { deflateRawSync } from 'node:zlib';
 import { encodePacket } from '@/agent/gossip/codec/packet-codec';
 import { decodeRequest, encodeRequest } from '@/agent/gossip/codec/stream-codec';
+import { HEAD_BYTES } from '@/agent/transport/frame';
 import type { KeySealing } from '@/agent/transport/key-sealing';
 import { recordBytes } from '@/agent/transport/record-reader';
 import { encodeBody } from '@/agent/transport/stream-body';
@@ -43,11 +44,13 @@ export class JunkFrames {
 
   datagram(): Uint8Array {
     if (this.#random.next() < INSIDER_SHARE) return this.#nonsense();
-    switch (this.#samples.below(4)) {
+    switch (this.#samples.below(5)) {
       case 0:
         return this.#samples.bytes(this.#samples.below(1_500));
       case 1:
         return this.#genuine(this.#stranger);
+      case 2:
+        return this.#ofKnownRun();
       default:
         return this.#damaged(this.#recorded);
     }
@@ -96,6 +99,11 @@ export class JunkFrames {
 
   #oneOf(all: readonly Uint8Array[]): Uint8Array {
     return all[this.#samples.below(all.length)] ?? bomb;
+  }
+
+  /** By somebody who listens: with the head of a run that the member knows, and a counter still to come. */
+  #ofKnownRun(): Uint8Array {
+    return this.#genuine(this.#insider).fill(1, HEAD_BYTES - 5, HEAD_BYTES - 4);
   }
 
   /** Counts of millions, kinds that there are not, packets that go on behind their end. */
