@@ -162,7 +162,8 @@ export class GossipTransport implements Transport {
 
   /** By a card, which only that member can sign; the head of a frame anybody with the zone's key can make. */
   isOutrun(from: Sender, epochMs: number): boolean {
-    const later = this.#receiver?.laterRun?.(from);
+    // Under whichever key it asks: the card is looked at here, and shown to its own zone alone.
+    const later = this.#receiver?.laterRun?.({ ...from, zone: this.#options.zone });
     return later?.kind === 'alive' && later.card.bootEpochMs > epochMs;
   }
 

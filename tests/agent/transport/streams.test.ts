@@ -8,7 +8,7 @@ import { STREAM_LIMITS } from '@/agent/transport/stream-limits';
 import { seededRandom } from '@/common/random';
 import { FakeClock } from '../../support/fake-clock';
 import { GossipSamples } from '../../support/gossip-samples';
-import { ringOf, TransportRig } from './transport-rig';
+import { keyOf, ringOf, TransportRig, ZONE } from './transport-rig';
 
 describe('a record', () => {
   const record = Buffer.from('a record of some length');
@@ -224,9 +224,7 @@ describe('who connects', () => {
     guest.stop();
     await guest.start({ epoch: { valueMs: bootEpochMs - 1_000 } });
     expect(await ask()).toEqual({ kind: 'pong' });
-    const card = { ...some.card(), bootEpochMs };
-    const lineage = { firstKey: some.bytes(32), successions: [] };
-    const laterRun = () => ({ kind: 'alive', card, lineage, signature: some.bytes(64) }) as const;
+    const laterRun = () => cardOfRun(bootEpochMs);
     rig.open.transport.listen({
       packet: () => undefined,
       request: () => ({ kind: 'pong' }),
@@ -237,4 +235,30 @@ describe('who connects', () => {
       reason: expect.stringContaining('Another run'),
     });
   });
+
+  test('as such a run under the key of another zone is told so too, and shown no card', async () => {
+    const below = { zone: 'montmartre', bytes: keyOf('m'), state: 'use' } as const;
+    rig.keyring.replace([{ zone: ZONE, bytes: keyOf('k'), state: 'use' }, below]);
+    guest.keyring.replace([below]);
+    const later = cardOfRun(2_000);
+    rig.open.transport.listen({
+      packet: () => undefined,
+      request: () => ({ kind: 'pong' }),
+      laterRun: ({ zone }) => (zone === ZONE ? later : undefined),
+    });
+    const answers = [];
+    for (const valueMs of [2_000, 1_000]) {
+      guest.stop();
+      await guest.start({ zone: below.zone, epoch: { valueMs } });
+      answers.push(await ask());
+    }
+    const declined = { kind: 'declined', reason: expect.stringContaining('Another run') };
+    expect(answers).toEqual([{ kind: 'pong' }, declined]);
+  });
+
+  function cardOfRun(bootEpochMs: number) {
+    const card = { ...some.card(), bootEpochMs };
+    const lineage = { firstKey: some.bytes(32), successions: [] };
+    return { kind: 'alive', card, lineage, signature: some.bytes(64) } as const;
+  }
 });
