@@ -37,7 +37,7 @@ export async function measureOpsbro(
     });
     await flood(writer(), day.requests, day.samples);
     await server.stop();
-    const bytesPerSample = (await sealedBytes(directory)) / day.samples;
+    const bytesPerSample = await sealedBytesEach(directory, day.samples);
     await server.start();
     const url = `${server.url}/api/prometheus/api/v1/query_range`;
     const questions = await ask('promql', { url, headers, endS });
@@ -50,7 +50,7 @@ export async function measureOpsbro(
 }
 
 /** Tables and indexes of samples, once the hours are sealed as they are two minutes after their end. */
-async function sealedBytes(directory: string): Promise<number> {
+async function sealedBytesEach(directory: string, samples: number): Promise<number> {
   const pg = join(directory, 'server', 'pg');
   const log = new QuietLog();
   const database = await openDatabase({ directory: pg, clock: systemClock, log });
@@ -60,10 +60,17 @@ async function sealedBytes(directory: string): Promise<number> {
   await store.checkpoint();
   const { openSamples } = store.stats();
   if (openSamples > 0) throw new Error(`${openSamples} samples were not sealed`);
-  const { rows } = await database.query<{ bytes: bigint }>(
-    `SELECT pg_total_relation_size('"SampleGroup"') + pg_total_relation_size('"SampleWeek"') AS bytes`,
+  const { rows } = await database.query<Record<'chunks' | 'groups' | 'weeks', number>>(
+    `SELECT sum(length(data))::float8 AS chunks, pg_total_relation_size('"SampleGroup"')::float8 AS groups,
+       pg_total_relation_size('"SampleWeek"')::float8 AS weeks FROM "SampleGroup"`,
   );
   await store.close();
   await database.close();
-  return Number(rows[0]?.bytes);
+  const { chunks = 0, groups = 0, weeks = 0 } = rows[0] ?? {};
+  const parts = { chunks, 'their rows and indexes': groups - chunks, 'roll-ups': weeks };
+  const told = Object.entries(parts).map(
+    ([name, bytes]) => `${name} ${(bytes / samples).toFixed(2)}`,
+  );
+  console.info(`bytes a sample of ours: ${told.join(', ')}`);
+  return (groups + weeks) / samples;
 }
