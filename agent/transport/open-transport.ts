@@ -4,6 +4,8 @@ import { GOSSIP_PORT } from '@/common/domain/member';
 import { AppError } from '@/common/errors';
 import type { Log } from '@/common/log';
 import { sealOf } from '../gossip/codec/id-bytes';
+import { Backlog } from './backlog';
+import type { DatagramHandlers } from './datagram-socket';
 import { Discovery } from './discovery';
 import { type GossipSockets, openGossipSockets } from './gossip-sockets';
 import { GossipTransport } from './gossip-transport';
@@ -60,7 +62,7 @@ export interface OpenTransport {
  *   UNREACHABLE when this machine does not have the address
  */
 export async function openTransport(options: TransportOptions): Promise<OpenTransport> {
-  const { listen, zone, keyring, clock, log } = options;
+  const { listen, zone, keyring, clock } = options;
   const isSealed = keyring.used(zone) !== undefined;
   if (!isSealed && !isLoopback(listen.host)) throw noKey(options);
   const counters = new TransportCounters();
@@ -99,13 +101,7 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
         isOutrun: (from, epochMs) => transport.isOutrun(from, epochMs),
         asked: (asked) => takers[asked.body.purpose].question(asked),
       },
-      datagrams: {
-        message: (bytes, from) => transport.datagram(bytes, from),
-        failed(reason) {
-          counters.sendErrors += 1;
-          log.debug('datagram not sent', { reason });
-        },
-      },
+      datagrams: datagramHandlers(transport, counters, options),
     });
   } catch (error) {
     marks?.close();
@@ -126,6 +122,24 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
       discovery.close();
       close();
       marks?.close();
+    },
+  };
+}
+
+function datagramHandlers(
+  transport: GossipTransport,
+  counters: TransportCounters,
+  { clock, log }: TransportOptions,
+): DatagramHandlers {
+  const backlog = new Backlog(clock);
+  return {
+    message(bytes, from) {
+      if (backlog.isOverdue()) counters.drop('overdue');
+      else transport.datagram(bytes, from);
+    },
+    failed(reason) {
+      counters.sendErrors += 1;
+      log.debug('datagram not sent', { reason });
     },
   };
 }

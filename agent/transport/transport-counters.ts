@@ -28,6 +28,8 @@ export const DROP_CAUSES = [
   'other-user',
   /** More streams at once than are taken; a datagram of an unknown run, in a flood of forged ones. */
   'too-many',
+  /** A datagram behind a queue that has stood for a second. */
+  'overdue',
   /** A stream that did not say all in time. */
   'slow',
 ] as const;

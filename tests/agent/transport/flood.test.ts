@@ -1,4 +1,5 @@
-import { afterEach, expect, test } from 'vitest';
+import { createSocket } from 'node:dgram';
+import { afterEach, expect, test, vi } from 'vitest';
 import { encodePacket } from '@/agent/gossip/codec/packet-codec';
 import { KeySealing } from '@/agent/transport/key-sealing';
 import { ReplayGuard } from '@/agent/transport/replay-guard';
@@ -38,4 +39,26 @@ test('in a flood of forgeries members are heard, and a newcomer with the next se
   await clock.advance(1_000);
   transport.datagram(newcomer(), FROM);
   expect(heard).toEqual(['1', '1', '2']);
+});
+
+test.each([
+  ['keeps up takes all of a burst', 1, 0],
+  ['has been behind for a second drops what waits', 50, 47],
+])('a member that %s, and hears what comes next', async (_, eachMs, overdue) => {
+  const clock = new FakeClock();
+  let spentMs = 0;
+  vi.spyOn(clock, 'nowMs').mockImplementation(() => spentMs);
+  rig = await new TransportRig(ringOf('k'), 4).start({ clock });
+  const { address, counters, transport } = rig.open;
+  transport.listen({ packet: () => (spentMs += eachMs), request: () => ({ kind: 'pong' }) });
+  const next = senderOf('1');
+  const socket = createSocket('udp4');
+  await new Promise<void>((resolve) => socket.connect(address.port, address.host, resolve));
+  // A connected socket sends at once: all of them wait before the first is read.
+  for (let sent = 0; sent < 100; sent++) socket.send(next());
+  await vi.waitUntil(() => counters.packetsIn + rig.dropped.overdue === 100);
+  socket.send(next());
+  await vi.waitUntil(() => counters.packetsIn === 101 - overdue);
+  socket.close();
+  expect(rig.dropped.overdue).toBe(overdue);
 });
