@@ -163,6 +163,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
       runHostilePackets({
         ...options,
         inputs: numberOf('inputs', 10_000_000),
+        streams: numberOf('streams', Math.ceil(numberOf('inputs', 10_000_000) / 10)),
         junkPerSecond: numberOf('rate', 20_000),
         holdMs: numberOf('hold', 50) * 1_000,
       }),

@@ -63,10 +63,14 @@ export async function runGossipStorm(options: GossipStormOptions): Promise<Findi
   // As long a rest as before the storm, or garbage that was not collected yet would count as growth.
   await sleep(SETTLED_MS + IDLE_MS);
   const grownMb = storm.memoryGrowthMb();
+  const agreed = 'all see the same again after the last fault';
   return [
     noted('agents; until all knew each other', `${agents}; ${Math.round(metMs / 1_000)} s`),
     noted('kills; stops', `${storm.kills}; ${storm.stops}`),
-    within('all see the same again after the last fault', again, REST_MS),
+    // A hundred are the load themselves: allowing for it, four minutes would pass.
+    agents >= 100
+      ? atMost(agreed, again / 1_000, REST_MS / 1_000, 's')
+      : within(agreed, again, REST_MS),
     none('agents that ended by themselves', storm.endedCount),
     atMost('processor that an agent took at rest, of one core', storm.idlePercent, 1, '%'),
     noted('memory that agents had more as soon as all agreed', distribution(grownAtOnceMb, 'MB')),

@@ -18,8 +18,9 @@ import type { VictimStatus } from './gossip-victim-program';
 import { answerOf } from './support/program';
 
 export interface HostilePacketsOptions extends GoalOptions {
-  /** For each decoder; the listener gets a tenth as many streams. */
+  /** For each decoder. */
   readonly inputs: number;
+  readonly streams: number;
   readonly junkPerSecond: number;
   readonly holdMs: number;
 }
@@ -31,9 +32,8 @@ const FEW_LOST_PERCENT_MAX = 75;
 const GROWTH_MIB_MAX = 20;
 /** An agent trims its heap after 15 s at rest, and looks every 15 s. */
 const REST_MS_MAX = 35_000;
-const INPUTS_PER_STREAM = 10;
-/** What the decoders and the datagrams leave of twelve minutes. */
-const STREAMS_MS_MAX = 180_000;
+/** A million take half of that. */
+const STREAMS_MS_MAX = 900_000;
 const MIB = 1024 * 1024;
 
 /** Goals G7 and G8: nothing that strangers or insiders send does more than raise a counter. */
@@ -42,7 +42,7 @@ export async function runHostilePackets(options: HostilePacketsOptions): Promise
 }
 
 async function floodMember(options: HostilePacketsOptions): Promise<Finding[]> {
-  const { folder, holdMs, inputs, junkPerSecond, say, seed } = options;
+  const { folder, holdMs, streams: count, junkPerSecond, say, seed } = options;
   const zone = new AttackedZone();
   let junk: ChildProcess | undefined;
   try {
@@ -53,7 +53,6 @@ async function floodMember(options: HostilePacketsOptions): Promise<Finding[]> {
     junk = fork(program, words, { execArgv: ['--import', 'tsx'], stdio: 'inherit' });
     await answerOf(junk);
     const datagrams = { kind: 'datagrams', perSecond: junkPerSecond, holdMs } as const;
-    const count = Math.ceil(inputs / INPUTS_PER_STREAM);
     const streams = { kind: 'streams', count, holdMs: STREAMS_MS_MAX } as const;
     const findings = [
       ...(await flood(zone, junk, datagrams, say)),

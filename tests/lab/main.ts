@@ -29,6 +29,7 @@ const NUMBERS = [
   'agents',
   'series',
   'inputs',
+  'streams',
   'rate',
   'tries',
   'addresses',
