@@ -4,7 +4,6 @@ import { GOSSIP_PORT } from '@/common/domain/member';
 import { AppError } from '@/common/errors';
 import type { Log } from '@/common/log';
 import { sealOf } from '../gossip/codec/id-bytes';
-import { Backlog } from './backlog';
 import type { DatagramHandlers } from './datagram-socket';
 import { Discovery } from './discovery';
 import { type GossipSockets, openGossipSockets } from './gossip-sockets';
@@ -19,6 +18,7 @@ import { everywhere } from './reach';
 import { ReplayGuard } from './replay-guard';
 import { ReplayMarks } from './replay-marks';
 import { isLoopback, isWildcard, type SocketAddress, socketAddressText } from './socket-address';
+import { StandingQueue } from './standing-queue';
 import { STREAM_LIMITS } from './stream-limits';
 import { TransportCounters } from './transport-counters';
 import { TunnelStreams } from './tunnel-streams';
@@ -131,10 +131,10 @@ function datagramHandlers(
   counters: TransportCounters,
   { clock, log }: TransportOptions,
 ): DatagramHandlers {
-  const backlog = new Backlog(clock);
+  const queue = new StandingQueue(clock);
   return {
     message(bytes, from) {
-      if (backlog.isOverdue()) counters.drop('overdue');
+      if (queue.isOverdue()) counters.drop('overdue');
       else transport.datagram(bytes, from);
     },
     failed(reason) {

@@ -9,7 +9,7 @@ const STANDING_MS_MAX = 1_000;
  * Whether a socket's queue stands, as CoDel asks it (RFC 8289). A member that is short of processor and works
  * through it in order answers every probe too late, is accused, and is then probed by all: it would never catch up.
  */
-export class Backlog {
+export class StandingQueue {
   readonly #clock: Clock;
   #inTurn = 0;
   /** Since when the socket was not read to its end. */
