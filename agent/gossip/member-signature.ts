@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isSignedBy, type Signer } from '@/common/node/ed25519';
 import { type TranscriptContext, transcript } from '@/common/protocol/transcript';
+import { Recent } from '@/common/recent';
 import { ByteReader } from './codec/byte-reader';
 import { type Claim, claimBytes, encodeProof, readKeyProof, signedBytes } from './codec/news-codec';
 import { unlessMalformed } from './codec/packet-codec';
@@ -21,8 +22,8 @@ export interface SigningKey {
 /** What members sign as texts; one of a kind passes for no other. */
 type TextContext = Extract<TranscriptContext, 'opsbro gossip-letter v1' | 'opsbro kv-entry v1'>;
 
-/** Verifications that are remembered, a check each: about 100 bytes. */
-const REMEMBERED_MAX = 8_192;
+/** Verifications that are remembered, about 100 bytes each. What comes again does so within seconds. */
+const REMEMBERED_MAX = 512;
 
 /**
  * This member's key, and the judge of what others have signed. A signature costs a tenth of a
@@ -32,8 +33,8 @@ const REMEMBERED_MAX = 8_192;
 export class MemberSignatures {
   #key: SigningKey;
   readonly #masterKey: () => Uint8Array | undefined;
-  /** Hashes of what was found right, oldest first. */
-  readonly #right = new Set<string>();
+  /** Hashes of what was found right. */
+  readonly #right = new Recent<string, true>(REMEMBERED_MAX);
 
   /** @param masterKey raw Ed25519 of whoever may say of others that they left; none for nobody */
   constructor(key: SigningKey, masterKey: () => Uint8Array | undefined = () => undefined) {
@@ -91,14 +92,7 @@ export class MemberSignatures {
   }
 
   #once(hash: string, isRight: () => boolean): boolean {
-    if (this.#right.has(hash)) return true;
-    if (!isRight()) return false;
-    this.#right.add(hash);
-    for (const oldest of this.#right) {
-      if (this.#right.size <= REMEMBERED_MAX) break;
-      this.#right.delete(oldest);
-    }
-    return true;
+    return this.#right.get(hash) ?? (isRight() && this.#right.put(hash, true));
   }
 }
 
