@@ -42,6 +42,12 @@ import { version } from './version';
 const STOP_MS_MAX = 5_000;
 
 /**
+ * Node's pools of 8 KiB fill so slowly that they grow old, and wait for a full collection: a megabyte in
+ * a storm of gossip, which malloc does not give back.
+ */
+const POOL_BYTES = 1_024;
+
+/**
  * Runs the agent of this machine until it is told to stop, by a signal or through its socket.
  * @param settings the same as the configuration, for whoever asks where it comes from
  * @throws {AppError} CONFLICT when another agent uses the data directory; INVALID when it cannot be used
@@ -139,8 +145,9 @@ async function live(
   await Promise.race([agent.stop(why).then(() => store?.stop()), timePassed(STOP_MS_MAX)]);
 }
 
-/** Without `--expose-gc` of `v8-flags.json` it does nothing. */
+/** Without `--expose-gc` of `v8-flags.json` it collects nothing. */
 function startTrimming(): Cancel {
+  Buffer.poolSize = POOL_BYTES;
   return trimHeap({
     clock: systemClock,
     heapBytes: () => getHeapStatistics().total_heap_size,
