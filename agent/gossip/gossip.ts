@@ -168,21 +168,16 @@ export class Gossip implements Membership {
   }
 
   ping(id: string, done: (answer: Pinged) => void): void {
+    const { clock } = this.#deps;
     const { own, prober, roster } = this.#parts;
     const member = roster.get(id);
-    const startMs = this.#deps.clock.nowMs();
-    const isProbed =
-      member !== undefined &&
-      prober.probeAlso(member, (outcome) => {
-        done(pingedOf(outcome, this.#deps.clock.nowMs() - startMs));
-      });
-    if (isProbed) return;
+    const startMs = clock.nowMs();
     if (id === own.card.id) done({ is: 'alive', roundTripMs: 0 });
     else if (member === undefined) done({ is: 'silent', reason: 'no such member is known' });
     else if (roster.isStranger(member)) {
-      const reason = `it is of the zone ${member.news.card.zone}, whose members probe it`;
-      done({ is: 'silent', reason });
-    } else done({ is: 'silent', reason: 'a probe of it is under way: ask again' });
+      const reason = `so say the members of its zone ${member.news.card.zone}, who probe it`;
+      done({ is: 'unasked', reason });
+    } else prober.ask(member, (outcome) => done(pingedOf(outcome, clock.nowMs() - startMs)));
   }
 
   tell(type: string, payload: string): ClusterEvent {
@@ -218,7 +213,8 @@ export class Gossip implements Membership {
   }
 }
 
-function pingedOf(outcome: ProbeOutcome, elapsedMs: number): Pinged {
+function pingedOf(outcome: ProbeOutcome | undefined, elapsedMs: number): Pinged {
+  if (outcome === undefined) return { is: 'unasked', reason: 'so it was last heard of' };
   if (outcome.is === 'answered') {
     return { is: 'alive', roundTripMs: outcome.roundTripMs ?? elapsedMs };
   }

@@ -36,4 +36,6 @@ export type Joined =
 
 export type Pinged =
   | { readonly is: 'alive'; readonly roundTripMs: number }
-  | { readonly is: 'silent'; readonly reason: string };
+  | { readonly is: 'silent'; readonly reason: string }
+  /** No probe came to an end: what the list says of it counts. */
+  | { readonly is: 'unasked'; readonly reason: string };

@@ -26,6 +26,9 @@ interface ProberParts {
   readonly onRevenant: (member: Member) => void;
 }
 
+/** Told the outcome of a probe; nothing where it was ended before. */
+type Asker = (outcome?: ProbeOutcome) => void;
+
 /** Probes one member each interval, and answers those who probe for others. */
 export class Prober {
   readonly #deps: GossipDeps;
@@ -33,6 +36,7 @@ export class Prober {
   readonly #awaited: Awaited;
   readonly #probeDeps: ProbeDeps;
   readonly #probes = new Map<Member, Probe>();
+  readonly #askers = new Map<Member, Asker[]>();
   readonly #favours = new Set<number>();
   #usual: RoundTrip | null = null;
   #returned: Member | undefined;
@@ -54,8 +58,7 @@ export class Prober {
 
   stop(): void {
     this.#cancel();
-    for (const probe of this.#probes.values()) probe.end();
-    this.#probes.clear();
+    for (const member of this.#probes.keys()) this.end(member);
     this.#awaited.clear();
   }
 
@@ -70,6 +73,12 @@ export class Prober {
     return true;
   }
 
+  /** For a person, whom nothing but the outcome concerns: of the probe that is under way, or of a new one. */
+  ask(member: Member, done: Asker): void {
+    this.#askers.set(member, [...(this.#askers.get(member) ?? []), done]);
+    if (!this.#probes.has(member)) this.#probe(member, () => {});
+  }
+
   /**
    * One that was dead is back by its card, which anybody may have kept. It is probed with the next
    * interval; of many who return together, as after a cut, the last.
@@ -81,7 +90,7 @@ export class Prober {
   /** Whatever probe of it is under way has no outcome. */
   end(member: Member): void {
     this.#probes.get(member)?.end();
-    this.#probes.delete(member);
+    this.#ended(member);
   }
 
   /** A ping to whoever is held for dead, with the reasons: if it lives, it proves itself. */
@@ -169,7 +178,7 @@ export class Prober {
     const deps = this.#probeDeps;
     const buddy = this.#buddyNews(member);
     const finish = (outcome: ProbeOutcome): void => {
-      this.#probes.delete(member);
+      this.#ended(member, outcome);
       if (outcome.is === 'failed') counters.probesFailed += 1;
       else this.#heard(member, outcome.roundTripMs);
       done(outcome);
@@ -178,6 +187,13 @@ export class Prober {
     const probe = new Probe({ member, timeoutMs, buddy, deps, done: finish });
     this.#probes.set(member, probe);
     probe.begin();
+  }
+
+  #ended(member: Member, outcome?: ProbeOutcome): void {
+    const askers = this.#askers.get(member) ?? [];
+    this.#probes.delete(member);
+    this.#askers.delete(member);
+    for (const tell of askers) tell(outcome);
   }
 
   #heard(member: Member, roundTripMs: number | null): void {

@@ -88,9 +88,10 @@ export interface PingAnswer {
   readonly name: string;
   /** As it is believed to be after the ping. */
   readonly state: MemberState;
-  readonly answered: boolean;
+  /** `null` where no probe could tell, as of a member of another zone. */
+  readonly answered: boolean | null;
   readonly roundTripMs: number | null;
-  /** Why it did not answer; else empty. */
+  /** Why it did not answer, or whose word the state is; else empty. */
   readonly reason: string;
 }
 

@@ -121,7 +121,9 @@ function expel(gossip: Gossip, zone: string, { card }: MemberView, farewell: Far
 
 function pingAnswer({ card, state, roundTripMs }: MemberView, answer: Pinged): PingAnswer {
   const { id, name } = card;
-  return answer.is === 'alive'
-    ? { id, name, state, answered: true, roundTripMs: answer.roundTripMs, reason: '' }
-    : { id, name, state, answered: false, roundTripMs, reason: answer.reason };
+  if (answer.is === 'alive') {
+    return { id, name, state, answered: true, roundTripMs: answer.roundTripMs, reason: '' };
+  }
+  const answered = answer.is === 'silent' ? false : null;
+  return { id, name, state, answered, roundTripMs, reason: answer.reason };
 }

@@ -75,11 +75,12 @@ async function cutOff(victim: RiggedMember, others: RiggedMember[], forgery: For
   }
 }
 
-/** The outcome of a probe of its own, for which one that is under way leaves no room. */
-function probe(by: RiggedMember, of: RiggedMember) {
+/** The outcome of a probe that began after now, and that no news of the member has cut short. */
+async function probe(by: RiggedMember, of: RiggedMember) {
+  await by.api.pingMember(of.nodeId);
   return vi.waitUntil(async () => {
     const answer = await by.api.pingMember(of.nodeId);
-    return !answer.reason.includes('under way') && answer;
+    return answer.answered !== null && answer;
   }, WITHIN);
 }
 

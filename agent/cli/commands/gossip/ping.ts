@@ -7,7 +7,7 @@ import { negativeResult } from '../../negative-result';
 
 export default defineCommand({
   path: 'gossip ping',
-  summary: 'Probe a member now; exit code 2 when it does not answer.',
+  summary: 'Probe a member now; exit code 2 when it is not alive.',
   options: { json: jsonOption },
   arguments: { node: z.string().describe('Its id, name or host name.') },
   async run({ options, arguments: { node }, agent, out }) {
@@ -22,7 +22,7 @@ export default defineCommand({
       } else {
         out.line(`${name} is ${memberStateText(state, out)}: ${reason}`);
       }
-      return answered ? 0 : 2;
+      return (answered ?? state === 'alive') ? 0 : 2;
     });
   },
 });
