@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Cancel } from '@/common/clock';
 import { zoneName } from '@/common/domain/member';
-import { messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/errors';
 import type { Log } from '@/common/log';
 import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import { zoneKeyName } from '@/common/node/zone-key-id';
@@ -108,7 +108,7 @@ export class ZoneBook implements ZoneFollower {
     if (changed.length === 0 && JSON.stringify(known) === JSON.stringify(this.#known)) return;
     const { dataDirectory, log, onChange } = this.#options;
     mkdirSync(join(dataDirectory, 'gossip'), { recursive: true, mode: 0o700 });
-    writeFileAtomic(this.#path(), `${JSON.stringify(known, null, 2)}\n`);
+    writeFileAtomic(pathIn(dataDirectory), `${JSON.stringify(known, null, 2)}\n`);
     for (const zone of gone) unlinkIfThere(keyFilePath(dataDirectory, zone));
     this.#known = known;
     log.info('zones told by the server', { zone: known.zone, keys: keyZones });
@@ -127,21 +127,28 @@ export class ZoneBook implements ZoneFollower {
 
   #read(): KnownZones | undefined {
     try {
-      return written.parse(JSON.parse(readFileSync(this.#path(), 'utf8')));
+      return readKnownZones(this.#options.dataDirectory);
     } catch (error) {
-      if (hasErrno(error, 'ENOENT', 'ENOTDIR')) return undefined;
-      const path = this.#path();
       this.#options.log.warn('what the server told of zones cannot be read, it tells it again', {
-        path,
         reason: messageOf(error),
       });
       return undefined;
     }
   }
+}
 
-  #path(): string {
-    return join(this.#options.dataDirectory, 'gossip', 'zones.json');
+/** What a server told last; nothing where none has. @throws for a file that cannot be read */
+export function readKnownZones(dataDirectory: string): KnownZones | undefined {
+  try {
+    return written.parse(JSON.parse(readFileSync(pathIn(dataDirectory), 'utf8')));
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT', 'ENOTDIR')) return undefined;
+    throw new AppError('INVALID', `${pathIn(dataDirectory)} cannot be read: ${messageOf(error)}`);
   }
+}
+
+function pathIn(dataDirectory: string): string {
+  return join(dataDirectory, 'gossip', 'zones.json');
 }
 
 function linesOf(keys: readonly { readonly bytes: Uint8Array; readonly state: string }[]): string {

@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLocalClient } from '@/agent/local-api/local-client';
@@ -10,6 +11,8 @@ let built: BuiltAgent;
 beforeAll(async () => {
   built = new BuiltAgent().build();
   built.collector('fine', `return { kind: 'data', data: { value: 1 } };`);
+  built.check('full', 'summary: Full\nif_group: shop\ncritical_if: "True"\ninterval: 1s');
+  built.definition('roles', 'shop', 'summary: The shop\ngroup: shop\nhealthy_if: "True"');
   await start('watcher');
 });
 afterAll(() => built.end());
@@ -31,8 +34,9 @@ async function stateOf(name: string) {
   return (await client('watcher').members()).find(({ card }) => card.name === name)?.state;
 }
 
-async function startWatched(name: string) {
-  const child = await start(name, '--gossip-seeds', (await client('watcher').cluster()).address);
+async function startWatched(name: string, ...words: string[]) {
+  const { address } = await client('watcher').cluster();
+  const child = await start(name, '--gossip-seeds', address, ...words);
   await expect.poll(() => stateOf(name)).toBe('alive');
   return child;
 }
@@ -49,7 +53,67 @@ test('a stop is no leave: by "agent stop" as by SIGTERM an agent is dead to the 
   }
 });
 
+test('others hear of its roles, and of how its checks stand', async () => {
+  await startWatched('seller', '--groups', 'shop');
+  await expect
+    .poll(async () => (await client('watcher').member('seller')).card)
+    .toMatchObject({ roles: ['test.shop'], checks: { critical: 1, ok: 0 } });
+});
+
+describe('keys without a server', () => {
+  const on = (name: string, ...words: string[]) => built.run([...words, '--data', data(name)]);
+  const step = async (name: string, ...words: string[]) =>
+    expect(await on(name, 'zone', 'key', ...words)).toMatchObject({ code: 0, stderr: '' });
+  const newKey = async (name: string) => {
+    writeFileSync(data(name), (await built.run(['keygen'])).stdout, { mode: 0o600 });
+    return data(name);
+  };
+
+  test('accept, use and retire change the key while all gossip on, and shut out who has the old one', async () => {
+    const [former, next] = await Promise.all([newKey('former.key'), newKey('next.key')]);
+    const names = ['east', 'west', 'late'];
+    for (const name of names) await step(name, 'import', '--key-file', former);
+    await Promise.all(names.map((name) => start(name)));
+    const { address } = await client('east').cluster();
+    expect(await client('west').joinMembers(address)).toMatchObject({ joined: true });
+    for (const words of [['accept', '--key-file', next], ['use'], ['retire']]) {
+      for (const name of ['east', 'west']) {
+        await step(name, ...words);
+        await expect
+          .poll(() => client('east').pingMember('west'))
+          .toMatchObject({ answered: true });
+      }
+    }
+    expect(await client('late').joinMembers(address)).toMatchObject({ joined: false });
+    await step('late', 'import', '--key-file', next, '--erase');
+    expect(await client('late').joinMembers(address)).toMatchObject({ joined: true });
+  });
+
+  test('zones and their keys are listed without an agent too', async () => {
+    await step('off', 'generate', '--zone', 'paris');
+    const file = join(data('off'), 'zones', 'default.yaml');
+    mkdirSync(join(file, '..'));
+    writeFileSync(file, 'name: default\nsub-zones: [paris]\n');
+    const { code, stdout } = await on('off', 'zone', 'list');
+    expect(code).toBe(0);
+    expect(stdout).toMatch(/^default +ours +○ none *\n {2}paris +below ours +● has key *$/m);
+    expect(stdout).toContain('No agent runs');
+    writeFileSync(file, 'name: Big Paris\n');
+    expect(await on('off', 'zone', 'list')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(`${file}: expected the name of a zone`),
+    });
+  });
+});
+
 describe("the original's paths", () => {
+  test('/agent/join makes it a member', async () => {
+    await start('joiner');
+    const { address } = await client('watcher').cluster();
+    expect((await built.callAt(data('joiner'), 'GET', `/agent/join/${address}`)).body).toBe(true);
+    await expect.poll(() => stateOf('joiner')).toBe('alive');
+  });
+
   test('/agent/leave with its own id has it left for the others, and its agent runs on', async () => {
     await startWatched('leaver');
     const { id } = await client('leaver').cluster();

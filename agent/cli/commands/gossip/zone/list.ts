@@ -2,6 +2,8 @@ import type { ZoneView } from '../../../../local-api/cluster-api';
 import { defineCommand } from '../../../define-command';
 import { jsonOption } from '../../../json-option';
 import { negativeResult } from '../../../negative-result';
+import { runningAgent } from '../../../running-agent';
+import { zonesOnDisk } from '../../../zones-on-disk';
 
 const RELATIONS: Record<ZoneView['relation'], string> = {
   own: 'ours',
@@ -15,10 +17,11 @@ export default defineCommand({
   summary: 'List the zones that this agent knows, and whether it has their keys.',
   options: { json: jsonOption },
   arguments: {},
-  async run({ options, agent, out }) {
-    const client = await agent();
+  async run(given) {
+    const { options, out } = given;
+    const client = await runningAgent(given);
     return negativeResult(out, async () => {
-      const zones = await client.zones();
+      const zones = (await client?.zones()) ?? zonesOnDisk(given);
       if (options.json) {
         out.json(zones);
         return 0;
@@ -34,9 +37,10 @@ export default defineCommand({
           `${'  '.repeat(depth)}${zone.relation === 'own' ? out.paint('bold', zone.name) : zone.name}`,
           RELATIONS[zone.relation],
           zone.hasKey ? out.paint('green', '● has key') : out.paint('dim', '○ none'),
-          String(zone.members),
+          client === undefined ? '' : String(zone.members),
         ]),
       });
+      if (client === undefined) out.line('No agent runs; these are the zones of its files.');
       return 0;
     });
   },
