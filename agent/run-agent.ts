@@ -57,6 +57,7 @@ export async function runAgent(
   settings: readonly SettingInForce[],
   console: LogConsole,
 ): Promise<void> {
+  Buffer.poolSize = POOL_BYTES;
   const path = socketPath(config.dataDirectory);
   const output = openLog(config, console);
   const { log } = output;
@@ -145,9 +146,8 @@ async function live(
   await Promise.race([agent.stop(why).then(() => store?.stop()), timePassed(STOP_MS_MAX)]);
 }
 
-/** Without `--expose-gc` of `v8-flags.json` it collects nothing. */
+/** Without `--expose-gc` of `v8-flags.json` it does nothing. */
 function startTrimming(): Cancel {
-  Buffer.poolSize = POOL_BYTES;
   return trimHeap({
     clock: systemClock,
     heapBytes: () => getHeapStatistics().total_heap_size,
