@@ -23,12 +23,14 @@ interface SeriesRow {
   readonly unit: Unit;
 }
 
-/** Series of one node that had samples since a day, by the metrics that were asked for. */
+/** Series of one node. */
 interface HeldNode extends NodeName {
   /** Of the node's series when they were read. */
   readonly version: number;
   readonly readAtMs: number;
-  readonly byMetric: Map<string, LabelledSeries[]>;
+  askedAtMs: number;
+  /** By `keyOf` what was asked for. */
+  readonly series: Map<string, LabelledSeries[]>;
 }
 
 export interface HeldSeriesDeps {
@@ -43,7 +45,7 @@ export interface HeldSeriesDeps {
  */
 export class HeldSeries {
   readonly #deps: HeldSeriesDeps;
-  /** By id and day. */
+  /** By id. */
   readonly #nodes = new Map<string, HeldNode>();
 
   constructor(deps: HeldSeriesDeps) {
@@ -56,42 +58,43 @@ export class HeldSeries {
     nodes: readonly NodeName[],
     liveDay: number,
   ): Promise<LabelledSeries[]> {
+    const nowMs = this.#deps.clock.nowMs();
     const isHeld = metrics.length <= METRICS_HELD_AT_ONCE;
     const wanted = nodes.map((node) =>
-      isHeld ? this.#nodeOf(node, liveDay) : this.#newNode(node),
+      isHeld ? this.#nodeOf(node, nowMs) : this.#newNode(node, nowMs),
     );
-    const unread = wanted.filter(({ byMetric }) => metrics.some((metric) => !byMetric.has(metric)));
+    const keys = metrics.map((metric) => keyOf(metric, liveDay));
+    const unread = wanted.filter(({ series }) => keys.some((key) => !series.has(key)));
     if (unread.length > 0) {
       await this.#read(metrics, unread, liveDay);
       this.#letGo();
     }
     const found: LabelledSeries[] = [];
-    for (const { byMetric } of wanted) {
-      for (const metric of metrics) {
-        for (const series of byMetric.get(metric) ?? []) found.push(series);
-      }
+    for (const { series } of wanted) {
+      for (const key of keys) for (const one of series.get(key) ?? []) found.push(one);
     }
     return found;
   }
 
-  #newNode({ id, name }: NodeName): HeldNode {
-    const { clock, store } = this.#deps;
-    const version = store.seriesVersion(id);
-    return { id, name, version, readAtMs: clock.nowMs(), byMetric: new Map() };
+  #newNode({ id, name }: NodeName, nowMs: number): HeldNode {
+    const version = this.#deps.store.seriesVersion(id);
+    return { id, name, version, readAtMs: nowMs, askedAtMs: nowMs, series: new Map() };
   }
 
-  /** As the one asked for last; what is held of another time, or another name, is let go. */
-  #nodeOf(node: NodeName, liveDay: number): HeldNode {
-    const key = `${node.id}/${liveDay}`;
-    const before = this.#nodes.get(key);
+  /** What is held of another time, or another name, is let go. */
+  #nodeOf(node: NodeName, nowMs: number): HeldNode {
+    const held = this.#nodes.get(node.id);
     const isGood =
-      before?.name === node.name &&
-      before.version === this.#deps.store.seriesVersion(node.id) &&
-      this.#deps.clock.nowMs() - before.readAtMs < LIVE_KEPT_MS;
-    const held = isGood ? before : this.#newNode(node);
-    this.#nodes.delete(key);
-    this.#nodes.set(key, held);
-    return held;
+      held?.name === node.name &&
+      held.version === this.#deps.store.seriesVersion(node.id) &&
+      nowMs - held.readAtMs < LIVE_KEPT_MS;
+    if (isGood) {
+      held.askedAtMs = nowMs;
+      return held;
+    }
+    const fresh = this.#newNode(node, nowMs);
+    this.#nodes.set(node.id, fresh);
+    return fresh;
   }
 
   async #read(
@@ -105,10 +108,11 @@ export class HeldSeries {
       [metrics, nodes.map(({ id }) => id), liveDay],
     );
     const nodeOf = new Map(nodes.map((node) => [node.id, node]));
-    for (const { byMetric } of nodes) for (const metric of metrics) byMetric.set(metric, []);
+    const keys = metrics.map((metric) => keyOf(metric, liveDay));
+    for (const { series } of nodes) for (const key of keys) series.set(key, []);
     for (const { id, nodeId, metric, labels, kind, unit } of rows) {
       const node = nodeOf.get(nodeId);
-      node?.byMetric.get(metric)?.push({
+      node?.series.get(keyOf(metric, liveDay))?.push({
         id,
         isCounter: kind === 'counter',
         unit,
@@ -118,14 +122,22 @@ export class HeldSeries {
   }
 
   #letGo(): void {
-    const sizes = [...this.#nodes.values()].map(({ byMetric }) =>
-      [...byMetric.values()].reduce((sum, series) => sum + series.length, 1),
-    );
-    let count = sizes.reduce((sum, size) => sum + size, 0);
-    for (const [place, key] of [...this.#nodes.keys()].entries()) {
+    const nodes = [...this.#nodes.values()];
+    let count = nodes.reduce((sum, node) => sum + sizeOf(node), 0);
+    if (count <= HELD_MAX) return;
+    for (const node of nodes.sort((a, b) => a.askedAtMs - b.askedAtMs)) {
+      this.#nodes.delete(node.id);
+      count -= sizeOf(node);
       if (count <= HELD_MAX) return;
-      count -= sizes[place] ?? 0;
-      this.#nodes.delete(key);
     }
   }
+}
+
+/** Names the series of a metric that had samples since a day. */
+function keyOf(metric: string, liveDay: number): string {
+  return `${liveDay} ${metric}`;
+}
+
+function sizeOf({ series }: HeldNode): number {
+  return [...series.values()].reduce((sum, { length }) => sum + length, 1);
 }

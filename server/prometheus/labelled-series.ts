@@ -66,7 +66,9 @@ export class SeriesByLabels implements SeriesIndex {
     const known = await this.#names(liveDay);
     const metrics = known.filter(({ labels }) => isMetric(labels)).map(({ metric }) => metric);
     if (metrics.length === 0) return [];
-    const nodes = (await this.#nodeNames()).filter(({ name }) => isNode({ node: name }));
+    const isOfAll = matchers.every(({ label }) => label !== 'node');
+    const all = await this.#nodeNames();
+    const nodes = isOfAll ? all : all.filter(({ name }) => isNode({ node: name }));
     const found = (await this.#held.find(metrics, nodes, liveDay)).filter(({ labels }) =>
       tests.every((matches) => matches(labels)),
     );
