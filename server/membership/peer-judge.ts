@@ -1,13 +1,14 @@
 import type { Cancel, Clock } from '@/common/clock';
 import { REPORT_INTERVAL_MS, STALE_AFTER_MS } from '@/common/domain/node';
 import { peersHold } from '@/common/domain/peer-verdict';
-import { AppError, messageOf } from '@/common/errors';
+import { messageOf } from '@/common/errors';
 import type { Log } from '@/common/log';
 import type { Database } from '../db/database';
 import type { Claim } from '../jobs/claims';
 import type { Bus } from '../live/bus';
 import type { QuestionService } from '../questions/question-service';
 import type { Doubted, Noted, Opinion, OpinionStore } from './opinion-store';
+import { Presences } from './presences';
 
 export interface PeerJudgeDeps {
   readonly database: Database;
@@ -28,8 +29,6 @@ const GATHER_MS = 250;
 const DOUBT_MS = 15_000;
 /** A report that is due by now has not come. */
 const OVERDUE_MS = REPORT_INTERVAL_MS + 2_000;
-const PRESENCE_MS = 2_000;
-const ASKED_AT_ONCE = 128;
 
 /**
  * Keeps in each node's row what its peers hold of it. Before it takes their word that a node is gone
@@ -37,6 +36,7 @@ const ASKED_AT_ONCE = 128;
  */
 export class PeerJudge {
   readonly #deps: PeerJudgeDeps;
+  readonly #presences: Presences;
   readonly #stop = new AbortController();
   #looking: Promise<void> = Promise.resolve();
   #cancel: Cancel | undefined;
@@ -46,15 +46,13 @@ export class PeerJudge {
 
   constructor(deps: PeerJudgeDeps) {
     this.#deps = deps;
+    this.#presences = new Presences({ ...deps, onAnswer: () => this.#told() });
   }
 
   start(): void {
     const told = this.#deps.bus.follow('members', this.#stop.signal);
     void (async () => {
-      for await (const _ of told) {
-        this.#isTold = true;
-        this.#arm(GATHER_MS);
-      }
+      for await (const _ of told) this.#told();
     })();
     this.#arm(ROUND_MS);
   }
@@ -63,11 +61,18 @@ export class PeerJudge {
     this.#stop.abort();
     this.#cancel?.();
     await this.#looking;
+    await this.#presences.stop();
   }
 
-  /** Resolves when what is being looked at just now is written. */
-  idle(): Promise<void> {
-    return this.#looking;
+  /** Resolves when what is being looked at just now is written, and who is being asked has had its time. */
+  async idle(): Promise<void> {
+    await this.#looking;
+    await this.#presences.idle();
+  }
+
+  #told(): void {
+    this.#isTold = true;
+    this.#arm(GATHER_MS);
   }
 
   #arm(delayMs: number): void {
@@ -97,15 +102,12 @@ export class PeerJudge {
     const doubted = await opinions.doubted(new Date(nowMs - DOUBT_MS), staleBefore);
     const ids = doubted.map(({ id }) => id);
     const bySubject = gathered(await opinions.opinions(ids, staleBefore));
-    const changes: Change[] = [];
-    for (const some of chunks(doubted)) {
-      const found = some.map((node) => this.#judge(node, bySubject.get(node.id) ?? [], nowMs));
-      changes.push(...(await Promise.all(found)).filter(isChange));
-    }
-    await this.#note(changes);
+    this.#presences.forgetOld();
+    const found = doubted.map((node) => this.#judge(node, bySubject.get(node.id) ?? [], nowMs));
+    await this.#note(found.filter(isChange));
   }
 
-  async #judge(node: Doubted, opinions: readonly Opinion[], nowMs: number): Promise<Change> {
+  #judge(node: Doubted, opinions: readonly Opinion[], nowMs: number): Change {
     // Whoever moves says goodbye in its former zone, and has not left for that.
     const isOfMove = ({ state, zone }: Opinion) =>
       state === 'left' && node.zone !== '' && zone !== node.zone;
@@ -114,8 +116,9 @@ export class PeerJudge {
         .filter((one) => !isOfMove(one))
         .map(({ state, zone }) => ({ state, isOfZone: zone === node.zone })),
     );
-    if (held === 'dead' || held === 'left')
-      return { node, ...(await this.#gone(node, held, nowMs)) };
+    if (held === 'dead' || held === 'left') return { node, ...this.#gone(node, held, nowMs) };
+    const mayAnswer = nowMs - node.lastReportMs <= STALE_AFTER_MS;
+    if (held === 'suspect' && mayAnswer) this.#presences.askAhead(node);
     // A suspicion is refuted or ends in a verdict within seconds: until then their last word stands.
     const isReached = held === 'alive' || (held === 'suspect' && node.state === 'alive');
     if (isReached && nowMs - node.lastReportMs >= DOUBT_MS)
@@ -125,23 +128,13 @@ export class PeerJudge {
     return { node, ...(held === undefined && isConfirmed(node) ? noted(node) : NOTHING) };
   }
 
-  async #gone(node: Doubted, held: 'dead' | 'left', nowMs: number): Promise<Noted> {
+  #gone(node: Doubted, held: 'dead' | 'left', nowMs: number): Noted {
     const silentMs = nowMs - node.lastReportMs;
     const isKnown = node.state === held && (isConfirmed(node) || silentMs < OVERDUE_MS);
     if (isKnown) return noted(node);
-    const isHere = silentMs <= STALE_AFTER_MS && (await this.#answers(node.id));
+    const isHere = silentMs <= STALE_AFTER_MS && this.#presences.take(node);
+    if (isHere === undefined) return noted(node);
     return isHere ? unconfirmed(held) : confirmed(held, this.#deps.clock.wallMs(), node);
-  }
-
-  /** Whatever it says, it is there. */
-  async #answers(nodeId: string): Promise<boolean> {
-    try {
-      await this.#deps.questions.ask(nodeId, { ask: 'presence' }, { timeoutMs: PRESENCE_MS });
-      return true;
-    } catch (error) {
-      if (!AppError.is(error)) throw error;
-      return error.code !== 'UNREACHABLE' && error.code !== 'NOT_FOUND';
-    }
   }
 
   async #note(changes: readonly Change[]): Promise<void> {
@@ -200,11 +193,4 @@ function gathered(opinions: readonly Opinion[]): ReadonlyMap<string, readonly Op
     else others.push(one);
   }
   return bySubject;
-}
-
-function chunks(nodes: readonly Doubted[]): (readonly Doubted[])[] {
-  const count = Math.ceil(nodes.length / ASKED_AT_ONCE);
-  return Array.from({ length: count }, (_, index) =>
-    nodes.slice(index * ASKED_AT_ONCE, (index + 1) * ASKED_AT_ONCE),
-  );
 }

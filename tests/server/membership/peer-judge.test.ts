@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import type { GoneMember } from '@/common/domain/membership-told';
 import { nodeState } from '@/common/domain/node';
 import { HELD } from '@/server/jobs/claims';
 import { createBus } from '@/server/live/bus';
@@ -64,7 +65,35 @@ async function isLookedAt(): Promise<void> {
   await passes(300);
 }
 
+/** Nodes that reported moments ago, and two more to tell of them. */
+function addWitnessed(...names: readonly string[]) {
+  const silentMs = Object.fromEntries(names.map((name) => [name, 3_000]));
+  return addMembers(database, { 'web-1': 1_000, 'web-2': 2_000, ...silentMs }, clock.wallMs());
+}
+
+/** And a look at it begins. */
+async function witnessesTell(...gone: readonly GoneMember[]): Promise<void> {
+  for (const witness of ['web-1', 'web-2']) await tells(database, witness, membershipOf(gone));
+  bus.publish({ kind: 'members', nodeId: idOf('web-1') });
+  await clock.advance(0);
+  await clock.advance(300);
+}
+
+/** In steps that leave the database its time. */
+async function looksUntil(isSo: () => Promise<boolean>): Promise<void> {
+  while (!(await isSo())) {
+    await sleep(20);
+    await clock.advance(10);
+  }
+}
+
+/** And the look after it, which takes the answers of those that were asked. */
 async function passes(durationMs: number): Promise<void> {
+  await looks(durationMs);
+  await looks(300);
+}
+
+async function looks(durationMs: number): Promise<void> {
   await clock.advance(durationMs);
   let isIdle = false;
   const idle = judge.idle().then(() => {
@@ -94,22 +123,49 @@ describe('a node that its peers hold for dead', () => {
   });
 
   test('does not wait for its turn because another one was being asked when it died', async () => {
-    const members = { 'web-1': 1_000, 'web-2': 2_000, db: 3_000, app: 3_000 };
-    await addMembers(database, members, clock.wallMs());
+    await addWitnessed('db', 'app');
     await listens('db', true);
-    const die = async (...names: readonly string[]) => {
-      const told = membershipOf(names.map((name) => goneOf(name)));
-      for (const witness of ['web-1', 'web-2']) await tells(database, witness, told);
-      bus.publish({ kind: 'members', nodeId: idOf('web-1') });
-      await clock.advance(0);
-    };
-    await die('db');
-    await clock.advance(300);
+    await witnessesTell(goneOf('db'));
     await vi.waitUntil(() => asked.length > 0);
-    await die('db', 'app');
+    await witnessesTell(goneOf('db'), goneOf('app'));
+    await looksUntil(async () => (await states()).app === 'down');
+    expect((await states()).db).toBe('live');
+    await isLookedAt();
+    expect((await states()).db).toBe('down');
+  });
+
+  test('has had its time to answer while it was suspected', async () => {
+    await addWitnessed('db');
+    await listens('db', true);
+    await witnessesTell(goneOf('db', 'suspect'));
     await passes(0);
-    await passes(300);
-    expect(await states()).toMatchObject({ db: 'down', app: 'down' });
+    expect([asked, (await states()).db]).toEqual([['db'], 'live']);
+    await witnessesTell(goneOf('db'));
+    await passes(0);
+    expect([asked, (await states()).db]).toEqual([['db'], 'down']);
+  });
+
+  test('is asked anew where it answered as a suspect', async () => {
+    await addWitnessed('db');
+    await listens('db');
+    await witnessesTell(goneOf('db', 'suspect'));
+    await passes(0);
+    listening.abort();
+    await witnessesTell(goneOf('db'));
+    await isLookedAt();
+    expect([asked, (await states()).db]).toEqual([['db'], 'down']);
+  });
+
+  test('is asked anew where it has reported since it was silent as a suspect', async () => {
+    await addWitnessed('db');
+    await witnessesTell(goneOf('db', 'suspect'));
+    await passes(0);
+    await listens('db');
+    const lastReportAt = new Date(clock.wallMs());
+    await database.prisma.node.update({ where: { id: idOf('db') }, data: { lastReportAt } });
+    await witnessesTell(goneOf('db'));
+    await isLookedAt();
+    expect([asked, (await states()).db]).toEqual([['db'], 'live']);
   });
 
   test('is up while it answers the server: only its peers do not reach it', async () => {
