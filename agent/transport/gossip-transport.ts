@@ -1,7 +1,12 @@
 import { isIP } from 'node:net';
 import type { Clock } from '@/common/clock';
 import { newsBytes } from '../gossip/codec/news-codec';
-import { decodePacket, encodePacket, PACKET_HEAD_BYTES_MAX } from '../gossip/codec/packet-codec';
+import {
+  decodePacket,
+  encodePacket,
+  isAck,
+  PACKET_HEAD_BYTES_MAX,
+} from '../gossip/codec/packet-codec';
 import {
   decodeAnswer,
   decodeRequest,
@@ -120,21 +125,25 @@ export class GossipTransport implements Transport {
     });
   }
 
-  /** What a socket received, whoever sent it. */
-  datagram(bytes: Buffer, from: SocketAddress): void {
+  /**
+   * What a socket received, whoever sent it.
+   * @param isOverdue only an ack counts: to drop that would be to accuse whoever sent it
+   */
+  datagram(bytes: Buffer, from: SocketAddress, isOverdue = false): void {
     const { counters } = this.#options;
     counters.packetsIn += 1;
     counters.bytesIn += bytes.length;
-    const cause = this.#receive(bytes, from);
+    const cause = this.#receive(bytes, from, isOverdue);
     if (cause !== undefined) counters.drop(cause);
   }
 
-  #receive(bytes: Buffer, from: SocketAddress): DropCause | undefined {
+  #receive(bytes: Buffer, from: SocketAddress, isOverdue: boolean): DropCause | undefined {
     if (bytes.length > DATAGRAM_BYTES_MAX) return 'too-large';
     const cause = this.#options.reach.againstDatagram(from);
     if (cause !== undefined) return cause;
     const opened = this.#open(bytes);
     if (typeof opened === 'string') return opened;
+    if (isOverdue && !isAck(opened.plaintext)) return 'overdue';
     if (this.#options.otherDatagram(opened, from)) return undefined;
     const packet = decodePacket(opened.plaintext);
     if (packet === undefined) return 'malformed';

@@ -133,10 +133,7 @@ function datagramHandlers(
 ): DatagramHandlers {
   const queue = new StandingQueue(clock);
   return {
-    message(bytes, from) {
-      if (queue.isOverdue()) counters.drop('overdue');
-      else transport.datagram(bytes, from);
-    },
+    message: (bytes, from) => transport.datagram(bytes, from, queue.isOverdue()),
     failed(reason) {
       counters.sendErrors += 1;
       log.debug('datagram not sent', { reason });

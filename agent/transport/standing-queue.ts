@@ -19,7 +19,7 @@ export class StandingQueue {
     this.#clock = clock;
   }
 
-  /** To be asked for each datagram that is read. @returns whether to drop it unopened, until none waits */
+  /** To be asked for each datagram that is read. @returns whether it has waited too long, until none waits */
   isOverdue(): boolean {
     if (this.#inTurn === 0 && this.#sinceMs === undefined) setImmediate(this.#endTurn);
     this.#inTurn += 1;

@@ -25,6 +25,11 @@ export function decodePacket(bytes: Uint8Array): Packet | undefined {
   return unlessMalformed(() => readPacket(new ByteReader(bytes)));
 }
 
+/** By its first byte alone, which costs nothing beside its news. */
+export function isAck(bytes: Uint8Array): boolean {
+  return unlessMalformed(() => new ByteReader(bytes).word(KINDS)) === 'ack';
+}
+
 function readPacket(from: ByteReader): Packet {
   const kind = from.word(KINDS);
   switch (kind) {

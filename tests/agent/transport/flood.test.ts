@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { afterEach, expect, test, vi } from 'vitest';
 import { encodePacket } from '@/agent/gossip/codec/packet-codec';
+import type { Packet } from '@/agent/gossip/message';
 import { KeySealing } from '@/agent/transport/key-sealing';
 import { ReplayGuard } from '@/agent/transport/replay-guard';
 import { FakeClock } from '../../support/fake-clock';
@@ -12,12 +13,13 @@ let rig: TransportRig;
 afterEach(() => rig.remove());
 
 /** @returns makes the next datagram of one member's run */
-function senderOf(digit: string): () => Buffer {
+function senderOf(digit: string): (packet?: Packet) => Buffer {
   const sealing = new KeySealing({
     ...{ keyring: ringOf('k'), seal: digit.repeat(16), epoch: { valueMs: 1 } },
     guard: new ReplayGuard(undefined),
   });
-  return () => sealing.sealDatagram(encodePacket({ kind: 'news', news: [] }), ZONE) ?? Buffer.of();
+  return (packet = { kind: 'news', news: [] }) =>
+    sealing.sealDatagram(encodePacket(packet), ZONE) ?? Buffer.of();
 }
 
 test('in a flood of forgeries members are heard, and a newcomer with the next second', async () => {
@@ -43,7 +45,7 @@ test('in a flood of forgeries members are heard, and a newcomer with the next se
 
 test.each([
   ['keeps up takes all of a burst', 1, 0],
-  ['has been behind for a second drops what waits', 50, 47],
+  ['has been behind for a second drops what waits but an ack', 50, 46],
 ])('a member that %s, and hears what comes next', async (_, eachMs, overdue) => {
   const clock = new FakeClock();
   let spentMs = 0;
@@ -55,10 +57,11 @@ test.each([
   const socket = createSocket('udp4');
   await new Promise<void>((resolve) => socket.connect(address.port, address.host, resolve));
   // A connected socket sends at once: all of them wait before the first is read.
-  for (let sent = 0; sent < 100; sent++) socket.send(next());
-  await vi.waitUntil(() => counters.packetsIn + rig.dropped.overdue === 100);
+  for (let sent = 0; sent < 99; sent++) socket.send(next());
+  socket.send(next({ kind: 'ack', sequence: 1, news: [] }));
+  await vi.waitUntil(() => counters.packetsIn === 100);
   socket.send(next());
-  await vi.waitUntil(() => counters.packetsIn === 101 - overdue);
+  await vi.waitUntil(() => counters.packetsIn === 101);
   socket.close();
   expect(rig.dropped.overdue).toBe(overdue);
 });
