@@ -143,7 +143,11 @@ export function readKnownZones(dataDirectory: string): KnownZones | undefined {
     return written.parse(JSON.parse(readFileSync(pathIn(dataDirectory), 'utf8')));
   } catch (error) {
     if (hasErrno(error, 'ENOENT', 'ENOTDIR')) return undefined;
-    throw new AppError('INVALID', `${pathIn(dataDirectory)} cannot be read: ${messageOf(error)}`);
+    const isDamaged = error instanceof SyntaxError || error instanceof z.ZodError;
+    const why = isDamaged
+      ? 'it is damaged. Remove it; the server tells the zones again.'
+      : messageOf(error);
+    throw new AppError('INVALID', `${pathIn(dataDirectory)} cannot be read: ${why}`);
   }
 }
 

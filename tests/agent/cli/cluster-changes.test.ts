@@ -103,6 +103,12 @@ describe('keys without a server', () => {
       code: 2,
       stderr: expect.stringContaining(`${file}: expected the name of a zone`),
     });
+    const told = join(data('off'), 'gossip', 'zones.json');
+    writeFileSync(told, '{"zone":3}');
+    expect(await on('off', 'zone', 'list')).toMatchObject({
+      code: 2,
+      stderr: `opsbro: ${told} cannot be read: it is damaged. Remove it; the server tells the zones again.\n`,
+    });
   });
 });
 
