@@ -81,10 +81,7 @@ async function witnessesTell(...gone: readonly GoneMember[]): Promise<void> {
 
 /** In steps that leave the database its time. */
 async function looksUntil(isSo: () => Promise<boolean>): Promise<void> {
-  while (!(await isSo())) {
-    await sleep(20);
-    await clock.advance(10);
-  }
+  await vi.waitUntil(() => clock.advance(10).then(isSo), { timeout: 20_000, interval: 20 });
 }
 
 /** And the look after it, which takes the answers of those that were asked. */
