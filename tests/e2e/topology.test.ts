@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openBrowser, overflowPx, seriousFaults } from './support/browser';
 import { makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
+import { personApi } from './support/person-api';
 import { tellCluster } from './support/told-cluster';
 import { phone, until, visit, wide } from './support/visitor';
 
@@ -92,6 +93,16 @@ test('the list of nodes says the same to whoever points at the status', async ()
     },
     (isTold) => isTold,
   );
+  expect(faults).toEqual([]);
+  await page.context().close();
+});
+
+test('the topology follows what changes while it is open', async () => {
+  const { page, faults } = await open('/nodes/topology?view=table');
+  await page.getByRole('link', { name: down.name }).first().waitFor(SOON);
+  const edit = { nodeId: down.id, displayName: 'renamed', groups: [], collectorIntervalsMs: {} };
+  await personApi(launched.url, session)('nodes.edit', edit);
+  await page.getByRole('link', { name: 'renamed' }).first().waitFor(SOON);
   expect(faults).toEqual([]);
   await page.context().close();
 });
