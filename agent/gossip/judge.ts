@@ -123,9 +123,9 @@ export class Judge {
   }
 
   #await(member: Member, suspicion: Suspicion): void {
-    const { clock, config } = this.#deps;
+    const { clock, config, transport } = this.#deps;
     const onLate = () => this.#parts.awareness.change(1);
-    const timer = { clock, graceMs: config.graceMs, onLate };
+    const timer = { clock, transport, graceMs: config.graceMs, onLate };
     suspicion.await((delayMs) =>
       patientTimer(timer, delayMs, () => this.#judge(member, suspicion)),
     );

@@ -18,7 +18,7 @@ export type ProbeOutcome =
       readonly helpers: readonly string[];
     };
 
-export interface ProbeDeps extends Pick<GossipDeps, 'clock' | 'config'> {
+export interface ProbeDeps extends Pick<GossipDeps, 'clock' | 'config' | 'transport'> {
   readonly random: Random;
   readonly mail: Mail;
   readonly roster: Roster;
@@ -162,9 +162,9 @@ export class Probe {
 
   /** One timer at a time: the next takes the place of the last. */
   #after(delayMs: number, callback: () => void): void {
-    const { awareness, clock, config } = this.#deps;
+    const { awareness, clock, config, transport } = this.#deps;
     const onLate = () => awareness.change(1);
-    const timer = { clock, graceMs: config.graceMs, onLate };
+    const timer = { clock, transport, graceMs: config.graceMs, onLate };
     this.#cancel();
     this.#cancel = patientTimer(timer, delayMs, callback);
   }

@@ -46,8 +46,8 @@ export class Prober {
     this.#deps = deps;
     this.#parts = parts;
     this.#awaited = new Awaited(deps.random);
-    const { clock, config, random } = deps;
-    this.#probeDeps = { clock, config, random, awaited: this.#awaited, ...parts };
+    const { clock, config, random, transport } = deps;
+    this.#probeDeps = { clock, config, random, transport, awaited: this.#awaited, ...parts };
   }
 
   /** After a random part of an interval, so that a zone does not beat in step. */

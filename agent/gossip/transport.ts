@@ -42,6 +42,9 @@ export interface Transport extends Way {
   /** Bytes of one piece of news on a packet; encoded once and remembered. */
   sizeOf(news: Packet['news'][number]): number;
 
+  /** Whether packets have arrived that it has not come to hand over yet. */
+  isBehind(): boolean;
+
   /** Where packets and questions go; called once, before the first of them. */
   listen(receiver: Receiver): void;
 }

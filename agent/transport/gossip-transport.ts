@@ -46,6 +46,8 @@ export interface GossipTransportOptions {
   readonly reach: Reach;
   readonly counters: TransportCounters;
   readonly limits: StreamLimits;
+  /** Of the socket. */
+  readonly queue: { readonly isStanding: boolean };
   /** Puts a datagram on its way; best effort. */
   readonly sendDatagram: (bytes: Uint8Array, to: SocketAddress) => void;
   /** Datagrams that are no packets of gossip; @returns whether it was one of theirs */
@@ -67,6 +69,10 @@ export class GossipTransport implements Transport {
 
   listen(receiver: Receiver): void {
     this.#receiver = receiver;
+  }
+
+  isBehind(): boolean {
+    return this.#options.queue.isStanding;
   }
 
   sizeOf(news: News): number {

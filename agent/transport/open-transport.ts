@@ -75,9 +75,11 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
   const speaksFrom = isWildcard(listen.host) ? undefined : listen.host;
   const reach = isSealed ? everywhere : new OwnMachine(clock);
   const wire = { clock, sealing, reach, counters, limits: STREAM_LIMITS, speaksFrom };
+  const queue = new StandingQueue(clock);
   const transport = new GossipTransport({
     ...wire,
     zone,
+    queue,
     sendDatagram: (bytes, to) => sockets?.datagrams.send(bytes, to),
     otherDatagram: (opened, from) => discovery.datagram(opened, from),
   });
@@ -101,7 +103,7 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
         isOutrun: (from, epochMs) => transport.isOutrun(from, epochMs),
         asked: (asked) => takers[asked.body.purpose].question(asked),
       },
-      datagrams: datagramHandlers(transport, counters, options),
+      datagrams: datagramHandlers(transport, queue, counters, options),
     });
   } catch (error) {
     marks?.close();
@@ -128,10 +130,10 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
 
 function datagramHandlers(
   transport: GossipTransport,
+  queue: StandingQueue,
   counters: TransportCounters,
-  { clock, log }: TransportOptions,
+  { log }: TransportOptions,
 ): DatagramHandlers {
-  const queue = new StandingQueue(clock);
   return {
     message: (bytes, from) => transport.datagram(bytes, from, queue.isOverdue()),
     failed(reason) {

@@ -19,6 +19,10 @@ export class StandingQueue {
     this.#clock = clock;
   }
 
+  get isStanding(): boolean {
+    return this.#sinceMs !== undefined;
+  }
+
   /** To be asked for each datagram that is read. @returns whether it has waited too long, until none waits */
   isOverdue(): boolean {
     if (this.#inTurn === 0 && this.#sinceMs === undefined) setImmediate(this.#endTurn);

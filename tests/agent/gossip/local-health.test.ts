@@ -55,3 +55,14 @@ test('a member that has to refute leaves out a probe', async () => {
   zone.inject(watched, { kind: 'news', news });
   expect(await probesIn(10)).toBe(9);
 });
+
+test.each([
+  ['accuses nobody whose answer it has not read yet', 2_000, false],
+  ['for ever judges all the same', 600_000, true],
+])('a member that is behind %s', async (_, behindMs, isAccusing) => {
+  const { zone, watched } = await zoneOfFive();
+  zone.streamsPass = () => false;
+  zone.behindMs.set(watched.address, behindMs);
+  await zone.clock.advance(20_000);
+  expect(watched.gossip.counters.probesFailed > 0).toBe(isAccusing);
+});

@@ -74,10 +74,12 @@ test('local health stays between 0 and its maximum, and scales by one more', () 
 });
 
 describe('patient timer', () => {
+  const transport = { isBehind: () => false };
+
   test('fires when it is due', async () => {
     const clock = new FakeClock();
     const fired: number[] = [];
-    patientTimer({ clock, graceMs: 1_000, onLate: () => fired.push(-1) }, 500, () => {
+    patientTimer({ clock, transport, graceMs: 1_000, onLate: () => fired.push(-1) }, 500, () => {
       fired.push(clock.nowMs());
     });
     await clock.advance(5_000);
@@ -87,7 +89,7 @@ describe('patient timer', () => {
   test('waits for what may have come meanwhile when it is late, and says so', async () => {
     const clock = new FakeClock();
     const fired: string[] = [];
-    const timer = { clock, graceMs: 1_000, onLate: () => fired.push('late') };
+    const timer = { clock, transport, graceMs: 1_000, onLate: () => fired.push('late') };
     patientTimer(timer, 500, () => fired.push(`at ${clock.nowMs()}`));
     clock.freeze(3_000);
     await clock.advance(0);
@@ -99,7 +101,7 @@ describe('patient timer', () => {
   test('is cancelled in its grace as well', async () => {
     const clock = new FakeClock();
     let isFired = false;
-    const cancel = patientTimer({ clock, graceMs: 1_000, onLate: () => {} }, 500, () => {
+    const cancel = patientTimer({ clock, transport, graceMs: 1_000, onLate: () => {} }, 500, () => {
       isFired = true;
     });
     clock.freeze(3_000);

@@ -52,7 +52,14 @@ test.each([
   vi.spyOn(clock, 'nowMs').mockImplementation(() => spentMs);
   rig = await new TransportRig(ringOf('k'), 4).start({ clock });
   const { address, counters, transport } = rig.open;
-  transport.listen({ packet: () => (spentMs += eachMs), request: () => ({ kind: 'pong' }) });
+  const wasBehind: boolean[] = [];
+  transport.listen({
+    packet() {
+      spentMs += eachMs;
+      wasBehind.push(transport.isBehind());
+    },
+    request: () => ({ kind: 'pong' }),
+  });
   const next = senderOf('1');
   const socket = createSocket('udp4');
   await new Promise<void>((resolve) => socket.connect(address.port, address.host, resolve));
@@ -64,4 +71,5 @@ test.each([
   await vi.waitUntil(() => counters.packetsIn === 101);
   socket.close();
   expect(rig.dropped.overdue).toBe(overdue);
+  expect(wasBehind.slice(-2)).toEqual([true, false]);
 });

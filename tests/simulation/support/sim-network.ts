@@ -138,6 +138,7 @@ export class SimNetwork {
       wayTo,
       newsBytesMax: NEWS_BYTES_MAX,
       sizeOf,
+      isBehind: () => false,
       listen: (receiver) => {
         from.receiver = receiver;
       },

@@ -42,6 +42,8 @@ export class SmallZone {
   streamsPass: (from: string, to: string) => boolean = (from, to) => this.passes(from, to);
   /** Whose questions are answered with a refusal, as of a run that is older than another. */
   declines: (from: string, to: string) => boolean = () => false;
+  /** By address: how long datagrams wait in its socket. */
+  readonly behindMs = new Map<string, number>();
   newsBytesMax = 1_200;
   readonly #listening = new Map<string, Receiver>();
   #seed = 1;
@@ -125,6 +127,7 @@ export class SmallZone {
       wayTo: () => way,
       newsBytesMax: this.newsBytesMax,
       sizeOf: (news: News) => JSON.stringify(news, (_, value) => compact(value)).length,
+      isBehind: () => this.behindMs.has(address),
       listen: (receiver) => this.#listening.set(address, receiver),
     };
   }
@@ -132,7 +135,7 @@ export class SmallZone {
   #send(from: string, to: string, packet: Packet): void {
     this.packets.push({ from, to, packet });
     if (!this.passes(from, to)) return;
-    this.clock.after(LATENCY_MS, () => {
+    this.clock.after(LATENCY_MS + (this.behindMs.get(to) ?? 0), () => {
       this.#listening.get(to)?.packet({ ...OPEN, address: from }, packet);
     });
   }
