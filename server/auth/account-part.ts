@@ -5,6 +5,7 @@ import type { AuditService } from '../audit/audit-service';
 import type { Database } from '../db/database';
 import type { Bus } from '../live/bus';
 import type { TimelineService } from '../timeline/timeline-service';
+import { createRecentTokens } from '../tokens/recent-tokens';
 import { createTokenRecognition } from '../tokens/token-recognition';
 import { createTokenService } from '../tokens/token-service';
 import { createTokenStore } from '../tokens/token-store';
@@ -64,13 +65,14 @@ export function openAccountPart(deps: AccountPartDeps) {
     ...shared,
     stillOpen: (actors) => stillAllowed(database, actors, clock.wallMs()),
   });
+  const recentTokens = createRecentTokens({ clock, tokens, connections });
 
   return {
     services: {
       account: createAccountService({ ...shared, auth }),
       auth,
       connections,
-      doorkeeper: createDoorkeeper({ auth, tokens }),
+      doorkeeper: createDoorkeeper({ auth, tokens, recentTokens }),
       invites: createInviteService(shared),
       setUp: createSetUpService(shared),
       tokens: createTokenService(shared),

@@ -10,10 +10,11 @@ import { SESSION_IDLE_MS_MAX } from './session-store';
 interface DoorkeeperDeps {
   readonly auth: Pick<Auth, 'recognise'>;
   readonly tokens: TokenRecognition;
+  readonly recentTokens: TokenRecognition;
 }
 
 /** Tells who asks, by token or by cookie. A token that does not count is never overlooked. */
-export function createDoorkeeper({ auth, tokens }: DoorkeeperDeps) {
+export function createDoorkeeper({ auth, tokens, recentTokens }: DoorkeeperDeps) {
   return {
     /**
      * By the `Authorization` header, else by the session cookie.
@@ -25,16 +26,23 @@ export function createDoorkeeper({ auth, tokens }: DoorkeeperDeps) {
     },
 
     byToken,
+
+    /** For what changes nothing; see `createRecentTokens`. */
+    byRecentToken: (given: Authorization, address: string) => recentTokens(tokenIn(given), address),
   };
 
-  /** @param given as the header says it: `Bearer opsk_…` */
-  function byToken(given: string | null | undefined, address: string): Promise<Recognised> {
-    const token = bearerOf(given);
-    if (token === undefined) {
-      throw new AppError('UNAUTHENTICATED', 'Expected "Authorization: Bearer opsk_…".');
-    }
-    return tokens(token, address);
+  function byToken(given: Authorization, address: string): Promise<Recognised> {
+    return tokens(tokenIn(given), address);
   }
+}
+
+/** As the header says it: `Bearer opsk_…` */
+type Authorization = string | null | undefined;
+
+function tokenIn(given: Authorization): string {
+  const token = bearerOf(given);
+  if (token !== undefined) return token;
+  throw new AppError('UNAUTHENTICATED', 'Expected "Authorization: Bearer opsk_…".');
 }
 
 /**

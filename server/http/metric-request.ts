@@ -19,8 +19,10 @@ export async function admitTo(
 ): Promise<Actor> {
   const headers = headersOf(request);
   const address = headers.get(CLIENT_ADDRESS_HEADER) ?? '';
-  const { actor } = await doorkeeper.byToken(asBearer(headers.get('authorization')), address);
-  return path === 'metrics.query'
+  const isQuery = path === 'metrics.query';
+  const recognise = isQuery ? doorkeeper.byRecentToken : doorkeeper.byToken;
+  const { actor } = await recognise(asBearer(headers.get('authorization')), address);
+  return isQuery
     ? authorise({ role: 'viewer' }, actor, { path, type: 'query' }, clock.wallMs())
     : authorise({ role: 'operator' }, actor, { path, type: 'mutation' }, clock.wallMs());
 }
