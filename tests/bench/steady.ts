@@ -2,6 +2,7 @@
  * What stores cost that are not flooded: 1,000 hosts with 100 series each, every ten seconds, and then nothing
  * at all. One server of ours hears from a thousand agents; another one and its peers by remote write, in requests
  * of 5,000 samples; all at once. The first has a thousand nodes to alert of in the end, the others are idle.
+ * As the limit, a tRPC server that does nothing with them gets as many reports.
  *
  *     npm run bench -- steady [minutes of samples] [minutes of rest]
  */
@@ -13,6 +14,7 @@ import { type BenchServer, startBenchServer } from './bench-server';
 import { firstAccount, tokenOf } from './first-account';
 import { memoryBytes, runSeconds } from './process-meter';
 import { connectAgents } from './series/agent-flood';
+import { startBareTrpc } from './series/bare-trpc';
 import { flood } from './series/flood';
 import { type Load, STEP_MS, writeRequests } from './series/load';
 import { installedStores } from './series/stores';
@@ -55,14 +57,20 @@ async function compare(server: BenchServer, peers: ReadonlyMap<string, Written>)
   const lanes = writeRequests(load);
   const agents = await connectAgents(server, load);
   const reports = Array.from({ length: rounds }, () => agents).flat();
+  const bare = await startBareTrpc(agents.length);
+  const bareSenders = Array.from({ length: rounds }, () => bare.senders).flat();
+  const example = agents[0]?.link.reportOf([agents[0].frameAt(Date.now())], Date.now());
+  if (example === undefined) throw new Error('There is no agent.');
   const stores = [['OpsBro, its agents', server] as const, ...peers];
   await Promise.all([
     spread(reports, (agent) => agent.report([agent.frameAt(Date.now())])),
+    spread(bareSenders, (send) => send(example)),
     ...[...peers.values()].flatMap((peer) =>
       lanes.map((lane) => spread(lane, (body) => flood(peer, [[[body]]], 1))),
     ),
-    measure('10,000 samples a second', minutes, stores),
+    measure('10,000 samples a second', minutes, [...stores, ['tRPC alone', bare]]),
   ]);
+  await bare.stop();
   for (const { link } of agents) link.close();
   await measure('at rest', restMinutes, stores);
 }
