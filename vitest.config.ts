@@ -1,44 +1,37 @@
 import { availableParallelism } from 'node:os';
-import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vitest/config';
+import { PROCESS_RETRIES, suiteConfig } from './tests/support/suite-config.ts';
 
-const root = fileURLToPath(new URL('.', import.meta.url)).replace(/\/$/, '');
+/** Changes process state that a library reads when it is loaded. */
+const ISOLATED = 'tests/agent/collectors/portable-machine-failure.test.ts';
+/** Each of these has its own configuration. */
+const OTHER_SUITES = 'tests/{e2e,bench,fixtures,lab,hosts,package,services,upgrade,windows}/**';
+/** Tests that wait for real processes or real time, and long simulations. */
+const SLOW = [
+  'tests/scripts/launcher*.test.ts',
+  'tests/{hostile,integration,simulation}/**/*.test.ts',
+  'tests/**/*.slow.test.ts',
+];
 
-/** It changes what a library reads of the process when it is loaded. */
-const APART = 'tests/agent/collectors/portable-machine-failure.test.ts';
-const ELSEWHERE = 'tests/{e2e,bench,lab,hosts,services}/**';
-
-export default defineConfig({
-  resolve: {
-    alias: {
-      '@': root,
-      // What scripts elsewhere import, from its source.
-      'opsbro/client': `${root}/server/client/create-client.ts`,
-    },
-  },
-  test: {
-    projects: [
-      {
-        extends: true,
-        test: {
-          name: 'together',
-          include: ['tests/**/*.test.ts'],
-          exclude: [ELSEWHERE, APART],
-          // Modules keep nothing, so that a process loads them once for all of its files: a third of the time.
-          isolate: false,
-          // Makes the empty database that tests copy, before the time of any of them is counted.
-          globalSetup: ['tests/support/test-database-setup.ts'],
-        },
+export default suiteConfig({
+  projects: [
+    {
+      extends: true,
+      test: {
+        name: 'unit',
+        include: ['tests/**/*.test.ts'],
+        exclude: [OTHER_SUITES, ISOLATED, ...SLOW],
       },
-      { extends: true, test: { name: 'apart', include: [APART] } },
-    ],
-    // Many tests wait, for processes and for the disk: one more than there are cores keeps these busy.
-    maxWorkers: availableParallelism() + 1,
-    // Real processes on a machine that others use: what failed there is tried once more, and told as such.
-    retry: process.env.CI === undefined ? 0 : 1,
-    // Many tests wait for real processes. How long these take says how busy a machine is, not what is wrong.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
-    expect: { poll: { timeout: 60_000 } },
-  },
+    },
+    { extends: true, test: { name: 'unit-isolated', include: [ISOLATED], isolate: true } },
+    { extends: true, test: { name: 'slow', include: SLOW, retry: PROCESS_RETRIES } },
+  ],
+  // Modules hold no state, so a worker loads them once for all of its files.
+  isolate: false,
+  globalSetup: ['tests/support/test-database-setup.ts'],
+  // Many tests wait for the disk, so one extra worker keeps the cores busy.
+  maxWorkers: availableParallelism() + 1,
+  // These timeouts detect a hang; they are not speed limits.
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+  expect: { poll: { timeout: 60_000 } },
 });

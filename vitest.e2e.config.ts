@@ -1,16 +1,12 @@
-import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vitest/config';
+import { PROCESS_RETRIES, suiteConfig } from './tests/support/suite-config.ts';
 
-/** Pages in a real browser against the real server and a real agent, started as a person would. */
-export default defineConfig({
-  resolve: { alias: { '@': fileURLToPath(new URL('.', import.meta.url)).replace(/\/$/, '') } },
-  test: {
-    include: ['tests/e2e/**/*.test.ts'],
-    globalSetup: ['tests/e2e/support/build.ts'],
-    fileParallelism: false,
-    // Real processes on a machine that others use: what failed there is tried once more, and told as such.
-    retry: process.env.CI === undefined ? 0 : 1,
-    testTimeout: 90_000,
-    hookTimeout: 180_000,
-  },
+/** The dashboard in Chromium, against a real server and agent. */
+export default suiteConfig({
+  include: ['tests/e2e/**/*.test.ts'],
+  globalSetup: ['tests/e2e/support/build.ts'],
+  fileParallelism: false,
+  retry: PROCESS_RETRIES,
+  // These timeouts detect a hang; they are not speed limits.
+  testTimeout: 300_000,
+  hookTimeout: 400_000,
 });

@@ -1,45 +1,54 @@
-import { type DesiredState, NO_DESIRED_STATE } from '@/common/domain/desired-state';
-import type { Explanation } from '@/common/expression/explain';
-import type { FunctionDoc } from '@/common/expression/function-table';
-import type { AgentDeps } from './agent-deps';
-import { agentInfo } from './agent-info';
+import { EventEmitter } from 'node:events';
+import { type DesiredState, NO_DESIRED_STATE } from '@/common/fleet/desired-state';
+import { Reactions } from './alerting/reactions';
+import { type AgentInfo, agentInfo } from './api/agent-info';
+import { Modules } from './api/modules/modules';
+import { createOperations, type Operations } from './api/operations';
+import { createReporter } from './api/reporting/create-reporter';
+import { MembershipReporter } from './api/reporting/membership-reporter';
+import type { Reporter } from './api/reporting/reporter';
+import { createRequestHandlers } from './api/requests/create-request-handlers';
+import { RequestDispatcher } from './api/requests/request-dispatcher';
 import type { Cluster } from './cluster/cluster';
-import { ClusterUplink } from './cluster/cluster-uplink';
 import { createCluster } from './cluster/create-cluster';
-import { collectorDetail } from './collectors/collector-detail';
+import { describeHealth, HEALTH_TOPIC, healthRequest } from './cluster/health/node-health';
+import { KeyValues } from './cluster/kv/key-values';
+import { ZonePeers } from './cluster/zone-peers';
 import { countStates } from './collectors/count-states';
+import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
-import { FleetOrders } from './compliance/fleet/fleet-orders';
+import { FleetRestrictions } from './compliance/fleet/fleet-restrictions';
+import { knownNodes } from './compliance/generators/cluster-values';
 import { configurationFacts } from './config/configuration-facts';
-import type { NodeGroups } from './detection/node-groups';
-import { openNodeGroups } from './detection/open-node-groups';
-import { type AgentEvaluators, createAgentEvaluators } from './expression/agent-evaluators';
-import { clusterFacts } from './expression/cluster-facts';
-import { createMachineFacts } from './expression/machine-facts';
-import { knownNodes } from './generators/cluster-values';
-import { hostingDrivers } from './hosting/hosting-drivers';
-import { KeyValues } from './kv/key-values';
-import type { AgentInfo, CollectorDetail } from './local-api/local-api';
-import { Monitoring } from './monitoring';
-import { findPack } from './packs/find-in-pack';
+import type { NodeGroups } from './monitoring/detection/node-groups';
+import { openNodeGroups } from './monitoring/detection/open-node-groups';
+import {
+  type AgentEvaluators,
+  createAgentEvaluators,
+} from './monitoring/expression/agent-evaluators';
+import { clusterFacts } from './monitoring/expression/cluster-facts';
+import { createMachineFacts } from './monitoring/expression/machine-facts';
 import type { Packs } from './packs/pack-store';
-import { parameterScope } from './packs/parameter-scope';
-import { AnswerQuestions } from './questions/answer-questions';
-import { createAnswerers } from './questions/create-answerers';
-import { Reactions } from './reactions';
-import { createTelling } from './telling/create-telling';
-import { MembershipTeller } from './telling/membership-teller';
-import type { Telling } from './telling/telling';
+import type { AgentEvents } from './platform/agent-events';
+import type { AgentDeps } from './runtime/agent-deps';
+import { Monitoring } from './runtime/monitoring';
+import { ClusterUplink } from './uplink/cluster-uplink';
+import { readServerFile } from './uplink/server-file';
 
 /** The agent of one machine: runs the collectors, reports what they find, does as it is asked. */
 export class Agent {
   readonly #deps: AgentDeps;
+  readonly #bus: AgentEvents = new EventEmitter();
+  /** With the permissions of a local caller. */
+  readonly operations: Operations;
   /** The groups that this machine is in. */
   readonly groups: NodeGroups;
   /** Of this agent and others. */
   readonly cluster: Cluster;
   /** The key-value store of its zone. */
   readonly keyValues: KeyValues;
+  /** Optional parts, such as the DNS server. */
+  readonly modules: Modules;
   readonly #runner: CollectorRunner;
   readonly #evaluators: AgentEvaluators;
   /** Checks, detectors and roles of this machine. */
@@ -48,9 +57,9 @@ export class Agent {
   readonly #clusterUplink: ClusterUplink;
   /** Handlers, and telling people while no server does. */
   readonly reactions: Reactions;
-  readonly #telling: Telling;
-  readonly #questions: AnswerQuestions;
-  readonly #memberTeller: MembershipTeller;
+  readonly #reporter: Reporter;
+  readonly #requests: RequestDispatcher;
+  readonly #memberReporter: MembershipReporter;
   #packs: Packs;
   #desired: DesiredState = NO_DESIRED_STATE;
 
@@ -67,7 +76,7 @@ export class Agent {
       settings: config.collectors,
       groups: () => this.groups.names(),
       cpuMs: deps.process.cpuMs,
-      onRun: (collector) => this.monitoring.collectorRan(collector),
+      onRun: (collector) => this.#bus.emit('collectorRan', collector),
     });
     this.groups = openNodeGroups({ clock, log, dataDirectory: config.dataDirectory });
     this.cluster = this.#createCluster();
@@ -79,23 +88,26 @@ export class Agent {
       choice,
       cluster: this.cluster,
     });
-    this.reactions = new Reactions(deps, {
-      name: () => this.name,
-      monitoring: () => this.monitoring,
-      groups: this.groups,
-      cluster: this.cluster,
-    });
+    this.modules = this.#createModules();
     this.#evaluators = this.#createEvaluators();
     this.#takeFunctions(packs);
     this.monitoring = this.#createMonitoring();
-    this.#telling = this.#createTelling();
-    this.#questions = this.#createQuestions();
-    this.#memberTeller = new MembershipTeller({
+    this.#reporter = this.#createReporter();
+    this.reactions = new Reactions(deps, {
+      name: () => this.name,
+      monitoring: this.monitoring,
+      bus: this.#bus,
+      groups: this.groups,
+      cluster: this.cluster,
+    });
+    this.operations = this.#createOperations('own');
+    this.#requests = this.#createRequests();
+    this.#memberReporter = new MembershipReporter({
       clock,
       random,
       cluster: this.cluster,
       sink: uplink.sink,
-      changed: (kind) => this.#telling.changed(kind),
+      changed: (kind) => this.#bus.emit('documentChanged', kind),
     });
   }
 
@@ -115,27 +127,29 @@ export class Agent {
       text: `agent ${version} started`,
     });
     this.monitoring.load(this.#packs.tree.packs);
-    this.#telling.tellAll();
-    uplink.onForgotten(() => this.#telling.tellAll());
-    uplink.onQuestion((asked) => this.#questions.answer(asked));
+    this.#reporter.tellAll();
+    uplink.onForgotten(() => this.#reporter.tellAll());
+    uplink.onQuestion((asked) => this.#requests.answer(asked));
     this.monitoring.start();
     this.#runner.start();
     this.#clusterUplink.start();
     uplink.start();
-    this.#memberTeller.start();
+    this.#memberReporter.start();
     void this.cluster.start();
     this.keyValues.start();
     this.reactions.start();
+    void this.modules.start();
     log.info('agent started', { version, node: uplink.nodeId, pid: this.#deps.process.pid });
   }
 
   /** @param why such as `SIGTERM`; ends up in the timeline */
   async stop(why: string): Promise<void> {
     const { uplink, clock, log } = this.#deps;
+    this.modules.stop();
     this.#runner.stop();
     this.monitoring.stop();
-    this.#telling.stop();
-    this.#memberTeller.stop();
+    this.#reporter.stop();
+    this.#memberReporter.stop();
     this.#clusterUplink.stop();
     this.keyValues.stop();
     uplink.sink.event({
@@ -155,8 +169,8 @@ export class Agent {
     this.#runner.use(packs.collectors);
     this.reactions.usePacks(packs);
     this.monitoring.load(packs.tree.packs);
-    this.#telling.packsChanged();
-    this.#deps.log.info('packs in force', {
+    this.#reporter.packsChanged();
+    this.#deps.log.info('packs loaded', {
       packs: packs.tree.packs.length,
       faults: packs.tree.faults.length,
     });
@@ -179,32 +193,6 @@ export class Agent {
     });
   }
 
-  collectors() {
-    return this.#runner.state();
-  }
-
-  collector(name: string): CollectorDetail {
-    return collectorDetail(this.#runner, name);
-  }
-
-  async run(name: string): Promise<CollectorDetail> {
-    await this.#runner.runNow(name);
-    return this.collector(name);
-  }
-
-  functions(): readonly FunctionDoc[] {
-    return this.#evaluators.own.functions();
-  }
-
-  /**
-   * @param pack whose parameters it may name
-   * @throws {AppError} INVALID for a text that is no expression; NOT_FOUND for an unknown pack
-   */
-  async evaluate(expression: string, pack?: string): Promise<Explanation> {
-    const found = pack === undefined ? undefined : findPack(this.#packs.tree, pack);
-    return this.#evaluators.own.evaluate(expression, found && parameterScope(found));
-  }
-
   /** @throws {AppError} CONFLICT for an agent without a server */
   changeKey(): void {
     this.#deps.uplink.changeKey();
@@ -218,10 +206,29 @@ export class Agent {
     return createCluster(this.#deps, {
       name: () => this.name,
       groups: this.groups,
+      bus: this.#bus,
       checks: () => this.monitoring.checks.reports(),
       roles: () => this.monitoring.roles.cards(),
-      teller: () => this.reactions?.alerts.teller ?? 'none',
-      reachesServer: () => this.#clusterUplink?.reachesServer ?? false,
+      teller: () => this.reactions.alerts.teller,
+      reachesServer: () => this.#clusterUplink.reachesServer,
+    });
+  }
+
+  #createModules(): Modules {
+    const { clock, random, log, config, uplink, variables } = this.#deps;
+    const { cluster, keyValues } = this;
+    const peers = new ZonePeers(cluster, uplink.nodeId);
+    peers.serve(HEALTH_TOPIC, (_from, body) => {
+      const { roles, checks } = this.monitoring;
+      const request = healthRequest.safeParse(body).data;
+      return request && describeHealth(roles.cards(), request.withChecks ? checks.reports() : []);
+    });
+    return new Modules({
+      ...{ clock, random, log, config, cluster, keyValues, peers },
+      bus: this.#bus,
+      packStore: this.#deps.packStore,
+      serverKeys: () => readServerFile(config.dataDirectory)?.keys ?? [],
+      searchPath: variables.PATH ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
     });
   }
 
@@ -235,7 +242,12 @@ export class Agent {
         cluster: clusterFacts(this, hostingDrivers(this.#runner)),
         environment: variables,
       }),
-      configuration: () => configurationFacts(config, this.info()),
+      configuration: () =>
+        configurationFacts(
+          config,
+          { name: this.name, hostname: this.#deps.host.hostname, groups: this.groups.all() },
+          this.cluster.zone,
+        ),
     });
   }
 
@@ -248,44 +260,58 @@ export class Agent {
       collectorState: (name) => (runner.has(name) ? runner.report(name).state : undefined),
       dataDirectory: config.dataDirectory,
       searchPath: variables.PATH,
-      fleet: new FleetOrders(this.#deps, this),
+      fleet: new FleetRestrictions(this.#deps, this),
+      nodeId: uplink.nodeId,
       nodes: knownNodes(this.cluster, uplink.nodeId, clock),
-      told: {
-        checkChanged: (report, events) => {
-          this.#telling.checkChanged(report, events);
-          this.reactions.checkChanged(report, events);
-          this.cluster.factsChanged();
-        },
-        groupChanged: (change) => {
-          this.#telling.groupChanged(change);
-          this.reactions.groupChanged(change);
-        },
-        complianceChanged: (report, before) => this.reactions.complianceChanged(report, before),
-        changed: (kind) => this.#telling.changed(kind),
-        rulesRan: (events) => this.#telling.rulesRan(events),
-      },
+      bus: this.#bus,
     });
   }
 
-  #createTelling(): Telling {
+  #createReporter(): Reporter {
     const { clock, log, uplink } = this.#deps;
     const packs = () => this.#packs.tree;
     const membership = () => this.cluster.membership;
     const { monitoring } = this;
-    return createTelling({ clock, log, sink: uplink.sink, monitoring, packs, membership });
+    return createReporter({
+      clock,
+      log,
+      sink: uplink.sink,
+      bus: this.#bus,
+      monitoring,
+      packs,
+      membership,
+    });
   }
 
-  #createQuestions(): AnswerQuestions {
+  #createOperations(access: 'own' | 'reserved'): Operations {
+    return createOperations({
+      runner: this.#runner,
+      monitoring: this.monitoring,
+      keyValues: this.keyValues,
+      packs: () => this.#packs.tree,
+      evaluator: this.#evaluators[access],
+    });
+  }
+
+  #createRequests(): RequestDispatcher {
     const { clock, config, store, withDraft } = this.#deps;
-    const answerers = createAnswerers({
+    const answerers = createRequestHandlers({
       membership: () => this.cluster.membership,
       evaluators: this.#evaluators,
       packs: () => this.#packs.tree,
-      ...{ store, withDraft, monitoring: this.monitoring, keyValues: this.keyValues },
-      runCollector: (name) => this.run(name),
+      ...{ store, withDraft, monitoring: this.monitoring, zone: () => this.keyValues.zone },
+      operations: this.#createOperations('reserved'),
+      host: this.#deps.host,
     });
     const log = this.#deps.log.part('questions');
-    return new AnswerQuestions({ clock, log, answers: config.answers, answerers });
+    return new RequestDispatcher({
+      ...{ clock, log, answers: config.answers },
+      answerers: {
+        ...answerers,
+        exec: ({ call }) => this.modules.execute('server', call),
+        modules: () => this.modules.describe(),
+      },
+    });
   }
 
   #apply(state: DesiredState): void {

@@ -1,42 +1,44 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
-import type { Cancel } from '@/common/clock';
-import type { Log } from '@/common/log';
-import { createCourier } from '@/common/node/delivery/courier';
+import type { Cancel } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import { createChannelSender } from '@/common/node/delivery/channel-sender';
+import { isWindows } from '@/common/node/is-windows';
 import { createLogOutput, type LogConsole, type LogOutput } from '@/common/node/log-output';
+import { LogTap } from '@/common/node/log-tap';
 import { startFailure } from '@/common/node/start-failure';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
 import { NODE_NAME_LENGTH_MAX } from '@/common/protocol/session';
 import { Agent } from './agent';
+import { createLocalApi, type LocalApi } from './api/local/local-api';
+import { type LocalServer, openLocalServer } from './api/local/local-server';
+import { socketPath } from './api/local/socket-path';
 import type { GossipSeams } from './cluster/cluster';
+import { type Identity, openIdentity } from './cluster/identity';
 import { systemGossip } from './cluster/system-gossip';
 import { createSystemHost } from './collectors/system-host';
 import type { AgentConfig } from './config/config';
-import type { SettingInForce } from './config/settings-in-force';
-import { machineIds } from './enrol/machine-ids';
-import { environmentVariables } from './env';
-import { trimHeap } from './heap-trimmer';
-import { createLocalApi } from './local-api/create-local-api';
-import type { LocalApi } from './local-api/local-api';
-import { type LocalServer, openLocalServer } from './local-api/local-server';
-import { lazyMetricApi } from './local-api/metric-api';
-import { socketPath } from './local-api/socket-path';
-import { packJudges } from './packs/pack-judges';
-import { packPlaces, pushedDirectory } from './packs/pack-places';
+import type { EffectiveSetting } from './config/effective-settings';
+import { lazyMetricApi } from './metrics/metric-api';
+import { openSampleStore } from './metrics/open-sample-store';
+import type { SampleStore } from './metrics/sample-store';
+import { packLocations, pushedDirectory } from './packs/pack-locations';
 import { PackStore, type Packs } from './packs/pack-store';
-import { type DraftPlaces, withDraft } from './packs/pushed/draft-revision';
-import { PackPeers } from './packs/pushed/pack-peers';
-import { PushedPacks } from './packs/pushed/pushed-packs';
-import { processMeter } from './process-meter';
-import { openSampleStore } from './store/open-sample-store';
-import type { SampleStore } from './store/sample-store';
+import { environmentVariables } from './platform/env';
+import { trimHeap } from './platform/heap-trimmer';
+import { processMeter } from './platform/process-meter';
+import { version } from './platform/version';
+import { protectDirectories } from './platform/windows/protect-directories';
+import { packValidators } from './runtime/pack-validators';
+import { machineIds } from './uplink/enrol/machine-ids';
 import { newEpoch } from './uplink/epoch';
-import { type Identity, openIdentity } from './uplink/identity';
+import { type DraftPlaces, withDraft } from './uplink/pushed-packs/draft-revision';
+import { PackPeers } from './uplink/pushed-packs/pack-peers';
+import { PushedPacks } from './uplink/pushed-packs/pushed-packs';
 import { readServerFile } from './uplink/server-file';
 import { createUplink } from './uplink/uplink';
-import { version } from './version';
 
 /** A stop that takes longer is cut short; what is not sent by then lies in the outbox. */
 const STOP_MS_MAX = 5_000;
@@ -47,34 +49,52 @@ const STOP_MS_MAX = 5_000;
  */
 const POOL_BYTES = 1_024;
 
+interface ConfigSources {
+  readonly settings: readonly EffectiveSetting[];
+  readonly configPath: string;
+}
+
 /**
  * Runs the agent of this machine until it is told to stop, by a signal or through its socket.
- * @param settings the same as the configuration, for whoever asks where it comes from
+ * @param sources where the configuration comes from
  * @throws {AppError} CONFLICT when another agent uses the data directory; INVALID when it cannot be used
  */
 export async function runAgent(
   config: AgentConfig,
-  settings: readonly SettingInForce[],
+  sources: ConfigSources,
   console: LogConsole,
 ): Promise<void> {
   Buffer.poolSize = POOL_BYTES;
+  // The configuration file may name another directory than the command line.
+  if (isWindows) protectDirectories(config.dataDirectory);
   const path = socketPath(config.dataDirectory);
-  const output = openLog(config, console);
+  const logTap = new LogTap(systemClock);
+  const output = openLog(config, console, logTap);
   const { log } = output;
   const server = await openLocalServer(path, log.part('local-api'));
   try {
-    await live(config, settings, log, server);
+    await live(config, sources, { log, logTap }, server);
   } finally {
     await server.close();
     await output.close();
   }
 }
 
-function openLog({ dataDirectory, logLevel }: AgentConfig, console: LogConsole): LogOutput {
+function openLog(
+  { dataDirectory, logLevel }: AgentConfig,
+  console: LogConsole,
+  tap: LogTap,
+): LogOutput {
   try {
     mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
     const directory = join(dataDirectory, 'log');
-    return createLogOutput('agent', { clock: systemClock, level: logLevel, directory, console });
+    return createLogOutput('agent', {
+      clock: systemClock,
+      level: logLevel,
+      directory,
+      console,
+      tap,
+    });
   } catch (error) {
     throw startFailure(error, dataDirectory);
   }
@@ -82,16 +102,16 @@ function openLog({ dataDirectory, logLevel }: AgentConfig, console: LogConsole):
 
 async function live(
   config: AgentConfig,
-  settings: readonly SettingInForce[],
-  log: Log,
+  sources: ConfigSources,
+  { log, logTap }: { readonly log: Log; readonly logTap: LogTap },
   server: LocalServer,
 ): Promise<void> {
   const stopAsked = stopRequest();
   const packs = new PackStore({
     clock: systemClock,
     log: log.part('packs'),
-    places: packPlaces(config),
-    judges: packJudges,
+    places: packLocations(config),
+    judges: packValidators,
   });
   const identity = openIdentity(config.dataDirectory);
   const { dataDirectory } = config;
@@ -115,8 +135,9 @@ async function live(
   const api = createLocalApi({
     agent,
     packs,
-    places: packPlaces(config),
-    settings,
+    places: packLocations(config),
+    ...sources,
+    logTap,
     gossip,
     stop: () => stopAsked.ask('opsbro agent stop'),
     askAlerts: (request) => agent.reactions.alerts.ask(request),
@@ -125,7 +146,8 @@ async function live(
       clock: systemClock,
       sink: store?.follow(uplink.sink) ?? uplink.sink,
       node: () => agent.name,
-      isCollector: (name) => agent.collectors().some(({ collector }) => collector === name),
+      isCollector: (name) =>
+        agent.operations.collectors().some(({ collector }) => collector === name),
     }),
   });
   server.serve(api);
@@ -159,7 +181,7 @@ function startTrimming(): Cancel {
 /** Loaded only where somebody wants it. */
 async function startSlackBot({ slack: choice }: AgentConfig, log: Log, agent: LocalApi) {
   if (choice === null) return undefined;
-  const { SlackBot } = await import('./slack/slack-bot');
+  const { SlackBot } = await import('./api/slack/slack-bot');
   const bot = new SlackBot({ clock: systemClock, log: log.part('slack'), choice, agent });
   bot.start();
   return bot;
@@ -168,7 +190,7 @@ async function startSlackBot({ slack: choice }: AgentConfig, log: Log, agent: Lo
 /** Loaded only where somebody wants it. */
 async function startHttpPort({ http: choice }: AgentConfig, log: Log, api: LocalApi) {
   if (choice === null) return undefined;
-  const { openHttpPort } = await import('./http-port/http-port');
+  const { openHttpPort } = await import('./api/http-port/http-port');
   return openHttpPort({ clock: systemClock, log: log.part('http'), choice, api });
 }
 
@@ -179,7 +201,7 @@ interface AgentParts {
   readonly identity: Identity;
   readonly gossip: GossipSeams;
   readonly store: SampleStore | undefined;
-  readonly places: DraftPlaces;
+  readonly places: DraftPlaces & { readonly packs: PackStore };
 }
 
 async function createAgent({ places, ...parts }: AgentParts) {
@@ -217,7 +239,8 @@ async function createAgent({ places, ...parts }: AgentParts) {
     variables,
     gossip,
     store,
-    courier: createCourier({ clock, programs: config.alerts.programs }),
+    courier: createChannelSender({ clock, programs: config.alerts.programs }),
+    packStore: places.packs,
     withDraft: (draft, use) => withDraft(draft, places, use),
   });
   return { agent, uplink };
@@ -237,7 +260,7 @@ function stopRequest(): StopRequest {
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => ask(signal));
   // Whoever started this agent with a channel and is gone leaves nobody who would stop it.
-  process.once('disconnect', () => ask('its launcher is gone'));
+  process.once('disconnect', () => ask('its launcher exited'));
   process.channel?.unref();
   return { asked, ask };
 }

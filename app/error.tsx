@@ -12,7 +12,7 @@ export default function ErrorPage({ error, retry }: ErrorPageProps) {
   return (
     <main className="mx-auto flex min-h-dvh max-w-xl flex-col justify-center gap-6 px-4">
       <Wordmark />
-      <h1 className="text-title font-medium tracking-tight">OpsBro could not be shown</h1>
+      <h1 className="text-title font-medium tracking-tight">OpsBro failed to load</h1>
       <Failure error={error} retry={retry} />
     </main>
   );

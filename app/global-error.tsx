@@ -17,10 +17,10 @@ export default function GlobalError({ retry }: GlobalErrorProps) {
       <body>
         <title>Failed · OpsBro</title>
         <main className="mx-auto flex min-h-dvh max-w-md flex-col items-start justify-center gap-4 px-4">
-          <h1 className="text-title font-medium tracking-tight">OpsBro could not be shown</h1>
+          <h1 className="text-title font-medium tracking-tight">OpsBro failed to load</h1>
           <p className="text-ink-2">
-            The page failed before anything of it was drawn. Agents go on collecting. The server’s
-            log says why.
+            The page failed to render. Agents continue to collect data. See the server log for
+            details.
           </p>
           <button
             type="button"

@@ -7,7 +7,7 @@ import { THEME_SCRIPT } from './_lib/theme';
 
 export const metadata: Metadata = {
   title: { default: 'OpsBro', template: '%s · OpsBro' },
-  description: 'What your machines are, what they do, and what they should be.',
+  description: 'Monitoring, service discovery and compliance for your hosts.',
   icons: { icon: [{ url: '/favicon.svg', type: 'image/svg+xml' }] },
   robots: { index: false, follow: false },
 };

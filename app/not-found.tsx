@@ -8,10 +8,8 @@ export default function NotFound() {
     <main className="mx-auto flex min-h-dvh max-w-sm flex-col items-start justify-center gap-4 px-4">
       <Wordmark />
       <div>
-        <h1 className="text-title font-medium tracking-tight">There is nothing here</h1>
-        <p className="mt-1 text-ink-2">
-          The address may be mistyped, or what it led to has been removed.
-        </p>
+        <h1 className="text-title font-medium tracking-tight">Page not found</h1>
+        <p className="mt-1 text-ink-2">The URL may be wrong, or the page may have been removed.</p>
       </div>
       <ButtonLink href="/">Go to the Overview</ButtonLink>
     </main>

@@ -10,7 +10,9 @@ run(async () => {
   const [name = '', ...words] = process.argv.slice(2);
   const file = join(root, 'tests/bench', `${name}.ts`);
   if (!/^[a-z-]+$/.test(name) || !existsSync(file)) {
-    throw new Trouble(`npm run bench -- <name>, one of: ${runnable().join(', ')}.`);
+    throw new Trouble(
+      `Usage: npm run bench -- <name>\nAvailable benchmarks: ${runnable().join(', ')}.`,
+    );
   }
   await setUp();
   const tsx = join(root, 'node_modules/tsx/dist/cli.mjs');

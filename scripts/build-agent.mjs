@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import {
   agentBundle,
+  buildConstants,
   CODE_FOLDERS,
   codeNames,
   definitionFiles,
@@ -33,7 +34,7 @@ const { metafile } = await build({
   chunkNames: 'chunks/[name]-[hash]',
   splitting: true,
   format: 'esm',
-  define: { OPSBRO_VERSION: JSON.stringify(version) },
+  define: await buildConstants(version),
   banner: {
     js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);",
   },
@@ -64,7 +65,7 @@ async function finish() {
   await cp(join(root, 'agent', 'v8-flags.json'), join(fresh, 'v8-flags.json'));
   await chmod(join(fresh, 'opsbro.mjs'), 0o755);
   await packAgent(fresh, version);
-  await cp(join(root, 'agent', 'service', 'install.sh'), join(fresh, 'install.sh'));
+  await cp(join(root, 'agent', 'cli', 'service', 'install.sh'), join(fresh, 'install.sh'));
   await rm(target, { recursive: true, force: true });
   await rename(fresh, target);
   const bytes = Object.values(metafile.outputs).reduce((sum, output) => sum + output.bytes, 0);

@@ -15,7 +15,7 @@ const DECLARED = ['create-client', 'client-options', 'opsbro-error'];
 
 rmSync(fresh, { recursive: true, force: true });
 await build({
-  entryPoints: [join(root, 'server/client/create-client.ts')],
+  entryPoints: [join(root, 'server/api/client/create-client.ts')],
   outfile: join(fresh, 'create-client.mjs'),
   bundle: true,
   format: 'esm',
@@ -38,7 +38,7 @@ function writeManifest() {
     readFileSync(join(root, 'package.json'), 'utf8'),
   );
   const entry = { types: './create-client.d.mts', default: './create-client.mjs' };
-  const description = 'The client of an OpsBro server.';
+  const description = 'API client for OpsBro.';
   const manifest = { name, version, description, license, type: 'module', engines };
   const text = JSON.stringify({ ...manifest, exports: { './client': entry } }, null, 2);
   writeFileSync(join(fresh, 'package.json'), `${text}\n`);
@@ -53,7 +53,7 @@ function declare() {
       ...{ incremental: false, rootDir: root, outDir: scratch, plugins: [] },
       typeRoots: [join(root, 'node_modules/@types')],
     },
-    files: [join(root, 'server/client/create-client.ts')],
+    files: [join(root, 'server/api/client/create-client.ts')],
     include: [],
   };
   try {
@@ -63,9 +63,11 @@ function declare() {
       stdio: ['ignore', 'inherit', 'inherit'],
     });
     for (const name of DECLARED) {
-      cpSync(join(scratch, 'server/client', `${name}.d.ts`), join(fresh, `${name}.d.mts`));
+      cpSync(join(scratch, 'server/api/client', `${name}.d.ts`), join(fresh, `${name}.d.mts`));
     }
-    const document = JSON.parse(readFileSync(join(root, 'server/openapi/openapi.json'), 'utf8'));
+    const document = JSON.parse(
+      readFileSync(join(root, 'server/api/openapi/openapi.json'), 'utf8'),
+    );
     writeFileSync(join(fresh, 'client-api.d.mts'), clientTypes(document));
   } finally {
     rmSync(scratch, { recursive: true });

@@ -11,6 +11,7 @@ import { build } from 'esbuild';
 import { inject } from 'postject';
 import {
   agentBundle,
+  buildConstants,
   CODE_FOLDERS,
   codeNames,
   definitionFiles,
@@ -55,7 +56,7 @@ async function bundle(outfile) {
     // What is put inside Node is one script of the older kind.
     format: 'cjs',
     // Files of the project find themselves by it only where they are not inside.
-    define: { OPSBRO_VERSION: JSON.stringify(version), 'import.meta.url': '"file:///"' },
+    define: { ...(await buildConstants(version)), 'import.meta.url': '"file:///"' },
     plugins: [builtInPacks(), ...slimming()],
   });
 }

@@ -1,8 +1,10 @@
-// npm run lab -- <goal> [arguments]: what survives, see RELIABILITY.md; runs against what was built.
+// npm run lab -- <scenario> [options]: injects faults into the build. See docs/reliability.md.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { checkNode, root, setUp } from './lib/set-up.mjs';
 import { run } from './lib/stages.mjs';
+
+process.env.OPSBRO_TEST_TIMING ??= '1';
 
 run(async () => {
   checkNode();

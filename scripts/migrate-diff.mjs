@@ -25,7 +25,7 @@ const EXIT_DIFFERENT = 2;
 const { check, name } = readOptions();
 const sql = await diff();
 if (sql === '') {
-  console.log('prisma/schema.prisma and prisma/migrations agree');
+  console.log('prisma/schema.prisma matches prisma/migrations');
 } else if (name === undefined) {
   console.log(sql);
   process.exitCode = check ? EXIT_DIFFERENT : 0;
@@ -38,7 +38,7 @@ function readOptions() {
     const options = { check: { type: 'boolean' }, name: { type: 'string' } };
     const { values } = parseArgs({ options });
     if (values.name !== undefined && !/^[a-z0-9_]+$/.test(values.name)) {
-      throw new Error(`--name ${values.name}: expected small letters, digits and _`);
+      throw new Error(`--name ${values.name}: expected lowercase letters, digits and underscores`);
     }
     return values;
   } catch (error) {
@@ -78,7 +78,7 @@ function adapterFactory(pglite) {
       try {
         await pglite.exec(script);
       } catch (error) {
-        console.error(`a migration fails: ${error.message}`);
+        console.error(`Migration failed: ${error.message}`);
         process.exit(1);
       }
     };
@@ -123,5 +123,5 @@ function writeMigration(suffix, content) {
   const folder = join(MIGRATIONS, `${String(number).padStart(4, '0')}_${suffix}`);
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'migration.sql'), `${content}\n`);
-  console.log(`wrote ${join(folder, 'migration.sql')}; read it before you commit it`);
+  console.log(`Created ${join(folder, 'migration.sql')}. Review it before committing.`);
 }

@@ -6,4 +6,4 @@ import { openApiText } from './api/openapi-text';
 
 const root = fileURLToPath(new URL('..', import.meta.url)).replace(/\/$/, '');
 
-writeFileSync(`${root}/server/openapi/openapi.json`, openApiText(root));
+writeFileSync(`${root}/server/api/openapi/openapi.json`, openApiText(root));

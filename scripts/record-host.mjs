@@ -12,15 +12,16 @@ import { basename, dirname, join, posix, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { extractOf } from './record-host/extracts.mjs';
 import { Fiction } from './record-host/fiction.mjs';
+import { fixturePath } from './record-host/fixture-path.mjs';
 import { changingPaths, linkPaths, markerDirectories, wantedPaths } from './record-host/paths.mjs';
 
-const USAGE = `usage: node scripts/record-host.mjs <output directory> [options]
+const USAGE = `Usage: node scripts/record-host.mjs <output directory> [options]
 
-  --later <seconds>       wait, then record the counters once more, for rates
-  --description <text>    what machine this is
-  --pids <1,2,…>          these processes, instead of a choice of at most 16
-  --omit <text>           leave out lines and paths that contain this; may be repeated
-  --replace <from>=<to>   replace this text wherever it occurs; may be repeated
+  --later <seconds>       Record the counters again after this delay, for rates
+  --description <text>    Description of the host
+  --pids <1,2,…>          Processes to record (default: a sample of up to 16)
+  --omit <text>           Omit lines and paths that contain this text (repeatable)
+  --replace <from>=<to>   Replace every occurrence of this text (repeatable)
 `;
 
 const FILES_MAX = 380;
@@ -88,7 +89,7 @@ async function main() {
   writeFileSync(join(output, 'host.json'), `${JSON.stringify(facts, null, 2)}\n`);
   console.log(
     `${output}: ${written.files} files, ${Math.ceil(written.bytes / 1024)} KiB; ` +
-      `${written.unreadable} missing or not readable, ${written.beyondLimits} left out for size`,
+      `${written.unreadable} missing or unreadable, ${written.beyondLimits} skipped (size limit)`,
   );
 }
 
@@ -122,7 +123,7 @@ function record(path) {
     written.beyondLimits += 1;
     return;
   }
-  const target = join(output, fiction.path(real));
+  const target = join(output, fixturePath(fiction.path(real)));
   mkdirSync(dirname(target), { recursive: true });
   writeFileSync(target, text);
   texts.set(path, text);
@@ -134,7 +135,7 @@ function record(path) {
 /** An empty directory whose mere existence says something; git keeps no empty directories. */
 function recordMarker(path) {
   noteModified(path);
-  const target = join(output, path);
+  const target = join(output, fixturePath(path));
   mkdirSync(target, { recursive: true });
   writeFileSync(join(target, '.gitkeep'), '');
 }
@@ -216,7 +217,7 @@ function mountPoints() {
 
 function within(timeoutMs, promise) {
   return new Promise((answer, fail) => {
-    const timer = setTimeout(() => fail(new Error('no answer in time')), timeoutMs);
+    const timer = setTimeout(() => fail(new Error('Timed out')), timeoutMs);
     promise.then(answer, fail).finally(() => clearTimeout(timer));
   });
 }

@@ -1,9 +1,14 @@
-// npm run test:postgres: the tests of the server on a PostgreSQL of their own, which ends with them.
-// With OPSBRO_TEST_DATABASE_URL they use the one that it names, and make and drop databases there.
+// npm run test:postgres [-- <files>]: runs tests on a temporary PostgreSQL server, or on the one at
+// OPSBRO_TEST_DATABASE_URL. By default: every file that has PostgreSQL-only tests, and those in
+// which the two databases differ. `-- tests/server tests/integration` runs all server tests.
 import { spawnSync } from 'node:child_process';
 import { startPostgres } from './lib/postgres.mjs';
 import { checkNode, root, setUp } from './lib/set-up.mjs';
 import { run } from './lib/stages.mjs';
+import { testFilesMatching } from './lib/test-files.mjs';
+
+/** Locks, races and crash recovery. */
+const DIFFERING = ['db/migrate', 'journal-', 'enrol-race'];
 
 run(async () => {
   checkNode();
@@ -11,7 +16,10 @@ run(async () => {
   const given = process.env.OPSBRO_TEST_DATABASE_URL;
   const postgres = given ? { url: given, stop: () => undefined } : await startPostgres();
   const chosen = process.argv.slice(2);
-  const tests = chosen.length > 0 ? chosen : ['tests/server', 'tests/integration'];
+  const tests =
+    chosen.length > 0
+      ? chosen
+      : [...testFilesMatching(/!onPostgres|runIf\(onPostgres/), ...DIFFERING];
   const { status } = spawnSync(
     process.execPath,
     ['node_modules/vitest/vitest.mjs', 'run', ...tests],

@@ -1,15 +1,15 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { parseDuration } from '@/common/duration';
-import { AppError } from '@/common/errors';
-import type { OidcSettings } from './auth/oidc-settings';
-import type { BackupConfig } from './backups/backup-part';
-import type { ForwardConfig } from './forwarding/forwarding';
-import type { ListenAddress } from './graphite/lines/open-line-port';
-import { type AddressRange, parseAddressRange } from './http/address-range';
-import { readKeeping } from './metrics/read-keeping';
-import type { Keeping, Retention } from './metrics/retention';
-import { RETENTION_MS_MIN } from './metrics/sample-intake';
+import { parseDuration } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
+import type { OidcSettings } from './access/auth/oidc-settings';
+import type { ForwardConfig } from './metrics/forwarding/forwarding';
+import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
+import { parseRetention } from './metrics/storage/parse-retention';
+import type { Retention, RetentionLimit } from './metrics/storage/retention';
+import { RETENTION_MS_MIN } from './metrics/storage/sample-intake';
+import { type AddressRange, parseAddressRange } from './platform/address-range';
+import type { BackupConfig } from './platform/backups/backup-module';
 
 const HOST_AND_PORT = /^(\[[0-9a-f:.]+\]|[a-z0-9.-]+):\d{1,5}$/i;
 
@@ -17,8 +17,8 @@ function keeping(usual: string, ageMsMin = 0) {
   return z
     .string()
     .default(usual)
-    .transform(readKeeping)
-    .pipe(z.custom<Keeping>((found) => found !== undefined))
+    .transform(parseRetention)
+    .pipe(z.custom<RetentionLimit>((found) => found !== undefined))
     .refine(({ ageMsMax }) => ageMsMax >= ageMsMin);
 }
 
@@ -128,21 +128,21 @@ const FORMS: Readonly<Record<string, string>> = {
   OPSBRO_PORT: 'a port from 0 to 65535, such as 7788',
   OPSBRO_DATA: 'a directory, such as ./var',
   OPSBRO_NAMES: 'host names separated by commas, such as ops.example.org',
-  OPSBRO_ORIGIN: 'an address of http or https, such as https://ops.example.org',
+  OPSBRO_ORIGIN: 'an http or https URL, such as https://ops.example.org',
   OPSBRO_LOG_LEVEL: 'debug, info, warn or error',
   OPSBRO_TRUSTED_PROXY: 'addresses or ranges separated by commas, such as 127.0.0.1,10.0.0.0/24',
   OPSBRO_ALERTS_PROGRAMS:
-    'whole paths of programs separated by commas, such as /usr/local/bin/tell-ops',
+    'absolute paths of programs separated by commas, such as /usr/local/bin/notify-ops',
   OPSBRO_KEEP_SAMPLES:
-    'how long, and at most in how much space, such as 7d or 7d 20GB, and no less than 3h',
-  OPSBRO_KEEP_ROLL_UPS: 'how long, and at most in how much space, such as 400d or 400d 20GB',
-  OPSBRO_LISTEN_GRAPHITE: 'an address of this machine and a port, such as 127.0.0.1:2003',
-  OPSBRO_FORWARD_GRAPHITE: 'a host and its port, such as carbon.example.org:2003',
+    'a retention of at least 3h with an optional size limit, such as 7d or 7d 20GB',
+  OPSBRO_KEEP_ROLL_UPS: 'a retention with an optional size limit, such as 400d or 400d 20GB',
+  OPSBRO_LISTEN_GRAPHITE: 'a local address and port, such as 127.0.0.1:2003',
+  OPSBRO_FORWARD_GRAPHITE: 'a host and port, such as carbon.example.org:2003',
   OPSBRO_FORWARD_WRITE:
     'an address without a password, such as https://mimir.example.org/api/v1/push',
   OPSBRO_BACKUP_INTERVAL: 'a duration of at least a minute such as 6h, or 0s for none',
-  OPSBRO_BACKUP_KEEP: 'how many backups to keep, from 1 to 999',
-  OPSBRO_OIDC_NAME: 'what the button says, in at most 64 characters',
+  OPSBRO_BACKUP_KEEP: 'the number of backups to keep, from 1 to 999',
+  OPSBRO_OIDC_NAME: 'a button label of at most 64 characters',
   OPSBRO_OIDC_ASK_AGAIN: 'yes or no',
 };
 
@@ -212,10 +212,5 @@ function tlsFiles(cert: string | undefined, key: string | undefined): ServerConf
   }
   if (cert === undefined && key === undefined) return undefined;
   const missing = cert === undefined ? 'OPSBRO_TLS_CERT' : 'OPSBRO_TLS_KEY';
-  throw new AppError('INVALID', `${missing}: a certificate and its key are given together.`);
-}
-
-/** Next looks for a configuration that is ready made in one place only. */
-export function giveNextItsConfiguration(json: string): void {
-  process.env.__NEXT_PRIVATE_STANDALONE_CONFIG = json;
+  throw new AppError('INVALID', `${missing}: the certificate and its key must be set together.`);
 }

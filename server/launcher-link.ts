@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { DemonstrationWish } from '@/common/domain/demonstration';
-import { type Demonstration, demonstration } from '@/common/domain/demonstration';
-import { zoneName } from '@/common/domain/member';
-import { type ZoneEdit, zoneEdit } from '@/common/domain/zone';
-import { messageOf } from '@/common/errors';
+import type { DemonstrationRequest } from '@/common/admin/demonstration';
+import { type Demonstration, demonstration } from '@/common/admin/demonstration';
+import { messageOf } from '@/common/base/errors';
+import { zoneName } from '@/common/fleet/member';
+import { type ZoneEdit, zoneEdit } from '@/common/fleet/zone';
 
 /** What a server tells the process that started it, over Node's channel between parent and child. */
 export type LauncherMessage =
@@ -24,7 +24,7 @@ export type LauncherMessage =
   | { readonly kind: 'failed'; readonly message: string }
   | { readonly kind: 'enrolled'; readonly nodeId: string }
   | { readonly kind: 'zones-added' }
-  | { readonly kind: 'wish'; readonly wish: DemonstrationWish };
+  | { readonly kind: 'wish'; readonly wish: DemonstrationRequest };
 
 export interface NewAgent {
   readonly publicKey: Uint8Array<ArrayBuffer>;
@@ -110,8 +110,8 @@ function print(message: LauncherMessage): void {
   if (message.kind !== 'ready') return;
   process.stdout.write(`OpsBro is ready at ${message.url}\n`);
   if (message.ownCertificate !== undefined) {
-    process.stdout.write(`SHA-256 of its own certificate: ${message.ownCertificate}\n`);
+    process.stdout.write(`SHA-256 of the self-signed certificate: ${message.ownCertificate}\n`);
   }
   if (message.setUpLink === undefined) return;
-  process.stdout.write(`Make the first account, within the hour: ${message.setUpLink}\n`);
+  process.stdout.write(`Create the first account within one hour: ${message.setUpLink}\n`);
 }

@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
+import { VERSION } from '@/common/base/version';
 import { createLogOutput, type LogOutput } from '@/common/node/log-output';
 import { projectDirectoryOf } from '@/common/node/project-directory';
 import { startFailure } from '@/common/node/start-failure';
@@ -8,7 +9,6 @@ import { systemClock } from '@/common/node/system-clock';
 import { type ServerConfig, serverConfig } from './env';
 import { createLauncherLink } from './launcher-link';
 import { type RunningServer, startServer } from './server';
-import { VERSION } from './version';
 
 const EXIT_FAILED = 1;
 const EXIT_CONFIGURATION = 78;
@@ -44,7 +44,7 @@ async function main(): Promise<void> {
   process.on('unhandledRejection', (error) => {
     log.error('unhandled rejection', { reason: messageOf(error), error });
   });
-  launcher.onGone(() => void stop('launcher gone', 0));
+  launcher.onGone(() => void stop('launcher exited', 0));
 
   running = await startServer(config, {
     clock: systemClock,

@@ -1,33 +1,33 @@
 import { join } from 'node:path';
-import type { Clock } from '@/common/clock';
-import type { DemonstrationWish } from '@/common/domain/demonstration';
-import type { TlsView } from '@/common/domain/enrolment';
-import type { Log } from '@/common/log';
+import type { DemonstrationRequest } from '@/common/admin/demonstration';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { TlsView } from '@/common/fleet/enrolment';
 import { nodeIdOf } from '@/common/node/node-id';
-import { type OidcSettings, openOidc } from './auth/oidc-settings';
-import type { BackupConfig } from './backups/backup-part';
-import { consoleActor } from './console/console-actor';
-import { openConsoleServer } from './console/console-server';
+import { type OidcSettings, openOidc } from './access/auth/oidc-settings';
+import { appRouter } from './api/app-router';
+import { consoleActor } from './api/console/console-actor';
+import { openConsoleServer } from './api/console/console-server';
+import { createAgentApi } from './api/http/agent-api';
+import { createHandlers } from './api/http/handlers';
+import type { HttpServer } from './api/http/http-server';
+import type { HostRule } from './api/http/origin';
+import { openPages, type Pages } from './api/http/pages';
+import type { PlaintextPolicy } from './api/http/plaintext-policy';
+import { acceptUpgrades } from './api/http/upgrades';
+import { createUserApi } from './api/http/user-api';
+import { createAgentFiles } from './api/install/agent-files';
+import { createInstallHandler } from './api/install/install-handler';
+import { provideRuntime, type Services } from './api/services';
 import type { Database } from './db/database';
 import { openDatabase } from './db/open-database';
-import type { ForwardConfig } from './forwarding/forwarding';
-import type { ListenAddress } from './graphite/lines/open-line-port';
-import { createAgentApi } from './http/agent-api';
-import type { ClientAddress } from './http/client-address';
-import { createHandlers } from './http/handlers';
-import type { HttpServer } from './http/http-server';
-import type { HostRule } from './http/origin';
-import { openPages, type Pages } from './http/pages';
-import { createPeopleApi } from './http/people-api';
-import type { PrivacyRule } from './http/privacy-rule';
-import { acceptUpgrades } from './http/upgrades';
 import type { AgentSessions } from './ingest/agent-sessions';
-import { createAgentFiles } from './install/agent-files';
-import { createInstallHandler } from './install/install-handler';
 import type { LauncherRequests } from './launcher-link';
-import type { Retention } from './metrics/retention';
-import { provideRuntime, type Services } from './services';
-import { appRouter } from './trpc/app-router';
+import type { ForwardConfig } from './metrics/forwarding/forwarding';
+import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
+import type { Retention } from './metrics/storage/retention';
+import type { BackupConfig } from './platform/backups/backup-module';
+import type { ClientAddress } from './platform/client-address';
 import { wireServices } from './wire-services';
 
 export interface OpenServerDeps {
@@ -53,7 +53,7 @@ export interface OpenServerDeps {
   readonly forward: ForwardConfig;
   readonly oidc: OidcSettings;
   readonly addressOf: ClientAddress;
-  readonly isPrivate: PrivacyRule;
+  readonly isPrivate: PlaintextPolicy;
   readonly development: boolean;
   readonly onStep: (step: string) => void;
   readonly onFatal: (error: Error) => void;
@@ -67,7 +67,7 @@ export interface OpenServer {
   /** What the process that started it may have it do. */
   readonly requests: LauncherRequests;
   /** Hears what people want of a demonstration. */
-  onWish(hear: (wish: DemonstrationWish) => void): void;
+  onWish(hear: (wish: DemonstrationRequest) => void): void;
   /** Answers what is under way, closes the sockets, then the database. */
   close(): Promise<void>;
 }
@@ -147,7 +147,7 @@ function launcherRequests({ nodes, zones, demonstration }: Services): LauncherRe
       return id;
     },
     async addZones(wanted) {
-      const by = consoleActor('npm start');
+      const by = consoleActor('opsbro start');
       const there = new Set((await zones.list()).map(({ name }) => name));
       for (const zone of wanted) {
         if (!there.has(zone.name)) await zones.create(zone, by);
@@ -168,7 +168,7 @@ interface Rooms {
 /** Everything that answers on the port. */
 function openDoors(deps: OpenServerDeps, { services, sessions, database, pages }: Rooms) {
   const { http, log, addressOf, isPrivate, clock, hosts } = deps;
-  const people = createPeopleApi(services, log.part('api'));
+  const people = createUserApi(services, log.part('api'));
   const agents = createAgentApi(sessions, log.part('agents'), {
     hasOwnCertificate: deps.tls?.().mode === 'own',
     addressOf,

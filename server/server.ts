@@ -1,19 +1,19 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '@/common/clock';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
 import { startFailure } from '@/common/node/start-failure';
+import { createHttpServer } from './api/http/http-server';
+import { listen, listenLocally } from './api/http/listen';
+import { createHostRule } from './api/http/origin';
+import { createPlaintextPolicy } from './api/http/plaintext-policy';
+import { publicUrlsOf } from './api/http/public-urls';
+import { openTls, type TlsManager } from './api/http/tls-manager';
+import { createTlsPort } from './api/http/tls-port';
 import type { ServerConfig } from './env';
-import { createClientAddress } from './http/client-address';
-import { createHttpServer } from './http/http-server';
-import { listen, listenLocally } from './http/listen';
-import { isLoopbackHost } from './http/loopback';
-import { createHostRule } from './http/origin';
-import { createPrivacyRule } from './http/privacy-rule';
-import { placesOf } from './http/reach';
-import { openTls, type TlsKeeper } from './http/tls-keeper';
-import { createTlsPort } from './http/tls-port';
 import type { OpenServer } from './open-server';
+import { createClientAddress } from './platform/client-address';
+import { isLoopbackHost } from './platform/loopback';
 
 export interface ServerDeps {
   readonly clock: Clock;
@@ -50,7 +50,7 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
   const { development } = config;
   const hosts = createHostRule(config.names, config.origin);
   const addressOf = createClientAddress(config.trustedProxies);
-  const isPrivate = createPrivacyRule(config.trustedProxies);
+  const isPrivate = createPlaintextPolicy(config.trustedProxies);
   const log = deps.log.part('http');
   const directory = join(config.dataDirectory, 'server');
   const tls = await openTlsFor(config, { ...deps, directory });
@@ -62,7 +62,7 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
       : createTlsPort({ http: http.server, tls, hosts, clock: deps.clock, log });
   const port = await listen(door, config.host, config.port);
   const local = await listenLocally(door, config.host, port);
-  const { url, agentUrl } = placesOf({ ...config, port, isEncrypted: tls !== undefined });
+  const { url, agentUrl } = publicUrlsOf({ ...config, port, isEncrypted: tls !== undefined });
   deps.onListening(url);
   function closeDoor(): void {
     tls?.stop();
@@ -120,7 +120,7 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
 async function openTlsFor(
   { host, tls: given, names, dataDirectory }: ServerConfig,
   { clock, log, directory }: Pick<ServerDeps, 'clock' | 'log'> & { readonly directory: string },
-): Promise<TlsKeeper | undefined> {
+): Promise<TlsManager | undefined> {
   if (given === undefined && isLoopbackHost(host)) return undefined;
   try {
     return await openTls({ directory, given, names, clock, log: log.part('tls') });

@@ -1,54 +1,72 @@
-import type { Clock } from '@/common/clock';
-import type { TlsView } from '@/common/domain/enrolment';
-import type { Log } from '@/common/log';
-import { expireAlerts } from './alerts/alert-expiry';
-import { type AlertingPartDeps, openAlertingPart } from './alerts/alerting-part';
-import { openAuditService } from './audit/audit-service';
-import { openAccountPart } from './auth/account-part';
-import type { OidcConfig } from './auth/oidc';
-import type { PasswordCost } from './auth/password-hash';
-import { type BackupConfig, openBackupPart } from './backups/backup-part';
-import { createCheckStore } from './checks/check-store';
-import { createCollectorService } from './collectors/collector-service';
-import { createCollectorStore } from './collectors/collector-store';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { TlsView } from '@/common/fleet/enrolment';
+import { openAccessModule } from './access/access-module';
+import type { OidcConfig } from './access/auth/oidc';
+import type { PasswordCost } from './access/auth/password-hash';
+import { scopesOf } from './access/tokens/token-scopes';
+import { type AlertingModuleDeps, openAlertingModule } from './alerting/alerting-module';
+import { openMonitorsModule } from './alerting/monitors/monitors-module';
+import { expireAlerts } from './alerting/retention-store';
+import { openRulesModule } from './alerting/rules/rules-module';
+import { findMaintenance } from './alerting/silences/node-maintenance';
+import { appRouter } from './api/app-router';
+import { createDemonstrationService } from './api/demonstration/demonstration-service';
+import { createHealthService, type HealthServiceDeps } from './api/health/health-service';
+import { createLoopMonitor } from './api/health/loop-monitor';
+import { createHistoryService } from './api/history/history-service';
+import { expireProcesses } from './api/history/process-store';
+import { startSnapshotRecorder } from './api/history/snapshot-recorder';
+import { expireSnapshots } from './api/history/snapshot-store';
+import { tlsProblems } from './api/http/tls-problems';
+import { createMonitoringServices } from './api/monitoring-services';
+import type { Services } from './api/services';
 import { AgentEnforcement, type AgentEnforcementDeps } from './compliance/agent-enforcement';
-import { expireRuleEvents, RULE_EVENTS_KEPT_MS } from './compliance/rule-event-store';
+import { expireRuleEvents, RULE_EVENTS_RETENTION_MS } from './compliance/rule-event-store';
 import { recordScores } from './compliance/score-store';
 import type { Database } from './db/database';
-import { createDemonstrationService } from './demonstration/demonstration-service';
-import { openEnrolmentPart } from './enrolment/enrolment-part';
-import type { ForwardConfig } from './forwarding/forwarding';
-import type { ListenAddress } from './graphite/lines/open-line-port';
-import { createHealthService, type HealthServiceDeps } from './health/health-service';
-import { createLoopMonitor } from './health/loop-monitor';
-import { tlsProblems } from './http/tls-problems';
+import { createExecService } from './fleet/exec/exec-service';
+import {
+  expireMemberEvents,
+  MEMBER_EVENTS_RETENTION_MS,
+} from './fleet/membership/member-event-store';
+import { openMembershipModule } from './fleet/membership/membership-module';
+import { createDocumentStore } from './fleet/nodes/document-store';
+import { expireNodeEvents, NODE_EVENTS_RETENTION_MS } from './fleet/nodes/node-event-store';
+import { createNodeService } from './fleet/nodes/node-service';
+import { createNodeStore } from './fleet/nodes/node-store';
+import { type StalenessWatchDeps, startStalenessWatch } from './fleet/nodes/staleness-watch';
+import { openZoneModule, type ZoneModuleDeps } from './fleet/zones/zone-module';
 import type { AgentSessions } from './ingest/agent-sessions';
-import { openIngestPart } from './ingest/ingest-part';
-import { Claims } from './jobs/claims';
-import { createBus } from './live/bus';
-import { shareBus } from './live/shared-bus';
-import { expireMemberEvents, MEMBER_EVENTS_KEPT_MS } from './membership/member-event-store';
-import { openMembershipPart } from './membership/membership-part';
-import type { Retention } from './metrics/retention';
-import { openSamplePart, type SamplePart } from './metrics/sample-part';
-import { CHECK_EVENTS_KEPT_MS, expireCheckEvents } from './monitoring/check-event-store';
-import { createDocumentStore } from './monitoring/document-store';
-import { createMonitoringServices } from './monitoring/monitoring-services';
-import { expireNodeEvents, NODE_EVENTS_KEPT_MS } from './nodes/node-event-store';
-import { createNodeService } from './nodes/node-service';
-import { createNodeStore } from './nodes/node-store';
-import { type SilenceWatchDeps, startSilenceWatch } from './nodes/silence-watch';
-import { openRevisionPart } from './packs/revision-part';
-import { startPastRecorder } from './past/past-recorder';
-import { createPastService } from './past/past-service';
-import { expirePast } from './past/past-store';
-import { openQuestionPart } from './questions/question-service';
-import type { Services } from './services';
-import { createTimelineService, type TimelineService } from './timeline/timeline-service';
-import { createTimelineStore, ENTRIES_KEPT_MS, expireEntries } from './timeline/timeline-store';
-import { scopesOf } from './tokens/token-scopes';
-import { appRouter } from './trpc/app-router';
-import { openZonePart, type ZonePartDeps } from './zones/zone-part';
+import { openEnrolmentModule } from './ingest/enrolment/enrolment-module';
+import { openIngestModule } from './ingest/ingest-module';
+import type { ForwardConfig } from './metrics/forwarding/forwarding';
+import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
+import { type MetricsModule, openMetricsModule } from './metrics/metrics-module';
+import type { Retention } from './metrics/storage/retention';
+import {
+  CHECK_EVENTS_RETENTION_MS,
+  expireCheckEvents,
+} from './monitoring/checks/check-event-store';
+import { createCheckStore } from './monitoring/checks/check-store';
+import { createCollectorService } from './monitoring/collectors/collector-service';
+import { createCollectorStore } from './monitoring/collectors/collector-store';
+import { createFormWriter } from './packs/form-writer';
+import { createCustomCheckService } from './packs/forms/custom-check-service';
+import { createThresholdService } from './packs/forms/threshold-service';
+import { openPacksModule } from './packs/packs-module';
+import { openAuditService } from './platform/audit/audit-service';
+import { type BackupConfig, openBackupModule } from './platform/backups/backup-module';
+import { Claims } from './platform/jobs/claims';
+import { createBus } from './platform/live/bus';
+import { shareBus } from './platform/live/shared-bus';
+import { openRequestModule } from './platform/requests/request-service';
+import { createTimelineService, type TimelineService } from './platform/timeline/timeline-service';
+import {
+  createTimelineStore,
+  ENTRIES_RETENTION_MS,
+  expireEntries,
+} from './platform/timeline/timeline-store';
 
 export interface WireDeps {
   readonly database: Database;
@@ -98,19 +116,20 @@ function createStores(database: Database) {
 }
 
 async function expireEvents(database: Database, nowMs: number): Promise<void> {
-  await expireCheckEvents(database, nowMs - CHECK_EVENTS_KEPT_MS);
-  await expireRuleEvents(database, nowMs - RULE_EVENTS_KEPT_MS);
+  await expireCheckEvents(database, nowMs - CHECK_EVENTS_RETENTION_MS);
+  await expireRuleEvents(database, nowMs - RULE_EVENTS_RETENTION_MS);
   await recordScores(database, nowMs);
-  await expireMemberEvents(database, nowMs - MEMBER_EVENTS_KEPT_MS);
-  await expireNodeEvents(database, nowMs - NODE_EVENTS_KEPT_MS);
-  await expireEntries(database, nowMs - ENTRIES_KEPT_MS);
-  await expirePast(database, nowMs);
+  await expireMemberEvents(database, nowMs - MEMBER_EVENTS_RETENTION_MS);
+  await expireNodeEvents(database, nowMs - NODE_EVENTS_RETENTION_MS);
+  await expireEntries(database, nowMs - ENTRIES_RETENTION_MS);
+  await expireSnapshots(database, nowMs);
+  await expireProcesses(database, nowMs);
   await expireAlerts(database, nowMs);
 }
 
 interface HealthParts extends Pick<HealthServiceDeps, 'committer' | 'loop'> {
-  readonly backupPart: ReturnType<typeof openBackupPart>;
-  readonly samplePart: SamplePart;
+  readonly backupPart: ReturnType<typeof openBackupModule>;
+  readonly samplePart: MetricsModule;
 }
 
 function createHealth(deps: WireDeps, { backupPart, samplePart, ...parts }: HealthParts) {
@@ -129,15 +148,15 @@ function createHealth(deps: WireDeps, { backupPart, samplePart, ...parts }: Heal
 
 /** What agents are told, each on a way of its own: zones, alerts, packs, what not to change. */
 async function openToldParts(
-  deps: ZonePartDeps &
+  deps: ZoneModuleDeps &
     AgentEnforcementDeps &
-    AlertingPartDeps &
-    Parameters<typeof openRevisionPart>[0],
+    AlertingModuleDeps &
+    Parameters<typeof openPacksModule>[0],
 ) {
   const { log } = deps;
-  const zonePart = await openZonePart({ ...deps, log: log.part('zones') });
-  const alerting = await openAlertingPart({ ...deps, log: log.part('alerts') });
-  const revisionPart = openRevisionPart({ ...deps, log: log.part('packs') });
+  const zonePart = await openZoneModule({ ...deps, log: log.part('zones') });
+  const alerting = await openAlertingModule({ ...deps, log: log.part('alerts') });
+  const revisionPart = openPacksModule({ ...deps, log: log.part('packs') });
   const doors = {
     zones: zonePart.agents,
     agentAlerts: alerting.agents,
@@ -153,12 +172,12 @@ function startNodeWatches({
   claims,
   log,
   ...shared
-}: Omit<SilenceWatchDeps, 'claim'> & { readonly claims: Claims }) {
+}: Omit<StalenessWatchDeps, 'claim'> & { readonly claims: Claims }) {
   const silence = { claim: claims.claim('silence'), log: log.part('nodes') };
   const past = { claim: claims.claim('past'), log: log.part('past') };
   return [
-    startSilenceWatch({ ...shared, ...silence }),
-    startPastRecorder({ ...shared, ...past }),
+    startStalenessWatch({ ...shared, ...silence }),
+    startSnapshotRecorder({ ...shared, ...past }),
   ] as const;
 }
 
@@ -167,29 +186,54 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const { database, clock, log } = deps;
   const bus = createBus();
   const stores = createStores(database);
-  const { entries, nodes, checks, collectors } = stores;
+  const { entries, collectors } = stores;
   const sharedBus = await shareBus({ bus, database, entries, log: log.part('live') });
   const claims = new Claims({ database, clock, log: log.part('jobs') });
   const expireToo = () => expireEvents(database, clock.wallMs());
-  const samplePart = await openSamplePart({ ...deps, log: log.part('samples'), claims, expireToo });
+  const samplePart = await openMetricsModule({
+    ...deps,
+    log: log.part('samples'),
+    claims,
+    expireToo,
+  });
   const { samples, metrics } = samplePart;
   const audit = await openAuditService({ ...deps, log: log.part('audit') });
   const backupTools = { audit, claim: claims.claim('backup'), log: log.part('backups') };
-  const backupPart = openBackupPart({ ...deps, ...backupTools });
+  const backupPart = openBackupModule({ ...deps, ...backupTools });
   const timeline = createTimelineService({ database, entries, bus, clock });
   const shared = { database, clock, bus, audit, metrics, samples, ...stores };
-  const enrolmentPart = await openEnrolmentPart({ ...deps, ...shared, log: log.part('enrolment') });
-  const questionPart = openQuestionPart({ ...shared, log: log.part('questions') });
+  const enrolmentPart = await openEnrolmentModule({
+    ...deps,
+    ...shared,
+    log: log.part('enrolment'),
+  });
+  const questionPart = openRequestModule({ ...shared, log: log.part('questions') });
   const { door, questions } = questionPart;
   const { identity } = enrolmentPart;
   const told = await openToldParts({ ...deps, ...shared, timeline, claims, identity, questions });
   const { zonePart, alerting, revisionPart } = told;
   const ingestTools = { ...enrolmentPart, log: log.part('agents') };
-  const ingest = openIngestPart({ ...shared, ...told.doors, questions: door, ...ingestTools });
+  const ingest = openIngestModule({ ...shared, ...told.doors, questions: door, ...ingestTools });
   const scopes = scopesOf(appRouter._def.procedures);
-  const accountPart = openAccountPart({ ...deps, bus, audit, timeline, scopes });
+  const accountPart = openAccessModule({ ...deps, bus, audit, timeline, scopes });
   const memberTools = { claims, questions, log: log.part('membership') };
-  const memberPart = openMembershipPart({ ...shared, ...memberTools });
+  const memberPart = openMembershipModule({ ...shared, ...memberTools });
+  const ruleTools = { ...samplePart.services, bus, claims, log: log.part('rules') };
+  const rulePart = openRulesModule({ ...deps, ...ruleTools });
+  const { revisions, packDesk: editor } = revisionPart.services;
+  const formTools = {
+    database,
+    revisions,
+    editor,
+    writeForm: createFormWriter({ database, clock, revisions }),
+  };
+  const monitorTools = {
+    claims,
+    ask: questions.ask,
+    received: samplePart.services.received,
+    log: log.part('monitors'),
+  };
+  const monitorPart = openMonitorsModule({ ...deps, ...shared, ...formTools, ...monitorTools });
   const loop = createLoopMonitor(clock);
   const watches = startNodeWatches({ ...shared, claims, log });
   loop.start();
@@ -205,20 +249,34 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
       ...told.services,
       ...enrolmentPart.services,
       ...backupPart.services,
+      ...monitorPart.services,
+      thresholds: createThresholdService(formTools),
+      customChecks: createCustomCheckService({
+        ...formTools,
+        previewRules: rulePart.service.preview,
+      }),
       ...createMonitoringServices({ ...deps, ...shared, timeline, ask: questions.ask }),
       collectors: createCollectorService({ collectors, bus, ask: questions.ask }),
       demonstration: createDemonstrationService(),
+      exec: createExecService({ ...shared, identity, log, ask: questions.ask }),
       health,
       membership: memberPart.membership,
       ...samplePart.services,
-      nodes: createNodeService({ database, nodes, checks, audit, timeline, bus, clock }),
-      past: createPastService(shared),
+      nodes: createNodeService({
+        ...shared,
+        timeline,
+        maintenanceAt: (nowMs) => findMaintenance(database, nowMs),
+      }),
+      past: createHistoryService(shared),
+      queryRules: rulePart.service,
       questions,
       timeline,
     },
     sessions: ingest.sessions,
     async stop() {
       for (const part of [ingest.sessions, ingest.committer, questionPart, loop]) part.stop();
+      await rulePart.stop();
+      await monitorPart.stop();
       await alerting.stop();
       const ofNodes = [...watches, memberPart, zonePart, revisionPart];
       const parts = [backupPart, accountPart, ...ofNodes, samplePart, claims];

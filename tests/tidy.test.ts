@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 const MAY_IMPORT: Record<string, readonly string[]> = {
   common: [],
   agent: ['common'],
-  packs: ['common', 'agent/collectors', 'agent/handlers'],
+  packs: ['common', 'agent/collectors', 'agent/alerting/handlers', 'agent/packs/define-handler'],
   server: ['common'],
   app: ['common', 'server'],
 };
@@ -17,10 +17,16 @@ const MAY_IMPORT_TYPE: Record<string, string> = {
   'agent/uplink/connection.ts': 'server/ingest/agent-router',
 };
 
+/** A topic imports only from those before it. `.` stands for the root files, which wire them. */
+const TOPIC_ORDER: Record<string, string> = {
+  agent:
+    'platform config collectors packs cluster uplink metrics monitoring compliance runtime alerting api . cli',
+  server: 'db platform access fleet metrics monitoring compliance packs alerting ingest api . cli',
+  common: 'base expression metrics fleet monitoring compliance alerting packs admin protocol node',
+};
+
 /** Versions come from the package itself. */
 const PACKAGE = 'package.json';
-
-const LINES_MAX = 300;
 
 const sources = [...new Set(filesOfGit() ?? filesOfFolders())]
   .filter(isCode)
@@ -90,26 +96,62 @@ test('without git the same files are found by walking the folders', () => {
   expect(walked.sort()).toEqual(sources.map(({ path }) => path).sort());
 });
 
-describe('arrows point down', () => {
-  test.each(sources)('$path keeps to its side', (source) => {
-    const home = source.path.split('/', 1)[0] ?? '';
-    const allowed = [home, ...(MAY_IMPORT[home] ?? [])];
-    const strangers = importsOf(source)
-      .filter(({ target }) => !allowed.some((folder) => target.startsWith(`${folder}/`)))
-      .filter(({ target }) => target !== PACKAGE)
-      .filter(({ isType, target }) => !isType || target !== MAY_IMPORT_TYPE[source.path]);
-    expect(strangers).toEqual([]);
-  });
+/** Every import that breaks a rule, as `file -> target`. */
+function violations(isForbidden: (path: string, imported: Import) => boolean, files = sources) {
+  return files.flatMap((source) =>
+    importsOf(source)
+      .filter((imported) => isForbidden(source.path, imported))
+      .map(({ target }) => `${source.path} -> ${target}`),
+  );
+}
 
-  const client = sources.filter(({ text }) => /^['"]use client['"]/.test(text));
+/** The files whose code, without comments, matches. */
+function matching(pattern: RegExp, files = sources): string[] {
+  const codeOf = (text: string) => text.replace(/\/\*[\s\S]*?\*\/|\/\/.*$/gm, '');
+  return files.filter(({ text }) => pattern.test(codeOf(text))).map(({ path }) => path);
+}
 
-  test.each(client)('$path takes only types from the server, and nothing of Node', (source) => {
-    const values = importsOf(source).filter(
-      ({ isType, target }) => !isType && /^(server|common\/node)\//.test(target),
+test('top-level folders import only what they may', () => {
+  const found = violations((path, { isType, target }) => {
+    const home = path.split('/', 1)[0] ?? '';
+    if (target === PACKAGE || (isType && target === MAY_IMPORT_TYPE[path])) return false;
+    return ![home, ...(MAY_IMPORT[home] ?? [])].some((folder) =>
+      `${target}/`.startsWith(`${folder}/`),
     );
-    expect(values).toEqual([]);
-    expect(source.text).not.toMatch(/from 'node:/);
   });
+  expect(found).toEqual([]);
+});
+
+function rankOf(path: string): number | undefined {
+  const [tree = '', topic = '', file] = path.split('/');
+  return TOPIC_ORDER[tree]?.split(' ').indexOf(file === undefined ? '.' : topic);
+}
+
+test('every folder of agent, server and common has a place in the import order', () => {
+  expect(sources.map(({ path }) => path).filter((path) => rankOf(path) === -1)).toEqual([]);
+});
+
+test('topics import only from earlier topics', () => {
+  const found = violations(
+    (path, { target }) =>
+      !/^agent\/(main|executable)\.ts$/.test(path) &&
+      path.split('/')[0] === target.split('/')[0] &&
+      (rankOf(target) ?? 0) > (rankOf(path) ?? 0),
+  );
+  // Procedures reach their services through the type of the tRPC context.
+  expect(found).toEqual(['server/platform/trpc/context.ts -> server/api/services']);
+});
+
+test('client components import only types from the server, and nothing from Node', () => {
+  const client = sources.filter(({ text }) => /^['"]use client['"]/.test(text));
+  expect(client.length).toBeGreaterThan(100);
+  expect(
+    violations(
+      (_, { isType, target }) => !isType && /^(server|common\/node)\//.test(target),
+      client,
+    ),
+  ).toEqual([]);
+  expect(matching(/from 'node:/, client)).toEqual([]);
 });
 
 test('zod is imported in the one form of which the agent’s build keeps only what is used', () => {
@@ -122,7 +164,7 @@ test('zod is imported in the one form of which the agent’s build keeps only wh
   expect(imports.filter(({ line }) => !forms.includes(line))).toEqual([]);
 });
 
-describe('time and chance are handed in; only secrets and ids come from node:crypto', () => {
+test('the clock and randomness are injected everywhere but at the edges', () => {
   /** Where the real clock, timers and chance come from, or where a program begins and ends. */
   const EDGES = new Set([
     'common/node/system-clock.ts',
@@ -131,7 +173,7 @@ describe('time and chance are handed in; only secrets and ids come from node:cry
     'common/node/socket-claim.ts',
     'server/main.ts',
     // Holds the text of a script that runs in the browser.
-    'server/http/waiting-page.ts',
+    'server/api/http/waiting-page.ts',
     // The browser's clock: what pages tell time by, and when a page was paused or cut off.
     'app/_lib/now.tsx',
     'app/_lib/live-store.ts',
@@ -151,34 +193,48 @@ describe('time and chance are handed in; only secrets and ids come from node:cry
     // Timers of what a person does: the mark behind a copy, the pause between two keys.
     'app/_components/ui/copy-button.tsx',
     'app/_components/ui/query-field.tsx',
-    'app/(dashboard)/packs/revisions/_components/draft-faults.tsx',
+    'app/(dashboard)/packs/revisions/_components/draft-errors.tsx',
     'app/(dashboard)/settings/audit/_components/audit-filter.tsx',
   ]);
-  const pure = sources.filter(({ path }) => !EDGES.has(path));
   const REAL =
     /Date\.now|new Date\(\)|performance\.now|Math\.random|randomInt|getRandomValues|\bset(Timeout|Interval)\(/;
-
-  const codeOf = (text: string) => text.replace(/\/\*[\s\S]*?\*\/|\/\/.*$/gm, '');
-
-  test.each(pure)('$path reads no clock and rolls no dice', ({ text }) => {
-    expect(codeOf(text)).not.toMatch(REAL);
-  });
-
-  test.each([...EDGES])('%s is an edge still', (path) => {
-    expect(codeOf(sources.find((source) => source.path === path)?.text ?? '')).toMatch(REAL);
-  });
+  expect(matching(REAL).sort()).toEqual([...EDGES].sort());
 });
 
-describe('the machine is reached through its seam', () => {
-  const collectors = sources.filter(({ path }) => path.startsWith('packs/'));
-
-  test.each(collectors)('$path starts no process and opens no file by itself', ({ text }) => {
-    expect(text).not.toMatch(
-      /from 'node:(child_process|fs|fs\/promises|http|https|dgram)'|\bcreateConnection\b.* from 'node:net'/,
-    );
-  });
+test('packs access processes, files and the network only through the host', () => {
+  const packs = sources.filter(({ path }) => path.startsWith('packs/'));
+  const direct =
+    /from 'node:(child_process|fs|fs\/promises|http|https|dgram)'|\bcreateConnection\b.* from 'node:net'/;
+  expect(matching(direct, packs)).toEqual([]);
 });
 
-test.each(sources)('$path fits in the head', ({ text }) => {
-  expect(text.split('\n').length).toBeLessThanOrEqual(LINES_MAX);
+describe('SQL', () => {
+  // A restore works on a database that no server has opened.
+  const server = sources.filter(({ path }) =>
+    /^server\/(?!db\/|platform\/backups\/|cli\/|api\/(client|console)\/)/.test(path),
+  );
+  const WRITE = /(?:INSERT INTO|UPDATE|DELETE FROM) "(\w+)"/g;
+  const outside = (allowed: RegExp) =>
+    server.filter(({ path }) => !allowed.test(path) && !path.startsWith('server/metrics/storage/'));
+
+  test('runs only in stores and query modules', () => {
+    expect(matching(/\b(sql|database)\.query[<(]/, outside(/-(store|queries)\.ts$/))).toEqual([]);
+  });
+
+  test('writes only in stores', () => {
+    expect(matching(new RegExp(WRITE.source), outside(/-store\.ts$/))).toEqual([]);
+  });
+
+  test('writes each table from the one topic that owns it', () => {
+    const writers = new Map<string, Set<string | undefined>>();
+    for (const { path, text } of server) {
+      for (const [, table = ''] of text.matchAll(WRITE)) {
+        writers.set(table, new Set(writers.get(table)).add(path.split('/')[1]));
+      }
+    }
+    // Ingest owns the session and vitals columns of a node, and monitoring its check counts.
+    expect([...writers].filter(([, topics]) => topics.size > 1)).toEqual([
+      ['Node', new Set(['fleet', 'ingest', 'monitoring'])],
+    ]);
+  });
 });

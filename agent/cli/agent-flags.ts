@@ -1,5 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { SYSTEM_DATA_DIRECTORY } from '@/agent/config/load-config';
+import { isSourceCheckout } from '@/common/node/install-layout.mjs';
+import { defaultAgentDirectories } from './default-agents';
 import type { CommandTools, CommonOptions } from './define-command';
 
 /**
@@ -8,10 +11,17 @@ import type { CommandTools, CommonOptions } from './define-command';
  */
 export function agentFlags<Options extends CommonOptions>({
   environment,
+  currentDirectory,
   options,
-}: Pick<CommandTools, 'environment'> & { readonly options: Options }): Options {
+}: Pick<CommandTools, 'environment' | 'currentDirectory'> & {
+  readonly options: Options;
+}): Options {
   const named = options.data ?? environment.opsbro.DATA;
-  return named === undefined ? options : { ...options, data: agentDirectory(named) };
+  if (named !== undefined) return { ...options, data: agentDirectory(named) };
+  const hasConfig = (options.config ?? environment.opsbro.CONFIG) !== undefined;
+  if (hasConfig || isSourceCheckout(currentDirectory)) return options;
+  const [data] = defaultAgentDirectories();
+  return data === SYSTEM_DATA_DIRECTORY ? options : { ...options, data };
 }
 
 function agentDirectory(named: string): string {

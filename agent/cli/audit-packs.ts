@@ -1,24 +1,24 @@
-import type { ComplianceReport } from '@/common/domain/compliance';
-import { AppError } from '@/common/errors';
+import { hostingDrivers } from '@/agent/collectors/hosting-drivers';
+import { NO_LOG, NOWHERE } from '@/agent/collectors/no-log';
+import { CollectorRunner } from '@/agent/collectors/runner';
+import { createSystemHost } from '@/agent/collectors/system-host';
+import { compileRules } from '@/agent/compliance/compiled-rules';
+import { openCompliance } from '@/agent/compliance/open-compliance';
+import { compileDetector } from '@/agent/monitoring/detection/compiled-detector';
+import { Detection } from '@/agent/monitoring/detection/detection';
+import { openNodeGroups } from '@/agent/monitoring/detection/open-node-groups';
+import { createAgentEvaluators } from '@/agent/monitoring/expression/agent-evaluators';
+import { clusterFacts } from '@/agent/monitoring/expression/cluster-facts';
+import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
+import { loadCollectors } from '@/agent/packs/collector-loader';
+import type { Pack, PackTree } from '@/agent/packs/pack-tree';
+import { environmentVariables } from '@/agent/platform/env';
+import { processMeter } from '@/agent/platform/process-meter';
+import { AppError } from '@/common/base/errors';
+import type { ComplianceReport } from '@/common/compliance/compliance';
 import type { ExpressionFunction } from '@/common/expression/define-function';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
-import { CollectorRunner } from '../collectors/runner';
-import { createSystemHost } from '../collectors/system-host';
-import { compileRules } from '../compliance/compiled-rules';
-import { openCompliance } from '../compliance/open-compliance';
-import { compileDetector } from '../detection/compiled-detector';
-import { Detection } from '../detection/detection';
-import { openNodeGroups } from '../detection/open-node-groups';
-import { environmentVariables } from '../env';
-import { createAgentEvaluators } from '../expression/agent-evaluators';
-import { clusterFacts } from '../expression/cluster-facts';
-import { createMachineFacts } from '../expression/machine-facts';
-import { hostingDrivers } from '../hosting/hosting-drivers';
-import { loadCollectors } from '../packs/collector-loader';
-import type { Pack, PackTree } from '../packs/pack-tree';
-import { processMeter } from '../process-meter';
-import { NO_LOG, NOWHERE } from './no-log';
 
 export interface AuditPacks {
   readonly tree: PackTree;
@@ -28,6 +28,8 @@ export interface AuditPacks {
   readonly own: (path: string) => boolean;
   /** A directory for what an agent would keep. */
   readonly work: string;
+  /** Groups assigned to this host in its agent configuration. */
+  readonly configuredGroups: readonly string[];
 }
 
 /** Where programs are, for a process that was started without a word about it. */
@@ -46,6 +48,7 @@ export async function auditPacks(audit: AuditPacks): Promise<readonly Compliance
     cpuMs: processMeter().cpuMs,
   });
   const groups = openNodeGroups({ ...common, dataDirectory: work });
+  groups.setConfigured(audit.configuredGroups);
   const variables = environmentVariables();
   const cluster = clusterFacts({ groups, cluster: undefined }, hostingDrivers(runner));
   const evaluators = createAgentEvaluators({

@@ -63,8 +63,7 @@ function fishScript(commands: readonly CompletedCommand[]): string {
   const lines = ['# opsbro completion fish > ~/.config/fish/completions/opsbro.fish'];
   lines.push('complete -c opsbro -f');
   for (const topic of topics(commands)) {
-    const { summary = `Commands about the ${topic}` } =
-      commands.find(({ path }) => path === topic) ?? {};
+    const { summary = `${topic} commands` } = commands.find(({ path }) => path === topic) ?? {};
     lines.push(`complete -c opsbro -n __fish_use_subcommand -a ${topic} -d ${quoted(summary)}`);
   }
   lines.push(...commands.flatMap(fishLines));

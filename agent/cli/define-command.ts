@@ -1,6 +1,6 @@
 import type { z } from 'zod';
-import type { Environment } from '../env';
-import type { LocalClient } from '../local-api/local-client';
+import type { LocalClient } from '@/agent/api/local/local-client';
+import type { Environment } from '@/agent/platform/env';
 import type { Output } from './output';
 
 /** One schema for each option or argument; `describe` is its help. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import type { LocalClient } from '../local-api/local-client';
+import type { LocalClient } from '@/agent/api/local/local-client';
 import type { CommandTools, CommonOptions } from './define-command';
-import { joinText } from './join-text';
+import { joinText } from './format/join-text';
 import { openConfig } from './open-config';
 import type { Output } from './output';
 import { runningAgent } from './running-agent';
@@ -9,8 +9,8 @@ import { runningAgent } from './running-agent';
 const CHOICES = ['groups', 'seeds', 'gossip.seeds'] as const;
 
 export const listArgument = z
-  .enum(CHOICES, 'expected groups or seeds, the settings that are lists')
-  .describe('groups or seeds, the settings that are lists.');
+  .enum(CHOICES, 'expected groups or seeds')
+  .describe('List setting: groups or seeds.');
 
 export type ListSetting = (typeof CHOICES)[number];
 
@@ -36,10 +36,11 @@ export async function editList(
   const verb = change === 'add' ? 'has' : 'does not have';
   out.line(`${file.path}: ${key} ${verb} ${word}${isNew ? ' now' : ' already'}.`);
   const client = await runningAgent(given);
-  if (client === undefined) out.line('No agent runs; the next one will read it.');
+  if (client === undefined)
+    out.line('The agent is not running. The change applies at its next start.');
   else if (key === 'groups') {
     await client.configureGroup(change, word);
-    out.line('The agent that runs does as well.');
+    out.line('Applied to the running agent.');
   } else await applySeed(client, change, word, out);
 }
 
@@ -50,7 +51,7 @@ async function applySeed(
   out: Output,
 ): Promise<void> {
   if (change === 'remove') {
-    out.line('The agent that runs forgets it with its next start.');
+    out.line('Restart the agent to apply the removal.');
     return;
   }
   const { state, reason } = await client.cluster();

@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { AppError } from '@/common/errors';
-import { SYSTEM_DATA_DIRECTORY } from '../config/load-config';
-import type { Environment } from '../env';
-import { createLocalClient, type LocalClient } from '../local-api/local-client';
-import { socketPath } from '../local-api/socket-path';
+import { createLocalClient, isNotRunning, type LocalClient } from '@/agent/api/local/local-client';
+import { socketPath } from '@/agent/api/local/socket-path';
+import { SYSTEM_DATA_DIRECTORY } from '@/agent/config/load-config';
+import type { Environment } from '@/agent/platform/env';
+import { AppError } from '@/common/base/errors';
+import { isSourceCheckout } from '@/common/node/install-layout.mjs';
+import { defaultAgentDirectories } from './default-agents';
 
 export interface AgentSearch {
   /** `--data` */
@@ -28,31 +30,33 @@ export async function findAgent(search: AgentSearch): Promise<LocalClient> {
       return client;
     } catch (error) {
       if (!AppError.is(error) || error.code !== 'UNREACHABLE') throw error;
+      if (isNotRunning(error)) continue;
+      throw new AppError(
+        'BUSY',
+        `The agent at ${client.socketPath} is running but did not respond. Check its log and try again.`,
+        { cause: error },
+      );
     }
   }
   const named = namedDirectory(search);
   throw new AppError(
     'UNREACHABLE',
-    `No agent answers for ${named ?? directories.join(' or ')}; start one with "${startCommand(search)}"${elsewhere(search)}.`,
+    `No agent is running for ${named ?? directories.join(' or ')}; start one with "${startCommand(search)}"${elsewhere(search)}.`,
   );
 }
 
 /** One that runs may have been started with another directory. */
 function elsewhere(search: AgentSearch): string {
-  return namedDirectory(search) === undefined ? ', or name its data directory with --data' : '';
+  return namedDirectory(search) === undefined ? ', or specify its data directory with --data' : '';
 }
 
 /** What starts the agent that was looked for: in a checkout `npm start` does, with a server for it. */
 export function startCommand(search: AgentSearch): string {
   const [first = ''] = candidates(search);
   const isNamed = namedDirectory(search) !== undefined;
-  return !isNamed && isCheckout(search.currentDirectory)
-    ? 'npm start'
-    : `opsbro agent start --data ${first}`;
-}
-
-function isCheckout(directory: string): boolean {
-  return ['agent/main.ts', 'scripts/start.mjs'].every((file) => existsSync(join(directory, file)));
+  if (!isNamed && isSourceCheckout(search.currentDirectory)) return 'npm start';
+  const isLaunched = first !== SYSTEM_DATA_DIRECTORY && first === defaultAgentDirectories()[0];
+  return isLaunched ? 'opsbro start' : `opsbro agent start --data ${first}`;
 }
 
 function namedDirectory({ data, environment }: AgentSearch): string | undefined {
@@ -64,7 +68,7 @@ function candidates(search: AgentSearch): string[] {
   if (named !== undefined) return [named, join(named, 'agent')];
   // Every machine has a `/var`, and nothing of ours is in it.
   const own = join(search.currentDirectory, 'var', 'agent');
-  return isCheckout(search.currentDirectory) || existsSync(own)
+  return isSourceCheckout(search.currentDirectory) || existsSync(own)
     ? [own, SYSTEM_DATA_DIRECTORY]
-    : [SYSTEM_DATA_DIRECTORY];
+    : defaultAgentDirectories();
 }

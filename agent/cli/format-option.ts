@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { EXPORT_FORMATS } from '@/common/compliance-export/export-compliance';
+import { EXPORT_FORMATS } from '@/common/compliance/export/export-compliance';
 
 /** `--format` of a report of rules. */
 export const formatOption = z
   .enum(['text', ...EXPORT_FORMATS])
   .default('text')
-  .describe('How the answer is written, for whoever reads it next.');
+  .describe('Output format.');

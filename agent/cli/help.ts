@@ -1,58 +1,58 @@
-import { version } from '../version';
-import { loadCommands } from './command-list';
+import { version } from '@/agent/platform/version';
+import { COMMAND_GROUPS } from './command-groups';
+import { COMMANDS, loadCommands } from './command-list';
 import type { Command } from './define-command';
 import { describeOption } from './option-form';
 import type { Output } from './output';
 
 type HelpOutput = Pick<Output, 'line' | 'paint'>;
 
-/**
- * Lists the commands by topic; those of one topic when one is named.
- * @param topic such as `packs`, or `packs parameters`
- * @param hasServer whether `opsbro server …` has something to pass on to
- */
-export async function printHelp(out: HelpOutput, topic: string, hasServer: boolean): Promise<void> {
-  const commands = await loadCommands();
-  const ofTopic = commands.filter(({ path }) => path.startsWith(`${topic} `));
-  const topics = groupByTopic(ofTopic.length > 0 ? ofTopic : commands);
-  const chosen = [...topics.keys()].sort(generalLast);
-  out.line(
-    `${out.paint('bold', `opsbro ${version}`)}: watch and keep the machines of a small ops team.`,
-  );
-  for (const name of chosen) {
-    out.line();
-    out.line(out.paint('bold', name === '' ? 'general' : name));
-    for (const command of topics.get(name) ?? []) out.line(`  ${describe(command, out)}`);
-  }
-  if (hasServer && topic === 'packs') {
-    const summary =
-      'What the server hands out to nodes; also pull, history, nodes, record, policy, rollback.';
-    out.line(`  ${row(out, 'packs push …', summary)}`);
-  }
-  if (hasServer && topic === '') {
-    out.line();
-    out.line(out.paint('bold', 'server'));
-    const summary = 'Look after the server of this machine; "opsbro server" lists what there is.';
-    out.line(`  ${row(out, 'server …', summary)}`);
-  }
-  out.line();
-  out.line('"opsbro COMMAND --help" explains one; listings have --json, for scripts.');
-}
-
-function groupByTopic(commands: readonly Command[]): Map<string, Command[]> {
-  const topics = new Map<string, Command[]>();
-  for (const command of commands) {
-    const [noun = '', verb] = command.path.split(' ');
-    const topic = verb === undefined ? '' : noun;
-    topics.set(topic, [...(topics.get(topic) ?? []), command]);
-  }
-  return topics;
-}
-
 const WORDS_WIDTH = 28;
 
-function generalLast(left: string, right: string): number {
-  return Number(left === '') - Number(right === '');
+/**
+ * Prints the page of a command group, or the overview for any other topic.
+ * @param topic such as `packs`, or `packs parameters`
+ * @param hasServer whether the server commands are installed
+ */
+export async function printHelp(out: HelpOutput, topic: string, hasServer: boolean): Promise<void> {
+  const group = Object.entries(COMMAND_GROUPS).find(([name]) => name === topic.split(' ')[0])?.[1];
+  if (group === undefined) return printOverview(out, hasServer);
+  out.line(`${out.paint('bold', `opsbro ${topic}`)}: ${group.summary}`);
+  out.line();
+  for (const command of await loadCommands()) {
+    if (command.path.startsWith(`${topic} `)) out.line(`  ${describe(command, out)}`);
+  }
+  if (hasServer && topic === 'packs') {
+    out.line(`  ${row(out, 'packs push …', 'Deploy packs. See "opsbro server packs --help".')}`);
+  }
+  if (!topic.includes(' ')) {
+    out.line();
+    out.line('Examples:');
+    for (const example of group.examples) out.line(`  opsbro ${example}`);
+  }
+  out.line();
+  out.line('Run "opsbro COMMAND --help" for options. Listings support --json.');
+}
+
+function printOverview(out: HelpOutput, hasServer: boolean): void {
+  const entry = (name: string, summary: string) =>
+    out.line(`  ${out.paint('cyan', name.padEnd(12))} ${summary}`);
+  out.line(`${out.paint('bold', `opsbro ${version}`)}: monitoring, discovery and compliance.`);
+  out.line();
+  if (hasServer) {
+    entry('start', 'Run the server, the dashboard and a local agent.');
+    entry('server', 'Manage the server: users, tokens, backups.');
+  }
+  const groups = Object.entries(COMMAND_GROUPS);
+  for (const [name, { summary, isMinor }] of groups) if (!isMinor) entry(name, summary);
+  out.line();
+  const others = [
+    ...groups.filter(([, { isMinor }]) => isMinor).map(([name]) => name),
+    ...Object.keys(COMMANDS).filter((path) => !path.includes(' ')),
+  ];
+  const lines = `Other: ${others.sort().join(', ')}`.match(/\S.{0,71}(?= |$)/g) ?? [];
+  for (const [at, line] of lines.entries()) out.line(at === 0 ? line : `       ${line}`);
+  out.line('Run "opsbro COMMAND --help" for subcommands, options and examples.');
 }
 
 function describe({ path, arguments: given, summary }: Command, out: HelpOutput): string {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 
 const LENGTH_MAX = 65_536;
 
@@ -11,7 +11,7 @@ const LENGTH_MAX = 65_536;
 export async function readKeyText(file: string | undefined): Promise<string> {
   const text = file === undefined ? await textOfInput() : textOf(file);
   if (text.trim() !== '') return text;
-  throw new AppError('INVALID', 'There is no key: give it with --key-file or on standard input.');
+  throw new AppError('INVALID', 'No key provided. Use --key-file or standard input.');
 }
 
 function textOf(file: string): string {

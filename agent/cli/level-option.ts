@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { OVERLOAD_LEVELS } from '../packs/overload-place';
+import { OVERLOAD_LEVELS } from '@/agent/packs/overload-location';
 
 export const levelOption = z
   .enum(OVERLOAD_LEVELS, `expected one of ${OVERLOAD_LEVELS.join(', ')}`)
   .default('local')
-  .describe(`Where to write: ${OVERLOAD_LEVELS.join(', ')}; local outranks all others.`);
+  .describe(`Target level: ${OVERLOAD_LEVELS.join(', ')}; local overrides all others.`);

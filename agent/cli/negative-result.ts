@@ -1,4 +1,4 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import type { ExitCode } from './define-command';
 import type { Output } from './output';
 

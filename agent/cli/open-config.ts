@@ -1,5 +1,5 @@
-import { ConfigFile } from '../config/config-file';
-import { configFilePath } from '../config/load-config';
+import { ConfigFile } from '@/agent/config/config-file';
+import { configFilePath } from '@/agent/config/load-config';
 import { agentFlags } from './agent-flags';
 import type { CommandTools, CommonOptions } from './define-command';
 

@@ -1,6 +1,6 @@
-import { terminalJson, terminalText } from '@/common/terminal-text';
-import type { TableData } from './table';
-import { cutText } from './text-width';
+import { terminalJson, terminalText } from '@/common/base/terminal-text';
+import type { TableData } from './format/table';
+import { cutText } from './format/text-width';
 
 /** Where a command's words go. Colours only for people who want them; width of their terminal. */
 export interface Output {
@@ -51,7 +51,7 @@ export function createOutput(
     line: (text = '') => say(`${terminalText(text)}\n`),
     json: (value) => say(`${terminalJson(value)}\n`),
     async table(table) {
-      const { renderTable } = await import('./table');
+      const { renderTable } = await import('./format/table');
       say(renderTable(table, output));
     },
     progress: progress.show,

@@ -10,7 +10,7 @@ export const COMMON_OPTIONS = {
 } satisfies OptionShape;
 
 const SHOWN =
-  'A join string is a secret, and every user of this machine may read the command line: make another one, and give it on standard input or by --join-file.';
+  'A join string is a secret, and command lines are visible to all users of this host. Create a new one, and pass it on standard input or with --join-file.';
 
 export interface ParsedCommand {
   readonly options: Readonly<Record<string, unknown>> & CommonOptions;
@@ -25,7 +25,7 @@ export interface ParsedCommand {
 export function parseCommand(command: Command, words: readonly string[]): ParsedCommand | string {
   const parser = createParser(command);
   try {
-    parser.parse(words, { from: 'user' });
+    parser.parse(withEscapedOperands(parser, words), { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.code === 'commander.helpDisplayed') return parser.helpInformation();
@@ -34,9 +34,10 @@ export function parseCommand(command: Command, words: readonly string[]): Parsed
       `${sentence(withChoices(error.message, command))} See "opsbro ${command.path} --help".`,
     );
   }
+  const operands = parser.args.map((word) => word.replace(ESCAPE, ''));
   const named = Object.entries(command.arguments).map(([name, schema], index) => [
     name,
-    isList(schema) ? parser.args.slice(index) : parser.args[index],
+    isList(schema) ? operands.slice(index) : operands[index],
   ]);
   return {
     options: check({ ...COMMON_OPTIONS, ...command.options }, parser.opts(), command, '--'),
@@ -44,7 +45,18 @@ export function parseCommand(command: Command, words: readonly string[]): Parsed
   };
 }
 
-function createParser({ path, summary, options, arguments: given }: Command): CommandParser {
+/** Command line words cannot contain NUL. */
+const ESCAPE = '\0';
+
+/** `-7 % 3` and `-{{x}}` are expressions; no option starts like that. */
+function withEscapedOperands(parser: CommandParser, words: readonly string[]): string[] {
+  return words.map((word, at) => {
+    const isValue = parser.options.some(({ long, required }) => required && long === words[at - 1]);
+    return !isValue && /^-(?:[\s\d.({]|\w+\()/.test(word) ? `${ESCAPE}${word}` : word;
+  });
+}
+
+export function createParser({ path, summary, options, arguments: given }: Command): CommandParser {
   const quiet = () => undefined;
   const parser = new CommandParser(`opsbro ${path}`)
     .description(summary)
@@ -59,7 +71,7 @@ function createParser({ path, summary, options, arguments: given }: Command): Co
   for (const [name, schema] of Object.entries({ ...options, ...COMMON_OPTIONS })) {
     parser.addOption(createOption(name, schema));
   }
-  return parser.helpOption('-h, --help', 'Say this.');
+  return parser.helpOption('-h, --help', 'Show this help.');
 }
 
 /** The last argument may be all words that are left: a reason needs no quotes. */
@@ -94,7 +106,7 @@ function check(
 
 /** zod says `Invalid option: expected one of "alive"|"dead"`. */
 function faultOf(issue: z.core.$ZodIssue | undefined): string {
-  if (issue?.code !== 'invalid_value') return issue?.message ?? 'not understood';
+  if (issue?.code !== 'invalid_value') return issue?.message ?? 'invalid value';
   return `expected ${issue.values.length > 1 ? 'one of ' : ''}${issue.values.join(', ')}`;
 }
 

@@ -1,13 +1,16 @@
-import { AppError, messageOf } from '@/common/errors';
-import { nearest } from '@/common/nearest';
-import { ConfigError, EXIT_CONFIG } from '../config/config-error';
-import { readEnvironment } from '../env';
+import { ConfigError, EXIT_CONFIG } from '@/agent/config/config-error';
+import { readEnvironment } from '@/agent/platform/env';
+import { SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
+import { AppError, messageOf } from '@/common/base/errors';
+import { nearest } from '@/common/base/nearest';
+import { isWindows } from '@/common/node/is-windows';
 import { COMMANDS, loadCommands } from './command-list';
 import type { Command } from './define-command';
+import { withCurrentSpelling } from './original-spelling';
 import { createOutput, type Output, type OutputStreams } from './output';
 import { UsageError } from './usage-error';
 
-export interface ProgramPlaces {
+export interface ProgramPaths {
   readonly currentDirectory: string;
   /** The directory of packs that came with the program. */
   readonly packsDirectory: string;
@@ -25,29 +28,37 @@ const EXIT_MISUSE = 2;
  */
 export async function runProgram(
   words: readonly string[],
-  places: ProgramPlaces,
+  places: ProgramPaths,
   streams: OutputStreams = process,
 ): Promise<number> {
   const environment = readEnvironment();
-  const noColor = environment.noColor || words.includes('--no-color');
+  // Words after -- belong to another program.
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const isNoColor = (word: string, at: number) => word === '--no-color' && at < end;
+  const noColor = environment.noColor || words.some(isNoColor);
   const out = createOutput(streams, { noColor });
+  const isDebug = words[0] === '-D' || words[0] === '--debug';
+  const own = words.filter((word, at) => !isNoColor(word, at)).slice(isDebug ? 1 : 0);
   try {
-    return await dispatch(
-      words.filter((word) => word !== '--no-color'),
-      {
-        ...places,
-        environment,
-        out,
-      },
-    );
+    const debug = isDebug ? { LOG_LEVEL: 'debug' } : {};
+    return await dispatch(withCurrentSpelling(own), {
+      ...places,
+      environment: { ...environment, opsbro: { ...environment.opsbro, ...debug } },
+      out,
+    });
   } catch (error) {
-    out.error(AppError.is(error) || isSentence(error) ? messageOf(error) : stackOf(error));
-    if (error instanceof ConfigError) return EXIT_CONFIG;
-    return error instanceof UsageError ? EXIT_MISUSE : EXIT_FAILED;
+    const isExpected = AppError.is(error) || isSentence(error);
+    out.error(isExpected && !isDebug ? messageOf(error) : stackOf(error));
+    return exitCodeOf(error);
   }
 }
 
-type Surroundings = ProgramPlaces & {
+function exitCodeOf(error: unknown): number {
+  if (error instanceof ConfigError) return EXIT_CONFIG;
+  return error instanceof UsageError ? EXIT_MISUSE : EXIT_FAILED;
+}
+
+type Surroundings = ProgramPaths & {
   readonly environment: ReturnType<typeof readEnvironment>;
   readonly out: Output;
 };
@@ -77,8 +88,12 @@ async function dispatch(words: readonly string[], around: Surroundings): Promise
   const [first = '', second = ''] = words;
   const forServer = wordsForServer(words);
   if (forServer !== undefined) {
-    const { passToServer } = await import('./pass-to-server');
-    return passToServer(around.serverProgram, forServer);
+    const { runServerCommand } = await import('./run-server-command');
+    return runServerCommand(around.serverProgram, forServer);
+  }
+  if (first === 'start') {
+    const { runLauncher } = await import('./run-launcher');
+    return runLauncher(around.serverProgram, words.slice(1));
   }
   if (first === '' || first === 'help' || first === '--help' || first === '-h')
     return help(around, second);
@@ -109,6 +124,10 @@ async function runCommand(
     return 0;
   }
   const { data } = parsed.options;
+  if (isWindows && ['agent start', 'agent join'].includes(command.path)) {
+    const { protectDirectories } = await import('@/agent/platform/windows/protect-directories');
+    protectDirectories(data ?? around.environment.opsbro.DATA ?? SYSTEM_DATA_DIRECTORY);
+  }
   const code = await command.run({
     ...around,
     ...parsed,
@@ -123,6 +142,7 @@ async function runCommand(
 
 async function help(around: Surroundings, topic: string): Promise<number> {
   if (topic === 'server') return dispatch(['server'], around);
+  if (topic === 'start') return dispatch(['start', '--help'], around);
   const { out, serverProgram } = around;
   const { printHelp } = await import('./help');
   await printHelp(out, topic, serverProgram !== undefined);
@@ -138,7 +158,7 @@ function unknownCommand(first: string, second: string): string {
   const wanted = second === '' || second.startsWith('-') ? first : `${first} ${second}`;
   const near = nearest(wanted, paths) ?? nearest(first, new Set([...paths.map(topicOf), 'server']));
   const meant = near === undefined ? '' : ` Did you mean "opsbro ${near}"?`;
-  return `There is no command "${wanted}".${meant} "opsbro" alone lists them all.`;
+  return `Unknown command "${wanted}".${meant} See "opsbro --help".`;
 }
 
 function topicOf(path: string): string {

@@ -2,9 +2,6 @@ import { z } from 'zod';
 
 /** Times as Graphite has them. */
 export const rangeOptions = {
-  from: z
-    .string()
-    .default('-1d')
-    .describe('Where it begins, such as -1h, 7d before as -7d, or 18:30_20261224 (UTC).'),
-  until: z.string().default('now').describe('Where it ends.'),
+  from: z.string().default('-1d').describe('Start time, such as -1h, -7d or 18:30_20261224 (UTC).'),
+  until: z.string().default('now').describe('End time.'),
 };

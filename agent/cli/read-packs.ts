@@ -1,67 +1,79 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
+import { loadConfig } from '@/agent/config/load-config';
+import { loadFunctions } from '@/agent/packs/function-loader';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
+import { loadPackTree } from '@/agent/packs/pack-loader';
+import { type PackLocation, packLocations } from '@/agent/packs/pack-locations';
+import type { PackTree } from '@/agent/packs/pack-tree';
+import { packValidators } from '@/agent/runtime/pack-validators';
+import { AppError } from '@/common/base/errors';
+import { outranks, PACK_LEVELS, type PackLevel } from '@/common/base/pack';
 import type { ExpressionFunction } from '@/common/expression/define-function';
+import { createLanguage } from '@/common/expression/function-table';
 import type { Language } from '@/common/expression/parser';
-import { loadConfig } from '../config/load-config';
-import { createLanguage } from '../expression/evaluator';
-import { loadFunctions } from '../packs/function-loader';
-import { packJudges } from '../packs/pack-judges';
-import { loadPackTree } from '../packs/pack-loader';
-import { PackMemory } from '../packs/pack-memory';
-import { type PackPlace, packPlaces } from '../packs/pack-places';
-import type { PackTree } from '../packs/pack-tree';
 import { agentFlags } from './agent-flags';
 import type { CommandTools, CommonOptions } from './define-command';
 
-export const packsOption = z.string().optional().describe('The directory of core packs.');
+export const packsOption = z.string().optional().describe('Directory of built-in packs.');
+
+export const upToLevelOption = z
+  .enum(PACK_LEVELS)
+  .default('local')
+  .describe('Ignore the levels that override this one: core, global, zone or local.');
 
 export const folderOption = z
   .string()
   .optional()
-  .describe(
-    'A folder of packs, such as one to push: it alone is laid over those that are shipped.',
-  );
+  .describe('Pack folder to use as the only overlay on the built-in packs.');
 
 type PackOptions = CommonOptions & {
   readonly packs?: string | undefined;
   readonly folder?: string | undefined;
 };
 
-export interface PacksHere {
+export interface LocalPacks {
   readonly tree: PackTree;
-  readonly places: readonly PackPlace[];
+  readonly places: readonly PackLocation[];
   /** Functions that packs add to expressions. */
   readonly added: readonly ExpressionFunction[];
   /** With the functions of the packs themselves. */
   readonly language: Language;
 }
 
-/** The packs of this machine as their files are now, whether or not an agent runs. */
+/**
+ * Reads the packs from disk, whether or not an agent runs.
+ * @param upTo the highest level to read
+ */
 export async function readPacks(
   given: CommandTools & { readonly options: PackOptions },
-): Promise<PacksHere> {
+  upTo: PackLevel = 'local',
+): Promise<LocalPacks> {
   const { environment, currentDirectory, packsDirectory } = given;
   const flags = agentFlags(given);
   const config = loadConfig({ environment, flags, currentDirectory, packsDirectory });
   const { folder } = given.options;
   const places =
     folder === undefined
-      ? packPlaces(config)
+      ? packLocations(config).filter(({ level }) => !outranks(level, upTo))
       : placesWith(resolve(currentDirectory, folder), config);
   const { functions, faults } = await loadFunctions(places);
   const added = functions.map((each) => each.function);
   const language = createLanguage(added);
-  const tree = loadPackTree({ places, memory: new PackMemory(), judges: packJudges(language) });
+  const tree = loadPackTree({
+    places,
+    memory: new LastGoodCache(),
+    judges: packValidators(language),
+  });
   return { tree: { ...tree, faults: [...faults, ...tree.faults] }, places, added, language };
 }
 
 /** @throws {AppError} INVALID for what is no directory */
-function placesWith(folder: string, config: Parameters<typeof packPlaces>[0]): PackPlace[] {
+function placesWith(folder: string, config: Parameters<typeof packLocations>[0]): PackLocation[] {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    throw new AppError('INVALID', `There is no directory ${folder}.`);
+    throw new AppError('INVALID', `Directory ${folder} not found.`);
   }
-  const core = packPlaces(config).filter(({ level }) => level === 'core');
+  const core = packLocations(config).filter(({ level }) => level === 'core');
   return [...core, { level: 'local', path: folder }];
 }

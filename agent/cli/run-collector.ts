@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { CollectorDetail } from '@/agent/collectors/collector-detail';
+import { NO_LOG, NOWHERE } from '@/agent/collectors/no-log';
+import { CollectorRunner } from '@/agent/collectors/runner';
+import { createSystemHost } from '@/agent/collectors/system-host';
+import { unknownCollector } from '@/agent/collectors/unknown-collector';
+import { loadCollectors } from '@/agent/packs/collector-loader';
+import { processMeter } from '@/agent/platform/process-meter';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
-import { CollectorRunner } from '../collectors/runner';
-import { createSystemHost } from '../collectors/system-host';
-import { unknownCollector } from '../collectors/unknown-collector';
-import type { CollectorDetail } from '../local-api/local-api';
-import { loadCollectors } from '../packs/collector-loader';
-import { processMeter } from '../process-meter';
 import type { CommandTools, CommonOptions } from './define-command';
-import { NO_LOG, NOWHERE } from './no-log';
 import { readPacks } from './read-packs';
 
 /** Rates need two runs. */
@@ -18,7 +18,7 @@ const BETWEEN_RUNS_MS = 1_000;
  * Runs one collector in this process, with the machine's configuration and no agent.
  * @throws {AppError} NOT_FOUND with the name that was probably meant.
  */
-export async function runCollectorHere(
+export async function runCollectorLocally(
   name: string,
   given: CommandTools & { readonly options: CommonOptions },
 ): Promise<CollectorDetail> {

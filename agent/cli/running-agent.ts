@@ -1,5 +1,5 @@
-import { AppError } from '@/common/errors';
-import type { LocalClient } from '../local-api/local-client';
+import type { LocalClient } from '@/agent/api/local/local-client';
+import { AppError } from '@/common/base/errors';
 import type { CommandTools } from './define-command';
 
 /** The agent of this machine, for what can do without; `undefined` when none answers. */

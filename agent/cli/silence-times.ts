@@ -1,6 +1,6 @@
-import { USUAL_RECURRENCES } from '@/common/alerting/usual-recurrences';
-import { isLeftOut, momentOf } from '@/common/alerting/zoned-time';
-import type { SilenceEdit } from '@/common/domain/silence';
+import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
+import { isLeftOut, momentOf } from '@/common/alerting/engine/zoned-time';
+import type { SilenceEdit } from '@/common/alerting/silence';
 import { UsageError } from './usage-error';
 
 export interface SilenceTimes {
@@ -25,7 +25,7 @@ const MOMENT = /^(\d{4}-\d{2}-\d{2})[ T](\d{2}:\d{2})$/;
  * @throws {UsageError} for what is no moment; {AppError} INVALID for what is no time zone. The server judges the rule.
  */
 export function silenceTimes({ from, repeat, timeZone }: SaidTimes): SilenceTimes {
-  const usual: Readonly<Record<string, string>> = USUAL_RECURRENCES;
+  const usual: Readonly<Record<string, string>> = RECURRENCE_PRESETS;
   const rule = repeat === undefined ? undefined : (usual[repeat.toLowerCase()] ?? repeat);
   return {
     startsMs: from === undefined ? undefined : momentSaid(from, timeZone, rule !== undefined),
@@ -41,7 +41,7 @@ function momentSaid(said: string, timeZone: string, comesAgain: boolean): number
   }
   if (comesAgain && isLeftOut(wallMs, timeZone)) {
     throw new UsageError(
-      `--from: the clocks of ${timeZone} leave out ${time} on ${day}; expected another day to begin with.`,
+      `--from: ${time} on ${day} does not exist in ${timeZone} because of a clock change. Choose another start day.`,
     );
   }
   return momentOf(wallMs, timeZone);

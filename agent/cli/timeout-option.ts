@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { DURATION_FORM, parseDuration } from '@/common/duration';
+import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 
 const TIMEOUT_MS_MAX = 86_400_000;
 
@@ -14,5 +14,5 @@ export function timeoutOption(defaultMs: number) {
       return z.NEVER;
     })
     .default(defaultMs)
-    .describe(`How long to wait: ${defaultMs / 1_000}s.`);
+    .describe(`Timeout. Default: ${defaultMs / 1_000}s.`);
 }

@@ -5,5 +5,5 @@ export const versionOption = z
   .string()
   .optional()
   .describe(
-    'Only while this is its version here (none: while there is no value). No lock: an agent elsewhere may write at the same moment.',
+    'Require this local version (none: the key must not exist). Not a lock: other agents can write concurrently.',
   );

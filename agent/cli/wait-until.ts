@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
 import type { Output } from './output';
 

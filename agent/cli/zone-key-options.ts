@@ -1,9 +1,6 @@
 import { z } from 'zod';
-import { zone } from '../config/setting-forms';
+import { zone } from '@/agent/config/setting-schemas';
 
-export const zoneOption = zone.optional().describe('The zone; that of this node by default.');
+export const zoneOption = zone.optional().describe("Zone. Default: this node's zone.");
 
-export const eraseOption = z
-  .boolean()
-  .default(false)
-  .describe('Put it in the place of the key that is there.');
+export const eraseOption = z.boolean().default(false).describe('Replace the existing key.');

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
-import { DEFAULT_ZONE } from '@/common/domain/member';
-import { AppError } from '@/common/errors';
-import { zoneViews } from '../cluster/zone-views';
-import { loadConfig } from '../config/load-config';
-import type { ZoneView } from '../local-api/cluster-api';
-import { readKeyFiles } from '../transport/key-file';
-import { readKnownZones } from '../zones/zone-book';
-import { readZoneFiles } from '../zones/zone-files';
+import type { ZoneView } from '@/agent/cluster/cluster-api';
+import { readKeyFiles } from '@/agent/cluster/transport/key-file';
+import { readZoneFiles } from '@/agent/cluster/zone-files';
+import { zoneViews } from '@/agent/cluster/zone-views';
+import { loadConfig } from '@/agent/config/load-config';
+import { readKnownZones } from '@/agent/uplink/zone-store';
+import { AppError } from '@/common/base/errors';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { agentFlags } from './agent-flags';
-import type { ZoneGiven } from './place-zone-key';
+import type { ZoneGiven } from './install-zone-key';
 
 /**
  * The zones as the next agent will find them, without members.

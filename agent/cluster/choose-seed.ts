@@ -1,4 +1,4 @@
-import type { DetectedMember } from '../local-api/cluster-api';
+import type { DetectedMember } from './cluster-api';
 
 /**
  * Whom to join of those that were found: a relay of the own zone, else another of it, else a relay

@@ -1,17 +1,18 @@
 import { join } from 'node:path';
-import type { Cancel, Clock } from '@/common/clock';
-import { type ClusterEvent, DEFAULT_ZONE, type MemberChange } from '@/common/domain/member';
-import type { ZonePlace } from '@/common/domain/zone-tree';
-import { AppError, messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { Random } from '@/common/random';
-import type { GossipChoice } from '../config/gossip-settings';
-import type { Gossip } from '../gossip/gossip';
-import type { ClusterStatus } from '../local-api/cluster-api';
+import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import { type ClusterEvent, DEFAULT_ZONE, type MemberChange } from '@/common/fleet/member';
+import type { ZonePlace } from '@/common/fleet/zone-tree';
+import type { ClusterStatus } from './cluster-api';
+import type { Gossip } from './gossip/gossip';
 import { type Interfaces, type Listening, listeningOf } from './listening';
 import { LiveMembership } from './live-membership';
-import type { OwnFacts } from './own-facts';
-import type { Resolve } from './seed-book';
+import type { LocalMetadata } from './local-metadata';
+import type { RpcHandler } from './peer-rpc';
+import type { Resolve } from './resolve-seeds';
 import type { KeyFiles, OpenWire, Wire } from './wire';
 
 /** How a cluster reaches the network and the disk. */
@@ -31,13 +32,13 @@ export interface ClusterDeps extends GossipSeams {
   readonly zone: string;
   /** `<data>/gossip`; made when it is needed. */
   readonly directory: string;
-  readonly own: () => OwnFacts;
+  readonly own: () => LocalMetadata;
 }
 
 /** What could not be opened is tried again: a port may be free by then, a key may be there. */
 const AGAIN_MS = 30_000;
 
-const COMES_BACK = 'it comes back with "opsbro gossip join", or when it starts again.';
+const COMES_BACK = 'run "opsbro gossip join" or restart it to rejoin.';
 
 type Standing = Pick<ClusterStatus, 'state' | 'reason'>;
 
@@ -49,6 +50,7 @@ export class Cluster {
   readonly #deps: ClusterDeps;
   readonly #changeListeners = new Set<(change: MemberChange) => void>();
   readonly #eventListeners = new Set<(event: ClusterEvent) => void>();
+  readonly #rpcHandlers = new Map<string, RpcHandler>();
   #zone: string;
   /** Said on this machine, which outranks the server; empty where nothing was. */
   #ownZone: string;
@@ -113,6 +115,12 @@ export class Cluster {
     return () => this.#eventListeners.delete(listener);
   }
 
+  /** Handles peer requests of a topic, also after gossip restarts. */
+  serve(topic: string, handler: RpcHandler): void {
+    this.#rpcHandlers.set(topic, handler);
+    this.wire?.letters.serve(topic, handler);
+  }
+
   start(): Promise<void> {
     this.#isStarted = true;
     return this.#then(() => this.#open());
@@ -173,7 +181,7 @@ export class Cluster {
     const wire = this.#live?.wire;
     const isOpenedOtherwise = zone === this.#zone && wire?.isSealed !== this.#deps.keys.has(zone);
     if (!isOpenedOtherwise && wire?.reloadKeys() !== false) return;
-    if (!isOpenedOtherwise) this.#deps.log.info('a change of the key was missed', { zone });
+    if (!isOpenedOtherwise) this.#deps.log.info('missed a key rotation', { zone });
     void this.#then(() => this.#reopen());
   }
 
@@ -203,7 +211,7 @@ export class Cluster {
   async #reopen(): Promise<void> {
     if (!this.#isStarted || this.#standing.state === 'left') return;
     const live = this.#live;
-    this.#standing = { state: 'off', reason: 'Gossip is starting anew.' };
+    this.#standing = { state: 'off', reason: 'Gossip is restarting.' };
     const hasMoved = live !== undefined && live.gossip.self.card.zone !== this.#zone;
     if (hasMoved) await this.#sayGoodbye(live);
     await this.#close(this.#standing);
@@ -215,14 +223,14 @@ export class Cluster {
     if (this.#live !== undefined || !this.#isStarted) return;
     const { choice, keys, log } = this.#deps;
     if (!choice.isEnabled) {
-      this.#standing = { state: 'off', reason: 'Gossip is turned off: gossip.enabled is false.' };
+      this.#standing = { state: 'off', reason: 'Gossip is disabled: gossip.enabled is false.' };
       return;
     }
     try {
       this.#use(await this.#openWire(listeningOf(choice, keys.has(this.#zone))));
     } catch (error) {
       const reason = messageOf(error);
-      if (reason !== this.#standing.reason) log.error('gossip is refused', { reason });
+      if (reason !== this.#standing.reason) log.error('gossip cannot start', { reason });
       this.#standing = { state: 'refused', reason };
       const { clock } = this.#deps;
       this.#cancelAgain = clock.after(AGAIN_MS, () => void this.#then(() => this.#open()));
@@ -247,6 +255,7 @@ export class Cluster {
 
   #use(wire: Wire): void {
     const { log, directory } = this.#deps;
+    for (const [topic, handler] of this.#rpcHandlers) wire.letters.serve(topic, handler);
     this.#live = new LiveMembership({
       ...this.#deps,
       wire,
@@ -267,7 +276,7 @@ export class Cluster {
   /** Gossip is silent by then. */
   #seeWhetherSentAway(): void {
     if (this.#isLeaving || this.#live?.gossip.self.state !== 'left') return;
-    const reason = `This agent was sent away with the master key of its zone; ${COMES_BACK}`;
+    const reason = `This agent was removed with the zone master key; ${COMES_BACK}`;
     void this.#then(() => this.#close({ state: 'left', reason }));
   }
 

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import type { Clock } from '@/common/clock';
-import type { CheckCounts } from '@/common/domain/check-counts';
-import type { CheckReport } from '@/common/domain/check-report';
-import { CHECK_STATES } from '@/common/domain/check-state';
-import type { TellerState } from '@/common/domain/member';
-import type { RoleCard } from '@/common/domain/role';
-import type { Log } from '@/common/log';
-import type { Random } from '@/common/random';
-import type { Host } from '../collectors/host';
-import type { AgentConfig } from '../config/config';
-import type { NodeGroups } from '../detection/node-groups';
+import type { Host } from '@/agent/collectors/host';
+import type { AgentConfig } from '@/agent/config/config';
+import type { AgentEvents } from '@/agent/platform/agent-events';
+import type { CheckCounts } from '@/common/base/check-counts';
+import { CHECK_STATES } from '@/common/base/check-state';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { NotifierState } from '@/common/fleet/member';
+import type { CheckReport } from '@/common/monitoring/check-report';
+import type { RoleDescriptor } from '@/common/monitoring/role';
 import { Cluster, type GossipSeams } from './cluster';
 
 export interface CreateClusterDeps {
@@ -23,12 +23,13 @@ export interface CreateClusterDeps {
 }
 
 /** What the card of this agent tells, each asked when it is needed. */
-export interface CardSources {
+export interface MetadataSources {
   name(): string;
-  readonly groups: Pick<NodeGroups, 'all' | 'onChange'>;
+  readonly groups: { all(): readonly string[] };
+  readonly bus: AgentEvents;
   checks(): readonly CheckReport[];
-  roles(): readonly RoleCard[];
-  teller(): TellerState;
+  roles(): readonly RoleDescriptor[];
+  teller(): NotifierState;
   /** By itself, not through others. */
   reachesServer(): boolean;
 }
@@ -39,7 +40,7 @@ export function gossipDirectory(dataDirectory: string): string {
 }
 
 /** The part of this agent that gossips; it follows what its card tells of. */
-export function createCluster(deps: CreateClusterDeps, sources: CardSources): Cluster {
+export function createCluster(deps: CreateClusterDeps, sources: MetadataSources): Cluster {
   const { clock, random, log, host, config, version, gossip } = deps;
   const cluster = new Cluster({
     ...gossip,
@@ -60,7 +61,8 @@ export function createCluster(deps: CreateClusterDeps, sources: CardSources): Cl
       agentVersion: version,
     }),
   });
-  sources.groups.onChange(() => cluster.factsChanged());
+  sources.bus.on('groupChanged', () => cluster.factsChanged());
+  sources.bus.on('checkChanged', () => cluster.factsChanged());
   return cluster;
 }
 

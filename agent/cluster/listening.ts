@@ -1,8 +1,8 @@
 import { isIPv4 } from 'node:net';
 import type { NetworkInterfaceInfo } from 'node:os';
-import { GOSSIP_PORT } from '@/common/domain/member';
-import type { GossipChoice } from '../config/gossip-settings';
-import { parseSocketAddress, socketAddressText } from '../config/socket-address';
+import type { GossipChoice } from '@/agent/config/gossip-settings';
+import { parseSocketAddress, socketAddressText } from '@/agent/config/socket-address';
+import { GOSSIP_PORT } from '@/common/fleet/member';
 
 const LOOPBACK = '127.0.0.1';
 /** Both versions by one socket; where the system has no IPv6, version 4 alone. */
@@ -36,7 +36,7 @@ export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[]
  * nothing to others, unless the machine has no other.
  * @param address where it listens, with the port
  */
-export function shownAddresses(
+export function advertisedAddresses(
   { advertise }: Pick<GossipChoice, 'advertise'>,
   address: string,
   interfaces: Interfaces,

@@ -1,16 +1,16 @@
-import type { Cancel, Clock } from '@/common/clock';
-import type { ClusterEvent, MemberChange } from '@/common/domain/member';
-import type { ZonePlace } from '@/common/domain/zone-tree';
-import type { Log } from '@/common/log';
-import type { Random } from '@/common/random';
-import type { GossipChoice } from '../config/gossip-settings';
-import { type GossipConfig, LAN, LOCAL, WAN } from '../gossip/config';
-import { Gossip } from '../gossip/gossip';
-import { electRelays } from '../gossip/relay-election';
-import { type Interfaces, shownAddresses } from './listening';
+import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { Cancel, Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { ClusterEvent, MemberChange } from '@/common/fleet/member';
+import type { ZonePlace } from '@/common/fleet/zone-tree';
+import { type GossipConfig, LAN, LOCAL, WAN } from './gossip/config';
+import { Gossip } from './gossip/gossip';
+import { electRelays } from './gossip/relay-election';
+import { advertisedAddresses, type Interfaces } from './listening';
+import { type LocalMetadata, metadataFacts } from './local-metadata';
 import { NeighbourSearch } from './neighbour-search';
-import { cardFacts, type OwnFacts } from './own-facts';
-import { type Resolve, resolveSeeds } from './seed-book';
+import { type Resolve, resolveSeeds } from './resolve-seeds';
 import { SnapshotFile } from './snapshot-file';
 import type { Wire } from './wire';
 
@@ -25,7 +25,7 @@ export interface LiveMembershipDeps {
   readonly path: string;
   readonly interfaces: () => Interfaces;
   readonly resolve: Resolve;
-  readonly own: () => OwnFacts;
+  readonly own: () => LocalMetadata;
   /** How zones stand in one another, as this agent was told last. */
   readonly places: () => readonly ZonePlace[];
   readonly onChange: (change: MemberChange) => void;
@@ -179,7 +179,12 @@ export class LiveMembership {
 
   #facts() {
     const { own, choice, zone, wire, interfaces } = this.#deps;
-    const addresses = shownAddresses(choice, wire.address, interfaces());
-    return cardFacts(own(), { zone, addresses, relay: choice.relay, isElected: this.#isElected });
+    const addresses = advertisedAddresses(choice, wire.address, interfaces());
+    return metadataFacts(own(), {
+      zone,
+      addresses,
+      relay: choice.relay,
+      isElected: this.#isElected,
+    });
   }
 }

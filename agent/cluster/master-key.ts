@@ -1,6 +1,6 @@
 import { createPrivateKey } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { writeFileAtomic } from '@/common/node/atomic-file';
 import { newPrivateKey, type Signer, signerOf } from '@/common/node/ed25519';
 
@@ -21,7 +21,7 @@ export function readMasterKey(path: string | undefined, who: string): Signer {
   if (path === undefined) {
     throw new AppError(
       'INVALID',
-      `${who} is another node: to let it leave takes the master key of its zone, given with --master-key FILE.`,
+      `Removing another node (${who}) requires the zone master key. Use --master-key FILE.`,
     );
   }
   try {
@@ -35,6 +35,6 @@ export function readMasterKey(path: string | undefined, who: string): Signer {
   }
   throw new AppError(
     'INVALID',
-    `${path} is no master key: expected an Ed25519 private key in PEM form, as "opsbro gossip zone key master --master-key FILE" writes it.`,
+    `${path} is not a master key: expected an Ed25519 private key in PEM form, as written by "opsbro gossip zone key master --master-key FILE".`,
   );
 }

@@ -1,8 +1,8 @@
-import type { Cancel, Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { Membership } from '../gossip/membership';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { chooseSeed } from './choose-seed';
+import type { Membership } from './gossip/membership';
 import type { Wire } from './wire';
 
 export interface NeighbourSearchDeps {
@@ -39,7 +39,7 @@ export class NeighbourSearch {
     const { clock, log } = this.#deps;
     if (this.#isAlone()) {
       await this.#joinBest().catch((error) => {
-        log.warn('looking for agents failed', { reason: messageOf(error) });
+        log.warn('agent discovery failed', { reason: messageOf(error) });
       });
     }
     if (this.#isStopped) return;
@@ -54,9 +54,10 @@ export class NeighbourSearch {
     const { wire, gossip, zone, log } = this.#deps;
     const seed = chooseSeed(await wire.detect(LISTEN_MS), zone);
     if (seed === undefined || this.#isStopped) return;
-    log.info('an agent was found on the network', { name: seed.name, address: seed.address });
+    log.info('discovered an agent on the network', { name: seed.name, address: seed.address });
     gossip.join(seed.address, (answer) => {
-      if (answer.is === 'failed') log.warn('it cannot be joined', { reason: answer.reason });
+      if (answer.is === 'failed')
+        log.warn('failed to join a discovered agent', { reason: answer.reason });
     });
   }
 }

@@ -1,4 +1,4 @@
-import type { MemberState, MemberView } from '@/common/domain/member';
+import type { MemberState, MemberView } from '@/common/fleet/member';
 
 export function originalState(state: MemberState): string {
   return state === 'left' ? 'leave' : state;

@@ -1,24 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { open, rename, writeFile } from 'node:fs/promises';
 import { z } from 'zod';
-import { MEMBER_STATES, memberCard, memberChange, zoneName } from '@/common/domain/member';
-import { moment } from '@/common/domain/moment';
-import { messageOf } from '@/common/errors';
-import { parseJson } from '@/common/json';
-import type { Log } from '@/common/log';
+import { messageOf } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
+import type { Log } from '@/common/base/log';
+import { moment } from '@/common/base/moment';
+import { MEMBER_STATES, memberChange, memberMetadata, zoneName } from '@/common/fleet/member';
 import { hasErrno } from '@/common/node/atomic-file';
-import { ByteReader } from '../gossip/codec/byte-reader';
-import { newsBytes, readNews } from '../gossip/codec/news-codec';
-import { unlessMalformed } from '../gossip/codec/packet-codec';
-import type { GossipStore, RememberedMember, Snapshot } from '../gossip/gossip-deps';
-import type { News } from '../gossip/message';
+import { broadcastBytes, readBroadcast } from './gossip/codec/broadcast-codec';
+import { ByteReader } from './gossip/codec/byte-reader';
+import { unlessMalformed } from './gossip/codec/packet-codec';
+import type { GossipStore, RememberedMember, Snapshot } from './gossip/gossip-deps';
+import type { Broadcast } from './gossip/message';
 
 const ITEMS_AT_ONCE = 32;
 
 const file = z.object({
   version: z.literal(1),
   zone: zoneName,
-  incarnation: memberCard.shape.incarnation,
+  incarnation: memberMetadata.shape.incarnation,
   members: z.array(z.unknown()),
   history: z.array(z.unknown()),
 });
@@ -62,7 +62,7 @@ export class SnapshotFile implements GossipStore {
       return { incarnation, members, history };
     } catch (error) {
       if (!hasErrno(error, 'ENOENT')) {
-        log.warn('the kept list of members is unusable, this agent begins without one', {
+        log.warn('ignoring invalid stored member list', {
           path,
           reason: messageOf(error),
         });
@@ -104,7 +104,7 @@ export class SnapshotFile implements GossipStore {
   /** A disk that does not take it costs a warning, never a member. */
   #warn(error: unknown): void {
     const { log, path } = this.#deps;
-    log.warn('the list of members is not stored', { path, reason: messageOf(error) });
+    log.warn('failed to save the member list', { path, reason: messageOf(error) });
   }
 
   /** Not one text: with a full history that and its copies are megabytes, every half minute of a storm. */
@@ -120,7 +120,7 @@ export class SnapshotFile implements GossipStore {
   #membersOf(entries: readonly unknown[]): RememberedMember[] {
     const members = entries.flatMap((entry) => remembered(entry) ?? []);
     const damaged = entries.length - members.length;
-    if (damaged > 0) this.#deps.log.warn('kept members are unusable', { members: damaged });
+    if (damaged > 0) this.#deps.log.warn('invalid stored members', { members: damaged });
     return members;
   }
 }
@@ -148,14 +148,14 @@ function remembered(entry: unknown): RememberedMember | undefined {
   return { news, state, sinceMs, left };
 }
 
-function textOf(news: News): string {
-  return Buffer.from(newsBytes(news)).toString('base64');
+function textOf(news: Broadcast): string {
+  return Buffer.from(broadcastBytes(news)).toString('base64');
 }
 
-function newsOf(text: string): News | undefined {
+function newsOf(text: string): Broadcast | undefined {
   return unlessMalformed(() => {
     const reader = new ByteReader(Buffer.from(text, 'base64'));
-    const news = readNews(reader);
+    const news = readBroadcast(reader);
     reader.end();
     return news;
   });

@@ -1,17 +1,17 @@
 import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
-import type { Clock } from '@/common/clock';
-import { AppError } from '@/common/errors';
-import type { Log } from '@/common/log';
-import { MemberSignatures } from '../gossip/member-signature';
-import { BootEpoch } from '../transport/boot-epoch';
-import { readKeyFile, readKeyFiles } from '../transport/key-file';
-import { Keyring } from '../transport/keyring';
-import { openTransport } from '../transport/open-transport';
-import { socketAddressText } from '../transport/socket-address';
-import { openIdentity, openLineage } from '../uplink/identity';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import type { GossipSeams } from './cluster';
-import { SignedLetters } from './signed-letters';
+import { MemberSignatures } from './gossip/member-signature';
+import { openIdentity, openLineage } from './identity';
+import { SignedPeerRpc } from './signed-peer-rpc';
+import { BootEpoch } from './transport/boot-epoch';
+import { readKeyFile, readKeyFiles } from './transport/key-file';
+import { Keyring } from './transport/keyring';
+import { openTransport } from './transport/open-transport';
+import { socketAddressText } from './transport/socket-address';
 import type { KeyFiles, Wire, WireOptions } from './wire';
 
 export interface SystemGossip {
@@ -59,7 +59,7 @@ async function openWire(system: SystemGossip, options: WireOptions): Promise<Wir
   return {
     transport,
     tunnels,
-    letters: new SignedLetters({ streams: opened.letters, keys, epoch }),
+    letters: new SignedPeerRpc({ streams: opened.letters, keys, epoch }),
     keys,
     epoch,
     address: socketAddressText(address),

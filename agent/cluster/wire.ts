@@ -1,8 +1,8 @@
-import type { BootEpoch, MemberKeys } from '../gossip/gossip-deps';
-import type { Transport } from '../gossip/transport';
-import type { DetectedMember } from '../local-api/cluster-api';
-import type { TunnelWire } from '../tunnel/tunnel-wire';
-import type { LetterWire } from './letter-wire';
+import type { DetectedMember } from './cluster-api';
+import type { BootEpoch, MemberKeys } from './gossip/gossip-deps';
+import type { Transport } from './gossip/transport';
+import type { PeerRpc } from './peer-rpc';
+import type { TunnelWire } from './tunnel/tunnel-wire';
 
 /** What carries gossip: sockets, seals and the key of this member. */
 export interface Wire {
@@ -16,7 +16,7 @@ export interface Wire {
   /** Streams of bytes between members. */
   readonly tunnels: TunnelWire;
   /** Questions between parts of agents. */
-  readonly letters: LetterWire;
+  readonly letters: PeerRpc;
   /** What this agent says to whoever looks for others on the network. */
   announce(self: () => Omit<DetectedMember, 'address'>): void;
   /**

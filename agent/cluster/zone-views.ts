@@ -1,6 +1,6 @@
-import type { MemberView } from '@/common/domain/member';
-import { type ZonePlace, type ZoneRelation, ZoneTree } from '@/common/domain/zone-tree';
-import type { ZoneView } from '../local-api/cluster-api';
+import type { MemberView } from '@/common/fleet/member';
+import { type ZonePlace, type ZoneRelation, ZoneTree } from '@/common/fleet/zone-tree';
+import type { ZoneView } from './cluster-api';
 import type { KeyFiles } from './wire';
 
 export interface KnownPlaces {

@@ -1,4 +1,4 @@
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 
 const JUMP_MS_MIN = 5_000;
 

@@ -1,5 +1,6 @@
-import type { CollectorDetail } from '../local-api/local-api';
-import type { CollectorRunner } from './runner';
+import type { FactValue } from '@/common/base/fact';
+import type { SeriesDescription } from '@/common/base/metric';
+import type { CollectorReport, CollectorRunner } from './runner';
 
 /** How a collector stands, with its last good data. @throws {AppError} NOT_FOUND */
 export function collectorDetail(runner: CollectorRunner, name: string): CollectorDetail {
@@ -8,4 +9,13 @@ export function collectorDetail(runner: CollectorRunner, name: string): Collecto
   if (data === undefined) return { ...report, data: null };
   const { atMs, samples, facts } = data;
   return { ...report, data: { atMs, samples, facts } };
+}
+
+export interface CollectorDetail extends CollectorReport {
+  /** The last good data; null while there are none. */
+  readonly data: {
+    readonly atMs: number;
+    readonly samples: readonly { readonly series: SeriesDescription; readonly value: number }[];
+    readonly facts: FactValue;
+  } | null;
 }

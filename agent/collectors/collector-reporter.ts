@@ -1,6 +1,6 @@
-import type { Clock } from '@/common/clock';
-import type { CollectorStatus } from '@/common/domain/collector';
-import type { CollectorLife, RunEnd } from './collector-life';
+import type { Clock } from '@/common/base/clock';
+import type { CollectorStatus } from '@/common/fleet/collector';
+import type { CollectorLifecycle, RunEnd } from './collector-lifecycle';
 import type { ReportSink } from './report-sink';
 
 interface Told {
@@ -26,7 +26,7 @@ export class CollectorReporter {
     this.#clock = clock;
   }
 
-  runEnded(before: CollectorStatus, life: CollectorLife, { result, atMs }: RunEnd): void {
+  runEnded(before: CollectorStatus, life: CollectorLifecycle, { result, atMs }: RunEnd): void {
     const { status } = life;
     if (result.kind === 'data') this.#sink.samples(atMs, result.flattened.news);
     this.#tellFacts(life);
@@ -52,7 +52,7 @@ export class CollectorReporter {
   }
 
   /** An error keeps the facts that were known; a machine without the thing has none. */
-  #tellFacts(life: CollectorLife): void {
+  #tellFacts(life: CollectorLifecycle): void {
     const { name } = life.collector;
     const json = life.data?.factsJson ?? '';
     if (json === (this.#facts.get(name) ?? '')) return;

@@ -1,5 +1,5 @@
-import type { Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
 import type {
   CollectContext,
   Collector,
@@ -68,7 +68,7 @@ async function collect(
     const outcome: unknown = await collector.collect(context);
     return checkOutcome(outcome, flatten);
   } catch (error) {
-    return { kind: 'error', reason: messageOf(error) || 'it failed without saying why' };
+    return { kind: 'error', reason: messageOf(error) || 'failed without an error message' };
   }
 }
 

@@ -1,4 +1,4 @@
-import { COLLECTOR_STATES, type CollectorState } from '@/common/domain/collector';
+import { COLLECTOR_STATES, type CollectorState } from '@/common/fleet/collector';
 
 /** How many collectors are in each state. */
 export function countStates(

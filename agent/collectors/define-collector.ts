@@ -1,5 +1,5 @@
 import type { Host } from './host';
-import type { Keep } from './kept';
+import type { Keep } from './open-resources';
 import { group, type Shape, type Spec, type ValuesOf } from './shape';
 
 /** This machine has no such thing; not a fault. `reason` says what was looked for. */

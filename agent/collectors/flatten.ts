@@ -1,7 +1,7 @@
-import type { FactValue } from '@/common/domain/fact';
-import type { SeriesDescription } from '@/common/domain/metric';
+import type { FactValue } from '@/common/base/fact';
+import type { SeriesDescription } from '@/common/base/metric';
 import type { Sample } from './report-sink';
-import { createPlace, forget, type Place, placeAt } from './series-place';
+import { createSeriesNode, forget, type SeriesNode, seriesNodeAt } from './series-tree';
 import type { MetricNode, Received, Shape, Spec } from './shape';
 
 /** What one run gave: its numbers as samples, its facts as a tree with lower-case keys. */
@@ -33,7 +33,7 @@ const FORGET_AFTER_RUNS = 64;
  * The same series keeps the same description object from run to run.
  */
 export function createFlattener(collector: string, spec: Spec): Flatten {
-  const root = createPlace(collector);
+  const root = createSeriesNode(collector);
   let run = 0;
   return (data) => {
     run += 1;
@@ -65,7 +65,7 @@ interface Walk {
 }
 
 /** @returns the facts found at `place` and below, `undefined` when there are none. */
-function walk(state: Walk, spec: Spec, value: unknown, place: Place): FactValue | undefined {
+function walk(state: Walk, spec: Spec, value: unknown, place: SeriesNode): FactValue | undefined {
   place.seenRun = state.run;
   const { node } = spec;
   switch (node.is) {
@@ -89,7 +89,12 @@ function walk(state: Walk, spec: Spec, value: unknown, place: Place): FactValue 
 
 type FactEntry = readonly [string, FactValue];
 
-function walkGroup(state: Walk, shape: Shape, value: unknown, place: Place): FactValue | undefined {
+function walkGroup(
+  state: Walk,
+  shape: Shape,
+  value: unknown,
+  place: SeriesNode,
+): FactValue | undefined {
   const branch = branchOf(value, place, 'an object with the declared keys');
   const facts = walkDeclared(state, shape, branch, place);
   for (const key of Object.keys(branch)) {
@@ -104,7 +109,7 @@ function walkDeclared(
   state: Walk,
   shape: Shape,
   branch: Record<string, unknown>,
-  place: Place,
+  place: SeriesNode,
 ): FactEntry[] {
   const facts: FactEntry[] = [];
   for (const key in shape) {
@@ -114,7 +119,7 @@ function walkDeclared(
       if (inner.optional) continue;
       throw new Error(`${place.path}: the key ${quote(key)} is declared and was not returned`);
     }
-    visit(state, inner, child, { place: placeAt(place, key, {}, state.run), facts });
+    visit(state, inner, child, { place: seriesNodeAt(place, key, {}, state.run), facts });
   }
   return facts;
 }
@@ -123,14 +128,14 @@ function walkEach(
   state: Walk,
   node: { readonly label: string; readonly inner: Spec },
   value: unknown,
-  place: Place,
+  place: SeriesNode,
 ): FactValue | undefined {
   const branch = branchOf(value, place, `an object with one entry for each ${node.label}`);
   const facts: FactEntry[] = [];
   for (const key of Object.keys(branch)) {
     const child = branch[key];
     if (child === undefined && node.inner.optional) continue;
-    const at = placeAt(place, key, { label: node.label }, state.run);
+    const at = seriesNodeAt(place, key, { label: node.label }, state.run);
     visit(state, node.inner, child, { place: at, facts });
   }
   return treeOf(facts);
@@ -140,13 +145,13 @@ function walkOpen(
   state: Walk,
   node: { readonly known: Shape; readonly rest: Spec<number> },
   value: unknown,
-  place: Place,
+  place: SeriesNode,
 ): FactValue | undefined {
   const branch = branchOf(value, place, 'an object');
   const facts = walkDeclared(state, node.known, branch, place);
   for (const key of Object.keys(branch)) {
     if (Object.hasOwn(node.known, key) || branch[key] === undefined) continue;
-    visit(state, node.rest, branch[key], { place: placeAt(place, key, {}, state.run), facts });
+    visit(state, node.rest, branch[key], { place: seriesNodeAt(place, key, {}, state.run), facts });
   }
   return treeOf(facts);
 }
@@ -155,7 +160,7 @@ function visit(
   state: Walk,
   spec: Spec,
   value: unknown,
-  { place, facts }: { readonly place: Place; readonly facts: FactEntry[] },
+  { place, facts }: { readonly place: SeriesNode; readonly facts: FactEntry[] },
 ): void {
   const found = walk(state, spec, value, place);
   if (found !== undefined) facts.push([place.key, found]);
@@ -166,7 +171,7 @@ function treeOf(entries: readonly FactEntry[]): FactValue | undefined {
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-function addSample(state: Walk, node: MetricNode, value: unknown, place: Place): void {
+function addSample(state: Walk, node: MetricNode, value: unknown, place: SeriesNode): void {
   if (typeof value !== 'number' || !Number.isFinite(value)) {
     throw new Error(`${place.path}: expected a number (${node.unit}), found ${show(value)}`);
   }
@@ -178,9 +183,9 @@ function addSample(state: Walk, node: MetricNode, value: unknown, place: Place):
 }
 
 /** Who received them has described them; here they are kept to their place, and to numbers. */
-function checkReceived({ standing, news }: Received, { path }: Place): Received {
+function checkReceived({ standing, news }: Received, { path }: SeriesNode): Received {
   if (standing.length > RECEIVED_MAX) {
-    throw new Error(`${path}: expected at most ${RECEIVED_MAX} series from others`);
+    throw new Error(`${path}: expected at most ${RECEIVED_MAX} series from external senders`);
   }
   for (const { series, value } of [...standing, ...news]) {
     const isHere = series.path.startsWith(`${path}.`) && series.metric.startsWith(`${path}.`);
@@ -205,12 +210,12 @@ function rounded(value: number): number {
   return Math.round(value * scale) / scale;
 }
 
-function describe({ unit, kind, help }: MetricNode, place: Place): SeriesDescription {
+function describe({ unit, kind, help }: MetricNode, place: SeriesNode): SeriesDescription {
   const { metric, labels, path } = place;
   return { metric, labels, path, unit, kind, help };
 }
 
-function branchOf(value: unknown, place: Place, expected: string): Record<string, unknown> {
+function branchOf(value: unknown, place: SeriesNode, expected: string): Record<string, unknown> {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
     return value as Record<string, unknown>;
   }
@@ -224,7 +229,7 @@ function checkFact(value: unknown, path: string, depth: number): void {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return;
   if (typeof value === 'number' && Number.isFinite(value)) return;
   if (!isJsonContainer(value)) {
-    throw new Error(`${path}: expected a fact that JSON can hold, found ${show(value)}`);
+    throw new Error(`${path}: expected a JSON-serialisable fact, found ${show(value)}`);
   }
   for (const [key, inner] of Object.entries(value)) checkFact(inner, `${path}.${key}`, depth + 1);
 }

@@ -1,4 +1,4 @@
-import type { PluginCall, PluginEnd } from '../checks/plugin-process';
+import type { PluginCall, PluginExit } from '@/agent/platform/plugin-process';
 
 /**
  * The machine as a collector sees it. Tests hand in a directory of recorded files instead.
@@ -46,7 +46,7 @@ export interface Host {
   space(path: string): Promise<FileSystemSpace>;
 
   /** Runs a program without a shell, with nothing on its input, for no longer than that. Never rejects. */
-  run(words: readonly string[], limits: RunLimits): Promise<PluginEnd>;
+  run(words: readonly string[], limits: RunLimits): Promise<PluginExit>;
 
   /** Addresses of every interface, as the kernel lists them. */
   addresses(): readonly InterfaceAddress[];
@@ -79,6 +79,8 @@ export interface InterfaceAddress {
 export interface PortableMachine {
   cpuPercent(): Promise<{ readonly user: number; readonly system: number; readonly idle: number }>;
   cpuModel(): Promise<string>;
+  cpuCount?(): number;
+  uptimeSeconds?(): number;
   memoryBytes(): Promise<{ readonly total: number; readonly free: number; readonly used: number }>;
   loadAverage(): Promise<readonly [number, number, number] | undefined>;
   disks(): Promise<
@@ -107,6 +109,6 @@ export class HostFileError extends Error {
 function reason(cause: unknown): string {
   const code = (cause as { code?: unknown } | undefined)?.code;
   if (code === 'ENOENT') return 'it does not exist';
-  if (code === 'EACCES' || code === 'EPERM') return 'the agent has no permission';
+  if (code === 'EACCES' || code === 'EPERM') return 'permission denied';
   return cause instanceof Error ? cause.message : String(cause);
 }

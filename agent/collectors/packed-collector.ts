@@ -1,4 +1,4 @@
-import type { PackLevel } from '@/common/domain/pack';
+import type { PackLevel } from '@/common/base/pack';
 import type { Collector, CollectorParameters } from './define-collector';
 
 /** A collector as its pack gave it, or why it could not be had. */

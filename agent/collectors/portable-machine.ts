@@ -67,7 +67,10 @@ export function createPortableMachine(): PortableMachine {
 
 /** Nothing is cached: the scheduler decides how old a value may be. */
 async function loadLibrary(): Promise<OSUtils> {
-  const { OSUtils } = await import('node-os-utils');
+  // In the bundle, a CommonJS module has only a default export.
+  const loaded = await import('node-os-utils');
+  const { OSUtils } =
+    'OSUtils' in loaded ? loaded : (loaded as { default: typeof import('node-os-utils') }).default;
   const uncached = { cacheEnabled: false };
   const library = new OSUtils({
     ...uncached,
@@ -99,7 +102,7 @@ interface CpuTimes {
 }
 
 /** Interrupts are left out: Windows counts them as system time already, macOS does not count them. */
-function cpuTimes(): CpuTimes {
+export function cpuTimes(): CpuTimes {
   let [userMs, systemMs, idleMs] = [0, 0, 0];
   for (const { times } of os.cpus()) {
     userMs += times.user + times.nice;
@@ -109,7 +112,10 @@ function cpuTimes(): CpuTimes {
   return { userMs, systemMs, idleMs };
 }
 
-function percentSince(before: CpuTimes, now: CpuTimes) {
+export function percentSince(
+  before: CpuTimes,
+  now: CpuTimes,
+): Awaited<ReturnType<PortableMachine['cpuPercent']>> | undefined {
   const user = Math.max(0, now.userMs - before.userMs);
   const system = Math.max(0, now.systemMs - before.systemMs);
   const idle = Math.max(0, now.idleMs - before.idleMs);

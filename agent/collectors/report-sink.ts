@@ -1,13 +1,8 @@
-import type { CheckHistoryEntry } from '@/common/domain/check-report';
-import type { CheckStanding } from '@/common/domain/check-told';
-import type { CollectorStatus } from '@/common/domain/collector';
-import type { RuleEventTold } from '@/common/domain/compliance-told';
-import type { GroupChange } from '@/common/domain/detection';
-import type { FactValue } from '@/common/domain/fact';
-import type { MemberChange } from '@/common/domain/member';
-import type { SeriesDescription } from '@/common/domain/metric';
-import type { NodeDocument } from '@/common/domain/node-document';
-import type { AgentEvent } from '@/common/domain/timeline';
+import type { FactValue } from '@/common/base/fact';
+import type { SeriesDescription } from '@/common/base/metric';
+import type { CollectorStatus } from '@/common/fleet/collector';
+import type { AgentEvent } from '@/common/fleet/timeline';
+import type { SectionItems, SectionName } from '@/common/protocol/report-sections';
 
 /** A number of one series. The same series has the same description object from run to run. */
 export interface Sample {
@@ -27,17 +22,7 @@ export interface ReportSink {
   event(event: AgentEvent): void;
 }
 
-/** Where what the agent knows of its checks, groups and packs goes; it travels with the rest. */
-export interface MonitoringSink {
-  /** The newest of each key counts. */
-  document(document: NodeDocument): void;
-  /** How a check stands, and what happened to it just then, oldest first. */
-  check(standing: CheckStanding, events: readonly CheckHistoryEntry[]): void;
-  /** What happened to checks that are not there any more, oldest first. */
-  checkEvents(events: readonly CheckHistoryEntry[]): void;
-  groupChange(change: GroupChange): void;
-  /** What happened in the cluster. */
-  memberChange(change: MemberChange): void;
-  /** What happened to a rule. */
-  ruleEvent(event: RuleEventTold): void;
+/** Adds items to a section of the next report. */
+export interface SectionSink<Names extends SectionName = SectionName> {
+  add<Name extends Names>(section: Name, ...items: readonly SectionItems[Name][]): void;
 }

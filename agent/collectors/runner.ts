@@ -1,16 +1,16 @@
-import type { Clock } from '@/common/clock';
-import type { CollectorStatus } from '@/common/domain/collector';
-import { formatDuration } from '@/common/duration';
-import { AppError, messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { Random } from '@/common/random';
+import type { Clock } from '@/common/base/clock';
+import { formatDuration } from '@/common/base/duration';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { CollectorStatus } from '@/common/fleet/collector';
 import { ClockWatch } from './clock-watch';
 import {
   type CollectedData,
   type CollectorCost,
-  CollectorLife,
+  CollectorLifecycle,
   type RunEnd,
-} from './collector-life';
+} from './collector-lifecycle';
 import { CollectorReporter } from './collector-reporter';
 import type { CollectorParameters } from './define-collector';
 import type { Host } from './host';
@@ -51,7 +51,7 @@ const RATES_AFTER_MS = 1_000;
 /** Runs every collector at its interval and tells the sink what came of it. */
 export class CollectorRunner {
   readonly #deps: CollectorRunnerDeps;
-  readonly #lives = new Map<string, CollectorLife>();
+  readonly #lives = new Map<string, CollectorLifecycle>();
   readonly #active = new Set<string>();
   readonly #reporter: CollectorReporter;
   readonly #scheduler: Scheduler;
@@ -159,7 +159,7 @@ export class CollectorRunner {
     if (life.hanging) {
       throw new AppError(
         'BUSY',
-        `The collector ${name} still hangs in an earlier run; it can run again once that has ended.`,
+        `The collector ${name} is blocked by an earlier run; it can run again once that run ends.`,
       );
     }
     await (life.current ?? this.#run(life));
@@ -170,18 +170,18 @@ export class CollectorRunner {
     const { clock, host, groups = () => NO_GROUPS, cpuMs, settings, log } = this.#deps;
     const ready = packed.kind === 'ready' ? packed.collector : placeholder(packed);
     const parameters = packed.kind === 'ready' ? packed.parameters : NO_PARAMETERS;
-    const life = new CollectorLife(
+    const life = new CollectorLifecycle(
       { pack: packed.pack, collector: ready, parameters },
       { clock, host, groups, cpuMs },
     );
     this.#lives.set(ready.name, life);
     if (packed.kind === 'broken') {
       life.setSituation({ state: 'error', reason: packed.reason, fix: packed.fix });
-      log.error('collector cannot be loaded', { collector: ready.name, reason: packed.reason });
+      log.error('failed to load collector', { collector: ready.name, reason: packed.reason });
     } else if (settings[ready.name]?.enabled === false) {
       life.setSituation({
         state: 'not-eligible',
-        reason: `switched off in the agent's configuration (collectors.${ready.name}.enabled)`,
+        reason: `disabled in the agent's configuration (collectors.${ready.name}.enabled)`,
         fix: '',
       });
     } else {
@@ -204,20 +204,27 @@ export class CollectorRunner {
   #drop(name: string): void {
     const life = this.#lives.get(name);
     life?.end();
-    life?.setSituation({ state: 'not-eligible', reason: 'no pack has it any more', fix: '' });
+    life?.setSituation({
+      state: 'not-eligible',
+      reason: 'no longer provided by any pack',
+      fix: '',
+    });
     if (life !== undefined) this.#reporter.status(life.status);
     this.#lives.delete(name);
     this.#active.delete(name);
     this.#scheduler.remove(name);
   }
 
-  #find(name: string): CollectorLife {
+  #find(name: string): CollectorLifecycle {
     const life = this.#lives.get(name);
     if (life === undefined) throw unknownCollector(name, [...this.#lives.keys()]);
     return life;
   }
 
-  #intervalOf({ collector }: CollectorLife, wantedMs: Readonly<Record<string, number>>): number {
+  #intervalOf(
+    { collector }: CollectorLifecycle,
+    wantedMs: Readonly<Record<string, number>>,
+  ): number {
     const { name } = collector;
     const own = this.#deps.settings[name]?.intervalMs;
     const wanted = Object.hasOwn(wantedMs, name) ? wantedMs[name] : undefined;
@@ -231,7 +238,7 @@ export class CollectorRunner {
     await this.#run(life, atMs);
   }
 
-  async #run(life: CollectorLife, atMs = this.#deps.clock.wallMs()): Promise<void> {
+  async #run(life: CollectorLifecycle, atMs = this.#deps.clock.wallMs()): Promise<void> {
     const before = life.status;
     const end = await life.start(atMs);
     const isCurrent = this.#lives.get(life.collector.name) === life;
@@ -245,7 +252,7 @@ export class CollectorRunner {
     this.#deps.onRun?.(life.collector.name);
   }
 
-  #afterRun(life: CollectorLife, before: CollectorStatus, end: RunEnd): void {
+  #afterRun(life: CollectorLifecycle, before: CollectorStatus, end: RunEnd): void {
     const { name } = life.collector;
     if (end.wantsRates) this.#scheduler.runAfter(name, RATES_AFTER_MS);
     const { state, reason } = life.status;
@@ -258,13 +265,13 @@ export class CollectorRunner {
     const { clock, sink, log } = this.#deps;
     const jumpMs = this.#clockWatch.jumpMs();
     if (jumpMs === 0) return;
-    const text = `wall clock went ${jumpMs > 0 ? 'forward' : 'back'} by ${formatDuration(jumpMs)}: it was set, or the machine slept`;
+    const text = `wall clock went ${jumpMs > 0 ? 'forward' : 'back'} by ${formatDuration(jumpMs)}: the time was changed, or the host was suspended`;
     log.warn('clock jumped', { jumpMs });
     sink.event({ kind: 'clock-jumped', atMs: clock.wallMs(), text });
   }
 }
 
-function reportOf(life: CollectorLife): CollectorReport {
+function reportOf(life: CollectorLifecycle): CollectorReport {
   return { ...life.status, ...life.cost };
 }
 
@@ -279,7 +286,7 @@ const NO_PARAMETERS: CollectorParameters = {
 };
 
 function noParameter(name: string): never {
-  throw new Error(`There is no parameter ${name}: the collector could not be loaded.`);
+  throw new Error(`Parameter ${name} not found: the collector could not be loaded.`);
 }
 
 /** Stands for a collector that could not be loaded, so that it is seen. It never runs. */

@@ -1,5 +1,5 @@
-import type { Cancel, Clock } from '@/common/clock';
-import type { Random } from '@/common/random';
+import type { Cancel, Clock } from '@/common/base/clock';
+import type { Random } from '@/common/base/random';
 
 export interface SchedulerDeps {
   readonly clock: Clock;

@@ -2,8 +2,8 @@
  * What a collector promises to return, written before the code that returns it: a tree whose leaves
  * are metrics (numbers with a unit, kept as series) and facts (what is known, kept as it stands now).
  */
-import type { FactValue } from '@/common/domain/fact';
-import type { MetricKind, Unit } from '@/common/domain/metric';
+import type { FactValue } from '@/common/base/fact';
+import type { MetricKind, Unit } from '@/common/base/metric';
 import type { Sample } from './report-sink';
 
 /** One place of the tree; `Value` is the type that `collect` returns there. */

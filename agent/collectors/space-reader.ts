@@ -1,5 +1,5 @@
 import { statfs } from 'node:fs/promises';
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 import { type FileSystemSpace, HostFileError } from './host';
 
 /**
@@ -59,8 +59,8 @@ export function createSpaceReader(
 
   function silence(path: string, sinceMs: number): Error {
     const seconds = Math.round((clock.nowMs() - sinceMs) / 1_000);
-    if (asked.has(path)) return new Error(`it has not answered for ${seconds} s`);
-    return new Error(`it has to wait for ${[...asked].join(', ')}, which do not answer`);
+    if (asked.has(path)) return new Error(`no response for ${seconds} s`);
+    return new Error(`blocked by unresponsive mounts: ${[...asked].join(', ')}`);
   }
 
   return {

@@ -10,14 +10,20 @@ import {
 } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import os from 'node:os';
-import type { Clock } from '@/common/clock';
-import { runPlugin } from '../checks/plugin-process';
+import { runPlugin } from '@/agent/platform/plugin-process';
+import type { Clock } from '@/common/base/clock';
+import { isWindows } from '@/common/node/is-windows';
 import { type Host, HostFileError, type InterfaceAddress } from './host';
 import { createPortableMachine } from './portable-machine';
 import { createSpaceReader } from './space-reader';
+import { windowsHost } from './windows-host';
 
 /** The machine that this process runs on. */
 export function createSystemHost(clock: Clock): Host {
+  return isWindows ? windowsHost(nativeHost(clock)) : nativeHost(clock);
+}
+
+function nativeHost(clock: Clock): Host {
   const read = createTextReader();
   const spaces = createSpaceReader(clock);
   const { platform } = process;

@@ -1,3 +1,4 @@
+import { type AccountEntry, parseAccountFile } from '@/common/base/account-file';
 import type { FileReader } from './files/file-reader';
 
 /** A line of `/etc/passwd`, see passwd(5). */
@@ -26,22 +27,17 @@ export async function readAccounts(files: FileReader): Promise<Accounts> {
     files.text('/etc/passwd'),
     files.text('/etc/group'),
   ]);
-  return { users: rowsOf(users, 7).map(userOf), groups: rowsOf(groups, 4).map(groupOf) };
+  return {
+    users: parseAccountFile(users, 'user').map(userOf),
+    groups: parseAccountFile(groups, 'group').map(({ name, id }) => ({ name, gid: id })),
+  };
 }
 
-/** @param columns lines with fewer are none */
-function rowsOf(text: string, columns: number): string[][] {
-  return text
-    .split('\n')
-    .map((line) => line.split(':'))
-    .filter((cells) => cells.length >= columns);
-}
-
-function userOf([name = '', , uid, gid, about = '', home = '', shell = '']: string[]): UserAccount {
-  const [displayName = ''] = about.split(',');
-  return { name, uid: Number(uid), gid: Number(gid), displayName, home, shell };
-}
-
-function groupOf([name = '', , gid]: string[]): GroupAccount {
-  return { name, gid: Number(gid) };
+function userOf({
+  name,
+  id,
+  rest: [gid, gecos = '', home = '', ...shell],
+}: AccountEntry): UserAccount {
+  const [displayName = ''] = gecos.split(',');
+  return { name, uid: id, gid: Number(gid), displayName, home, shell: shell.join(':') };
 }

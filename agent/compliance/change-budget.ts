@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Log } from '@/common/log';
+import type { Log } from '@/common/base/log';
 import { type Change, interruptedBy } from './change';
 import { StoredState } from './stored-state';
 
@@ -44,7 +44,7 @@ export class ChangeBudget {
   refusal(change: Change, wallMs: number): string | undefined {
     const { changesMax } = this.#limits;
     if (this.#madeWithin(MINUTE_MS, wallMs).length >= changesMax) {
-      return `${changesMax} changes were made within a minute, and no more are; the next run goes on`;
+      return `limit of ${changesMax} changes per minute reached; continuing on the next run`;
     }
     return this.interruption(change, wallMs);
   }
@@ -55,7 +55,7 @@ export class ChangeBudget {
     const recent = this.#madeWithin(interruptionMs, wallMs).flatMap((made) => made.interrupted);
     const again = interruptedBy(change).find((object) => recent.includes(object));
     if (again === undefined) return undefined;
-    return `${again} was interrupted a moment ago, and is left alone for ${interruptionMs / MINUTE_MS} minutes`;
+    return `${again} was interrupted recently; the minimum interval is ${interruptionMs / MINUTE_MS} minutes`;
   }
 
   record(change: Change, wallMs: number): void {

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '@/common/clock';
-import { AppError, messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import type { FileHash, KnownChange, Rights } from './change';
-import { KeptCopies } from './kept-copies';
+import { FileBackups } from './file-backups';
 
 /** What stood in a place before a change. */
 export type Before =
@@ -60,12 +60,12 @@ export class ChangeJournal {
   readonly #directory: string;
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #copies: KeptCopies;
+  readonly #copies: FileBackups;
   #stamp = 0;
 
   constructor(directory: string, { clock, log }: { readonly clock: Clock; readonly log: Log }) {
     this.#directory = directory;
-    this.#copies = new KeptCopies(directory);
+    this.#copies = new FileBackups(directory);
     this.#clock = clock;
     this.#log = log;
   }
@@ -118,7 +118,7 @@ export class ChangeJournal {
   /** @throws {AppError} NOT_FOUND */
   find(id: string): JournalEntry {
     if (!ID.test(id) || !this.#ids().includes(id)) {
-      const message = `there is no change ${id.slice(0, 40)}; changes are kept for 30 days`;
+      const message = `change ${id.slice(0, 40)} not found; changes are kept for 30 days`;
       throw new AppError('NOT_FOUND', message);
     }
     return this.#read(this.#pathOf(id));
@@ -138,7 +138,7 @@ export class ChangeJournal {
       try {
         return [this.#read(this.#pathOf(id, end))];
       } catch (error) {
-        this.#log.warn('a change cannot be read back', { id, reason: messageOf(error) });
+        this.#log.warn('failed to read a stored change', { id, reason: messageOf(error) });
         return [];
       }
     });

@@ -118,6 +118,8 @@ export interface CommandChange {
    */
   readonly target?: string;
   readonly timeoutMs: number;
+  /** Exit codes other than 0 that do not fail the rule. */
+  readonly okCodes?: readonly number[] | 'any';
   /** It stops a service that was running, if only for a moment. */
   readonly interrupts?: boolean;
   /** What else it stops: `service b` of `systemctl restart a b`. */
@@ -164,12 +166,12 @@ export function changeText(change: Change): string {
     const { words, target = TARGET } = change;
     return `run ${words.map((word) => (word === TARGET ? target : word)).join(' ')}`;
   }
-  if (change.is === 'rights') return `set the rights of ${change.path}`;
-  if (change.is === 'directory') return `make the directory ${change.path}`;
+  if (change.is === 'rights') return `set permissions on ${change.path}`;
+  if (change.is === 'directory') return `create directory ${change.path}`;
   if (change.is === 'link') return `point ${change.path} to ${change.target}`;
   if (change.is === 'remove') return `remove ${change.path}`;
-  if (change.is === 'download') return `fetch ${change.path} from ${change.url}`;
-  if (change.is === 'unpack') return `unpack ${change.archive} in ${change.path}`;
-  if (change.is === 'tree') return `change ${change.parts.length} files below ${change.path}`;
+  if (change.is === 'download') return `download ${change.path} from ${change.url}`;
+  if (change.is === 'unpack') return `extract ${change.archive} to ${change.path}`;
+  if (change.is === 'tree') return `change ${change.parts.length} files under ${change.path}`;
   return `write ${change.path}`;
 }

@@ -38,7 +38,7 @@ function partsOf(version: string): readonly [epoch: string, upstream: string, re
 }
 
 /**
- * Versions of packages in Debian's order, which that of rpm, apk and pacman is too but for rarities.
+ * Versions of packages in Debian's order, which that of rpm and pacman is too but for rarities.
  * @param wanted a revision or an epoch that it leaves out counts for nothing
  * @returns less than 0 where the first is older
  */
@@ -49,4 +49,19 @@ export function compareVersions(found: string, wanted: string): number {
   const byUpstream = compareParts(upstream, wantedUpstream);
   if (byEpoch !== 0 || byUpstream !== 0) return byEpoch || byUpstream;
   return wantedRevision === '' ? 0 : compareParts(revision, wantedRevision);
+}
+
+/** apk suffixes that sort after the plain version, in ascending order. */
+const APK_SUFFIXES = ['cvs', 'svn', 'git', 'hg', 'p'];
+
+/** Compares in apk's order: `1.2_rc1` < `1.2` < `1.2_p1` < `1.2a` < `1.2.1`. */
+export function compareApkVersions(found: string, wanted: string): number {
+  const toDebian = (version: string) =>
+    version
+      .replace(/_(?=alpha|beta|pre|rc)/g, '~')
+      .replace(
+        /_([a-z]+)/g,
+        (suffix, name: string) => 'ABCDE'[APK_SUFFIXES.indexOf(name)] ?? suffix,
+      );
+  return compareVersions(toDebian(found), toDebian(wanted));
 }

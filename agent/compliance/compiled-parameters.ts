@@ -1,4 +1,4 @@
-import type { Surroundings } from '@/common/expression/frame';
+import type { EvaluationContext } from '@/common/expression/frame';
 import type { Language } from '@/common/expression/parser';
 import type { Program } from '@/common/expression/program';
 import { createTemplate } from '@/common/expression/template';
@@ -10,7 +10,7 @@ export interface CompiledParameters {
   /** There is nothing to fill in: they are the same at every run. */
   readonly isFixed?: boolean;
   /** @returns a missing value when one of the references is; a promise where the machine is asked */
-  fill(around: Surroundings): unknown;
+  fill(around: EvaluationContext): unknown;
 }
 
 /** @throws {ExpressionError} for a reference that is wrong */

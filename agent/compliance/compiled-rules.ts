@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto';
+import { collectorsOf } from '@/agent/monitoring/expression/collectors-of';
+import type { DefinitionFile, PackFileValidator } from '@/agent/packs/pack-tree';
+import { didYouMean, schemaError } from '@/agent/packs/schema-error';
+import { errorOf, withLocation } from '@/agent/packs/with-location';
+import { AppError } from '@/common/base/errors';
 import {
   type ComplianceDefinition,
   type RuleDefinition,
   type RuleEnvironment,
   readCompliance,
-} from '@/common/domain/read-compliance';
-import { AppError } from '@/common/errors';
+} from '@/common/compliance/read-compliance';
 import type { Language } from '@/common/expression/parser';
 import { createProgram, type Program } from '@/common/expression/program';
-import { collectorsOf } from '../expression/collectors-of';
-import type { DefinitionFile, PackFileJudge } from '../packs/pack-tree';
-import { faultOf, placed } from '../packs/placed';
-import { meant, schemaFault } from '../packs/schema-fault';
 import { type CompiledParameters, compileParameters } from './compiled-parameters';
 import type { RuleType } from './define-rule-type';
 import { findRuleType, RULE_TYPE_NAMES } from './rule-types';
@@ -29,7 +29,7 @@ export interface CompiledRules {
 }
 
 export interface CompiledRule {
-  readonly definition: Pick<RuleDefinition, 'name' | 'why'>;
+  readonly definition: Pick<RuleDefinition, 'name' | 'title' | 'why'>;
   readonly type: RuleType;
   /** Changes when the rule does, not when it moves in its file. */
   readonly version: string;
@@ -54,7 +54,7 @@ export function compileRules(file: DefinitionFile, language: Language): Compiled
     const { path, message } = definition.problem;
     throw new AppError('INVALID', `${file.at(path)}: ${message}`);
   }
-  const conditionKey = file.root === undefined ? 'if' : 'verify_if';
+  const conditionKey = 'verify_if' in Object(file.document) ? 'verify_if' : 'if';
   const condition = compileCondition(file, [conditionKey], definition.condition, language);
   const rules = definition.rules.map((rule) => compileRule(file, rule, language));
   const programs = [condition, ...rules.flatMap(programsOf)].filter((each) => each !== null);
@@ -69,8 +69,8 @@ export function compileRules(file: DefinitionFile, language: Language): Compiled
 }
 
 /** What is wrong with a file of rules, for the loader of packs. */
-export function judgeRules(language: Language): PackFileJudge {
-  return (file) => faultOf(() => compileRules(file, language));
+export function validateRules(language: Language): PackFileValidator {
+  return (file) => errorOf(() => compileRules(file, language));
 }
 
 function compileRule(
@@ -78,31 +78,32 @@ function compileRule(
   definition: RuleDefinition,
   language: Language,
 ): CompiledRule {
-  const { keys, ...said } = definition;
+  // The title is only a label and does not affect the version.
+  const { keys, title: _title, ...versioned } = definition;
   const type = findRuleType(definition.type);
   if (type === undefined) {
-    const hint = meant(definition.type, RULE_TYPE_NAMES);
+    const hint = didYouMean(definition.type, RULE_TYPE_NAMES);
     throw new AppError(
       'INVALID',
-      `${file.at(keys)}: no type of rules is ${definition.type}; ${hint}`,
+      `${file.at(keys)}: unknown rule type ${definition.type}; ${hint}`,
     );
   }
   const variables = Object.entries(definition.variables).map(([name, text]) => {
     const place = [...keys, 'variables', name];
-    return [name, placed(file, place, () => createProgram(text, language))] as const;
+    return [name, withLocation(file, place, () => createProgram(text, language))] as const;
   });
   return {
     definition,
     type,
     version: createHash('sha256')
-      .update(JSON.stringify(said))
+      .update(JSON.stringify(versioned))
       .digest('hex')
       .slice(0, VERSION_LENGTH),
     condition: compileCondition(file, [...keys, 'if'], definition.condition, language),
     variables,
     environments: definition.environments.map((each, at) => {
       const place = [...keys, 'environments', at];
-      const parameters = placed(file, [...keys, 'parameters'], () =>
+      const parameters = withLocation(file, [...keys, 'parameters'], () =>
         compileParameters(each.parameters, language),
       );
       // What is filled in is known only when the rule runs, and judged then.
@@ -120,7 +121,7 @@ function compileCondition(
   text: string | null,
   language: Language,
 ): Program | null {
-  return text === null ? null : placed(file, keys, () => createProgram(text, language));
+  return text === null ? null : withLocation(file, keys, () => createProgram(text, language));
 }
 
 function requireForm(
@@ -133,7 +134,7 @@ function requireForm(
     const isTyped = file.at([...keys, 'parameters']) !== file.at(keys);
     return file.at([...keys, isTyped ? 'parameters' : type.name, ...path]);
   };
-  const fault = schemaFault(type.parameters, parameters, at, type.name);
+  const fault = schemaError(type.parameters, parameters, at, type.name);
   if (fault !== undefined) throw new AppError('INVALID', fault);
 }
 

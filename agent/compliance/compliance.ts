@@ -1,28 +1,28 @@
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
+import { findDefinition } from '@/agent/packs/find-definition';
+import type { Pack, PackFile } from '@/agent/packs/pack-tree';
+import { parameterScope } from '@/agent/packs/parameter-scope';
+import { RunSchedule } from '@/agent/platform/run-schedule';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
 import {
   type ComplianceReport,
   type ComplianceState,
   type PlannedRule,
   type RuleEvent,
   type RuleResult,
+  ruleNote,
   WAITS_FOR_TURN,
   worstState,
-} from '@/common/domain/compliance';
-import { AppError, messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { Random } from '@/common/random';
-import type { Evaluator } from '../expression/evaluator';
-import { definitionMarks } from '../packs/definition-mark';
-import { findDefinition } from '../packs/find-definition';
-import type { Pack, PackFile } from '../packs/pack-tree';
-import { parameterScope } from '../packs/parameter-scope';
-import { RunSchedule } from '../run-schedule';
+} from '@/common/compliance/compliance';
+import type { RuleOutcome } from './apply-rule';
 import type { CompiledRules } from './compiled-rules';
 import { FileWatch } from './file-watch';
-import type { RuleOutcome } from './keep-rule';
 import type { LoadedRules } from './loaded-rules';
 import { planRules } from './plan-rules';
-import { eventsOf } from './rule-events';
-import type { RuleMemory } from './rule-memory';
+import type { RuleStateStore } from './rule-state-store';
 import { RunRules, type RunRulesDeps } from './run-rules';
 
 export interface ComplianceDeps extends Omit<RunRulesDeps, 'evaluator'> {
@@ -30,7 +30,7 @@ export interface ComplianceDeps extends Omit<RunRulesDeps, 'evaluator'> {
   readonly log: Log;
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
   readonly source: RuleSource;
-  readonly memory: RuleMemory;
+  readonly memory: RuleStateStore;
   /** Files that may change the machine wait for it. */
   readonly ready?: Promise<void> | undefined;
   /**
@@ -97,7 +97,7 @@ export class Compliance {
     }
     for (const id of before.keys()) if (!this.#entries.has(id)) this.#watch.follow(id, new Set());
     this.#deps.memory.keepOnly(new Set(this.#entries.keys()));
-    const markOf = definitionMarks(packs);
+    const markOf = definitionFingerprints(packs);
     this.#schedule.replace(
       [...this.#entries.values()].map(({ compiled: { id, collectors, definition, file } }) => {
         return { id, collectors, intervalMs: definition.intervalMs, mark: markOf(file) };
@@ -181,7 +181,7 @@ export class Compliance {
   async enforce(name: string): Promise<ComplianceReport> {
     const { id, definition } = this.#find(name).compiled;
     if (definition.mode === 'audit') {
-      throw new AppError('CONFLICT', `${id} only looks, and changes nothing: mode: audit`);
+      throw new AppError('CONFLICT', `${id} is audit-only (mode: audit)`);
     }
     this.#deps.turn.take();
     await this.#run(id);
@@ -197,7 +197,7 @@ export class Compliance {
   }
 
   #find(name: string): Entry {
-    return findDefinition(this.#entries, 'file of rules', name);
+    return findDefinition(this.#entries, 'rule set', name);
   }
 
   #add(file: PackFile, pack: CompliancePack, before: ReadonlyMap<string, Entry>): void {
@@ -214,7 +214,7 @@ export class Compliance {
       this.#entries.set(compiled.id, { compiled, parameters, isLaunched, report, looked });
     } catch (error) {
       if (!AppError.is(error)) throw error;
-      this.#deps.log.error('rules cannot be loaded', { reason: error.message });
+      this.#deps.log.error('failed to load rules', { reason: error.message });
     }
   }
 
@@ -274,7 +274,15 @@ export class Compliance {
     const atMs = clock.wallMs();
     const sinceMs = known?.state === found.state ? known.sinceMs : atMs;
     const { type, version = '' } = rule ?? {};
-    return { name, type: type?.name ?? '', version, atMs, sinceMs, ...found };
+    return {
+      name,
+      title: rule?.definition.title,
+      type: type?.name ?? '',
+      version,
+      atMs,
+      sinceMs,
+      ...found,
+    };
   }
 
   /** @param sinceMs since when it has been in the state that it is in; now by default */
@@ -292,4 +300,15 @@ export class Compliance {
 
 function worstOf(rules: readonly RuleResult[]): ComplianceState {
   return rules.length === 0 ? 'pending' : worstState(rules.map(({ state }) => state));
+}
+
+/** What happened between two runs. That rules were found as they shall be for the first time is no event. */
+function eventsOf({ id, rules }: ComplianceReport, before: ComplianceReport): RuleEvent[] {
+  return rules.flatMap((rule) => {
+    const from = before.rules.find(({ name }) => name === rule.name)?.state ?? 'pending';
+    const isFirst = from === 'pending' && ['compliant', 'not-eligible'].includes(rule.state);
+    if ((rule.state === from || isFirst) && rule.changes.length === 0) return [];
+    const { name, title, state: to, atMs, changes } = rule;
+    return [{ rules: id, rule: name, title, atMs, from, to, text: ruleNote(rule), changes }];
+  });
 }

@@ -1,5 +1,6 @@
 import type { z } from 'zod';
-import type { Difference } from '@/common/domain/compliance';
+import { AppError } from '@/common/base/errors';
+import type { Difference } from '@/common/compliance/compliance';
 import type { Change } from './change';
 import type { MachineView } from './machine-view';
 
@@ -20,6 +21,8 @@ export interface RuleType<Parameters = unknown> {
   readonly originalName?: string;
   /** One sentence: what the machine shall be like. */
   readonly summary: string;
+  /** Other types report an error on Windows. */
+  readonly supportsWindows?: true;
   /** Each with its description, of which the documentation is made. */
   readonly parameters: z.ZodType<Parameters>;
   /**
@@ -32,10 +35,25 @@ export interface RuleType<Parameters = unknown> {
 /** A kind of rule is one file: its parameters, and a look at the machine. */
 export function defineRuleType<Parameters>(type: RuleType<Parameters>): RuleType {
   // Whoever calls `inspect` has parsed the parameters with the schema beside it.
-  return type as RuleType;
+  return {
+    ...type,
+    inspect: (wanted, machine) =>
+      machine.windows === undefined || type.supportsWindows
+        ? type.inspect(wanted as Parameters, machine)
+        : Promise.reject(
+            new AppError('INVALID', `${type.name} rules are not supported on Windows`),
+          ),
+  };
 }
 
 export const COMPLIANT: Finding = { differences: [], changes: [] };
+
+export const OVERRIDDEN = 'a line that this rule does not manage takes effect; edit it manually';
+
+/** Drift that an operator has to remediate. */
+export function manualFinding(differences: readonly Difference[], remark = OVERRIDDEN): Finding {
+  return differences.length === 0 ? COMPLIANT : { differences, changes: [], remark };
+}
 
 /** What several looks found together, and what would mend all of it. */
 export function joinFindings(findings: readonly Finding[]): Finding {

@@ -1,18 +1,18 @@
-import type { Clock } from '@/common/clock';
-import { AppError, messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { PluginEnd } from '../checks/plugin-process';
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { type Allowlist, allowlistRefusal } from './allowlist';
 import { backUp } from './back-up';
-import { type Ceiling, ceilingRefusal } from './ceiling';
 import { type Change, changeText, interruptedBy, type KnownChange, objectOf } from './change';
 import type { ChangeBudget } from './change-budget';
 import { type ChangeJournal, type JournalEntry, UNDO } from './change-journal';
 import type { FileReader } from './files/file-reader';
 import type { FileWriter } from './files/file-writer';
 import type { PauseSwitch } from './pause-switch';
-import type { ChangeAuthor, RuleFights } from './rule-fights';
+import type { ChangeAuthor, RemediationLoops } from './remediation-loops';
 import { runCommand } from './run-command';
-import { applyParts, partsOf, takeBackParts } from './tree-parts';
+import { applyParts, partsOf, rollBackParts } from './tree-parts';
 import { undoOf } from './undo-change';
 import { unpack } from './unpack';
 
@@ -21,14 +21,14 @@ export interface EnforcerDeps {
   readonly log: Log;
   readonly files: FileReader;
   readonly writer: FileWriter;
-  readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginEnd>;
+  readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
   readonly pause: Pick<PauseSwitch, 'reason'>;
   /** Read before each change. @throws {AppError} when it does not count */
-  readonly ceiling: () => Ceiling;
+  readonly ceiling: () => Allowlist;
   /** Why this very process cannot make a change that is allowed. */
   readonly confinement: (change: Change) => string | undefined;
   readonly budget: ChangeBudget;
-  readonly fights: RuleFights;
+  readonly fights: RemediationLoops;
   readonly journal: ChangeJournal;
 }
 
@@ -74,7 +74,7 @@ export class Enforcer {
     const paused = pause.reason();
     if (paused !== undefined) return paused;
     try {
-      const refusal = ceilingRefusal(ceiling(), change, ruleType) ?? confinement(change);
+      const refusal = allowlistRefusal(ceiling(), change, ruleType) ?? confinement(change);
       if (refusal !== undefined) return refusal;
     } catch (error) {
       if (!AppError.is(error)) throw error;
@@ -122,7 +122,7 @@ export class Enforcer {
   async takeBack(entry: JournalEntry): Promise<Enforced> {
     const { pause, ceiling } = this.#deps;
     const change = undoOf(entry);
-    const reason = pause.reason() ?? ceilingRefusal(ceiling(), change, entry.type);
+    const reason = pause.reason() ?? allowlistRefusal(ceiling(), change, entry.type);
     if (reason !== undefined) return { is: 'refused', reason };
     return { is: 'made', id: await this.#carryOut(change, { rule: UNDO + entry.id }) };
   }
@@ -134,7 +134,7 @@ export class Enforcer {
    */
   async repeat({ change, rule, version = '' }: JournalEntry): Promise<Enforced> {
     const { pause, ceiling, budget, clock } = this.#deps;
-    const reason = pause.reason() ?? ceilingRefusal(ceiling(), change, undefined);
+    const reason = pause.reason() ?? allowlistRefusal(ceiling(), change, undefined);
     if (reason !== undefined) return { is: 'refused', reason };
     if (interruptedBy(change).length > 0) budget.record(change, clock.wallMs());
     return { is: 'made', id: await this.#carryOut(change, { rule, version }) };
@@ -145,17 +145,17 @@ export class Enforcer {
     const { journal, writer, log } = this.#deps;
     for (const entry of journal.cutOff()) {
       const { change, rule } = entry;
-      log.warn('a change was cut off', { change: changeText(change), rule });
+      log.warn('a change was interrupted', { change: changeText(change), rule });
       const fresh = freshName(entry);
       const parts = partsOf(entry);
       try {
         for (const [part] of parts) await writer.clear(part, fresh);
-        await takeBackParts(parts, writer, fresh);
+        await rollBackParts(parts, writer, fresh);
         if (change.is !== 'command' && change.is !== 'tree') await writer.clear(change, fresh);
         if (change.is === 'tree') journal.drop(entry);
         else journal.finish(entry);
       } catch (error) {
-        log.warn('what it left cannot be cleared', { reason: messageOf(error) });
+        log.warn('failed to clean up an interrupted change', { reason: messageOf(error) });
       }
     }
   }
@@ -174,7 +174,7 @@ export class Enforcer {
       else journal.drop(entry);
       throw error;
     }
-    log.info('the machine was changed', {
+    log.info('change applied', {
       change: changeText(change),
       rule: by.rule,
       id: entry.id,

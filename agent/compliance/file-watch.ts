@@ -1,8 +1,8 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { posix } from 'node:path';
-import type { Cancel, Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { hasErrno } from '@/common/node/atomic-file';
 
 export interface FileWatchDeps {
@@ -73,7 +73,7 @@ export class FileWatch {
     } catch (error) {
       // A folder that is not there yet is tried again after the next run.
       if (hasErrno(error, 'ENOENT')) return;
-      log.debug('a folder cannot be watched', { folder, reason: messageOf(error) });
+      log.debug('failed to watch a directory', { folder, reason: messageOf(error) });
     }
   }
 

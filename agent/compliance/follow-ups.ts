@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Change, CommandChange } from './change';
 import { type Finding, joinFindings } from './define-rule-type';
-import type { ChangeAuthor } from './rule-fights';
+import type { ChangeAuthor } from './remediation-loops';
 import { StoredState, type StoredStateDeps } from './stored-state';
 
 const command = z.object({
@@ -40,7 +40,7 @@ export class FollowUps {
     const due = this.#due.get(author.rule);
     if (due?.wanted !== wantedBy(author) || finding.changes.some(isFollowUp)) return finding;
     const differences = due.commands.map(({ words }) => {
-      return { what: words.join(' '), expected: 'has run', found: 'has yet to run' };
+      return { what: words.join(' '), expected: 'completed', found: 'pending' };
     });
     return joinFindings([{ differences, changes: due.commands }, finding]);
   }

@@ -1,4 +1,4 @@
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { createRegex } from '@/common/expression/re2-regex';
 import { compiledPattern, isSearchable } from '@/common/expression/regex';
 
@@ -22,7 +22,7 @@ export function linePattern(
   }
   return (line) => {
     if (isSearchable(pattern, line)) return pattern.test(line);
-    const message = `${what}: this pattern takes too long for a line of this file`;
+    const message = `${what}: the pattern is too expensive for a line in this file`;
     throw new AppError('INVALID', message);
   };
 }

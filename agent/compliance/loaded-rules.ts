@@ -1,9 +1,9 @@
-import { ExpressionError } from '@/common/expression/fault';
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { ExpressionError } from '@/common/expression/errors';
 import type { RootScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
-import type { Evaluator } from '../expression/evaluator';
+import { outcome, type RuleOutcome } from './apply-rule';
 import type { CompiledRule, CompiledRules } from './compiled-rules';
-import { outcome, type RuleOutcome } from './keep-rule';
 import { holds } from './run-rule';
 
 /** A file of rules with what its expressions see. */
@@ -27,7 +27,7 @@ interface AroundDeps {
 }
 
 /** What a rule of the file runs with. */
-export function aroundRule(
+export function ruleContext(
   { compiled, parameters }: LoadedRules,
   { definition }: CompiledRule,
   { evaluator, auditOnly = false, waiverOf }: AroundDeps,
@@ -43,7 +43,7 @@ export function aroundRule(
 }
 
 /** Why a file of rules is not for this machine; `undefined` when it is. */
-export async function whyUnmeant(
+export async function whyNotApplicable(
   { compiled: { condition }, parameters, isLaunched }: LoadedRules,
   evaluator: AroundDeps['evaluator'],
 ): Promise<RuleOutcome | undefined> {

@@ -1,12 +1,19 @@
-import type { PluginEnd } from '../checks/plugin-process';
-import { createPackagesReader, type InstalledPackages } from '../expression/installed-packages';
+import {
+  createPackagesReader,
+  type InstalledPackages,
+} from '@/agent/monitoring/expression/installed-packages';
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import { isWindows } from '@/common/node/is-windows';
 import { type Accounts, readAccounts } from './accounts';
 import { createFileReader, type FileReader } from './files/file-reader';
 import { findServiceManager, type ServiceFacts } from './service-managers';
+import { createWindowsMachine, type WindowsMachine } from './windows-machine';
 
 /** What rules see of the machine. Nothing in it changes anything, so that an audit cannot. */
 export interface MachineView {
   readonly files: FileReader;
+  /** Set only on Windows. */
+  readonly windows?: WindowsMachine | undefined;
   accounts(): Promise<Accounts>;
   /** What is installed now, to be asked by name. */
   packages(): Promise<InstalledPackages>;
@@ -22,7 +29,7 @@ export interface MachineView {
 export interface MachineViewDeps {
   /** Where the file system of the machine begins; a directory of its own in tests. */
   readonly root: string;
-  readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginEnd>;
+  readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
 }
 
 const ASK_MS = 10_000;
@@ -31,11 +38,14 @@ export function createMachineView({ root, run }: MachineViewDeps): MachineView {
   const files = createFileReader(root);
   const packages = createPackagesReader((path) => (root === '/' ? path : `${root}${path}`), run);
   const ask = (words: readonly string[]) => run(words, ASK_MS);
+  const windows = isWindows ? createWindowsMachine(ask) : undefined;
   return {
     files,
+    windows,
     accounts: () => readAccounts(files),
     packages,
     async service(name) {
+      if (windows !== undefined) return windows.service(name);
       const manager = await findServiceManager(files);
       return manager?.facts(name, { files, ask });
     },

@@ -1,10 +1,16 @@
 import { posix } from 'node:path';
-import type { Difference } from '@/common/domain/compliance';
+import type { Difference } from '@/common/compliance/compliance';
 import type { Change } from './change';
 import type { Finding } from './define-rule-type';
 import type { FileReader } from './files/file-reader';
+import {
+  canonicalMount,
+  canonicalPath,
+  columnsOf,
+  effectiveOptions,
+  unescapeOctal,
+} from './formats/fstab';
 import type { MachineView } from './machine-view';
-import { missingOptions } from './mounted-options';
 import { joinLines, linesOf, textFinding } from './text-finding';
 
 const COMMAND_MS = 60_000;
@@ -24,9 +30,10 @@ interface MountSource {
 
 /** How a mount point differs, now and in the table of the next start. */
 export async function mountFinding(
-  { point, source }: WantedMount,
+  { point: path, source }: WantedMount,
   machine: MachineView,
 ): Promise<Finding> {
+  const point = canonicalPath(path);
   // Those of the machine: an agent in a sandbox of systemd has others.
   const mounts = linesOf((await machine.files.text('/proc/1/mounts')) ?? '').map(columnsOf);
   // Of several at one point the last one covers the others.
@@ -71,7 +78,10 @@ async function liveFinding(
   const [device = '', , type, options = ''] = mounted;
   // It is mounted once somebody looks into it.
   if (type === 'autofs') return { commands: [] };
-  if (!(await isSameDevice(source, device, files))) {
+  if (
+    (source.type === 'tmpfs' && type !== 'tmpfs') ||
+    !(await isSameDevice(source, device, files))
+  ) {
     return differing(`${source.device} mounted`, `${device} mounted`, unmount, mount);
   }
   const missing = missingOptions(source.options, options);
@@ -90,7 +100,7 @@ async function isSameDevice(
   // Of several devices of one file system the kernel names any, and some call that of the root so.
   if (type === 'btrfs' || mounted === '/dev/root') return true;
   if (options.split(',').some((option) => option === 'bind' || option === 'rbind')) return true;
-  if (device.includes(':')) return device.replace(/\/$/, '') === mounted.replace(/\/$/, '');
+  if (device.includes(':')) return canonicalPath(unescapeOctal(device)) === canonicalPath(mounted);
   const [, tag = '', value = ''] = /^((?:PART)?(?:UUID|LABEL))="?([^"]+)"?$/.exec(device) ?? [];
   const path = tag === '' ? device : `/dev/disk/by-${tag.toLowerCase()}/${value}`;
   if (!path.startsWith('/dev/')) return true;
@@ -112,25 +122,36 @@ function withMount(text: string, point: string, wanted: readonly string[] | unde
   const isRight =
     wanted === undefined
       ? found.length === 0
-      : found.length === 1 &&
-        columnsOf(found[0] ?? '')
-          .slice(0, 4)
-          .join(' ') === wanted.join(' ');
+      : found.length === 1 && canonicalMount(found[0] ?? '') === canonicalMount(wanted.join(' '));
   if (isRight) return text;
   const others = lines.filter((line) => !found.includes(line));
   if (wanted === undefined) return joinLines(others);
   // In its place, since what lies below it is mounted after it; and fsck goes by the last column.
   const [first] = found;
-  const [dump = '0', pass = '0'] = columnsOf(first ?? '').slice(4);
+  const [dump = '0', pass = '0'] = columnsOf(first?.replace(/\s#.*/, '') ?? '').slice(4);
   const at = first === undefined ? lines.length : lines.indexOf(first);
   return joinLines(others.toSpliced(at, 0, [...wanted, dump, pass].join(' ')));
 }
 
-/** Of a line of fstab(5); blanks in a path are written as `\040` there. */
-function columnsOf(line: string): string[] {
-  if (line.trimStart().startsWith('#')) return [];
-  return line
-    .trim()
-    .split(/\s+/)
-    .map((each) => each.replaceAll('\\040', ' '));
+/** What the kernel says of a mount point that has them; whatever else fstab(5) takes is not for it. */
+const FLAGS = ['ro', 'nosuid', 'nodev', 'noexec', 'noatime', 'nodiratime'];
+const OPPOSITES: Readonly<Record<string, string>> = {
+  rw: 'ro',
+  suid: 'nosuid',
+  dev: 'nodev',
+  exec: 'noexec',
+};
+
+/**
+ * Which of the wanted options a mount does not have. Only those are compared that are said in so many
+ * words: a file system that the kernel made read-only after an error is not for `defaults` to write to.
+ * @param wanted as fstab(5) has them; @param mounted as `/proc/1/mounts` does
+ */
+function missingOptions(wanted: string, mounted: string): readonly string[] {
+  const has = mounted.split(',');
+  return effectiveOptions(wanted).filter((option) => {
+    if (FLAGS.includes(option)) return !has.includes(option);
+    const opposite = OPPOSITES[option];
+    return opposite !== undefined && has.includes(opposite);
+  });
 }

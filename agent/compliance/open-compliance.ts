@@ -1,32 +1,32 @@
 import { join } from 'node:path';
-import type { Clock } from '@/common/clock';
-import type { MadeChange } from '@/common/domain/compliance';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import { runPlugin } from '../checks/plugin-process';
-import type { Evaluator } from '../expression/evaluator';
-import type { KnownNodes } from '../generators/cluster-values';
-import { compileGenerator } from '../generators/compile-generator';
-import { toldGenerator } from '../generators/generator-id';
-import { CEILING_FILE, OWNER_DIRECTORY, readCeiling } from './ceiling';
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { runPlugin } from '@/agent/platform/plugin-process';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { AppliedChange } from '@/common/compliance/compliance';
+import { confinementRefusal, findAgentService } from './agent-service';
+import { ALLOWLIST_FILE, OWNER_DIRECTORY, readAllowlist } from './allowlist';
+import { appliedChange } from './applied-change';
 import { type BudgetLimits, ChangeBudget } from './change-budget';
 import { ChangeJournal } from './change-journal';
 import { compileRules } from './compiled-rules';
 import { Compliance, type ComplianceDeps, type RuleSource } from './compliance';
+import { detachedPrograms } from './detached-program';
 import { Enforcer } from './enforcer';
 import { FileWriter } from './files/file-writer';
-import type { FleetOrders } from './fleet/fleet-orders';
-import { FleetTurn } from './fleet-turn';
+import type { FleetRestrictions } from './fleet/fleet-restrictions';
 import { FollowUps } from './follow-ups';
-import { lastingPrograms } from './lasting-program';
+import type { KnownNodes } from './generators/cluster-values';
+import { compileGenerator } from './generators/compile-generator';
+import { reportedGeneratorId } from './generators/generator-id';
 import type { WaiverOf } from './loaded-rules';
 import { createMachineView, type MachineView } from './machine-view';
-import { madeChange } from './made-change';
-import { OwedCommands } from './owed-commands';
-import { confinementRefusal, findOwnService } from './own-service';
 import { PauseSwitch } from './pause-switch';
-import { RuleFights, type RuleFightsDeps } from './rule-fights';
-import { RuleMemory } from './rule-memory';
+import { PendingCommands } from './pending-commands';
+import { RemediationLoops, type RemediationLoopsDeps } from './remediation-loops';
+import { RemediationSlot } from './remediation-slot';
+import { RuleStateStore } from './rule-state-store';
 
 export interface ComplianceOptions
   extends Pick<ComplianceDeps, 'clock' | 'random' | 'log' | 'onRun' | 'auditOnly'> {
@@ -34,10 +34,10 @@ export interface ComplianceOptions
   /** Whom generators write of; nobody where it is left out. */
   readonly nodes?: KnownNodes;
   /** What a server says not to change; nothing where it is left out. */
-  readonly fleet?: Pick<FleetOrders, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
+  readonly fleet?: Pick<FleetRestrictions, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
   readonly dataDirectory: string;
-  /** How much may be changed at a time, and how often; see `ChangeBudget` and `RuleFights`. */
-  readonly limits?: BudgetLimits & Pick<RuleFightsDeps, 'mendsMax'>;
+  /** How much may be changed at a time, and how often; see `ChangeBudget` and `RemediationLoops`. */
+  readonly limits?: BudgetLimits & Pick<RemediationLoopsDeps, 'mendsMax'>;
   /** `PATH` of the programs that rules run. */
   readonly searchPath: string;
   /** Where the machine's owner says what may be changed; `/etc/opsbro`. */
@@ -52,11 +52,11 @@ export interface OpenCompliance {
   readonly generators: Compliance;
   readonly enforcer: Enforcer;
   readonly machine: MachineView;
-  readonly turn: FleetTurn;
+  readonly turn: RemediationSlot;
   readonly pause: PauseSwitch;
   readonly waivers: Readonly<Record<RuleSource['kind'], WaiverOf>>;
   /** @throws {AppError} NOT_FOUND */
-  readonly madeChange: (id: string) => Promise<MadeChange>;
+  readonly appliedChange: (id: string) => Promise<AppliedChange>;
 }
 
 /** `cp` of attributes, without any content. */
@@ -78,14 +78,18 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
   const enforcer = createEnforcer(options, { directory, machine, pause, run, journal });
   const recovered = recover(enforcer, log);
   const { evaluator, nodes = { members: () => [], nodeId: '' } } = options;
-  const turn = new FleetTurn({ clock, nodes });
+  const turn = new RemediationSlot({ clock, nodes });
   const waivers: OpenCompliance['waivers'] = {
     compliance: (rules, rule) => fleet?.waiver(rules, rule),
-    generators: (rules, rule) => fleet?.waiver(toldGenerator(rules), rule),
+    generators: (rules, rule) => fleet?.waiver(reportedGeneratorId(rules), rule),
   };
   const keeping = (source: RuleSource, onRun = options.onRun) => {
-    const memory = new RuleMemory({ clock, log, path: join(dataDirectory, `${source.kind}.json`) });
-    const owed = new OwedCommands({ log, path: join(directory, `owed-${source.kind}.json`) });
+    const memory = new RuleStateStore({
+      clock,
+      log,
+      path: join(dataDirectory, `${source.kind}.json`),
+    });
+    const owed = new PendingCommands({ log, path: join(directory, `owed-${source.kind}.json`) });
     const followUps = new FollowUps({
       log,
       path: join(directory, `follow-ups-${source.kind}.json`),
@@ -109,12 +113,12 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
         compile: (file, pack) => compileGenerator(file, pack, evaluator.language, nodes),
       },
       (report, events, before) => {
-        const told = events.map((event) => ({ ...event, rules: toldGenerator(event.rules) }));
+        const told = events.map((event) => ({ ...event, rules: reportedGeneratorId(event.rules) }));
         options.onRun(report, told, before);
       },
     ),
     ...{ enforcer, machine, turn, pause, waivers },
-    madeChange: async (id) => madeChange(journal.find(id), machine.files),
+    appliedChange: async (id) => appliedChange(journal.find(id), machine.files),
   };
 }
 
@@ -129,7 +133,7 @@ function createEnforcer(
   { directory, machine, pause, run, journal }: EnforcerParts,
 ): Enforcer {
   const { clock, log, root = '/', ownerDirectory = OWNER_DIRECTORY } = options;
-  const service = findOwnService();
+  const service = findAgentService();
   return new Enforcer({
     clock,
     log,
@@ -139,13 +143,13 @@ function createEnforcer(
       run: (words) => run(words, COPY_MS),
       refusal: () => pause.reason(),
     }),
-    run: lastingPrograms({ run, directory, isService: service === 'free' }),
+    run: detachedPrograms({ run, directory, isService: service === 'free' }),
     pause,
-    ceiling: () => readCeiling(join(ownerDirectory, CEILING_FILE)),
+    ceiling: () => readAllowlist(join(ownerDirectory, ALLOWLIST_FILE)),
     confinement: (change) =>
       service === 'confined' ? confinementRefusal(change, root) : undefined,
     budget: new ChangeBudget({ log, directory, limits: options.limits }),
-    fights: new RuleFights({ log, directory, mendsMax: options.limits?.mendsMax }),
+    fights: new RemediationLoops({ log, directory, mendsMax: options.limits?.mendsMax }),
     journal,
   });
 }
@@ -154,7 +158,7 @@ async function recover(enforcer: Enforcer, log: Log): Promise<void> {
   try {
     await enforcer.recover();
   } catch (error) {
-    log.error('changes that were cut off are left as they are', { reason: messageOf(error) });
+    log.error('failed to recover interrupted changes', { reason: messageOf(error) });
   }
 }
 

@@ -1,3 +1,4 @@
+import { compareVersions } from './compare-versions';
 import type { FileReader } from './files/file-reader';
 
 /** Where packages come from besides those of the system. */
@@ -27,15 +28,20 @@ export interface PackageManager {
   readonly remove: readonly string[];
   /** Reads what there is to install by now. */
   readonly refresh: readonly string[];
+  /** Informational exit codes. */
+  readonly okCodes?: readonly number[];
   /** What makes a repository one of its sources; `undefined` where that is not known here. */
-  readonly sources?: (repository: Repository) => readonly RepositoryFile[];
+  readonly sources?: (repository: Repository, managerVersion?: string) => readonly RepositoryFile[];
   /** Makes the key one that it trusts, where a file beside the repository does not. */
   readonly trust?: (repository: Repository) => readonly string[];
 }
 
+const LOCK_WAIT_SECONDS = 120;
+const ZYPPER = ['env', `ZYPP_LOCK_TIMEOUT=${LOCK_WAIT_SECONDS}`, 'zypper', '--non-interactive'];
 const APT = [
   ...['env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get', '--yes', '--quiet'],
   ...['-o', 'Dpkg::Options::=--force-confdef', '-o', 'Dpkg::Options::=--force-confold'],
+  ...['-o', `DPkg::Lock::Timeout=${LOCK_WAIT_SECONDS}`],
 ];
 
 /** A blank line ends a paragraph, and so stands as a dot; see sources.list(5). */
@@ -62,16 +68,36 @@ const redHatKey = (name: string) => `/etc/pki/rpm-gpg/RPM-GPG-KEY-${name}`;
 /** SUSE has no folder for them; of this one only `.repo` files are read. */
 const suseKey = (name: string) => `/etc/zypp/repos.d/${name}.key`;
 
+/** dnf5 before 5.4.3 rejects `--`. Package names are validated and cannot look like options. */
 function dnfLike(name: string): PackageManager {
   return {
     name,
     sign: `/usr/bin/${name}`,
-    install: [name, '--assumeyes', 'install', '--'],
-    upgrade: [name, '--assumeyes', 'upgrade', '--'],
-    remove: [name, '--assumeyes', 'remove', '--'],
+    install: [name, '--assumeyes', 'install'],
+    upgrade: [name, '--assumeyes', 'upgrade'],
+    remove: [name, '--assumeyes', 'remove'],
     refresh: [name, '--assumeyes', 'makecache'],
     sources: rpmFiles('/etc/yum.repos.d', redHatKey),
   };
+}
+
+const APT_INLINE_KEY_VERSION = '2.3.10';
+
+function aptFiles(
+  { name, url, suite, components, key }: Repository,
+  version = APT_INLINE_KEY_VERSION,
+): readonly RepositoryFile[] {
+  const path = `/etc/apt/sources.list.d/${name}.sources`;
+  const parts = suite.endsWith('/') ? '' : `Components: ${components}\n`;
+  const head = `Types: deb\nURIs: ${url}\nSuites: ${suite}\n${parts}Signed-By:`;
+  if (compareVersions(version, APT_INLINE_KEY_VERSION) >= 0)
+    return [{ path, content: `${head}\n${indented(key)}` }];
+  // These versions have no /etc/apt/keyrings, and trusted.gpg.d would apply to every repository.
+  const keyPath = `/etc/apt/opsbro-${name}.asc`;
+  return [
+    { path: keyPath, content: `${key.trim()}\n` },
+    { path, content: `${head} ${keyPath}\n` },
+  ];
 }
 
 const MANAGERS: readonly PackageManager[] = [
@@ -82,21 +108,19 @@ const MANAGERS: readonly PackageManager[] = [
     upgrade: [...APT, 'install', '--'],
     remove: [...APT, 'remove', '--'],
     refresh: ['apt-get', '--quiet', 'update'],
-    sources: ({ name, url, suite, components, key }) => {
-      const parts = suite.endsWith('/') ? '' : `Components: ${components}\n`;
-      const content = `Types: deb\nURIs: ${url}\nSuites: ${suite}\n${parts}Signed-By:\n${indented(key)}`;
-      return [{ path: `/etc/apt/sources.list.d/${name}.sources`, content }];
-    },
+    sources: aptFiles,
   },
   dnfLike('dnf'),
   dnfLike('yum'),
   {
     name: 'zypper',
     sign: '/usr/bin/zypper',
-    install: ['zypper', '--non-interactive', 'install', '--'],
-    upgrade: ['zypper', '--non-interactive', 'update', '--'],
-    remove: ['zypper', '--non-interactive', 'remove', '--'],
-    refresh: ['zypper', '--non-interactive', 'refresh'],
+    install: [...ZYPPER, 'install', '--'],
+    upgrade: [...ZYPPER, 'update', '--'],
+    remove: [...ZYPPER, 'remove', '--'],
+    refresh: [...ZYPPER, 'refresh'],
+    // Updates pending, reboot or restart needed, repository skipped, scriptlet failed.
+    okCodes: [100, 101, 102, 103, 106, 107],
     sources: rpmFiles('/etc/zypp/repos.d', suseKey),
     // Without a person it takes no new key, unless it were to take any that a repository shows.
     trust: ({ name }) => ['rpm', '--import', suseKey(name)],

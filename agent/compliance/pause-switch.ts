@@ -22,7 +22,7 @@ export class PauseSwitch {
   /** Why nothing is changed, as a sentence; `undefined` while changes may be made. */
   reason(): string | undefined {
     const { path, forcePath, fleet } = this.#deps;
-    if (existsSync(forcePath)) return `nothing is changed while ${forcePath} is there`;
+    if (existsSync(forcePath)) return `changes are disabled while ${forcePath} exists`;
     if (!existsSync(path)) return fleet();
     try {
       return `changes are paused: ${readFileSync(path, 'utf8').trim()}`;

@@ -1,10 +1,10 @@
-import type { PlannedChange, PlannedRule } from '@/common/domain/compliance';
+import type { PlannedChange, PlannedRule } from '@/common/compliance/compliance';
+import { authorOf, outcome, type RuleOutcome, withFollowUps } from './apply-rule';
 import { type Change, changeText } from './change';
 import { changeDiff } from './change-diff';
 import type { CompiledRule } from './compiled-rules';
 import { isPrivate } from './is-private';
-import { authorOf, outcome, type RuleOutcome, withFollowUps } from './keep-rule';
-import { aroundRule, type LoadedRules, whyUnmeant } from './loaded-rules';
+import { type LoadedRules, ruleContext, whyNotApplicable } from './loaded-rules';
 import { postCommand } from './post-command';
 import { withWanted } from './run-rule';
 import type { RunRulesDeps } from './run-rules';
@@ -23,13 +23,13 @@ export async function planRules(
   deps: PlanRulesDeps,
 ): Promise<readonly PlannedRule[]> {
   const { id, rules } = loaded.compiled;
-  const unmeant = await whyUnmeant(loaded, deps.evaluator);
+  const unmeant = await whyNotApplicable(loaded, deps.evaluator);
   const planned: PlannedRule[] = [];
   for (const rule of rules) {
     const found: RuleOutcome & Partial<Planned> = unmeant ?? (await planRule(loaded, rule, deps));
     const { state, reason, differences } = found;
     const { definition, type } = rule;
-    const of = { rules: id, name: definition.name, type: type.name };
+    const of = { rules: id, name: definition.name, title: definition.title, type: type.name };
     planned.push({ ...of, state, reason, differences, planned: found.planned ?? [] });
   }
   return planned;
@@ -41,7 +41,7 @@ function planRule(
   deps: PlanRulesDeps,
 ): Promise<RuleOutcome | Planned> {
   const { machine, enforcer } = deps;
-  const { surroundings, author, mode, waiver } = aroundRule(loaded, rule, deps);
+  const { surroundings, author, mode, waiver } = ruleContext(loaded, rule, deps);
   return withWanted<Planned>(rule, surroundings, async (wantedRule) => {
     const { type, wanted, postCommands } = wantedRule;
     const by = authorOf(wantedRule, author);
@@ -49,7 +49,7 @@ function planRule(
     const { differences, changes, remark } = withFollowUps(found, wantedRule, { ...deps, author });
     if (differences.length === 0) return { ...outcome('compliant'), planned: [] };
     const refusal = (change: Change, ruleType: string | undefined): string => {
-      if (mode === 'audit') return waiver ?? 'these rules only look: mode: audit';
+      if (mode === 'audit') return waiver ?? 'these rules are audit-only (mode: audit)';
       return enforcer.refusal(change, by, ruleType) ?? '';
     };
     const own: PlannedChange[] = [];

@@ -1,9 +1,9 @@
-import type { Difference } from '@/common/domain/compliance';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
+import type { Difference } from '@/common/compliance/compliance';
 import type { Accounts } from './accounts';
 import type { Rights } from './change';
 import type { FileFacts } from './files/file-reader';
-import type { WantedRights } from './parameter-forms';
+import type { WantedRights } from './parameter-schemas';
 
 /** @throws {AppError} NOT_FOUND for a user or a group that the machine does not have */
 export function rightsOf(wanted: WantedRights, { users, groups }: Accounts): Rights {
@@ -45,7 +45,7 @@ function idOf<Key extends string>(
   const account = accounts.find((each) => each.name === name);
   if (account !== undefined) return account[key];
   if (/^\d+$/.test(name)) return Number(name);
-  throw new AppError('NOT_FOUND', `this machine has no ${noun} ${name}`);
+  throw new AppError('NOT_FOUND', `${noun} ${name} does not exist on this host`);
 }
 
 function nameOf<Key extends string>(id: number, accounts: readonly Named<Key>[], key: Key): string {

@@ -22,6 +22,7 @@ import { mount } from './rule-types/mount';
 import { nfsExport } from './rule-types/nfs-export';
 import { nfsMount } from './rule-types/nfs-mount';
 import { packageInstalled } from './rule-types/package';
+import { registry } from './rule-types/registry';
 import { repository } from './rule-types/repository';
 import { resolver } from './rule-types/resolver';
 import { route } from './rule-types/route';
@@ -58,6 +59,7 @@ export const RULE_TYPES: readonly RuleType[] = [
   nfsExport,
   nfsMount,
   packageInstalled,
+  registry,
   repository,
   resolver,
   route,

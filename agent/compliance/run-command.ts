@@ -1,10 +1,10 @@
-import { AppError } from '@/common/errors';
-import type { PluginEnd } from '../checks/plugin-process';
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import { AppError } from '@/common/base/errors';
 import { type CommandChange, TARGET } from './change';
 import type { FileWriter } from './files/file-writer';
 
 export interface RunCommandDeps {
-  readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginEnd>;
+  readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
   readonly writer: Pick<FileWriter, 'within'>;
 }
 
@@ -13,7 +13,7 @@ const SAID_LENGTH = 500;
 
 /** Runs the program of a change. @throws {AppError} INVALID with what it said when it fails */
 export async function runCommand(
-  { words, target, timeoutMs }: CommandChange,
+  { words, target, timeoutMs, okCodes = [] }: CommandChange,
   { run, writer }: RunCommandDeps,
 ): Promise<void> {
   const runAt = (path: string) =>
@@ -23,8 +23,8 @@ export async function runCommand(
     );
   const end =
     target === undefined ? await run(words, timeoutMs) : await writer.within(target, runAt);
-  if (end.is === 'ended' && end.code === 0) return;
+  if (end.is === 'ended' && (okCodes === 'any' || [0, ...okCodes].includes(end.code))) return;
   const said = end.is === 'failed' ? end.reason : end.stderr.trim() || end.stdout.trim();
-  const how = end.is === 'failed' ? 'failed' : `ended with ${end.code}`;
+  const how = end.is === 'failed' ? 'failed' : `exited with code ${end.code}`;
   throw new AppError('INVALID', `${words.join(' ')} ${how}: ${said.slice(-SAID_LENGTH)}`);
 }

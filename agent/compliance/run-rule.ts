@@ -1,22 +1,28 @@
-import { surroundingsOfCheck } from '@/common/checks/evaluate-check';
-import { AppError } from '@/common/errors';
-import { ExpressionError } from '@/common/expression/fault';
-import type { Surroundings } from '@/common/expression/frame';
+import { schemaError } from '@/agent/packs/schema-error';
+import { AppError } from '@/common/base/errors';
+import { ExpressionError } from '@/common/expression/errors';
+import type { EvaluationContext } from '@/common/expression/frame';
 import type { Program } from '@/common/expression/program';
 import type { RootScope } from '@/common/expression/scope';
 import { isTrue, Missing } from '@/common/expression/values';
-import { schemaFault } from '../packs/schema-fault';
+import { contextOfCheck } from '@/common/monitoring/evaluate-check';
+import {
+  type ApplyContext,
+  applyRule,
+  outcome,
+  type RuleOutcome,
+  type WantedRule,
+} from './apply-rule';
 import type { CompiledEnvironment, CompiledRule } from './compiled-rules';
 import type { RuleType } from './define-rule-type';
-import { type Keeping, keepRule, outcome, type RuleOutcome, type WantedRule } from './keep-rule';
 
-export interface RuleRun extends Keeping {
-  readonly surroundings: (variables: RootScope) => Surroundings;
+export interface RuleRun extends ApplyContext {
+  readonly surroundings: (variables: RootScope) => EvaluationContext;
 }
 
 /** Looks at one rule and, in the mode `enforce`, mends what it may. */
 export async function runRule(rule: CompiledRule, run: RuleRun): Promise<RuleOutcome> {
-  return withWanted(rule, run.surroundings, (wanted) => keepRule(wanted, run));
+  return withWanted(rule, run.surroundings, (wanted) => applyRule(wanted, run));
 }
 
 /**
@@ -31,12 +37,12 @@ export async function withWanted<Found extends RuleOutcome>(
   try {
     const fixed = fixedOf(rule);
     if (fixed !== undefined) return await use(fixed);
-    const around = await surroundingsOfCheck(rule, surroundings);
+    const around = await contextOfCheck(rule, surroundings);
     const ifRule = await holds(rule.condition, around);
     if (ifRule !== true) return notMeant(ifRule, `${rule.condition?.text} is not true here`);
     const environment = await environmentOf(rule, around);
     if (environment === undefined || environment instanceof Missing) {
-      return notMeant(environment ?? false, 'none of its environments is this one');
+      return notMeant(environment ?? false, 'no matching environment');
     }
     const filled = await environment.parameters.fill(around);
     if (filled instanceof Missing) return outcome('unknown', filled.reason);
@@ -66,7 +72,7 @@ function fixedOf({ type, version, condition, environments }: CompiledRule): Want
 /** The first one that is this machine's; missing when it cannot be told whether one is. */
 async function environmentOf(
   { environments }: CompiledRule,
-  around: Surroundings,
+  around: EvaluationContext,
 ): Promise<CompiledEnvironment | Missing | undefined> {
   for (const environment of environments) {
     const isThis = await holds(environment.condition, around);
@@ -78,7 +84,7 @@ async function environmentOf(
 
 export async function holds(
   condition: Program | null,
-  around: Surroundings,
+  around: EvaluationContext,
 ): Promise<boolean | Missing> {
   if (condition === null) return true;
   const value = await condition.resolve(around);
@@ -89,7 +95,7 @@ export async function holds(
 function wantedOf(type: RuleType, filled: unknown): unknown {
   const read = type.parameters.safeParse(filled);
   if (read.success) return read.data;
-  const fault = schemaFault(type.parameters, filled, () => 'parameters', type.name);
+  const fault = schemaError(type.parameters, filled, () => 'parameters', type.name);
   throw new AppError('INVALID', fault ?? read.error.message);
 }
 

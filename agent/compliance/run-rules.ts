@@ -1,13 +1,14 @@
-import type { Clock } from '@/common/clock';
-import { AppError } from '@/common/errors';
-import type { Evaluator } from '../expression/evaluator';
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import { outcome, type RuleOutcome } from './apply-rule';
+import type { CompiledRule } from './compiled-rules';
 import type { Enforcer } from './enforcer';
-import type { FleetTurn } from './fleet-turn';
 import type { FollowUps } from './follow-ups';
-import { outcome, type RuleOutcome } from './keep-rule';
-import { aroundRule, type LoadedRules, type WaiverOf, whyUnmeant } from './loaded-rules';
+import { type LoadedRules, ruleContext, type WaiverOf, whyNotApplicable } from './loaded-rules';
 import type { MachineView } from './machine-view';
-import type { OwedCommands } from './owed-commands';
+import type { PendingCommands } from './pending-commands';
+import type { RemediationSlot } from './remediation-slot';
 import { runRule } from './run-rule';
 import { RunView } from './run-view';
 
@@ -18,9 +19,9 @@ export interface RunRulesDeps {
   /** Where the file system of the machine begins. */
   readonly root: string;
   readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran'>;
-  readonly owed: OwedCommands;
+  readonly owed: PendingCommands;
   readonly followUps: FollowUps;
-  readonly turn: Pick<FleetTurn, 'waitMs' | 'take'>;
+  readonly turn: Pick<RemediationSlot, 'waitMs' | 'take'>;
   /** Nothing is enforced, whatever files say. */
   readonly auditOnly?: boolean;
   readonly waiverOf?: WaiverOf;
@@ -40,7 +41,7 @@ export class RunRules {
   /** In the order of the file: what comes after an error may have counted on it. */
   async run(loaded: LoadedRules, isStopped: () => boolean): Promise<readonly RuleOutcome[]> {
     const { rules } = loaded.compiled;
-    const unmeant = await whyUnmeant(loaded, this.#deps.evaluator);
+    const unmeant = await whyNotApplicable(loaded, this.#deps.evaluator);
     if (unmeant !== undefined) return rules.map(() => unmeant);
     const found = await this.#keepAll(loaded, isStopped);
     const isFixed = found.some(({ state }) => state === 'fixed');
@@ -58,16 +59,17 @@ export class RunRules {
     while (found.length < rules.length) {
       const some = rules.slice(found.length, found.length + (isAudit ? ABREAST : 1));
       if (failed !== undefined || isStopped()) {
-        const why = failed === undefined ? 'the agent stops' : `${failed} before it failed`;
+        const why =
+          failed === undefined ? 'the agent is stopping' : `skipped because ${failed} failed`;
         found.push(...some.map(() => outcome('unknown', why)));
         continue;
       }
       await machine.refresh();
       const kept = await Promise.all(
-        some.map((rule) => runRule(rule, { ...aroundRule(loaded, rule, this.#deps), ...given })),
+        some.map((rule) => runRule(rule, { ...ruleContext(loaded, rule, this.#deps), ...given })),
       );
       const wrong = kept.findIndex(({ state }) => state === 'error');
-      failed = some[wrong]?.definition.name;
+      failed = labelOf(some[wrong]);
       found.push(...(wrong === -1 ? kept : kept.slice(0, wrong + 1)));
     }
     return found;
@@ -82,7 +84,7 @@ export class RunRules {
     const settled: RuleOutcome[] = [];
     for (const [at, rule] of loaded.compiled.rules.entries()) {
       const result = found[at] ?? outcome('unknown');
-      const { author } = aroundRule(loaded, rule, this.#deps);
+      const { author } = ruleContext(loaded, rule, this.#deps);
       if (result.state !== 'fixed' || !this.#deps.owed.has(author)) {
         settled.push(result);
         continue;
@@ -102,6 +104,10 @@ function forgetting(machine: RunView, enforcer: RunRulesDeps['enforcer']) {
     return enforcer.make(...change);
   };
   return { make, refusal: enforcer.refusal.bind(enforcer), ran: enforcer.ran.bind(enforcer) };
+}
+
+function labelOf(rule: CompiledRule | undefined): string | undefined {
+  return rule?.definition.title ?? rule?.definition.name;
 }
 
 function sentence(error: unknown): string {

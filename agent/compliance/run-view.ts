@@ -1,8 +1,8 @@
-import type { Clock } from '@/common/clock';
-import type { InstalledPackages } from '../expression/installed-packages';
+import type { InstalledPackages } from '@/agent/monitoring/expression/installed-packages';
+import type { Clock } from '@/common/base/clock';
 import type { Accounts } from './accounts';
+import { DirectoryHandles } from './files/directory-handles';
 import { createFileReader, type FileReader } from './files/file-reader';
-import { HeldFolders } from './files/held-folders';
 import type { MachineView } from './machine-view';
 
 export interface RunViewDeps {
@@ -23,10 +23,11 @@ const KEPT_MS = 1_000;
  */
 export class RunView implements MachineView, AsyncDisposable {
   readonly files: FileReader;
+  readonly windows: MachineView['windows'];
   readonly service: MachineView['service'];
   readonly firewallChain: MachineView['firewallChain'];
   readonly #deps: RunViewDeps;
-  readonly #folders: HeldFolders;
+  readonly #folders: DirectoryHandles;
   #accounts: Promise<Accounts> | undefined;
   #packages: Promise<InstalledPackages> | undefined;
   #sinceMs: number;
@@ -34,12 +35,13 @@ export class RunView implements MachineView, AsyncDisposable {
   constructor(deps: RunViewDeps) {
     const { machine, clock, root, looked } = deps;
     this.#deps = deps;
-    this.#folders = new HeldFolders(root);
+    this.#folders = new DirectoryHandles(root);
     this.#sinceMs = clock.nowMs();
     this.files = noted(
       createFileReader(root, (path) => this.#folders.hold(path)),
       looked,
     );
+    this.windows = machine.windows;
     this.service = machine.service;
     this.firewallChain = machine.firewallChain;
   }

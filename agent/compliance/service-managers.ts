@@ -1,4 +1,5 @@
-import type { PluginEnd } from '../checks/plugin-process';
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import { AppError } from '@/common/base/errors';
 import type { FileReader } from './files/file-reader';
 
 /** How things stand with a service, whatever runs it. */
@@ -6,6 +7,10 @@ export interface ServiceFacts {
   readonly isThere: boolean;
   readonly isRunning: boolean;
   readonly isEnabled: boolean;
+  /** It exited and is being restarted, so it is neither running nor stopped. */
+  readonly isRestarting?: boolean;
+  /** Set for a unit that cannot be enabled or disabled: the units that start it, if any. */
+  readonly startedBy?: string | undefined;
   /** As its manager calls it: `failed`, `masked`. */
   readonly runs: string;
   readonly starts: string;
@@ -17,29 +22,32 @@ export type ServiceVerb = 'start' | 'stop' | 'enable' | 'disable';
 interface ServiceSight {
   readonly files: FileReader;
   /** Runs a program that only looks. */
-  readonly ask: (words: readonly string[]) => Promise<PluginEnd>;
+  readonly ask: (words: readonly string[]) => Promise<PluginExit>;
 }
 
 /** What runs services, known by what it made when the machine started. */
 export interface ServiceManager {
   readonly name: string;
   readonly sign: string;
-  /** `undefined` when it does not answer. */
-  facts(name: string, sight: ServiceSight): Promise<ServiceFacts | undefined>;
+  /** @throws {AppError} INVALID if the manager cannot be queried */
+  facts(name: string, sight: ServiceSight): Promise<ServiceFacts>;
   /** The words of each command that it takes, in this order. */
   commands(verb: ServiceVerb, name: string): readonly (readonly string[])[];
 }
 
-const ENABLED = /^(?:enabled|static|alias|indirect|generated)/;
+const ENABLED = /^(?:enabled|static|alias|indirect|generated)$/;
 
 const systemd: ServiceManager = {
   name: 'systemd',
   sign: '/run/systemd/system',
   async facts(name, { ask }) {
     const unit = /\.[a-z]+$/.test(name) ? name : `${name}.service`;
-    const what = '--property=LoadState,ActiveState,UnitFileState';
+    const what =
+      '--property=LoadState,ActiveState,SubState,NRestarts,UnitFileState,WantedBy,RequiredBy';
     const end = await ask(['systemctl', 'show', what, '--', unit]);
-    return end.is === 'ended' && end.code === 0 ? unitFacts(end.stdout) : undefined;
+    if (end.is === 'ended' && end.code === 0) return unitFacts(end.stdout);
+    const reason = end.is === 'failed' ? end.reason : end.stderr.trim();
+    throw new AppError('INVALID', `systemctl show ${unit} failed: ${reason}`);
   },
   commands: (verb, name) => [['systemctl', verb, '--', name]],
 };
@@ -48,11 +56,16 @@ const systemd: ServiceManager = {
 export function unitFacts(text: string): ServiceFacts {
   const of = (property: string) => new RegExp(`^${property}=(.*)$`, 'm').exec(text)?.[1] ?? '';
   const [runs, starts] = [of('ActiveState'), of('UnitFileState')];
+  const isRestarting =
+    runs === 'activating' &&
+    (of('SubState').includes('auto-restart') || Number(of('NRestarts')) > 0);
   return {
     isThere: of('LoadState') !== 'not-found',
-    isRunning: ['active', 'activating', 'reloading'].includes(runs),
+    isRestarting,
+    isRunning: !isRestarting && ['active', 'activating', 'reloading'].includes(runs),
     isEnabled: ENABLED.test(starts),
-    runs,
+    startedBy: starts === 'static' ? `${of('WantedBy')} ${of('RequiredBy')}`.trim() : undefined,
+    runs: isRestarting ? 'restarting' : runs,
     starts,
     manager: systemd,
   };

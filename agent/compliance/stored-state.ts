@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { z } from 'zod';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 
 export interface StoredStateDeps<State> {
@@ -26,7 +26,7 @@ export class StoredState<State> {
       return form.parse(JSON.parse(readFileSync(path, 'utf8')));
     } catch (error) {
       if (!hasErrno(error, 'ENOENT')) {
-        log.warn('a stored state is unusable', { path, reason: messageOf(error) });
+        log.warn('invalid stored state', { path, reason: messageOf(error) });
       }
       return undefined;
     }
@@ -39,7 +39,7 @@ export class StoredState<State> {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       writeFileAtomic(path, `${JSON.stringify(state)}\n`);
     } catch (error) {
-      log.warn('a state cannot be stored', { path, reason: messageOf(error) });
+      log.warn('failed to save state', { path, reason: messageOf(error) });
     }
   }
 }

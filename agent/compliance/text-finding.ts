@@ -1,10 +1,10 @@
-import type { Difference } from '@/common/domain/compliance';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
+import type { Difference } from '@/common/compliance/compliance';
 import type { FileChange } from './change';
 import { COMPLIANT, type Finding } from './define-rule-type';
 import { isPrivate } from './is-private';
 import type { MachineView } from './machine-view';
-import type { WantedRights } from './parameter-forms';
+import type { WantedRights } from './parameter-schemas';
 import { rightsDifferences, rightsOf } from './rights';
 
 const LINE_LENGTH = 200;
@@ -67,7 +67,10 @@ function lineDifference(path: string, found: string, expected: string): Differen
   const isEnd = has[line] === '' && line === has.length - 1 && line < wants.length - 1;
   return {
     what: `line ${line + 1} of ${path}`,
-    expected: wants.length < has.length ? 'no such line' : shown(wants[line]),
+    expected:
+      line >= linesOf(expected).length && wants.length < has.length
+        ? 'no such line'
+        : shown(wants[line]),
     found: shown(isEnd ? undefined : has[line]),
   };
 }
@@ -95,5 +98,5 @@ export function requireOneLine(text: string, what: string): string {
 async function textDifference(write: FileChange, { files }: MachineView): Promise<Difference> {
   const difference = lineDifference(write.path, write.was ?? '', write.content);
   if (!(await isPrivate(write, files))) return difference;
-  return { ...difference, expected: 'another text', found: 'one that not everybody may read' };
+  return { ...difference, expected: 'different content', found: 'private content' };
 }

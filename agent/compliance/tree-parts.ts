@@ -1,4 +1,4 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import type { FilesChange } from './change';
 import type { Before, JournalEntry } from './change-journal';
@@ -26,14 +26,14 @@ export async function applyParts(
       await writer.apply(change, fresh);
     } catch (error) {
       if (isStillUsed(change, error)) continue;
-      await takeBackParts(parts.slice(0, at), writer, fresh);
+      await rollBackParts(parts.slice(0, at), writer, fresh);
       throw error;
     }
   }
 }
 
 /** The last one first; what was not made, or is somebody else's by now, stays as it is. */
-export async function takeBackParts(
+export async function rollBackParts(
   parts: readonly Part[],
   writer: Writer,
   fresh: string,

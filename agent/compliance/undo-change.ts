@@ -1,5 +1,5 @@
 import { pathToFileURL } from 'node:url';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { changeText, type FilesChange, type KnownChange, type Rights } from './change';
 import type { Before, JournalEntry } from './change-journal';
 
@@ -11,7 +11,7 @@ export function undoOf({ id, change, before }: JournalEntry): KnownChange {
   if (change.is === 'command') {
     const { back, words } = change;
     if (back !== undefined) return { ...change, words: back, back: words };
-    const message = `change ${id} cannot be undone by itself: ${changeText(change)} was a command; run the opposite`;
+    const message = `change ${id} cannot be undone automatically: ${changeText(change)} was a command; revert it manually`;
     throw new AppError('CONFLICT', message);
   }
   if (change.is !== 'tree') return undoOfFile(change, before);
@@ -64,7 +64,7 @@ function restored(
 /** Known once it was fetched. */
 function fetchedHash({ path, hash }: Extract<FilesChange, { is: 'download' }>) {
   if (hash !== undefined) return hash;
-  const message = `what was fetched for ${path} cannot be told from what stands there: the agent ended meanwhile`;
+  const message = `cannot verify the download of ${path}: the agent was interrupted`;
   throw new AppError('CONFLICT', message);
 }
 

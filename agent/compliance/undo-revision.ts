@@ -1,13 +1,13 @@
-import type { Clock } from '@/common/clock';
-import type { RuleEvent } from '@/common/domain/compliance';
-import { takenBackText } from '@/common/domain/rollout';
-import { AppError } from '@/common/errors';
-import { toldGenerator } from '../generators/generator-id';
-import type { UndoneRevision } from '../packs/pushed/undone-revision';
+import type { RolledBackRevision } from '@/agent/uplink/pushed-packs/rolled-back-revision';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { RuleEvent } from '@/common/compliance/compliance';
+import { rolledBackText } from '@/common/packs/rollout';
 import { changeText, objectOf } from './change';
 import type { JournalEntry } from './change-journal';
 import type { Compliance } from './compliance';
 import type { Enforced, Enforcer } from './enforcer';
+import { reportedGeneratorId } from './generators/generator-id';
 
 export interface UndoRevisionDeps {
   readonly clock: Clock;
@@ -31,7 +31,7 @@ interface Undoing {
  * @returns for each rule what became of it, and what is left for people
  */
 export async function undoRevision(
-  { scope, revision, sinceMs, packs }: UndoneRevision,
+  { scope, revision, sinceMs, packs }: RolledBackRevision,
   { clock, enforcer, keepers }: UndoRevisionDeps,
 ): Promise<readonly RuleEvent[]> {
   // One that is under way may still change something.
@@ -45,9 +45,7 @@ export async function undoRevision(
     undoings.set(rule, undoing);
     undoing.entries.push(entry);
     if (entry.type === undefined) continue;
-    await attempt(undoing, `${objectOf(entry.change)} is as it was`, () =>
-      enforcer.takeBack(entry),
-    );
+    await attempt(undoing, `restore ${objectOf(entry.change)}`, () => enforcer.takeBack(entry));
   }
   const ran = new Map<string, Enforced>();
   for (const undoing of undoings.values()) await runAgain(undoing, enforcer, ran);
@@ -57,8 +55,8 @@ export async function undoRevision(
   return all.map(([author, { entries, changes, done, left }]) => {
     const at = author.indexOf(': ');
     const [id, rule] = [author.slice(0, at), author.slice(at + 2)];
-    const rules = entries.some(({ type }) => type === 'generator') ? toldGenerator(id) : id;
-    const text = `${takenBackText(scope, revision)}${[...left, ...done].join('; ')}`;
+    const rules = entries.some(({ type }) => type === 'generator') ? reportedGeneratorId(id) : id;
+    const text = `${rolledBackText(scope, revision)}${[...left, ...done].join('; ')}`;
     const to = left.length > 0 ? 'error' : 'not-eligible';
     return { ...{ rules, rule, atMs, text, changes }, from: 'fixed', to };
   });
@@ -93,7 +91,7 @@ async function attempt(
   try {
     const made = await act();
     if (made.is === 'refused') {
-      left.push(`not so that ${text}: ${made.reason}`);
+      left.push(`failed to ${text}: ${made.reason}`);
       return;
     }
     changes.push(made.id);

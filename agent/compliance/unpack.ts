@@ -3,11 +3,11 @@ import { createReadStream, type Stats } from 'node:fs';
 import { lstat, mkdir, readdir, readlink, rm } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import type { FileHash, FilesChange, Rights, TreeChange, UnpackChange } from './change';
+import { UNPACKED } from './file-backups';
 import { type FileReader, hashNow } from './files/file-reader';
 import type { FileWriter } from './files/file-writer';
-import { UNPACKED } from './kept-copies';
 import { type RunCommandDeps, runCommand } from './run-command';
 
 const UNPACK_MS = 600_000;
@@ -70,7 +70,7 @@ async function partOf(
     return target === was ? [] : [{ is: 'link', path, target, was }];
   }
   if (!stats.isFile()) {
-    throw new AppError('INVALID', `the archive holds ${path}, which is neither file nor link`);
+    throw new AppError('INVALID', `archive entry ${path} is not a file or symlink`);
   }
   const was = await hashNow(files, path, 'sha256');
   const url = pathToFileURL(from).href;

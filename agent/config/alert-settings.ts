@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import { shiftOf } from '@/common/alerting/route-calendar';
-import { type ChannelSettings, parseChannelUrl } from '@/common/channels/channel-settings';
-import { alertMatcher } from '@/common/domain/alert-matcher';
-import { type ChannelTerms, channelTerms } from '@/common/domain/alert-route';
-import { alertingId } from '@/common/domain/channel';
-import { routeHours } from '@/common/domain/route-hours';
-import { messageOf } from '@/common/errors';
-import { readGroupSet } from '@/common/group-set/read-group-set';
-import { duration, setting } from './setting-forms';
+import { alertMatcher } from '@/common/alerting/alert-matcher';
+import { type ChannelTerms, channelTermsInput } from '@/common/alerting/alert-route';
+import { alertingId } from '@/common/alerting/channel';
+import { type ChannelSettings, parseChannelUrl } from '@/common/alerting/channels/channel-settings';
+import { shiftOf } from '@/common/alerting/engine/route-calendar';
+import { routeHours } from '@/common/alerting/route-hours';
+import { messageOf } from '@/common/base/errors';
+import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { duration, setting } from './setting-schemas';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -38,20 +38,18 @@ export interface OwnChannel extends ChannelSettings {
   readonly terms: ChannelTerms;
 }
 
-const ownTerms = channelTerms.extend({
-  severity: channelTerms.shape.severity.unwrap().default('unknown'),
-});
-
 const channels = secretSetting((value, fail): Readonly<Record<string, OwnChannel>> => {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return fail(`expected ${EXAMPLE}`);
   }
   const entries = Object.entries(value);
-  if (entries.length > CHANNELS_MAX) return fail(`expected at most ${CHANNELS_MAX} of them`);
+  if (entries.length > CHANNELS_MAX) return fail(`expected at most ${CHANNELS_MAX} channels`);
   return Object.fromEntries(
     entries.map(([name, address]) => {
       if (!alertingId.safeParse(name).success) {
-        return fail(`${JSON.stringify(name)} is no name; expected letters, digits, _ and -`);
+        return fail(
+          `${JSON.stringify(name)} is not a valid name; expected letters, digits, _ and -`,
+        );
       }
       const { address: line, ...terms } =
         typeof address === 'string' ? { address } : Object(address);
@@ -61,8 +59,8 @@ const channels = secretSetting((value, fail): Readonly<Record<string, OwnChannel
   );
 });
 
-function channelOf(name: string, address: string, terms: unknown, fail: Fail): OwnChannel {
-  const read = ownTerms.safeParse(terms);
+function channelOf(name: string, address: string, terms: object, fail: Fail): OwnChannel {
+  const read = channelTermsInput.safeParse({ severity: 'unknown', ...terms });
   if (!read.success) return fail(`${name}: ${issueOf(read.error)}`);
   try {
     return { ...parseChannelUrl(address), terms: read.data };
@@ -102,7 +100,7 @@ const routes = secretSetting((value, fail): readonly OwnRoute[] => {
   return value.map((item, place) => {
     const read = ownRoute.safeParse(item);
     if (read.success) return checked(read.data, place, fail);
-    return fail(`number ${place + 1}: ${issueOf(read.error)}`);
+    return fail(`route ${place + 1}: ${issueOf(read.error)}`);
   });
 });
 
@@ -114,12 +112,12 @@ function checked(route: OwnRoute, place: number, fail: Fail): OwnRoute {
     if (route.hours !== null) shiftOf(route.hours, 0);
     return route;
   } catch (error) {
-    return fail(`number ${place + 1}: ${part}: ${messageOf(error)}`);
+    return fail(`route ${place + 1}: ${part}: ${messageOf(error)}`);
   }
 }
 
 const programs = setting(
-  'whole paths of programs, such as [/usr/local/bin/tell-ops]',
+  'absolute paths of programs, such as [/usr/local/bin/notify-ops]',
   (value): readonly string[] | undefined => {
     const paths = typeof value === 'string' ? value.split(',').map((path) => path.trim()) : value;
     if (!Array.isArray(paths) || paths.length > PROGRAMS_MAX) return undefined;
@@ -134,27 +132,25 @@ export const alertSettings = z
   .strictObject({
     after: duration({ minMs: 5_000, maxMs: DAY_MS })
       .optional()
-      .describe('How long the server may be silent until agents tell people of alerts; 1m.'),
+      .describe('Server downtime before agents send notifications. Default: 1m.'),
     channels: channels
       .optional()
       .describe(
-        'Where an agent without a server tells people: a name for each, with an address, or with {address, severity, tellsRecovery, hourlyMax}.',
+        'Fallback channels by name: a URL or {address, severity, sendResolved, hourlyMax}.',
       ),
     routes: routes
       .optional()
       .describe(
-        'Who hears of what there, at which hours, and who else after a while (steps: [{after: 15m, to: [boss]}]): the first that matches; all channels of all without any.',
+        'Fallback routes with schedules and escalation (steps: [{after: 15m, to: [boss]}]). The first match wins. Default: all channels.',
       ),
-    programs: programs
-      .optional()
-      .describe('Programs that channels may run here, whoever set these up; none.'),
+    programs: programs.optional().describe('Programs that channels may run. Default: none.'),
   })
   .superRefine(({ channels = {}, routes = [] }, context) => {
     const named = routes.flatMap(({ to, steps }) => [to, ...steps.map((step) => step.to)]).flat();
     const unknown = named.find((name) => !Object.hasOwn(channels, name));
     if (unknown === undefined) return;
-    const known = Object.keys(channels).join(', ') || 'there is none';
-    const message = `${unknown} is none of the channels (${known})`;
+    const known = Object.keys(channels).join(', ') || 'none';
+    const message = `unknown channel ${unknown} (available: ${known})`;
     context.addIssue({ code: 'custom', path: ['routes'], message });
   });
 

@@ -1,12 +1,15 @@
-import { chownSync, lstatSync, mkdirSync, readFileSync, type Stats } from 'node:fs';
+import { chownSync, lstatSync, mkdirSync, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
-import { type Document, isMap, isSeq, parseDocument } from 'yaml';
-import { messageOf } from '@/common/errors';
+import { type Document, isMap, isSeq, LineCounter } from 'yaml';
+import { messageOf } from '@/common/base/errors';
+import { parseYaml } from '@/common/base/parse-yaml';
 import { hasErrno } from '@/common/node/atomic-file';
-import { placeFile } from '../service/place-file';
+import { placeFile } from '@/common/node/place-file';
 import { ConfigError } from './config-error';
+import { RENAMED_SETTINGS, withCurrentNames } from './original-settings';
 import { valueAt } from './setting-tree';
-import { readSettings } from './settings-source';
+import { readSettings, type SettingsSource } from './settings-source';
+import { readTextFile } from './text-file';
 
 /** The configuration file of an agent, to be edited; comments and order survive. */
 export class ConfigFile {
@@ -22,32 +25,42 @@ export class ConfigFile {
     this.path = path;
     this.#before = lstatSync(path, { throwIfNoEntry: false });
     if (this.#before?.isSymbolicLink() === true) {
-      throw new ConfigError(`${path} is a link, which is not followed; edit what it points to.`);
+      throw new ConfigError(`${path} is a link, which is not followed; edit its target.`);
     }
-    this.#document = parseDocument(this.#before === undefined ? '' : textOf(path));
+    const lines = new LineCounter();
+    this.#document = parseYaml(this.#before === undefined ? '' : textOf(path), lines);
     const [error] = this.#document.errors;
     if (error !== undefined) {
-      const line = error.linePos?.[0].line ?? 1;
+      const { line } = lines.linePos(error.pos[0]);
       throw new ConfigError(`${path} line ${line}: ${error.message.split('\n')[0]}`);
     }
     const { contents } = this.#document;
     if (contents !== null && !isMap(contents)) {
-      throw new ConfigError(`${path}: expected keys with values.`);
+      throw new ConfigError(`${path}: expected a mapping.`);
     }
   }
 
   /** @param key such as `outbox.maxAge` @returns `undefined` for what it does not say */
   get(key: string): unknown {
-    return valueAt(this.#document.toJS(), key.split('.'));
+    const path = (RENAMED_SETTINGS.get(key)?.key ?? key).split('.');
+    return valueAt(this.#document.toJS(), key.split('.')) ?? valueAt(this.#source().values, path);
   }
 
   /** @throws {ConfigError} for a value that does not fit, which is not taken */
-  set(key: string, value: string | boolean): void {
-    this.#edit(() => this.#document.setIn(key.split('.'), value));
+  set(key: string, value: unknown): void {
+    const current = RENAMED_SETTINGS.get(key)?.key ?? key;
+    this.#edit(() => {
+      for (const other of [current, originalName(current)]) {
+        const path = other.split('.');
+        if (other !== key && this.#document.hasIn(path)) this.#document.deleteIn(path);
+      }
+      this.#document.setIn(key.split('.'), value);
+    });
   }
 
   /** @returns whether it was not in the list before @throws {ConfigError} */
-  add(key: string, word: string): boolean {
+  add(name: string, word: string): boolean {
+    const key = this.#writtenName(name);
     const words = this.#list(key);
     if (words.includes(word)) return false;
     this.#edit(() => this.#document.addIn(key.split('.'), word));
@@ -55,7 +68,8 @@ export class ConfigFile {
   }
 
   /** @returns whether it was in the list @throws {ConfigError} */
-  remove(key: string, word: string): boolean {
+  remove(name: string, word: string): boolean {
+    const key = this.#writtenName(name);
     const at = this.#list(key).indexOf(word);
     if (at === -1) return false;
     this.#edit(() => this.#document.deleteIn([...key.split('.'), at]));
@@ -72,6 +86,15 @@ export class ConfigFile {
     if (owner.uid !== uid || owner.gid !== gid) chownSync(this.path, owner.uid, owner.gid);
   }
 
+  #source(): SettingsSource {
+    return withCurrentNames({ values: this.#document.toJS() ?? {}, placeOf: () => this.path });
+  }
+
+  /** The name under which the file has a setting. */
+  #writtenName(key: string): string {
+    return this.#document.has(originalName(key)) ? originalName(key) : key;
+  }
+
   /** What may be written as one text, with commas between, becomes a list. */
   #list(key: string): unknown[] {
     const found = this.#document.getIn(key.split('.'));
@@ -86,7 +109,7 @@ export class ConfigFile {
     const before = this.#document.clone();
     try {
       change();
-      readSettings({ values: this.#document.toJS() ?? {}, placeOf: () => this.path });
+      readSettings(this.#source());
     } catch (cause) {
       this.#document = before;
       if (cause instanceof ConfigError) throw cause;
@@ -96,15 +119,19 @@ export class ConfigFile {
   }
 }
 
+function originalName(key: string): string {
+  return [...RENAMED_SETTINGS].find(([, renamed]) => renamed.key === key)?.[0] ?? key;
+}
+
 function textOf(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path, 'configuration file');
   } catch (cause) {
     if (hasErrno(cause, 'EACCES', 'EPERM')) {
       throw new ConfigError(`${path} belongs to another user; run this as that user or as root.`, {
         cause,
       });
     }
-    throw cause;
+    throw new ConfigError(messageOf(cause), { cause });
   }
 }

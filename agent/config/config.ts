@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import type { LogLevel } from '@/common/log';
+import type { LogLevel } from '@/common/base/log';
 import { type AlertChoice, alertSettings, resolveAlerts } from './alert-settings';
 import { type GossipChoice, gossipSettings, resolveGossip } from './gossip-settings';
 import { type HttpChoice, httpSettings, resolveHttp } from './http-settings';
+import { type ModuleConfig, moduleSettings, resolveModules } from './module-settings';
 import {
   duration,
   groups,
@@ -14,7 +15,7 @@ import {
   text,
   yesOrNo,
   zone,
-} from './setting-forms';
+} from './setting-schemas';
 import { resolveSlack, type SlackChoice, slackSettings } from './slack-settings';
 
 const HOUR_MS = 3_600_000;
@@ -29,92 +30,81 @@ const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const satisfies LogLeve
  */
 const ANSWERS = ['all', 'checks', 'none'] as const;
 
-export type Answers = (typeof ANSWERS)[number];
+export type RemoteAccess = (typeof ANSWERS)[number];
 
 const COLLECTOR_NAME = /^[a-z][a-z0-9_]{0,63}$/;
 
 const collectorSetting = z.strictObject({
-  enabled: yesOrNo.optional().describe('Whether this collector runs at all; true.'),
+  enabled: yesOrNo.optional().describe('Enable the collector. Default: true.'),
   interval: duration({ minMs: 1_000, maxMs: DAY_MS })
     .optional()
-    .describe('How often it runs; outranks what the server and the pack say.'),
+    .describe('Interval. Overrides the server and the pack.'),
 });
 
 /** Every setting, as a file, the environment or flags may give it; each of them may be left out. */
 export const settings = z.strictObject({
   dataDirectory: text('a path')
     .optional()
-    .describe('Where the agent keeps its key, its outbox, its logs and its socket.'),
-  server: serverAddress
-    .optional()
-    .describe('The server to report to; by default the one that this node joined.'),
+    .describe('Directory for the key, outbox, logs and socket.'),
+  server: serverAddress.optional().describe('Server URL. Default: the joined server.'),
   serverKey: text('a fingerprint')
     .optional()
-    .describe('Fingerprint of a key of the server to believe besides those of the join string.'),
+    .describe('Additional trusted server key fingerprint.'),
   name: text('a name')
     .optional()
-    .describe('What people shall call this node until they name it on its page; the host name.'),
-  groups: groups
-    .optional()
-    .describe('Groups that this node is in, besides those of its page and the detected ones.'),
-  zone: zone
-    .optional()
-    .describe('The zone that this node is in, whatever its page says; default without either.'),
-  gossip: gossipSettings.optional().describe('How this agent takes part in the cluster.'),
-  alerts: alertSettings.optional().describe('Who is told of alerts while no server does it.'),
-  slack: slackSettings.optional().describe('The bot that answers people in Slack.'),
-  http: httpSettings
-    .optional()
-    .describe('A port for reading: the page of this agent, its metrics.'),
-  logLevel: oneOf(LOG_LEVELS).optional().describe('How much the log says; info.'),
+    .describe('Display name, unless set on the server. Default: the host name.'),
+  groups: groups.optional().describe('Groups, in addition to assigned and detected ones.'),
+  zone: zone.optional().describe("Zone. Overrides the server's assignment. Default: default."),
+  gossip: gossipSettings.optional().describe('Cluster membership settings.'),
+  alerts: alertSettings.optional().describe('Fallback alerting.'),
+  slack: slackSettings.optional().describe('Slack bot.'),
+  http: httpSettings.optional().describe('Read-only HTTP port for the agent page and metrics.'),
+  logLevel: oneOf(LOG_LEVELS).optional().describe('Log level. Default: info.'),
   answers: oneOf(ANSWERS)
     .optional()
-    .describe(
-      'What people may ask this node through the server: all; checks, for what its own files define; none.',
-    ),
-  packs: text('a path').optional().describe('The directory of packs.'),
+    .describe('Allowed server requests: all, checks (locally defined only) or none.'),
+  packs: text('a path').optional().describe('Pack directory.'),
   collectors: z
     .record(z.string().regex(COLLECTOR_NAME), collectorSetting)
     .optional()
-    .describe('Settings of single collectors.'),
+    .describe('Per-collector settings.'),
   outbox: z
     .strictObject({
       maxBytes: size({ minBytes: 1_000_000 })
         .optional()
-        .describe('How much is kept on disk while the server does not answer; 64MiB.'),
+        .describe('Maximum size of unsent reports. Default: 64MiB.'),
       maxAge: duration({ minMs: 60_000, maxMs: 365 * DAY_MS })
         .optional()
-        .describe('How long; 7d. The oldest samples go first.'),
+        .describe('Maximum age of unsent reports. Default: 7d.'),
     })
     .optional()
-    .describe('What is kept while the server does not answer.'),
+    .describe('Queue of unsent reports.'),
   store: z
     .strictObject({
       enabled: yesOrNo
         .optional()
-        .describe(
-          'Whether this node keeps its own samples, a day as they came and a year by hour.',
-        ),
+        .describe('Store samples locally: raw for a day, hourly for a year.'),
       maxBytes: size({ minBytes: 16_000_000 })
         .optional()
-        .describe('How much disk they may take; 128MiB. The oldest go first.'),
+        .describe('Maximum size of local samples; the oldest are dropped first. Default: 128MiB.'),
     })
     .optional()
-    .describe('Samples that this node keeps on its own disk.'),
+    .describe('Local sample storage.'),
   kv: z
     .strictObject({
       writers: nodeIds
         .optional()
-        .describe('Ids of the nodes whose writes count on this one; those of all members.'),
+        .describe('Node IDs whose writes are accepted. Default: all members.'),
     })
     .optional()
     .describe('The key-value store of the zone.'),
+  ...moduleSettings,
 });
 
 export type Settings = z.infer<typeof settings>;
 
 /** What the agent runs with: read once, passed down, never changed. */
-export interface AgentConfig {
+export interface AgentConfig extends ModuleConfig {
   readonly dataDirectory: string;
   /** `ws://…`, `wss://…`, or empty for an agent on its own. */
   readonly server: string;
@@ -132,7 +122,7 @@ export interface AgentConfig {
   /** Null for no port. */
   readonly http: HttpChoice | null;
   readonly logLevel: LogLevel;
-  readonly answers: Answers;
+  readonly answers: RemoteAccess;
   readonly packsDirectory: string;
   readonly collectors: Readonly<
     Record<
@@ -195,6 +185,7 @@ export function resolveConfig(layers: readonly Settings[], defaults: ConfigDefau
       ageMs: first(({ outbox }) => outbox?.maxAge) ?? DEFAULT_SETTINGS.outbox.maxAge,
     },
     store: resolveStore(layers),
+    ...resolveModules(layers),
     kv: { writers: first(({ kv }) => kv?.writers) ?? [] },
   };
 }

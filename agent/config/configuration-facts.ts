@@ -1,15 +1,16 @@
-import type { Json } from '@/common/json';
-import type { AgentInfo } from '../local-api/local-api';
+import type { Json } from '@/common/base/json';
 import type { AgentConfig } from './config';
 
 /** What `{{configuration.…}}` names: nothing of it is secret. */
 export function configurationFacts(
   config: AgentConfig,
-  { name, hostname, groups }: Pick<AgentInfo, 'name' | 'hostname' | 'groups'>,
+  { name, hostname, groups }: { name: string; hostname: string; groups: readonly string[] },
+  zone: string = config.zone,
 ): Json {
   return {
     name,
     hostname,
+    zone,
     groups: [...groups],
     data: config.dataDirectory,
     packs: config.packsDirectory,

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
-import { duration, oneOf, setting, yesOrNo } from './setting-forms';
+import { duration, oneOf, setting, yesOrNo } from './setting-schemas';
 import { parseSocketAddress, type SocketAddress } from './socket-address';
 
 const HOUR_MS = 3_600_000;
@@ -11,10 +11,10 @@ const PROFILES = ['lan', 'wan', 'local'] as const;
 const RELAY_WISHES = ['auto', 'always', 'never'] as const;
 
 export type GossipProfile = (typeof PROFILES)[number];
-export type RelayWish = (typeof RELAY_WISHES)[number];
+export type RelayPreference = (typeof RELAY_WISHES)[number];
 
 const ownAddress = setting(
-  'an address of this machine with or without a port, such as 192.0.2.7, 0.0.0.0:6768 or [2001:db8::7]:6768',
+  'a local address with an optional port, such as 192.0.2.7, 0.0.0.0:6768 or [2001:db8::7]:6768',
   (value) => {
     const address = typeof value === 'string' ? parseSocketAddress(value) : undefined;
     return address === undefined || isIP(address.host) === 0 ? undefined : address;
@@ -22,7 +22,7 @@ const ownAddress = setting(
 );
 
 const shownAddress = setting(
-  'an address that others reach, with or without a port, such as 192.0.2.7 or [2001:db8::7]:6768',
+  'a reachable address with an optional port, such as 192.0.2.7 or [2001:db8::7]:6768',
   (value) => {
     const address = typeof value === 'string' ? parseSocketAddress(value) : undefined;
     const isReachable = address !== undefined && isIP(address.host) !== 0;
@@ -32,7 +32,7 @@ const shownAddress = setting(
 
 /** A list in a file; with commas between on a command line and in the environment. */
 const seeds = setting(
-  `at most ${SEEDS_MAX} addresses or names with or without a port, such as 192.0.2.7 or db-1.example.org:6768`,
+  `at most ${SEEDS_MAX} addresses or names with an optional port, such as 192.0.2.7 or db-1.example.org:6768`,
   (value) => {
     const words = typeof value === 'string' ? value.split(',').map((word) => word.trim()) : value;
     if (words === null || value === '') return [];
@@ -45,30 +45,28 @@ const seeds = setting(
 
 /** How this agent takes part in the cluster; each may be left out. */
 export const gossipSettings = z.strictObject({
-  enabled: yesOrNo.optional().describe('Whether this agent gossips with others; true.'),
+  enabled: yesOrNo.optional().describe('Enable gossip. Default: true.'),
   listen: ownAddress
     .optional()
     .describe(
-      'Where it listens, by UDP and TCP: all addresses, port 6768, with a zone key; 127.0.0.1 without.',
+      'UDP and TCP listen address. Default: port 6768 on all addresses with a zone key, otherwise on 127.0.0.1.',
     ),
   advertise: shownAddress
     .optional()
-    .describe('Where others reach it, when that is not an address of its own, as behind NAT.'),
-  seeds: seeds.optional().describe('Members to join at the start, by address or name.'),
+    .describe('Address advertised to other members, for example behind NAT.'),
+  seeds: seeds.optional().describe('Members to join at startup, by address or name.'),
   detect: yesOrNo
     .optional()
-    .describe(
-      'Whether it looks on the local network for a member to join while it is alone; false.',
-    ),
+    .describe('Discover members on the local network until one is joined. Default: false.'),
   profile: oneOf(PROFILES)
     .optional()
-    .describe('How far members are apart: lan; wan, for slow links; local, for one machine.'),
+    .describe('Timing profile: lan, wan (slow links) or local (one host).'),
   relay: oneOf(RELAY_WISHES)
     .optional()
-    .describe('Whether it may speak for its zone to others: auto, always, never; auto.'),
+    .describe('Act as a zone relay: auto (default), always or never.'),
   forgetAfter: duration({ minMs: HOUR_MS, maxMs: 365 * DAY_MS })
     .optional()
-    .describe('How long a dead member is kept in the list; 72h.'),
+    .describe('Retention of dead members. Default: 72h.'),
 });
 
 type GossipSettings = z.infer<typeof gossipSettings>;
@@ -84,7 +82,7 @@ export interface GossipChoice {
   /** While alone it looks on the local network for a member to join. */
   readonly isDetecting: boolean;
   readonly profile: GossipProfile;
-  readonly relay: RelayWish;
+  readonly relay: RelayPreference;
   readonly forgetAfterMs: number;
 }
 

@@ -1,15 +1,15 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
-import { setting, text } from './setting-forms';
+import { setting, text } from './setting-schemas';
 import { parseSocketAddress } from './socket-address';
 
 const NAMES_MAX = 64;
 
-const port = setting('a port from 1 to 65535', (value) => {
+export const port = setting('a port from 1 to 65535', (value) => {
   return parseSocketAddress(`localhost:${value}`)?.port ?? undefined;
 });
 
-const address = setting('an address of this machine, such as 192.0.2.7 or 0.0.0.0', (value) =>
+export const listenAddress = setting('a local address, such as 192.0.2.7 or 0.0.0.0', (value) =>
   typeof value === 'string' && isIP(value) !== 0 ? value : undefined,
 );
 
@@ -24,20 +24,18 @@ const names = setting(`at most ${NAMES_MAX} host names without a port`, (value) 
 
 /** Of the port on which the agent's page and its metrics may be read. */
 export const httpSettings = z.strictObject({
-  port: port
+  port: port.optional().describe('Port for the agent page and metrics. Default: none.'),
+  address: listenAddress
     .optional()
-    .describe('The port on which the page and the metrics of this agent are read; none.'),
-  address: address
-    .optional()
-    .describe('Where it listens; 127.0.0.1. Beyond loopback it needs a token and a certificate.'),
+    .describe('Listen address. Default: 127.0.0.1. Others require a token and a certificate.'),
   names: names
     .optional()
-    .describe('Host names that callers may use besides addresses and localhost.'),
+    .describe('Allowed host names, in addition to IP addresses and localhost.'),
   tokenFile: text('a path')
     .optional()
-    .describe('A file with the token that callers give, as Bearer or as the password of Basic.'),
-  certificateFile: text('a path').optional().describe('A certificate in PEM; with it, HTTPS.'),
-  keyFile: text('a path').optional().describe('The key of that certificate, in PEM.'),
+    .describe('File that contains the Bearer token or Basic auth password.'),
+  certificateFile: text('a path').optional().describe('PEM certificate file. Enables HTTPS.'),
+  keyFile: text('a path').optional().describe('PEM private key file.'),
 });
 
 type HttpSettings = z.infer<typeof httpSettings>;

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import type { Environment } from '../env';
+import { dirname, join, resolve } from 'node:path';
+import type { Environment } from '@/agent/platform/env';
+import { SYSTEM_CONFIG_DIRECTORY, SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
 import { type AgentConfig, resolveConfig, type Settings } from './config';
 import { settingsFromEnvironment } from './settings-from-environment';
 import { settingsFromFile } from './settings-from-file';
@@ -15,8 +16,9 @@ export interface ConfigInputs {
   readonly packsDirectory: string;
 }
 
-export const SYSTEM_DATA_DIRECTORY = '/var/lib/opsbro';
-const SYSTEM_CONFIG_FILE = '/etc/opsbro/agent.yaml';
+export { SYSTEM_DATA_DIRECTORY };
+
+const SYSTEM_CONFIG_FILE = join(SYSTEM_CONFIG_DIRECTORY, 'agent.yaml');
 
 /** Where settings were written down. */
 export type SettingOrigin = 'flag' | 'environment' | 'file';
@@ -34,7 +36,7 @@ export interface ConfigLayers {
 }
 
 /**
- * Flags outrank the environment, it the file, and that the defaults.
+ * Precedence: flags, environment, configuration file, `local.json`, defaults.
  * @throws {ConfigError} naming file and line, variable or flag, key and expected form.
  */
 export function loadConfig(inputs: ConfigInputs): AgentConfig {
@@ -47,8 +49,10 @@ export function loadConfig(inputs: ConfigInputs): AgentConfig {
 /** @throws {ConfigError} as {@link loadConfig} */
 export function configLayers(inputs: ConfigInputs): ConfigLayers {
   const { layers, dataDirectory, file } = layersAboveFile(inputs);
-  const fromFile = file === undefined ? [] : [layer('file', settingsFromFile(file))];
-  return { layers: [...layers, ...fromFile], dataDirectory };
+  const localJson = join(dirname(configCandidates(dataDirectory)[0] ?? ''), 'local.json');
+  const files = [file ?? [], localJson !== file && existsSync(localJson) ? localJson : []].flat();
+  const fromFiles = files.map((path) => layer('file', settingsFromFile(path)));
+  return { layers: [...layers, ...fromFiles], dataDirectory };
 }
 
 function layersAboveFile({ environment, flags, currentDirectory }: ConfigInputs) {
@@ -99,5 +103,6 @@ function configFile(named: string | undefined, dataDirectory: string): string | 
 /** The first that is there is read. */
 function configCandidates(dataDirectory: string): readonly string[] {
   const own = join(dataDirectory, 'agent.yaml');
-  return dataDirectory === SYSTEM_DATA_DIRECTORY ? [SYSTEM_CONFIG_FILE, own] : [own];
+  const paths = dataDirectory === SYSTEM_DATA_DIRECTORY ? [SYSTEM_CONFIG_FILE, own] : [own];
+  return [...paths, ...paths.map((path) => path.replace(/yaml$/, 'yml'))];
 }

@@ -1,8 +1,8 @@
-import type { Environment } from '../env';
+import type { Environment } from '@/agent/platform/env';
 import { put, type SettingTree } from './setting-tree';
 import type { SettingsSource } from './settings-source';
 
-const VARIABLES = {
+export const VARIABLES = {
   dataDirectory: 'DATA',
   server: 'SERVER',
   serverKey: 'SERVER_KEY',

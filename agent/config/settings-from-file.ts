@@ -1,28 +1,36 @@
-import { readFileSync } from 'node:fs';
-import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
-import { messageOf } from '@/common/errors';
+import { isMap, isScalar, LineCounter } from 'yaml';
+import { messageOf } from '@/common/base/errors';
+import { parseYaml } from '@/common/base/parse-yaml';
 import { ConfigError } from './config-error';
+import { withCurrentNames } from './original-settings';
 import type { SettingsSource } from './settings-source';
+import { readTextFile } from './text-file';
 
 /** @throws {ConfigError} for a file that cannot be read, or is no YAML */
 export function settingsFromFile(path: string): SettingsSource {
   const lines = new LineCounter();
-  const document = parseDocument(readConfigFile(path), { lineCounter: lines });
+  const document = parseYaml(readConfigFile(path), lines);
   const [error] = document.errors;
   if (error !== undefined) {
-    const line = error.linePos?.[0].line ?? 1;
+    const { line } = lines.linePos(error.pos[0]);
     throw new ConfigError(`${path} line ${line}: ${error.message.split('\n')[0]}`);
   }
   const placeOf = (keys: readonly PropertyKey[]) => {
     const offset = offsetOf(document.contents, keys);
     return offset === undefined ? path : `${path} line ${lines.linePos(offset).line}`;
   };
-  return { values: document.toJS() ?? {}, placeOf };
+  let values: unknown;
+  try {
+    values = document.toJS() ?? {};
+  } catch (cause) {
+    throw new ConfigError(`${path}: ${messageOf(cause)}.`, { cause });
+  }
+  return withCurrentNames({ values, placeOf });
 }
 
 function readConfigFile(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path, 'configuration file');
   } catch (cause) {
     throw new ConfigError(`The configuration file cannot be read: ${messageOf(cause)}`, { cause });
   }

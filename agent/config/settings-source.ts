@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { nearest } from '@/common/nearest';
+import { nearest } from '@/common/base/nearest';
 import { alertSettings } from './alert-settings';
 import { type Settings, settings } from './config';
 import { ConfigError } from './config-error';
@@ -36,10 +36,10 @@ function describeIssue(issue: z.core.$ZodIssue, placeOf: SettingsSource['placeOf
   const key = issue.path.join('.');
   const where = key === '' ? placeOf([]) : `${placeOf(issue.path)}: ${key}`;
   if (issue.code === 'invalid_key') {
-    return `${where}: expected the name of a collector, lower-case letters, digits and _`;
+    return `${where}: expected a collector name of lower-case letters, digits and _`;
   }
   if (issue.code === 'invalid_type') {
-    return `${where}: expected ${issue.expected === 'record' || issue.expected === 'object' ? 'keys with values' : issue.expected}`;
+    return `${where}: expected ${issue.expected === 'record' || issue.expected === 'object' ? 'a mapping' : issue.expected}`;
   }
   return `${where}: ${issue.message}`;
 }

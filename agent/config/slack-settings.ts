@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import { setting, text } from './setting-forms';
+import { setting, text } from './setting-schemas';
 
 /** What is wrong with a token is said without it. */
 function token(start: string) {
   const form = new RegExp(`^${start}[\\w-]{5,500}$`);
-  return z.string().trim().regex(form, `expected a token that begins with ${start}`);
+  return z.string().trim().regex(form, `expected a token starting with ${start}`);
 }
 
-const people = setting('ids of people in Slack, such as [U012AB3CD]', (value) => {
+const people = setting('Slack user IDs, such as [U012AB3CD]', (value) => {
   const ids = typeof value === 'string' ? value.split(',').map((id) => id.trim()) : value;
   if (!Array.isArray(ids) || ids.length > 1_000) return undefined;
   const isId = (id: unknown): id is string =>
@@ -20,20 +20,20 @@ export const slackSettings = z.strictObject({
   appToken: token('xapp-')
     .optional()
     .describe(
-      'App-level token of a Slack app in Socket Mode (connections:write); with it this agent answers there.',
+      'App-level token of a Slack app in Socket Mode (connections:write). Enables the bot.',
     ),
   botToken: token('xoxb-')
     .optional()
     .describe('Bot token of the same app (app_mentions:read, im:history, chat:write).'),
   people: people
     .optional()
-    .describe('Who may give orders there, by ids in Slack; nobody. Everybody there may ask.'),
+    .describe('Slack user IDs allowed to make changes. Default: none. Anyone can query.'),
   serverToken: token('opsk_')
     .optional()
     .describe(
-      'API token of the server (*:read, alerts:write, silences:write): with it people may ask of all alerts, take them and silence nodes there.',
+      'Server API token (*:read, alerts:write, silences:write) to list, acknowledge and silence alerts from Slack.',
     ),
-  api: text('an address').optional().describe('Where the API of Slack is; https://slack.com/api.'),
+  api: text('an address').optional().describe('Slack API URL. Default: https://slack.com/api.'),
 });
 
 type SlackSettings = z.infer<typeof slackSettings>;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { messageOf } from '@/common/errors';
-import type { Collector } from '../collectors/define-collector';
-import type { PackedCollector, ReadyCollector } from '../collectors/packed-collector';
+import type { Collector } from '@/agent/collectors/define-collector';
+import type { PackedCollector, ReadyCollector } from '@/agent/collectors/packed-collector';
+import { messageOf } from '@/common/base/errors';
 import { collectorParameters } from './collector-parameters';
 import type { Pack, PackCodeFile, PackTree } from './pack-tree';
 
@@ -82,12 +82,12 @@ function collectorProblem(exported: unknown, name: string): string | undefined {
   const form = collectorForm.safeParse(exported);
   if (!form.success) return describeIssue(form.error);
   if (form.data.name === name) return undefined;
-  return `name: expected ${JSON.stringify(name)}, as the file is called, found ${JSON.stringify(form.data.name)}`;
+  return `name: expected ${JSON.stringify(name)} to match the file name, found ${JSON.stringify(form.data.name)}`;
 }
 
 function describeIssue(error: z.ZodError): string {
   const issue = error.issues[0];
-  if (issue === undefined) return 'it does not have the expected form';
+  if (issue === undefined) return 'invalid collector definition';
   const key = issue.path.join('.');
   return key === '' ? issue.message : `${key}: ${issue.message}`;
 }
@@ -107,13 +107,13 @@ function refuseTwins(loaded: readonly PackedCollector[]): PackedCollector[] {
       packOf.set(name, packed.pack);
       return [packed];
     }
-    const reason = `The packs ${first} and ${packed.pack} both have a collector ${name}; the one of ${first} runs.`;
+    const reason = `The packs ${first} and ${packed.pack} both have a collector ${name}; using the one from ${first}.`;
     return [broken(packed.pack, `${name}_of_${packed.pack}`, reason)];
   });
 }
 
 function broken(pack: string, name: string, reason: string): PackedCollector {
-  const fix = 'Mend or remove the file it names.';
+  const fix = 'Fix or remove the file.';
   return { kind: 'broken', pack, name: lawful(name), reason, fix };
 }
 

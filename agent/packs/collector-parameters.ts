@@ -1,6 +1,6 @@
-import type { ParameterType, ParameterValue } from '@/common/domain/parameter';
-import { nearest } from '@/common/nearest';
-import type { CollectorParameters } from '../collectors/define-collector';
+import type { CollectorParameters } from '@/agent/collectors/define-collector';
+import { nearest } from '@/common/base/nearest';
+import type { ParameterType, ParameterValue } from '@/common/base/parameter';
 import type { Pack } from './pack-tree';
 
 /** What a collector is told of the parameters of its pack. */
@@ -21,7 +21,7 @@ export function collectorParameters({
     const { type } = parameter.definition;
     if (types.includes(type)) return parameter.value;
     throw new Error(
-      `The parameter ${name} of the pack ${pack} is of the type ${type}, not ${types.join(' or ')}.`,
+      `The parameter ${name} of the pack ${pack} has type ${type}, not ${types.join(' or ')}.`,
     );
   };
   return {

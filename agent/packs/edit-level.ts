@@ -1,19 +1,19 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { outranks, PACK_LEVELS } from '@/common/domain/pack';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
+import { outranks, PACK_LEVELS } from '@/common/base/pack';
 import { fsyncDirectory } from '@/common/node/atomic-file';
-import { editPack, type PackEdit, type PackEdited } from '@/common/pack-edits/pack-edit';
+import { editPack, type PackEdit, type PackEdited } from '@/common/packs/edits/pack-edit';
 import { findPack } from './find-in-pack';
 import { noteOrigin, originPath, originsAt, textsIn, textsOfLevel } from './level-texts';
 import {
   OVERLOAD_LEVELS,
   type OverloadLevel,
-  type OverloadPlace,
-  overloadPlace,
+  type OverloadLocation,
+  overloadLocation,
   writeOverload,
-} from './overload-place';
-import type { PackPlace } from './pack-places';
+} from './overload-location';
+import type { PackLocation } from './pack-locations';
 import type { PackTree } from './pack-tree';
 
 export interface EditedLevel extends PackEdited {
@@ -29,11 +29,11 @@ export interface EditedLevel extends PackEdited {
 export function editLevel(
   edit: PackEdit,
   level: OverloadLevel,
-  { tree, places }: { readonly tree: PackTree; readonly places: readonly PackPlace[] },
+  { tree, places }: { readonly tree: PackTree; readonly places: readonly PackLocation[] },
 ): EditedLevel {
   const pack = findPack(tree, edit.pack);
   const weaker = PACK_LEVELS.filter((each) => each !== 'core' && outranks(level, each));
-  const place = overloadPlace(pack, level, places);
+  const place = overloadLocation(pack, level, places);
   // What a server handed out lies in a directory of its own, and is changed there.
   const present = textsIn(place.directory, pack.name);
   const edited = editPack(edit, {
@@ -44,10 +44,10 @@ export function editLevel(
   });
   const name = edit.does === 'copy' ? edit.name : pack.name;
   if (edit.does === 'copy' && tree.packs.some((each) => each.name === name)) {
-    throw new AppError('CONFLICT', `There is a pack ${name} already: choose another name.`);
+    throw new AppError('CONFLICT', `Pack ${name} already exists. Choose another name.`);
   }
   const target =
-    name === pack.name ? place : overloadPlace({ name, directories: [] }, level, places);
+    name === pack.name ? place : overloadLocation({ name, directories: [] }, level, places);
   const paths = edited.changes.map(({ path, text }) => {
     const file = path.slice(name.length + 1);
     const whole = join(target.directory, file);
@@ -64,11 +64,11 @@ function strongerLevel(from: string, to: OverloadLevel): OverloadLevel {
   if (level !== undefined && outranks(level, to)) return level;
   throw new AppError(
     'INVALID',
-    `A pack is promoted from a stronger level to a weaker one, as from local to global; found ${from} to ${to}.`,
+    `A pack can only be promoted to a lower level, such as from local to global; found ${from} to ${to}.`,
   );
 }
 
-function remove({ directory }: OverloadPlace, path: string): void {
+function remove({ directory }: OverloadLocation, path: string): void {
   rmSync(path, { force: true });
   rmSync(originPath(directory, relative(directory, path)), { force: true });
   removeEmpty(dirname(path), dirname(directory));

@@ -1,5 +1,5 @@
-import { AppError } from '@/common/errors';
-import { nearest } from '@/common/nearest';
+import { AppError } from '@/common/base/errors';
+import { nearest } from '@/common/base/nearest';
 
 /** Characters of a name that somebody asked for which an answer repeats. */
 const NAME_LENGTH = 60;
@@ -29,14 +29,14 @@ export function findDefinition<Entry>(
   throw new AppError(
     'NOT_FOUND',
     another === undefined
-      ? `There is no ${noun} ${asked}. ${hint(asked, [...entries.keys()])}`
-      : `Several packs have a ${noun} ${asked}: name one of ${listOf(named.map(([id]) => id))}.`,
+      ? `Unknown ${noun} ${asked}. ${hint(asked, [...entries.keys()])}`
+      : `Several packs have a ${noun} ${asked}: specify one of ${listOf(named.map(([id]) => id))}.`,
   );
 }
 
 function hint(asked: string, ids: readonly string[]): string {
   const near = nearestId(asked, ids);
-  return near === undefined ? `There are: ${listOf(ids) || 'none'}.` : `Did you mean ${near}?`;
+  return near === undefined ? `Available: ${listOf(ids) || 'none'}.` : `Did you mean ${near}?`;
 }
 
 function listOf(ids: readonly string[]): string {

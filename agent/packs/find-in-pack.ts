@@ -1,6 +1,6 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import type { Pack, PackParameter, PackTree } from './pack-tree';
-import { meant } from './schema-fault';
+import { didYouMean } from './schema-error';
 
 /** @throws {AppError} NOT_FOUND with the name that was probably meant, or why it is not there */
 export function findPack({ packs, lost }: PackTree, name: string): Pack {
@@ -9,7 +9,7 @@ export function findPack({ packs, lost }: PackTree, name: string): Pack {
   const broken = lost.find((each) => each.name === name);
   if (broken !== undefined) throw new AppError('INVALID', broken.reason);
   const names = packs.map((each) => each.name);
-  throw new AppError('NOT_FOUND', `There is no pack ${name}; ${meant(name, names)}.`);
+  throw new AppError('NOT_FOUND', `Pack ${name} not found; ${didYouMean(name, names)}.`);
 }
 
 /** @throws {AppError} NOT_FOUND */
@@ -17,6 +17,6 @@ export function findParameter({ name: pack, parameters }: Pack, name: string): P
   const parameter = parameters.find((each) => each.name === name);
   if (parameter !== undefined) return parameter;
   const names = parameters.map((each) => each.name);
-  const hint = names.length === 0 ? 'it has none' : meant(name, names);
+  const hint = names.length === 0 ? 'it has none' : didYouMean(name, names);
   throw new AppError('NOT_FOUND', `The pack ${pack} has no parameter ${name}; ${hint}.`);
 }

@@ -1,18 +1,18 @@
 import { z } from 'zod';
-import type { PackLevel } from '@/common/domain/pack';
-import { messageOf } from '@/common/errors';
+import { messageOf } from '@/common/base/errors';
+import type { PackLevel } from '@/common/base/pack';
 import { type ExpressionFunction, FUNCTION_GROUPS } from '@/common/expression/define-function';
 import { FUNCTIONS } from '@/common/expression/function-table';
 import { fromPack, type PackFunction } from '@/common/expression/pack-function';
+import type { PackLocation } from './pack-locations';
 import { roleOf } from './pack-part';
-import type { PackPlace } from './pack-places';
 import { type PackEntry, packDirectories } from './pack-source';
-import type { PackFault } from './pack-tree';
+import type { PackError } from './pack-tree';
 
 /** The functions that packs add to expressions. */
 export interface PackFunctions {
   readonly functions: readonly LoadedFunction[];
-  readonly faults: readonly PackFault[];
+  readonly faults: readonly PackError[];
 }
 
 export interface LoadedFunction {
@@ -58,10 +58,10 @@ const functionForm = z
  * @param before what was loaded last: of what has become broken the version before goes on
  */
 export async function loadFunctions(
-  places: readonly PackPlace[],
+  places: readonly PackLocation[],
   before: readonly LoadedFunction[] = [],
 ): Promise<PackFunctions> {
-  const faults: PackFault[] = [];
+  const faults: PackError[] = [];
   const functions = new Map<string, LoadedFunction>();
   for (const file of filesInForce(places)) {
     const last = before.find(({ path }) => path === file.entry.path);
@@ -69,7 +69,7 @@ export async function loadFunctions(
     const { pack, level, entry } = file;
     const tell = (message: string) => faults.push({ pack, level, path: entry.path, message });
     if (typeof loaded === 'string') {
-      const goesOn = last === undefined ? '' : ' The version before stays in force.';
+      const goesOn = last === undefined ? '' : ' The previous version stays active.';
       tell(`${entry.path}:1:1: ${loaded}.${goesOn}`);
       if (last !== undefined) functions.set(last.function.name, last);
       continue;
@@ -78,7 +78,7 @@ export async function loadFunctions(
     if (twin === undefined) functions.set(loaded.function.name, loaded);
     else {
       tell(
-        `${entry.path}:1:1: the packs ${twin.pack} and ${pack} both have a function ${loaded.function.name}; the one of ${twin.pack} is in force.`,
+        `${entry.path}:1:1: the packs ${twin.pack} and ${pack} both have a function ${loaded.function.name}; using the one from ${twin.pack}.`,
       );
     }
   }
@@ -93,7 +93,7 @@ interface FunctionFile {
 }
 
 /** By pack and name, each of its strongest level. */
-function filesInForce(places: readonly PackPlace[]): FunctionFile[] {
+function filesInForce(places: readonly PackLocation[]): FunctionFile[] {
   const strongest = new Map<string, FunctionFile>();
   for (const { level, path } of places) {
     for (const { name: pack, files } of directoriesAt(path)) {
@@ -139,13 +139,12 @@ function problemOf(exported: unknown, name: string): string | undefined {
   if (!form.success) {
     const issue = form.error.issues[0];
     const key = issue?.path.join('.') ?? '';
-    return `${key === '' ? '' : `${key}: `}${issue?.message ?? 'it is no function of a pack'}`;
+    return `${key === '' ? '' : `${key}: `}${issue?.message ?? 'invalid function definition'}`;
   }
   if (form.data.name !== name) {
-    return `name: expected ${name}, as the file is called, found ${form.data.name}`;
+    return `name: expected ${name} to match the file name, found ${form.data.name}`;
   }
-  if (OWN_NAMES.has(name))
-    return `name: ${name} is a function of the language itself; choose another`;
+  if (OWN_NAMES.has(name)) return `name: ${name} is a built-in function; choose another name`;
   return undefined;
 }
 

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { PackLevel } from '@/common/domain/pack';
-import { messageOf } from '@/common/errors';
-import type { CollectorParameters } from '../collectors/define-collector';
-import type { Handler } from '../handlers/define-handler';
+import type { CollectorParameters } from '@/agent/collectors/define-collector';
+import { messageOf } from '@/common/base/errors';
+import type { PackLevel } from '@/common/base/pack';
 import { collectorParameters } from './collector-parameters';
+import type { Handler } from './define-handler';
 import type { PackCodeFile, PackTree } from './pack-tree';
 
 /** A handler of a pack with what it may read of that. */
@@ -60,7 +60,7 @@ export async function loadHandlers(
 
 async function load(file: PackCodeFile, last: Handler | undefined) {
   const fail = (problem: string) => {
-    const goesOn = last === undefined ? '' : ' The version before stays in force.';
+    const goesOn = last === undefined ? '' : ' The previous version stays active.';
     return { handler: last, fault: `${file.path}:1:1: ${problem}.${goesOn}` };
   };
   try {
@@ -73,7 +73,7 @@ async function load(file: PackCodeFile, last: Handler | undefined) {
     }
     const { name } = form.data;
     if (name !== file.name) {
-      return fail(`name: expected ${file.name}, as the file is called, found ${name}`);
+      return fail(`name: expected ${file.name} to match the file name, found ${name}`);
     }
     return { handler: exported as Handler, fault: '' };
   } catch (error) {

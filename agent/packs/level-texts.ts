@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import type { PackLevel } from '@/common/domain/pack';
-import type { PackTexts } from '@/common/pack-edits/pack-edit';
-import { type OverloadPlace, readOverload, writeOverload } from './overload-place';
+import type { PackLevel } from '@/common/base/pack';
+import type { PackTexts } from '@/common/packs/edits/pack-edit';
+import { type OverloadLocation, readOverload, writeOverload } from './overload-location';
 import { packDirectories } from './pack-source';
 import type { Pack } from './pack-tree';
 
@@ -23,7 +23,7 @@ export function textsOfLevel({ name, directories }: Pack, level: PackLevel): Pac
 }
 
 /** The shipped texts that the files of a level were made from, as far as that was noted. */
-export function originsAt(place: OverloadPlace, paths: Iterable<string>): PackTexts {
+export function originsAt(place: OverloadLocation, paths: Iterable<string>): PackTexts {
   return new Map(
     [...paths].flatMap((path) => {
       const text = readOverload(originPath(place.directory, path.slice(path.indexOf('/') + 1)));
@@ -33,7 +33,7 @@ export function originsAt(place: OverloadPlace, paths: Iterable<string>): PackTe
 }
 
 /** Keeps the shipped text from which a file is made, so that a newer one can be merged into it later. */
-export function noteOrigin(pack: Pack, file: string, place: OverloadPlace): void {
+export function noteOrigin(pack: Pack, file: string, place: OverloadLocation): void {
   const text = textsOfLevel(pack, 'core').get(`${pack.name}/${file}`);
   if (text !== undefined) writeOverload(place, originPath(place.directory, file), text);
 }

@@ -1,18 +1,23 @@
 import { lstatSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import type { Language } from '@/common/expression/parser';
 import { fsyncDirectory } from '@/common/node/atomic-file';
 import { findPack } from './find-in-pack';
-import { type OverloadPlace, overloadPlace, readOverload, writeOverload } from './overload-place';
-import type { PackPlace } from './pack-places';
+import {
+  type OverloadLocation,
+  overloadLocation,
+  readOverload,
+  writeOverload,
+} from './overload-location';
+import type { PackLocation } from './pack-locations';
 import type { DefinitionFile, PackTree } from './pack-tree';
 
 /** Where definitions of this machine are written. */
-export interface LocalDesk {
+export interface LocalEditor {
   readonly tree: PackTree;
-  readonly places: readonly PackPlace[];
+  readonly places: readonly PackLocation[];
   readonly language: Language;
 }
 
@@ -20,26 +25,26 @@ export interface LocalDesk {
 export interface LocalName {
   readonly pack: string;
   readonly name: string;
-  readonly place: OverloadPlace;
+  readonly place: OverloadLocation;
 }
 
 /** What belongs to no other pack. */
 const OWN_PACK = 'local';
-const OWN_MANIFEST = 'name: local\nversion: 1.0.0\nsummary: What belongs to this machine alone.\n';
+const OWN_MANIFEST = 'name: local\nversion: 1.0.0\nsummary: Definitions local to this host.\n';
 const NAME = /^(?:([a-z][a-z0-9-]{0,63})\.)?([a-z0-9][a-z0-9_-]{0,63})$/;
 
 /** @throws {AppError} INVALID for what is no name; NOT_FOUND for an unknown pack */
-export function localName({ tree, places }: LocalDesk, asked: string): LocalName {
+export function localName({ tree, places }: LocalEditor, asked: string): LocalName {
   const [, pack = OWN_PACK, name] = NAME.exec(asked) ?? [];
   if (name === undefined) {
     throw new AppError(
       'INVALID',
-      'Expected a name such as linux.memory, or backup for one of this machine alone: small letters, digits, - and _.',
+      'Expected a name such as linux.memory, or backup for a local definition: lowercase letters, digits, - and _.',
     );
   }
   const isNew = pack === OWN_PACK && !tree.packs.some((each) => each.name === pack);
   const known = isNew ? { name: pack, directories: [] } : findPack(tree, pack);
-  return { pack, name, place: overloadPlace(known, 'local', places) };
+  return { pack, name, place: overloadLocation(known, 'local', places) };
 }
 
 /** Where its file is, there or not yet. */
@@ -68,7 +73,7 @@ export function removeLocal(path: string, nouns: string): void {
   if (readOverload(path) === undefined) {
     throw new AppError(
       'NOT_FOUND',
-      `There is no ${path}; only ${nouns} of the level local are removed, others are switched off by "enabled: false" there.`,
+      `${path} not found; only ${nouns} at the local level can be removed. Disable others with "enabled: false" at that level.`,
     );
   }
   unlinkSync(path);
@@ -83,7 +88,7 @@ export function refuseProgram(path: string, runsProgram: boolean): void {
   if (!runsProgram) return;
   throw new AppError(
     'FORBIDDEN',
-    `A check that runs a program is not taken from here, since the agent may be root: write ${path} as its owner.`,
+    `A check that runs a program is not accepted through the API, because the agent may run as root: write ${path} as its owner.`,
   );
 }
 
@@ -94,7 +99,7 @@ export function namesProgram(document: unknown): boolean {
   );
 }
 
-function beginOwnPack(place: OverloadPlace): void {
+function beginOwnPack(place: OverloadLocation): void {
   const path = join(place.directory, 'pack.yaml');
   if (lstatSync(path, { throwIfNoEntry: false }) === undefined) {
     writeOverload(place, path, OWN_MANIFEST);

@@ -1,11 +1,11 @@
 import { dirname, join } from 'node:path';
-import { AppError } from '@/common/errors';
-import { PARAMETERS_FILE, parametersAsComments } from '@/common/pack-edits/level-parameters';
+import { AppError } from '@/common/base/errors';
+import { PARAMETERS_FILE, parametersAsComments } from '@/common/packs/edits/level-parameters';
 import { noteOrigin } from './level-texts';
-import { type OverloadPlace, readOverload, writeOverload } from './overload-place';
+import { type OverloadLocation, readOverload, writeOverload } from './overload-location';
 import { type PackEntry, packDirectories } from './pack-source';
 import type { Pack } from './pack-tree';
-import { meant } from './schema-fault';
+import { didYouMean } from './schema-error';
 
 /**
  * Copies one YAML file of a pack to a stronger level, where it then is in force.
@@ -13,14 +13,14 @@ import { meant } from './schema-fault';
  * @returns the copy
  * @throws {AppError} NOT_FOUND; CONFLICT when it is there already
  */
-export function overloadFile(pack: Pack, file: string, place: OverloadPlace): string {
+export function overloadFile(pack: Pack, file: string, place: OverloadLocation): string {
   const entries = definitionsOf(pack, place);
   const entry = entries.find(({ name }) => name === file);
   if (entry === undefined) {
     const names = [...new Set(entries.map(({ name }) => name))];
     throw new AppError(
       'NOT_FOUND',
-      `The pack ${pack.name} has no YAML file ${file}; ${meant(file, names)}.`,
+      `The pack ${pack.name} has no YAML file ${file}; ${didYouMean(file, names)}.`,
     );
   }
   const copy = writeNew(place, join(place.directory, file), entry.text());
@@ -33,7 +33,7 @@ export function overloadFile(pack: Pack, file: string, place: OverloadPlace): st
  * them in force until somebody takes its # away.
  * @throws {AppError} CONFLICT when there is one already
  */
-export function beginOverload(pack: Pack, place: OverloadPlace): string {
+export function beginOverload(pack: Pack, place: OverloadLocation): string {
   const title = `Parameters of the pack ${pack.name} at the level ${place.level}`;
   const parameters = pack.parameters.map(({ name, definition: { help, unit, secret }, value }) => {
     return { name, help, unit, value: secret === true ? '' : value };
@@ -43,7 +43,7 @@ export function beginOverload(pack: Pack, place: OverloadPlace): string {
 }
 
 /** Of the other levels, the strongest first. */
-function definitionsOf({ directories }: Pack, place: OverloadPlace): PackEntry[] {
+function definitionsOf({ directories }: Pack, place: OverloadLocation): PackEntry[] {
   return directories
     .filter(({ path }) => path !== place.directory)
     .flatMap(({ path }) =>
@@ -52,9 +52,9 @@ function definitionsOf({ directories }: Pack, place: OverloadPlace): PackEntry[]
     .flatMap(({ files }) => files.filter(({ name }) => /\.ya?ml$/.test(name)));
 }
 
-function writeNew(place: OverloadPlace, path: string, text: string): string {
+function writeNew(place: OverloadLocation, path: string, text: string): string {
   if (readOverload(path) !== undefined) {
-    throw new AppError('CONFLICT', `${path} is there already; edit it, or remove it first.`);
+    throw new AppError('CONFLICT', `${path} already exists; edit it, or remove it first.`);
   }
   writeOverload(place, path, text);
   return path;

@@ -1,18 +1,18 @@
-import { messageOf } from '@/common/errors';
-import { needsFaults } from '../roles/needs-faults';
-import { layPack } from './lay-pack';
-import type { PackMemory } from './pack-memory';
+import { messageOf } from '@/common/base/errors';
+import type { LastGoodCache } from './last-good-cache';
+import { overlayPack } from './overlay-pack';
+import type { PackLocation } from './pack-locations';
 import { type PackPart, readPart, roleOf } from './pack-part';
-import type { PackPlace } from './pack-places';
 import { type PackDirectory, packDirectories } from './pack-source';
-import type { LostPack, Pack, PackFault, PackFileJudges, PackTree } from './pack-tree';
-import { meant } from './schema-fault';
+import type { LostPack, Pack, PackError, PackFileValidators, PackTree } from './pack-tree';
+import { dependencyErrors } from './role-dependency-errors';
+import { didYouMean } from './schema-error';
 
 export interface PackLoaderDeps {
   /** The weakest first; the first of them has to be there. */
-  readonly places: readonly PackPlace[];
-  readonly memory: PackMemory;
-  readonly judges: PackFileJudges;
+  readonly places: readonly PackLocation[];
+  readonly memory: LastGoodCache;
+  readonly judges: PackFileValidators;
 }
 
 /**
@@ -21,22 +21,22 @@ export interface PackLoaderDeps {
  * @throws {AppError} INVALID when the directory of core packs cannot be read
  */
 export function loadPackTree({ places, memory, judges }: PackLoaderDeps): PackTree {
-  const faults: PackFault[] = [];
+  const faults: PackError[] = [];
   const parts = places.flatMap((place) => partsAt(place, memory, faults));
   const packs: Pack[] = [];
   const lost: LostPack[] = [];
   for (const [name, own] of partsByPack(parts)) {
     for (const part of own) faults.push(...faultsOf(name, part));
-    const pack = layPack(name, own, { memory, judges, faults });
+    const pack = overlayPack(name, own, { memory, judges, faults });
     if (pack !== undefined) packs.push(pack);
     else lost.push(lostPack(name, own, packNames(parts), faults));
   }
-  faults.push(...needsFaults(packs));
+  faults.push(...dependencyErrors(packs));
   memory.forgetAllBut(new Set(parts.flatMap(({ directory }) => directory.files.map(pathOf))));
   return { packs: packs.sort(byName), lost, faults };
 }
 
-function partsAt(place: PackPlace, memory: PackMemory, faults: PackFault[]): PackPart[] {
+function partsAt(place: PackLocation, memory: LastGoodCache, faults: PackError[]): PackPart[] {
   const isNeeded = place.level === 'core';
   let directories: PackDirectory[];
   try {
@@ -69,7 +69,7 @@ function packNames(parts: readonly PackPart[]): string[] {
   return parts.flatMap(({ manifest }) => (manifest === undefined ? [] : [manifest.name]));
 }
 
-function faultsOf(pack: string, { level, directory, faults }: PackPart): PackFault[] {
+function faultsOf(pack: string, { level, directory, faults }: PackPart): PackError[] {
   return faults.map((message) => ({ pack, level, path: directory.path, message }));
 }
 
@@ -77,13 +77,13 @@ function lostPack(
   name: string,
   parts: readonly PackPart[],
   known: readonly string[],
-  faults: PackFault[],
+  faults: PackError[],
 ): LostPack {
   const [first] = parts;
   let reason = parts.flatMap((part) => part.faults)[0];
   if (reason === undefined && first !== undefined) {
     const { level, directory } = first;
-    reason = `${directory.path}: there is no pack ${name} that this could overload; ${meant(name, known)}. A pack of its own has a pack.yaml.`;
+    reason = `${directory.path}: no pack ${name} to override; ${didYouMean(name, known)}. A new pack needs a pack.yaml.`;
     faults.push({ pack: name, level, path: directory.path, message: reason });
   }
   const collectors = parts.flatMap(({ directory }) =>

@@ -5,13 +5,13 @@ import {
   type PackLevel,
   type PackManifest,
   packManifest,
-} from '@/common/domain/pack';
-import { RECORDINGS } from '@/common/domain/pack-recording';
-import type { PackMemory } from './pack-memory';
-import type { PackPlace } from './pack-places';
+} from '@/common/base/pack';
+import { RECORDINGS } from '@/common/packs/pack-recording';
+import type { LastGoodCache } from './last-good-cache';
+import type { PackLocation } from './pack-locations';
 import type { PackDirectory, PackEntry } from './pack-source';
-import { type GoodRead, readGood } from './read-good';
-import { schemaFault, shown } from './schema-fault';
+import { type GoodRead, readLastGood } from './read-last-good';
+import { schemaError, shown } from './schema-error';
 import { readYaml } from './yaml-text';
 
 /** What one level has of one pack. */
@@ -43,9 +43,9 @@ const originalManifest = z.looseObject({
 });
 
 export function readPart(
-  { level, isPushed }: Omit<PackPlace, 'path'>,
+  { level, isPushed }: Omit<PackLocation, 'path'>,
   directory: PackDirectory,
-  memory: PackMemory,
+  memory: LastGoodCache,
 ): PackPart {
   const { name, files } = directory;
   const today = files.find((file) => TODAYS_MANIFESTS.includes(file.name));
@@ -60,29 +60,34 @@ export function readPart(
     isOriginal: today === undefined && original !== undefined,
   };
   if (entry === undefined) {
-    const missing =
-      level === 'core' ? [`${directory.path}/pack.yaml:1:1: there is no such file.`] : [];
+    const missing = level === 'core' ? [`${directory.path}/pack.yaml:1:1: file not found.`] : [];
     const hasManifest = level === 'core';
     return { ...part, name, manifest: undefined, hasManifest, faults: [...problems, ...missing] };
   }
   const { read, faults } = readManifest(entry, directory, memory, part.isOriginal);
-  return { ...part, name: read?.name ?? name, manifest: read, hasManifest: true, faults };
+  return {
+    ...part,
+    name: read?.name ?? name,
+    manifest: read,
+    hasManifest: true,
+    faults: [...problems, ...faults],
+  };
 }
 
 function readManifest(
   entry: PackEntry,
   directory: PackDirectory,
-  memory: PackMemory,
+  memory: LastGoodCache,
   isOriginal: boolean,
 ): GoodRead<PackManifest> {
-  return readGood(entry, memory, (text) => {
+  return readLastGood(entry, memory, (text) => {
     const { value, at } = readYaml(entry.path, text, isOriginal ? '1.1' : '1.2');
-    const fault = schemaFault(isOriginal ? originalManifest : packManifest, value, at);
+    const fault = schemaError(isOriginal ? originalManifest : packManifest, value, at);
     if (fault !== undefined) return { read: undefined, faults: [fault] };
     if (isOriginal) return { read: fromOriginal(originalManifest.parse(value)), faults: [] };
     const manifest = packManifest.parse(value);
     if (manifest.name === directory.name) return { read: manifest, faults: [] };
-    const wrong = `${at(['name'])}: name: expected ${shown(directory.name)}, as the directory is called, found ${shown(manifest.name)}.`;
+    const wrong = `${at(['name'])}: name: expected ${shown(directory.name)} to match the directory name, found ${shown(manifest.name)}.`;
     return { read: undefined, faults: [wrong] };
   });
 }
@@ -110,6 +115,8 @@ const FOLDERS: Readonly<Record<string, PackFileKind>> = {
   roles: 'roles',
   dashboards: 'dashboards',
   compliance: 'compliance',
+  installors: 'compliance',
+  installers: 'compliance',
   generators: 'generators',
 };
 
@@ -123,7 +130,7 @@ const DEFINITION_FILE = /^([^/]+)\/(.+)\.ya?ml$/;
 
 /** What a file of a pack is, by its place. */
 export type PackFileRole =
-  | { readonly is: 'parameters' | 'manifest' | 'code' | 'recording' | 'not-loaded' }
+  | { readonly is: 'parameters' | 'manifest' | 'code' | 'recording' | 'server' | 'not-loaded' }
   | { readonly is: 'collector' | 'function' | 'handler' | 'template'; readonly name: string }
   | { readonly is: 'definition'; readonly kind: PackFileKind; readonly name: string };
 
@@ -138,12 +145,20 @@ export function roleOf(file: string): PackFileRole {
   const [, folder = '', name] = DEFINITION_FILE.exec(file) ?? [];
   const kind = Object.hasOwn(FOLDERS, folder) ? FOLDERS[folder] : undefined;
   if (kind !== undefined && name !== undefined) return { is: 'definition', kind, name };
-  return { is: /\.(?:py|ya?ml)$/.test(file) ? 'not-loaded' : 'code' };
+  return {
+    is: /\.(?:py|ya?ml(?:\.txt)?)$|^(?:checks|detectors|roles|compliance)\/.+\.(?:json|toml)$/i.test(
+      file,
+    )
+      ? 'not-loaded'
+      : 'code',
+  };
 }
 
 /** Of files that have no name of their own. */
-function plainRoleOf(file: string): 'parameters' | 'manifest' | 'recording' | undefined {
+function plainRoleOf(file: string): 'parameters' | 'manifest' | 'recording' | 'server' | undefined {
   if (PARAMETER_FILE.test(file)) return 'parameters';
+  // Prometheus rule files and monitors are evaluated by the server.
+  if (/^(?:rules|targets)\/.+\.ya?ml$/.test(file)) return 'server';
   if ([...TODAYS_MANIFESTS, ...ORIGINAL_MANIFESTS].includes(file)) return 'manifest';
   return file.startsWith(`${RECORDINGS}/`) ? 'recording' : undefined;
 }

@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { type Dirent, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { isSea } from 'node:sea';
 import { pathToFileURL } from 'node:url';
 import { constants, Script } from 'node:vm';
-import { AppError, messageOf } from '@/common/errors';
+import { readTextFile } from '@/agent/config/text-file';
+import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { type BuiltInPack, builtInPacks } from './built-in-packs';
 
@@ -14,7 +15,7 @@ export interface PackDirectory {
   /** For people, who shall find what is wrong. */
   readonly path: string;
   readonly files: readonly PackEntry[];
-  /** Why its files cannot be listed. */
+  /** Why some or all of its files cannot be listed. */
   readonly problem?: string;
 }
 
@@ -35,7 +36,6 @@ export const BUILT_IN_PACKS = '/inside/packs';
 
 const DEPTH_MAX = 6;
 const FILES_MAX = 2_000;
-const TEXT_BYTES_MAX = 1_048_576;
 
 /**
  * The packs in a directory of them.
@@ -51,7 +51,15 @@ export function packDirectories(directory: string, isNeeded: boolean): PackDirec
 
 function inDirectory(name: string, path: string): PackDirectory {
   try {
-    return { name, path, files: filesBelow(path) };
+    const listing: Listing = { names: [], problems: [] };
+    listFiles(path, [], listing);
+    const problem = listing.problems.slice(0, 5).join('; ');
+    return {
+      name,
+      path,
+      files: fileEntries(path, listing.names),
+      ...(problem !== '' && { problem }),
+    };
   } catch (error) {
     return { name, path, files: [], problem: messageOf(error) };
   }
@@ -77,14 +85,12 @@ function builtIn(name: string, { texts, ...code }: BuiltInPack): PackDirectory {
 function directoriesIn(directory: string, isNeeded: boolean): string[] {
   try {
     return readdirSync(directory, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'))
+      .filter((entry) => !entry.name.startsWith('.') && isPackDirectory(directory, entry))
       .map(({ name }) => name)
       .sort();
   } catch (cause) {
     if (!isNeeded && hasErrno(cause, 'ENOENT')) return [];
-    const advice = isNeeded
-      ? 'name another one with --packs'
-      : 'give the agent the right to read it';
+    const advice = isNeeded ? 'specify another one with --packs' : 'grant the agent read access';
     throw new AppError(
       'INVALID',
       `The packs directory ${directory} cannot be read (${messageOf(cause)}); ${advice}.`,
@@ -93,24 +99,53 @@ function directoriesIn(directory: string, isNeeded: boolean): string[] {
   }
 }
 
-function filesBelow(directory: string): PackEntry[] {
-  return namesBelow(directory, '', 0)
-    .slice(0, FILES_MAX)
-    .flatMap((name) => {
-      const stat = statSync(join(directory, name), { throwIfNoEntry: false });
-      if (stat === undefined) return [];
-      return [fileEntry(directory, name, `${stat.mtimeMs}-${stat.size}-${stat.ino}`)];
-    });
+/** A broken link counts, so that it is reported as an unreadable pack. */
+function isPackDirectory(parent: string, entry: Dirent): boolean {
+  const path = join(parent, entry.name);
+  return entry.isSymbolicLink()
+    ? !existsSync(path) || statSync(path).isDirectory()
+    : entry.isDirectory();
 }
 
-function namesBelow(directory: string, folder: string, depth: number): string[] {
-  const entries = readdirSync(join(directory, folder), { withFileTypes: true });
-  const names = entries.filter(({ name }) => !name.startsWith('.')).sort(byName);
-  return names.flatMap((entry) => {
-    const below = folder === '' ? entry.name : `${folder}/${entry.name}`;
-    if (!entry.isDirectory()) return [below];
-    return depth < DEPTH_MAX ? namesBelow(directory, below, depth + 1) : [];
+function fileEntries(directory: string, names: readonly string[]): PackEntry[] {
+  return names.flatMap((name) => {
+    const stat = statSync(join(directory, name), { throwIfNoEntry: false });
+    if (stat === undefined) return [];
+    return [fileEntry(directory, name, `${stat.mtimeMs}-${stat.size}-${stat.ino}`)];
   });
+}
+
+interface Listing {
+  readonly names: string[];
+  readonly problems: string[];
+}
+
+/** Follows symbolic links. @param ancestors real paths of the enclosing folders */
+function listFiles(
+  path: string,
+  ancestors: readonly string[],
+  listing: Listing,
+  prefix = '',
+): void {
+  const { names, problems } = listing;
+  const real = realpathSync(path);
+  if (ancestors.includes(real) || ancestors.length > DEPTH_MAX) {
+    problems.push(`${prefix} is not loaded: link loop or more than ${DEPTH_MAX} folder levels`);
+    return;
+  }
+  const entries = readdirSync(path, { withFileTypes: true }).filter(
+    ({ name }) => !name.startsWith('.'),
+  );
+  for (const { name } of entries.sort(byName)) {
+    const child = join(path, name);
+    if (names.length === FILES_MAX) {
+      problems.push(`files from ${prefix}${name} on are not loaded: the limit is ${FILES_MAX}`);
+      return;
+    }
+    if (!existsSync(child)) problems.push(`${prefix}${name} is a broken link or inaccessible`);
+    else if (!statSync(child).isDirectory()) names.push(prefix + name);
+    else listFiles(child, [...ancestors, real], listing, `${prefix}${name}/`);
+  }
 }
 
 function byName(left: { readonly name: string }, right: { readonly name: string }): number {
@@ -123,13 +158,7 @@ function fileEntry(directory: string, name: string, fingerprint: string): PackEn
     name,
     path,
     fingerprint,
-    text() {
-      const bytes = readFileSync(path);
-      if (bytes.length <= TEXT_BYTES_MAX) return bytes.toString('utf8');
-      throw new Error(
-        `${basename(path)} has ${bytes.length} bytes; a file of a pack has at most ${TEXT_BYTES_MAX}`,
-      );
-    },
+    text: () => readTextFile(path, 'pack file'),
     // Node keeps what it imported once; another query is another module.
     load: () => importFile(`${pathToFileURL(path).href}?version=${fingerprint}`),
   };

@@ -1,27 +1,32 @@
 import { join } from 'node:path';
-import type { Cancel, Clock } from '@/common/clock';
-import type { PackLevel } from '@/common/domain/pack';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { PackedCollector } from '../collectors/packed-collector';
-import { createLanguage } from '../expression/evaluator';
-import { templateFaults } from '../generators/template-faults';
+import type { PackedCollector } from '@/agent/collectors/packed-collector';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { PackLevel } from '@/common/base/pack';
+import { createLanguage } from '@/common/expression/function-table';
+import type { Language } from '@/common/expression/parser';
 import { loadCollectors } from './collector-loader';
 import { type LoadedFunction, loadFunctions } from './function-loader';
 import { loadHandlers, type PackedHandler } from './handler-loader';
-import type { MakeJudges } from './pack-judges';
+import { LastGoodCache } from './last-good-cache';
 import { loadPackTree } from './pack-loader';
-import { PackMemory } from './pack-memory';
-import { type PackPlace, REVISION_PACKS } from './pack-places';
+import { type PackLocation, REVISION_PACKS } from './pack-locations';
 import { packDirectories } from './pack-source';
-import type { PackTree } from './pack-tree';
+import type { PackFileValidators, PackTree } from './pack-tree';
+
+/** @param language includes the functions that packs define */
+export type MakeValidators = (language: Language) => PackFileValidators & {
+  /** Lists generators whose template is missing or invalid. */
+  readonly templates?: (tree: Pick<PackTree, 'packs'>) => string[];
+};
 
 export interface PackStoreDeps {
   readonly clock: Clock;
   readonly log: Log;
   /** The weakest first. */
-  readonly places: readonly PackPlace[];
-  readonly judges: MakeJudges;
+  readonly places: readonly PackLocation[];
+  readonly judges: MakeValidators;
 }
 
 /** The packs in force. */
@@ -45,7 +50,7 @@ const LOOK_EVERY_MS = 5_000;
 /** Holds the packs in force, and notices what changes. */
 export class PackStore {
   readonly #deps: PackStoreDeps;
-  readonly #memory = new PackMemory();
+  readonly #memory = new LastGoodCache();
   readonly #faultsTold = new Set<string>();
   #packs: Packs | undefined;
   #fingerprint = '';
@@ -74,7 +79,7 @@ export class PackStore {
     try {
       this.#listener(await this.#load());
     } catch (error) {
-      this.#deps.log.error('packs cannot be read; those before stay in force', {
+      this.#deps.log.error('failed to read packs, keeping the previous ones', {
         reason: messageOf(error),
       });
     }
@@ -97,6 +102,17 @@ export class PackStore {
     return this.draft(level, revision).faults;
   }
 
+  /** What would be wrong with the files of a location, if it outranked the others of its level. */
+  faultsOf(added: PackLocation): readonly string[] {
+    const { places: present, judges } = this.#deps;
+    const at = present.findLastIndex(({ level }) => level === added.level) + 1;
+    const places = present.toSpliced(at, 0, added);
+    const language = createLanguage((this.#packs?.functions ?? []).map((each) => each.function));
+    return loadPackTree({ places, memory: new LastGoodCache(), judges: judges(language) })
+      .faults.filter(({ path }) => path.startsWith(added.path))
+      .map(({ message }) => message.replaceAll(`${added.path}/`, ''));
+  }
+
   /** All packs as they would be with that revision. */
   draft(level: PackLevel, revision: string): Draft {
     const { judges } = this.#deps;
@@ -106,12 +122,13 @@ export class PackStore {
     );
     const functions = this.#packs?.functions ?? [];
     const language = createLanguage(functions.map((each) => each.function));
-    const tree = loadPackTree({ places, memory: new PackMemory(), judges: judges(language) });
-    const present = new Set(templateFaults(this.#packs?.tree ?? { packs: [] }, language));
+    const { templates = () => [], ...validators } = judges(language);
+    const tree = loadPackTree({ places, memory: new LastGoodCache(), judges: validators });
+    const present = new Set(templates(this.#packs?.tree ?? { packs: [] }));
     const faults = [
       ...tree.faults.filter((fault) => fault.path.startsWith(path)).map(({ message }) => message),
       // What is wrong already is no fault of the new revision.
-      ...templateFaults(tree, language).filter((message) => !present.has(message)),
+      ...templates(tree).filter((message) => !present.has(message)),
     ];
     return { tree, faults: faults.map((message) => message.replaceAll(`${path}/`, '')) };
   }
@@ -158,7 +175,7 @@ export class PackStore {
       ),
     ];
     for (const fault of faults) {
-      if (!this.#faultsTold.has(fault)) this.#deps.log.warn('a pack is wrong', { reason: fault });
+      if (!this.#faultsTold.has(fault)) this.#deps.log.warn('invalid pack', { reason: fault });
     }
     this.#faultsTold.clear();
     for (const fault of faults) this.#faultsTold.add(fault);
@@ -179,7 +196,7 @@ export class PackStore {
 }
 
 /** Differs when any file does. */
-function fingerprintOf(places: readonly PackPlace[]): string {
+function fingerprintOf(places: readonly PackLocation[]): string {
   return places.flatMap(({ path }) => filesAt(path)).join('\n');
 }
 

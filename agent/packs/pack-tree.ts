@@ -1,5 +1,5 @@
-import type { PackFileKind, PackLevel, PackManifest } from '@/common/domain/pack';
-import type { ParameterDefinition, ParameterValue } from '@/common/domain/parameter';
+import type { PackFileKind, PackLevel, PackManifest } from '@/common/base/pack';
+import type { ParameterDefinition, ParameterValue } from '@/common/base/parameter';
 
 /** All packs of this machine, the four levels laid over one another. */
 export interface PackTree {
@@ -8,7 +8,7 @@ export interface PackTree {
   /** Those of which no manifest can be read. */
   readonly lost: readonly LostPack[];
   /** What is wrong anywhere; what it concerns is left out, or its last good version holds. */
-  readonly faults: readonly PackFault[];
+  readonly faults: readonly PackError[];
 }
 
 export interface Pack {
@@ -103,16 +103,16 @@ export interface PackParameter {
   /** Where: `/…/parameters.yaml:3:7`. */
   readonly place: string;
   /** What weaker levels say, the strongest first. */
-  readonly hides: readonly HiddenValue[];
+  readonly hides: readonly OverriddenValue[];
 }
 
-export interface HiddenValue {
+export interface OverriddenValue {
   readonly level: PackLevel;
   readonly place: string;
   readonly value: ParameterValue;
 }
 
-export interface PackFault {
+export interface PackError {
   readonly pack: string;
   readonly level: PackLevel;
   readonly path: string;
@@ -124,6 +124,6 @@ export interface PackFault {
  * Says what is wrong with a file that can be read as YAML: a sentence that begins with
  * `file.at(…)`, or `undefined`. A file that is judged wrong is treated like one that cannot be read.
  */
-export type PackFileJudge = (file: PackFile) => string | undefined;
+export type PackFileValidator = (file: PackFile) => string | undefined;
 
-export type PackFileJudges = Partial<Readonly<Record<PackFileKind, PackFileJudge>>>;
+export type PackFileValidators = Partial<Readonly<Record<PackFileKind, PackFileValidator>>>;

@@ -1,8 +1,8 @@
+import type { Json } from '@/common/base/json';
 import { fromJson } from '@/common/expression/json';
 import type { Path } from '@/common/expression/path';
 import { type RootScope, treeScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
-import type { Json } from '@/common/json';
 import type { Pack } from './pack-tree';
 
 /** What `{{parameters.…}}` names in the expressions of a pack. Those that are secret are missing. */
@@ -23,7 +23,7 @@ export function parameterScope({ name, parameters }: Pick<Pack, 'name' | 'parame
   return {
     lookup: (path) =>
       isSecret(path)
-        ? new Missing(`parameters.${path.segments[0]} is secret, and expressions do not see it`)
+        ? new Missing(`parameters.${path.segments[0]} is secret and not available to expressions`)
         : tree.lookup(path),
     origin: tree.origin,
   };

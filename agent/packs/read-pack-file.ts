@@ -1,10 +1,12 @@
-import type { PackFileKind, PackLevel } from '@/common/domain/pack';
-import { readCheck } from '@/common/domain/read-check';
-import type { PackMemory } from './pack-memory';
+import type { PackFileKind, PackLevel } from '@/common/base/pack';
+import { coerceBoolean } from '@/common/base/typed-values';
+import { readCheck } from '@/common/monitoring/read-check';
+import type { LastGoodCache } from './last-good-cache';
+import { unknownOriginalKeys } from './original-keys';
 import type { PackEntry } from './pack-source';
-import type { PackFile, PackFileJudge } from './pack-tree';
-import { type GoodRead, readGood } from './read-good';
-import { shown } from './schema-fault';
+import type { PackFile, PackFileValidator } from './pack-tree';
+import { type GoodRead, readLastGood } from './read-last-good';
+import { shown } from './schema-error';
 import { readYaml } from './yaml-text';
 
 /** A file as its level has it, not yet laid over the weaker ones. */
@@ -13,14 +15,14 @@ export interface PackFileVersion extends Omit<PackFile, 'hides'> {
   readonly isSwitch: boolean;
 }
 
-export interface PackFileAround {
+export interface PackFileContext {
   readonly kind: PackFileKind;
   readonly pack: string;
   readonly name: string;
   readonly level: PackLevel;
   readonly isOriginal: boolean;
   readonly isPushed: boolean;
-  readonly judge: PackFileJudge | undefined;
+  readonly judge: PackFileValidator | undefined;
 }
 
 /** The words above a definition in the form of the original. */
@@ -29,19 +31,21 @@ const ROOT_KEYS: Readonly<Record<PackFileKind, readonly string[]>> = {
   checks: ['check', 'service'],
   roles: ['role'],
   dashboards: ['dashboard'],
-  compliance: ['compliance'],
+  compliance: ['compliance', 'installor'],
   generators: ['generator'],
 };
 
 /** Reads one definition; a judge may find more wrong than that it is no YAML. */
 export function readPackFile(
   entry: PackEntry,
-  memory: PackMemory,
-  around: PackFileAround,
+  memory: LastGoodCache,
+  around: PackFileContext,
 ): GoodRead<PackFileVersion> {
-  return readGood(entry, memory, (text) => {
+  let unknownKeys: readonly string[] | undefined;
+  const result = readLastGood(entry, memory, (text) => {
     const version = versionOf(entry, text, around);
     if (typeof version === 'string') return { read: undefined, faults: [version] };
+    unknownKeys ??= unknownOriginalKeys(version);
     const fault = version.isSwitch
       ? undefined
       : (pushedFault(version, around) ?? around.judge?.({ ...version, hides: [] }));
@@ -49,30 +53,32 @@ export function readPackFile(
       ? { read: version, faults: [] }
       : { read: undefined, faults: [fault] };
   });
+  return { ...result, faults: [...(unknownKeys ?? []), ...result.faults] };
 }
 
 /** A server defines what is observed; which programs run is decided on the machine. */
-function pushedFault(version: PackFileVersion, { kind, isPushed }: PackFileAround) {
+function pushedFault(version: PackFileVersion, { kind, isPushed }: PackFileContext) {
   if (!isPushed || kind !== 'checks') return undefined;
   const check = readCheck(version);
   if ('problem' in check || check.way.is !== 'plugin') return undefined;
-  return `${version.at([])}: a check that runs a program is not taken from a server; write it on the machine.`;
+  return `${version.at([])}: a check that runs a program is not accepted from a server; define it on the host.`;
 }
 
 function versionOf(
   { path }: PackEntry,
   text: string,
-  { kind, pack, name, level, isOriginal }: PackFileAround,
+  { kind, pack, name, level, isOriginal }: PackFileContext,
 ): PackFileVersion | string {
   const { value, at } = readYaml(path, text, isOriginal ? '1.1' : '1.2');
   const roots = ROOT_KEYS[kind];
   const root = rootOf(value, roots);
   if (root === undefined && isOriginal)
-    return `${at([])}: expected the key ${roots.join(' or ')} above all others.`;
+    return `${at([])}: expected the top-level key ${roots.join(' or ')}.`;
   const above = root === undefined ? [] : [root];
   const whole = root === undefined ? value : (value as Record<string, unknown>)[root];
-  if (!isMap(whole)) return `${at(above)}: expected keys with values, found ${shown(whole)}.`;
-  const { enabled = true, ...document } = whole;
+  if (!isMap(whole)) return `${at(above)}: expected a mapping, found ${shown(whole)}.`;
+  const { enabled: written = true, ...document } = whole;
+  const enabled = coerceBoolean(written);
   if (typeof enabled !== 'boolean') {
     return `${at([...above, 'enabled'])}: enabled: expected true or false, found ${shown(enabled)}.`;
   }

@@ -1,12 +1,13 @@
 import {
+  coerceParameter,
   definitionOf,
   PARAMETER_NAME_FORM,
   type ParameterDefinition,
   type ParameterValue,
   parameterDefinition,
-  parameterMisfit,
-} from '@/common/domain/parameter';
-import { meant, schemaFault, shown } from './schema-fault';
+  parameterMismatch,
+} from '@/common/base/parameter';
+import { didYouMean, schemaError, shown } from './schema-error';
 import type { YamlText } from './yaml-text';
 
 /** What one file says of one parameter. */
@@ -23,7 +24,7 @@ export interface ParametersRead {
   readonly faults: readonly string[];
 }
 
-export interface ParametersAround {
+export interface ParametersContext {
   readonly pack: string;
   /** What weaker levels define. */
   readonly known: ReadonlyMap<string, ParameterDefinition>;
@@ -31,12 +32,24 @@ export interface ParametersAround {
   readonly isOriginal: boolean;
 }
 
+/** Locating each key scans the mapping. */
+const PARAMETERS_MAX = 5_000;
+
 /** Reads a file of parameters: definitions, and plain values for what weaker levels define. */
-export function readParameters(yaml: YamlText, around: ParametersAround): ParametersRead {
+export function readParameters(yaml: YamlText, around: ParametersContext): ParametersRead {
   const { value } = yaml;
   if (value === null) return { entries: [], faults: [] };
   if (typeof value !== 'object' || Array.isArray(value)) {
-    return { entries: [], faults: [`${yaml.at([])}: expected names of parameters with values.`] };
+    return {
+      entries: [],
+      faults: [`${yaml.at([])}: expected a mapping of parameter names to values.`],
+    };
+  }
+  if (Object.keys(value).length > PARAMETERS_MAX) {
+    return {
+      entries: [],
+      faults: [`${yaml.at([])}: expected at most ${PARAMETERS_MAX} parameters.`],
+    };
   }
   const entries: ParameterEntry[] = [];
   const faults: string[] = [];
@@ -52,47 +65,48 @@ function readParameter(
   name: string,
   said: unknown,
   yaml: YamlText,
-  around: ParametersAround,
+  around: ParametersContext,
 ): ParameterEntry | string {
   const place = yaml.at([name]);
   if (!PARAMETER_NAME_FORM.test(name)) {
-    return `${place}: ${shown(name)} is no name of a parameter; expected letters, digits, _ and -.`;
+    return `${place}: ${shown(name)} is not a valid parameter name; expected letters, digits, _ and -.`;
   }
   if (isMap(said)) return readDefinition(name, said, yaml);
   const definition = around.known.get(name) ?? inferred(name, said, yaml, around);
   if (definition === undefined) return `${place}: ${unknownParameter(name, said, around)}`;
-  const misfit = parameterMisfit(definition, said);
+  const value = coerceParameter(definition, said);
+  const misfit = parameterMismatch(definition, value);
   if (misfit !== undefined)
     return `${place}: ${name}: expected ${misfit}, found ${foundIn(definition, said)}.`;
-  return { name, definition, value: said as ParameterValue, place };
+  return { name, definition, value: value as ParameterValue, place };
 }
 
 function readDefinition(name: string, said: object, yaml: YamlText): ParameterEntry | string {
-  const fault = schemaFault(parameterDefinition, said, (keys) => yaml.at([name, ...keys]), name);
+  const fault = schemaError(parameterDefinition, said, (keys) => yaml.at([name, ...keys]), name);
   if (fault !== undefined) return fault;
   const definition = parameterDefinition.parse(said);
-  const misfit = parameterMisfit(definition, definition.default);
+  const misfit = parameterMismatch(definition, definition.default);
   if (misfit === undefined) {
     return { name, definition, value: definition.default, place: yaml.at([name, 'default']) };
   }
   return `${yaml.at([name, 'default'])}: ${name}.default: expected ${misfit}, found ${foundIn(definition, said)}.`;
 }
 
-function inferred(name: string, said: unknown, yaml: YamlText, { isOriginal }: ParametersAround) {
+function inferred(name: string, said: unknown, yaml: YamlText, { isOriginal }: ParametersContext) {
   return isOriginal ? definitionOf(said, yaml.commentAbove(name)) : undefined;
 }
 
 function unknownParameter(
   name: string,
   said: unknown,
-  { pack, known, isOriginal }: ParametersAround,
+  { pack, known, isOriginal }: ParametersContext,
 ) {
   if (isOriginal)
-    return `${name}: expected a number, a text, true or false, or a list of texts, found ${shown(said)}.`;
+    return `${name}: expected a number, a string, true or false, or a list of strings, found ${shown(said)}.`;
   if (known.size === 0) {
     return `${name}: the pack ${pack} defines no parameters; a definition is { type, default, help }.`;
   }
-  return `${name} is no parameter of the pack ${pack}; ${meant(name, [...known.keys()])}.`;
+  return `${name} is not a parameter of the pack ${pack}; ${didYouMean(name, [...known.keys()])}.`;
 }
 
 /** A secret stands in no message. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { isMap, parseDocument } from 'yaml';
-import type { ParameterValue } from '@/common/domain/parameter';
-import { AppError } from '@/common/errors';
-import { type OverloadPlace, readOverload, writeOverload } from './overload-place';
+import { AppError } from '@/common/base/errors';
+import type { ParameterValue } from '@/common/base/parameter';
+import { type OverloadLocation, readOverload, writeOverload } from './overload-location';
 import type { PackParameter } from './pack-tree';
 
 const FILES = ['parameters.yaml', 'parameters.yml', 'parameters/parameters.yml'];
@@ -13,7 +13,7 @@ const FILES = ['parameters.yaml', 'parameters.yml', 'parameters/parameters.yml']
  * @throws {AppError} CONFLICT when the file that is there is no YAML; FORBIDDEN for a link
  */
 export function setParameter(
-  place: OverloadPlace,
+  place: OverloadLocation,
   { name }: PackParameter,
   value: ParameterValue,
 ): string {
@@ -22,7 +22,10 @@ export function setParameter(
   const path = there ?? join(place.directory, 'parameters.yaml');
   const document = parseDocument(readOverload(path) ?? '');
   if (document.errors.length > 0 || !(document.contents === null || isMap(document.contents))) {
-    throw new AppError('CONFLICT', `${path} is wrong already; "opsbro packs check" says where.`);
+    throw new AppError(
+      'CONFLICT',
+      `${path} is already invalid; run "opsbro packs check" for details.`,
+    );
   }
   const isDefined = isMap(document.get(name));
   document.setIn(isDefined ? [name, 'default'] : [name], value);

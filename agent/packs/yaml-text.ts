@@ -1,5 +1,6 @@
-import { isMap, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
-import { messageOf } from '@/common/errors';
+import { type Document, isMap, isScalar, isSeq, LineCounter } from 'yaml';
+import { messageOf } from '@/common/base/errors';
+import { parseYaml } from '@/common/base/parse-yaml';
 
 /** A YAML file that could be read. */
 export interface YamlText {
@@ -50,7 +51,7 @@ function readValue(path: string, text: string, version: YamlVersion) {
 }
 
 interface Tree {
-  readonly document: ReturnType<typeof parseDocument>;
+  readonly document: Document;
   placeOf(offset: number): string;
 }
 
@@ -60,9 +61,7 @@ function readTree(path: string, text: string, version: YamlVersion): Tree {
     const { line, col } = lineCounter.linePos(offset);
     return `${path}:${Math.max(line, 1)}:${Math.max(col, 1)}`;
   };
-  // The original's reader lets a key stand twice, and the last one counts.
-  const uniqueKeys = version !== '1.1';
-  const document = parseDocument(text, { lineCounter, prettyErrors: false, version, uniqueKeys });
+  const document = parseYaml(text, lineCounter, version);
   const [error] = document.errors;
   if (error !== undefined) throw new YamlFault(`${placeOf(error.pos[0])}: ${error.message}.`);
   return { document, placeOf };

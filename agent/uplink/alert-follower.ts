@@ -1,7 +1,7 @@
-import type { SavedAlerts } from '@/common/alerting/alert-effects';
-import type { Cancel } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { Cancel } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import type { ServerLink } from './server-link';
 
 /** Takes what an agent needs to tell people of alerts without its server, and says what it told. */
@@ -31,7 +31,7 @@ export async function followAlerts(link: ServerLink, { alerts, log }: FollowAler
       await link.alertsTold(told);
       alerts.reported(told);
     } catch (error) {
-      log.warn('the server does not know what people were told', { reason: messageOf(error) });
+      log.warn('failed to upload the notification log', { reason: messageOf(error) });
     }
   };
   if (alerts.unreported !== undefined) await report();

@@ -1,8 +1,8 @@
-import type { Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
 import type { Report } from '@/common/protocol/report';
-import type { Random } from '@/common/random';
 import type { Outbox } from './outbox/outbox';
 import { Pause } from './pause';
 import type { RepeatGuard } from './repeat-guard';
@@ -66,7 +66,7 @@ export class BacklogLane {
     try {
       return this.#options.outbox.oldest();
     } catch (error) {
-      this.#options.log.warn('outbox not readable', { reason: messageOf(error) });
+      this.#options.log.warn('failed to read the outbox', { reason: messageOf(error) });
       return 'unreadable';
     }
   }

@@ -1,5 +1,5 @@
-import { RECONNECT_MS_MAX } from '@/common/domain/node';
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
+import { RECONNECT_MS_MAX } from '@/common/fleet/node';
 
 const FIRST_MS = 500;
 const BASE_MS = 1_000;

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { type BindingKind, EXPORTER_BYTES, EXPORTER_LABEL } from '@/common/protocol/session';
 
 /** What the proofs on a connection are tied to. */
@@ -12,7 +12,7 @@ export interface Channel {
 
 /** A company's own authority is known to its machines, and to Node only where it is told. */
 export const PROXY_HINT =
-  'If that is your own proxy, name the authority of its certificate in NODE_EXTRA_CA_CERTS.';
+  'If that is your own proxy, add its CA certificate to NODE_EXTRA_CA_CERTS.';
 
 /**
  * A certificate that a public authority vouches for is enough by itself, since a proxy may end the
@@ -27,7 +27,7 @@ export function channelOf(socket: Socket): Channel {
   if (socket.getProtocol() !== 'TLSv1.3') {
     throw new AppError(
       'UNAUTHENTICATED',
-      `The connection has ${socket.getProtocol() ?? 'no TLS'} and a certificate that no authority vouches for; TLS 1.3 is needed to prove where it ends. Somebody may be in between. ${PROXY_HINT}`,
+      `The connection has ${socket.getProtocol() ?? 'no TLS'} and an untrusted certificate; TLS 1.3 is needed to authenticate the server. The connection may be intercepted. ${PROXY_HINT}`,
     );
   }
   const binding = socket.exportKeyingMaterial(EXPORTER_BYTES, EXPORTER_LABEL, Buffer.alloc(0));

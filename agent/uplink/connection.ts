@@ -1,15 +1,14 @@
-import type { Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { createTRPCClient, createWSClient, wsLink } from '@trpc/client';
 import WebSocket from 'ws';
-import type { Clock } from '@/common/clock';
-import { AppError } from '@/common/errors';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
 import type { AgentRouter } from '@/server/ingest/agent-router';
 import { type Channel, channelOf } from './channel';
 import { linkEncoder } from './link-encoder';
 import { asAppError } from './server-error';
-import { closeReason, socketReason } from './socket-reason';
-import { tlsOver } from './tls-over';
 import { upgradeRefusal } from './upgrade-refusal';
 
 const CALL_TIMEOUT_MS = 10_000;
@@ -61,14 +60,14 @@ export class Connection {
 
   /** @throws {AppError} UNAUTHENTICATED for a connection that proofs cannot be tied to */
   channel(): Channel {
-    if (this.#channel === undefined) throw new Error('asked for the channel before it was open');
+    if (this.#channel === undefined) throw new Error('channel accessed before it was open');
     return this.#channel;
   }
 
   async call<Answer>(name: string, ask: () => Promise<Answer>): Promise<Answer> {
     if (this.#error !== undefined) throw this.#error;
     const cancel = this.#clock.after(CALL_TIMEOUT_MS, () => {
-      this.end(new AppError('UNREACHABLE', `The server gave no answer to "${name}" within 10 s.`));
+      this.end(new AppError('UNREACHABLE', `The server did not respond to "${name}" within 10 s.`));
     });
     try {
       return await this.#untilEnd(ask());
@@ -84,7 +83,7 @@ export class Connection {
     return {
       onData,
       onError: (error: unknown) => this.end(asAppError(error)),
-      onStopped: () => this.end(new AppError('UNREACHABLE', 'The server hung up.')),
+      onStopped: () => this.end(new AppError('UNREACHABLE', 'The server disconnected.')),
     };
   }
 
@@ -117,7 +116,7 @@ export class Connection {
           minVersion: 'TLSv1.2',
           // Whom it reaches is proven by the server's own key, bound to this connection: see Channel.
           rejectUnauthorized: false,
-          ...(dial === undefined ? {} : { createConnection: () => tlsOver(dial(), address) }),
+          ...(dial === undefined ? {} : { createConnection: () => tlsOverTunnel(dial(), address) }),
         });
         adopt(this);
       }
@@ -144,4 +143,23 @@ export class Connection {
       this.end(asAppError(error));
     }
   }
+}
+
+/** Plain text would be read by whoever passes it on, so there is none. */
+function tlsOverTunnel(socket: Duplex, address: string): TLSSocket {
+  const { hostname } = new URL(address);
+  const servername = isIP(hostname.replace(/^\[|\]$/g, '')) === 0 ? hostname : '';
+  return connectTls({ socket, servername, minVersion: 'TLSv1.2', rejectUnauthorized: false });
+}
+
+/** Why a connection is over, for whoever reads the state of the link. */
+function closeReason(code: number | undefined): string {
+  return code === undefined || code === 1006
+    ? 'The connection to the server was lost.'
+    : `The server closed the connection (code ${code}).`;
+}
+
+/** A name with several addresses gives an error without words, but with a code. */
+function socketReason(error: Error): string {
+  return error.message || String((error as NodeJS.ErrnoException).code ?? error.name);
 }

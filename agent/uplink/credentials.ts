@@ -1,7 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
-import type { Signer } from '@/common/node/ed25519';
 import {
   adoptNextKey,
   type Identity,
@@ -9,7 +7,9 @@ import {
   makeNextKey,
   openNextKey,
   openPreviousKey,
-} from './identity';
+} from '@/agent/cluster/identity';
+import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
+import type { Signer } from '@/common/node/ed25519';
 import { readServerFile, writeServerFile } from './server-file';
 
 export interface CredentialsOptions {

@@ -1,6 +1,6 @@
-import { type DesiredState, desiredState } from '@/common/domain/desired-state';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { type DesiredState, desiredState } from '@/common/fleet/desired-state';
 import type { DesiredStore } from './desired-store';
 
 export type ApplyDesired = (state: DesiredState) => void;
@@ -43,7 +43,7 @@ export class DesiredApplier {
   take(said: unknown): void {
     const parsed = desiredState.safeParse(said);
     if (!parsed.success) {
-      this.#log.error('desired state not understood', { reason: parsed.error.message });
+      this.#log.error('invalid desired state', { reason: parsed.error.message });
       return;
     }
     const state = parsed.data;
@@ -53,7 +53,7 @@ export class DesiredApplier {
       for (const apply of this.#appliers) apply(state);
     } catch (error) {
       const { revision } = state;
-      this.#log.error('desired state not applied', { revision, reason: messageOf(error) });
+      this.#log.error('failed to apply desired state', { revision, reason: messageOf(error) });
       return;
     }
     this.#appliedRevision = state.revision;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { type DesiredState, desiredState, NO_DESIRED_STATE } from '@/common/domain/desired-state';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { type DesiredState, desiredState, NO_DESIRED_STATE } from '@/common/fleet/desired-state';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 
 /** The last desired state that this node was told, so that a restart without a server has it. */
@@ -26,7 +26,10 @@ export class DesiredStore {
     try {
       writeFileAtomic(this.#path, `${JSON.stringify(state, null, 2)}\n`);
     } catch (error) {
-      this.#log.warn('desired state not stored', { path: this.#path, reason: messageOf(error) });
+      this.#log.warn('failed to save desired state', {
+        path: this.#path,
+        reason: messageOf(error),
+      });
     }
   }
 
@@ -36,7 +39,7 @@ export class DesiredStore {
     } catch (error) {
       if (!hasErrno(error, 'ENOENT')) {
         const reason = messageOf(error);
-        this.#log.warn('stored desired state is unusable, waiting for the server to tell it', {
+        this.#log.warn('invalid stored desired state, waiting for the server', {
           path: this.#path,
           reason,
         });

@@ -1,6 +1,6 @@
-import type { Cancel, Clock } from '@/common/clock';
-import { AppError } from '@/common/errors';
-import { meetServer } from './meet-server';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import { authenticateServer } from './authenticate-server';
 import type { Connect } from './server-link';
 
 export interface DirectWatchOptions {
@@ -46,12 +46,12 @@ export class DirectWatch {
     const { url, connect, clock, pins } = this.#options;
     const link = connect(url, clock);
     try {
-      await meetServer(link, pins(), clock);
+      await authenticateServer(link, pins(), clock);
       return true;
     } catch {
       return false; // Why not was told when the direct way failed; the relay serves meanwhile.
     } finally {
-      link.close(new AppError('UNREACHABLE', 'The direct way was tried, nothing more.'));
+      link.close(new AppError('UNREACHABLE', 'Direct connection probe finished.'));
     }
   }
 }

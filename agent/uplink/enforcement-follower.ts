@@ -1,7 +1,7 @@
-import type { Cancel, Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { SignedSwitch } from '@/common/protocol/enforcement-orders';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { SignedSwitch } from '@/common/protocol/enforcement-config';
 import type { ServerLink } from './server-link';
 
 /** Takes the kill switch and the waivers. */
@@ -35,7 +35,7 @@ export function followEnforcement(
     if (held === null || held === confirmed) return;
     confirmed = held;
     link.confirmSwitch(held).catch((error: unknown) => {
-      log.info('the kill switch is not confirmed', { reason: messageOf(error) });
+      log.info('failed to confirm the kill switch', { reason: messageOf(error) });
       confirmed = null;
       void link.ended.then(clock.after(AGAIN_MS, confirm));
     });

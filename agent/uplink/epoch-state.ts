@@ -1,11 +1,11 @@
+import { AcceptedReports } from './accepted-reports';
 import { SlotTable } from './slot-table';
-import { TakenReports } from './taken-reports';
 
 /** What is numbered within one epoch: reports from 1, series from slot 0. */
 export class EpochState {
   readonly epoch: string;
   readonly slots: SlotTable;
-  readonly taken = new TakenReports();
+  readonly taken = new AcceptedReports();
   #sequence = 0;
   #protocol: number | undefined;
   #slotsWritten = 0;

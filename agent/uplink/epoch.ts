@@ -1,5 +1,5 @@
-import type { Clock } from '@/common/clock';
-import type { Random } from '@/common/random';
+import type { Clock } from '@/common/base/clock';
+import type { Random } from '@/common/base/random';
 
 /**
  * Names a run of the agent: nine characters of wall-clock time, so that names sort by age, and

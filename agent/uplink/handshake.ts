@@ -1,6 +1,6 @@
-import type { Clock } from '@/common/clock';
-import { AppError, messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import {
   agentKeyTranscript,
   agentTranscript,
@@ -8,8 +8,8 @@ import {
   type SessionOpened,
 } from '@/common/protocol/session';
 import type { SessionNonces } from '@/common/protocol/transcript';
+import { authenticateServer } from './authenticate-server';
 import type { Credentials } from './credentials';
-import { meetServer } from './meet-server';
 import type { ServerLink } from './server-link';
 
 /** What an agent says of itself. */
@@ -56,9 +56,12 @@ const THROUGH_SINCE = 3;
  * @throws {AppError} with the server's own words when it refuses; UNREACHABLE after a change of the
  * key, which the next connection opens with.
  */
-export async function shakeHands(link: ServerLink, options: HandshakeOptions): Promise<Opened> {
+export async function performHandshake(
+  link: ServerLink,
+  options: HandshakeOptions,
+): Promise<Opened> {
   const { credentials, hello, clock } = options;
-  const server = await meetServer(link, credentials.pins, clock);
+  const server = await authenticateServer(link, credentials.pins, clock);
   credentials.keepPins(server.pins);
   const { identity, ticket } = credentials;
   const { clockSkewMs, protocol, nonces } = server;
@@ -86,8 +89,11 @@ export async function shakeHands(link: ServerLink, options: HandshakeOptions): P
 function turnToFormerKey(error: unknown, { credentials, log }: HandshakeOptions): never {
   const isStranger = AppError.is(error) && error.code === 'UNAUTHENTICATED';
   if (!isStranger || !credentials.turnToFormerKey()) throw error;
-  log.warn('key not known to the server, trying the one before it', { reason: error.message });
-  throw new AppError('UNREACHABLE', 'The server does not know the key; trying the one before it.');
+  log.warn('key unknown to the server, trying the previous key', { reason: error.message });
+  throw new AppError(
+    'UNREACHABLE',
+    'The server does not recognise the key; trying the previous key.',
+  );
 }
 
 /**
@@ -102,7 +108,7 @@ async function keepTicket(
   try {
     credentials.keepTicket(ticket);
   } catch (error) {
-    log.warn('ticket not stored, the former one stays', { reason: messageOf(error) });
+    log.warn('failed to save ticket, keeping the previous one', { reason: messageOf(error) });
     return;
   }
   await link.confirm({ ticket });
@@ -126,11 +132,11 @@ async function changeKey(
     });
   } catch (error) {
     if (!AppError.is(error) || error.code !== 'INVALID') throw error;
-    log.warn('key not changed', { reason: error.message });
+    log.warn('key rotation failed', { reason: error.message });
     credentials.dropNextKey();
     return;
   }
   credentials.adoptNextKey();
-  log.info('key changed', { node: identity.nodeId });
-  throw new AppError('UNREACHABLE', 'The key was changed; connecting with the new one.');
+  log.info('key rotated', { node: identity.nodeId });
+  throw new AppError('UNREACHABLE', 'The key was rotated; reconnecting with the new one.');
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { wire } from '@/common/protocol/wire';
 
 const envelope = z.union([
@@ -24,7 +24,7 @@ export function linkEncoder(onNonsense: (error: AppError) => void) {
         return checkEnvelope(wire.decode(frame));
       } catch (error) {
         onNonsense(
-          new AppError('UNREACHABLE', `The server sent what is no answer: ${messageOf(error)}.`, {
+          new AppError('UNREACHABLE', `Invalid server response: ${messageOf(error)}.`, {
             cause: error,
           }),
         );

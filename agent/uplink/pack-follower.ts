@@ -1,7 +1,7 @@
-import type { Cancel, Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { PacksTaken } from '@/common/protocol/pack-orders';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { PacksApplied } from '@/common/protocol/pack-deployments';
 import type { ServerLink } from './server-link';
 
 /** Where a revision is fetched from, for as long as its connection lasts. */
@@ -17,7 +17,7 @@ export interface PackFollower {
   /** @param said unchecked */
   take(said: unknown, server: PackServer): void;
   /** Calls whenever something was taken or refused. */
-  onTaken(tell: (taken: PacksTaken) => void): Cancel;
+  onTaken(tell: (taken: PacksApplied) => void): Cancel;
 }
 
 interface FollowPacks {
@@ -35,7 +35,7 @@ export function followPacks(
   if (packs === undefined) return;
   const cancel = packs.onTaken((taken) => {
     link.packsTaken(taken).catch((error: unknown) => {
-      log.info('what runs of the packs is not told', { reason: messageOf(error) });
+      log.info('failed to report pack status', { reason: messageOf(error) });
     });
   });
   void link.ended.then(cancel);

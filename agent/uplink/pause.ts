@@ -1,4 +1,4 @@
-import type { Cancel, Clock } from '@/common/clock';
+import type { Cancel, Clock } from '@/common/base/clock';
 
 /** A wait that can be ended from outside; one at a time. */
 export class Pause {

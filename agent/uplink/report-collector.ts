@@ -1,18 +1,18 @@
-import type { MonitoringSink, ReportSink, Sample } from '@/agent/collectors/report-sink';
-import type { Cancel, Clock } from '@/common/clock';
-import type { CheckHistoryEntry } from '@/common/domain/check-report';
-import type { CheckStanding } from '@/common/domain/check-told';
-import type { CollectorStatus } from '@/common/domain/collector';
-import type { RuleEventTold } from '@/common/domain/compliance-told';
-import type { GroupChange } from '@/common/domain/detection';
-import type { FactValue } from '@/common/domain/fact';
-import type { MemberChange } from '@/common/domain/member';
-import type { SeriesDescription } from '@/common/domain/metric';
-import { REPORT_INTERVAL_MS } from '@/common/domain/node';
-import type { NodeDocument } from '@/common/domain/node-document';
-import type { AgentEvent } from '@/common/domain/timeline';
-import type { Log } from '@/common/log';
-import { REPORT_LIMITS, type Report } from '@/common/protocol/report';
+import type { ReportSink, Sample, SectionSink } from '@/agent/collectors/report-sink';
+import type { Cancel, Clock } from '@/common/base/clock';
+import type { FactValue } from '@/common/base/fact';
+import type { Log } from '@/common/base/log';
+import type { SeriesDescription } from '@/common/base/metric';
+import type { CollectorStatus } from '@/common/fleet/collector';
+import { REPORT_INTERVAL_MS } from '@/common/fleet/node';
+import type { AgentEvent } from '@/common/fleet/timeline';
+import type { Report } from '@/common/protocol/report';
+import {
+  FACTS_LENGTH_MAX,
+  SECTIONS,
+  type SectionItems,
+  type SectionName,
+} from '@/common/protocol/report-sections';
 import type { EpochState } from './epoch-state';
 import type { AnnouncedSeries } from './outbox/series-file';
 import { ReportDraft } from './report-draft';
@@ -20,7 +20,7 @@ import { ReportDraft } from './report-draft';
 /** All that a tick of the collectors brings within this time goes into one report. */
 const CLOSE_DELAY_MS = 1_000;
 /** What happened to a check or a member does not wait for the rest of the tick, only for its like. */
-const NEWS_DELAY_MS = 100;
+const PROMPT_DELAY_MS = 100;
 const TEXT_LENGTH_MAX = 1_024;
 
 export interface ReportCollectorOptions {
@@ -37,7 +37,7 @@ export interface ReportCollectorOptions {
 }
 
 /** Gathers what the agent learns into numbered reports. */
-export class ReportCollector implements ReportSink, MonitoringSink {
+export class ReportCollector implements ReportSink, SectionSink {
   readonly #options: ReportCollectorOptions;
   #epoch: EpochState;
   #draft = new ReportDraft();
@@ -73,54 +73,26 @@ export class ReportCollector implements ReportSink, MonitoringSink {
   }
 
   status(status: CollectorStatus): void {
-    this.#room().status(status);
-    this.#armClose();
+    this.add('statuses', status);
   }
 
   facts(collector: string, facts: FactValue): void {
     const json = facts === null ? '' : JSON.stringify(facts);
-    const fits = json.length <= REPORT_LIMITS.factsBytes;
+    const fits = json.length <= FACTS_LENGTH_MAX;
     if (!fits) {
       this.#options.log.warn('facts too long, not sent', { collector, length: json.length });
     }
-    this.#room().facts(collector, fits ? json : '');
-    this.#armClose();
+    this.add('facts', { collector, json: fits ? json : '' });
   }
 
   event(event: AgentEvent): void {
-    this.#room().event({ ...event, text: event.text.slice(0, TEXT_LENGTH_MAX) });
-    this.#armClose();
+    this.add('events', { ...event, text: event.text.slice(0, TEXT_LENGTH_MAX) });
   }
 
-  document(document: NodeDocument): void {
-    this.#room().document(document);
-    this.#armClose();
-  }
-
-  check(standing: CheckStanding, events: readonly CheckHistoryEntry[]): void {
-    for (const event of events) this.#room().checkEvent(event);
-    this.#room().check(standing);
-    this.#armClose(events.length > 0 ? NEWS_DELAY_MS : CLOSE_DELAY_MS);
-  }
-
-  checkEvents(events: readonly CheckHistoryEntry[]): void {
-    for (const event of events) this.#room().checkEvent(event);
-    this.#armClose(NEWS_DELAY_MS);
-  }
-
-  groupChange(change: GroupChange): void {
-    this.#room().groupChange(change);
-    this.#armClose();
-  }
-
-  memberChange(change: MemberChange): void {
-    this.#room().memberChange(change);
-    this.#armClose(NEWS_DELAY_MS);
-  }
-
-  ruleEvent(event: RuleEventTold): void {
-    this.#room().ruleEvent(event);
-    this.#armClose(NEWS_DELAY_MS);
+  add<Name extends SectionName>(section: Name, ...items: readonly SectionItems[Name][]): void {
+    if (items.length === 0) return;
+    for (const item of items) this.#room().add(section, item);
+    this.#armClose(SECTIONS[section].isPrompt ? PROMPT_DELAY_MS : CLOSE_DELAY_MS);
   }
 
   /** Numbers what there is, even if it is nothing, and hands it on. */

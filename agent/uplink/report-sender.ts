@@ -1,10 +1,13 @@
-import type { Log } from '@/common/log';
-import { REPORT_LIMITS, type Report } from '@/common/protocol/report';
+import type { Log } from '@/common/base/log';
+import { documentForProtocol } from '@/common/protocol/node-document';
+import { REPORT_LIMITS, type Report, type SampleFrame } from '@/common/protocol/report';
+import { SECTION_NAMES, SECTIONS } from '@/common/protocol/report-sections';
+import { eachSample, frameLength, packFrame } from '@/common/protocol/sample-frame';
 import type { EpochState } from './epoch-state';
-import { keepKnownSlots } from './known-slots';
+import { addLoss, type Loss } from './outbox/loss';
 import type { Outbox } from './outbox/outbox';
 import { asAppError } from './server-error';
-import type { ReportAnswer, ServerLink } from './server-link';
+import type { ReportResponse, ServerLink } from './server-link';
 
 export interface ReportSenderOptions {
   readonly link: ServerLink;
@@ -44,7 +47,7 @@ export class ReportSender {
    * Sends one report, and forgets it when the server has it or will never take it.
    * @throws {AppError} when it could not be sent; the connection has ended then
    */
-  async send(report: Report): Promise<ReportAnswer['kind']> {
+  async send(report: Report): Promise<ReportResponse['kind']> {
     this.#outbox.hold(report);
     try {
       const { kind, reason } = await this.#send(report);
@@ -53,7 +56,7 @@ export class ReportSender {
         if (report.epoch === this.#current.epoch) this.#current.taken.note(report.sequence);
       } else {
         const { epoch, sequence } = report;
-        this.#log.warn('report not taken', { epoch, sequence, kind, reason });
+        this.#log.warn('report rejected', { epoch, sequence, kind, reason });
         if (kind === 'refused') this.#outbox.giveUp(report);
       }
       return kind;
@@ -65,7 +68,7 @@ export class ReportSender {
     }
   }
 
-  async #send(report: Report): Promise<ReportAnswer> {
+  async #send(report: Report): Promise<ReportResponse> {
     if (report.epoch === this.#current.epoch) {
       await this.announceCurrent();
       return this.#link.report(understoodBy(this.#protocol, report));
@@ -100,10 +103,40 @@ export class ReportSender {
   }
 }
 
-/** A server before protocol 3 refuses a report with a part that it does not know. */
+/** A server rejects a report with a section that it does not know. */
 function understoodBy(protocol: number, report: Report): Report {
-  if (protocol >= 3) return report;
-  const { documents, checks, checkEvents, ...others } = report;
-  const { groupChanges, memberChanges, ruleEvents, ...rest } = others;
-  return rest as Report;
+  const newer: string[] = SECTION_NAMES.filter((name) => SECTIONS[name].sinceProtocol > protocol);
+  const documents = report.documents.map((each) => documentForProtocol(protocol, each));
+  return Object.fromEntries(
+    Object.entries({ ...report, documents }).filter(([key]) => !newer.includes(key)),
+  ) as Report;
+}
+
+/** The part of a report that somebody can make sense of, and the rest as a loss. */
+function keepKnownSlots(
+  report: Report,
+  known: ReadonlySet<number>,
+): { readonly report: Report; readonly loss: Loss | null } {
+  let loss: Loss | null = null;
+  const frames: SampleFrame[] = [];
+  for (const frame of report.frames) {
+    const kept = keepKnown(frame, known);
+    const samples = frameLength(frame) - frameLength(kept);
+    if (samples > 0) {
+      loss = addLoss(loss, { samples, reports: 0, fromMs: frame.atMs, toMs: frame.atMs });
+    }
+    if (frameLength(kept) > 0) frames.push(kept);
+  }
+  return loss === null ? { report, loss } : { report: { ...report, frames }, loss };
+}
+
+function keepKnown(frame: SampleFrame, known: ReadonlySet<number>): SampleFrame {
+  const slots: number[] = [];
+  const values: number[] = [];
+  eachSample(frame, (slot, value) => {
+    if (!known.has(slot)) return;
+    slots.push(slot);
+    values.push(value);
+  });
+  return slots.length === frameLength(frame) ? frame : packFrame(frame.atMs, slots, values);
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 import type { Relay, Relays } from './relays';
 
 /** Connections that must fail before somebody else is asked to pass them on. */

@@ -1,6 +1,6 @@
 import { TRPCClientError } from '@trpc/client';
 import { z } from 'zod';
-import { AppError, type ErrorCode, messageOf } from '@/common/errors';
+import { AppError, type ErrorCode, messageOf } from '@/common/base/errors';
 
 const CODES = {
   NOT_FOUND: true,

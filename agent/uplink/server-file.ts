@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
+import { identityDirectory } from '@/agent/cluster/identity';
+import { AppError } from '@/common/base/errors';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
-import { identityDirectory } from './identity';
 
 const serverFile = z.strictObject({
   /** Such as `wss://host:port`. */

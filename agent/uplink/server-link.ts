@@ -1,12 +1,12 @@
 import type { Duplex } from 'node:stream';
-import type { SavedAlerts } from '@/common/alerting/alert-effects';
-import type { Clock } from '@/common/clock';
-import type { AppError } from '@/common/errors';
-import type { SignedSwitch } from '@/common/protocol/enforcement-orders';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { Clock } from '@/common/base/clock';
+import type { AppError } from '@/common/base/errors';
+import type { AgentResponse } from '@/common/protocol/agent-request';
+import type { SignedSwitch } from '@/common/protocol/enforcement-config';
 import type { Enrolled, EnrolmentRequest } from '@/common/protocol/enrolment';
 import type { AgentAlertRequest } from '@/common/protocol/node-alerts';
-import { type PacksTaken, packTexts } from '@/common/protocol/pack-orders';
-import type { QuestionAnswer } from '@/common/protocol/question';
+import { type PacksApplied, packTexts } from '@/common/protocol/pack-deployments';
 import type { Announcement, Report } from '@/common/protocol/report';
 import type {
   Challenge,
@@ -16,23 +16,23 @@ import type {
   SessionProof,
   TicketConfirmation,
 } from '@/common/protocol/session';
-import type { GossipSelf, ZonesTaken } from '@/common/protocol/zone-orders';
+import type { GossipSelf, ZonesApplied } from '@/common/protocol/zone-config';
 import type { Channel } from './channel';
+import { ConfigFeed } from './config-feed';
 import { type Client, Connection } from './connection';
-import { OrderFeed } from './order-feed';
-import {
-  acknowledgementAnswer,
-  enrolledAnswer,
-  openedAnswer,
-  parseChallenge,
-} from './server-answers';
 import { serverErrorOf } from './server-error';
+import {
+  acknowledgementResponse,
+  enrolledResponse,
+  openedResponse,
+  parseChallenge,
+} from './server-responses';
 
 /**
  * What became of a report. `busy`: send it again later. `failed`: likewise, and it may be the
  * report's own fault. `refused`: never send it again.
  */
-export interface ReportAnswer {
+export interface ReportResponse {
   readonly kind: 'taken' | 'busy' | 'failed' | 'refused';
   /** The server's words, unless it took it. */
   readonly reason: string;
@@ -54,13 +54,13 @@ export interface ServerLink {
   confirm(confirmation: TicketConfirmation): Promise<void>;
   changeKey(proof: NewKeyProof): Promise<void>;
   announce(announcement: Announcement): Promise<void>;
-  report(report: Report): Promise<ReportAnswer>;
+  report(report: Report): Promise<ReportResponse>;
   /** `onState` is given what the server says, unchecked, until the connection ends. */
   desired(onState: (state: unknown) => void): void;
   /** `onOrders` is given what the server tells of zones, unchecked, until the connection ends. */
   zones(self: GossipSelf, onOrders: (orders: unknown) => void): void;
   /** What this agent has of that. */
-  confirmZones(taken: ZonesTaken): Promise<void>;
+  confirmZones(taken: ZonesApplied): Promise<void>;
   /** `onOrders` is given what the server tells of alerts, unchecked, until the connection ends. */
   alerts(onOrders: (orders: unknown) => void): void;
   /** What people were told while the server was away. */
@@ -70,7 +70,7 @@ export interface ServerLink {
   /** Of the first of these files, as many as the server gives at once. */
   packTexts(hashes: readonly string[]): Promise<readonly string[]>;
   /** What this agent runs of its packs. */
-  packsTaken(taken: PacksTaken): Promise<void>;
+  packsTaken(taken: PacksApplied): Promise<void>;
   /** `onOrders` is given the kill switch and the waivers, unchecked, until the connection ends. */
   enforcement(onOrders: (orders: unknown) => void): void;
   /** This position of the switch is in force here. */
@@ -78,7 +78,7 @@ export interface ServerLink {
   /** `onQuestion` is given what the server asks, unchecked, until the connection ends. */
   questions(onQuestion: (asked: unknown) => void): void;
   /** An answer that comes too late is refused, which harms nobody. */
-  answer(answer: QuestionAnswer): Promise<void>;
+  answer(answer: AgentResponse): Promise<void>;
   /** What somebody at this machine asks about its alerts. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
   /** @param reason what `ended` shall tell */
@@ -96,7 +96,7 @@ export type Connect = (url: string, clock: Clock, dial?: (() => Duplex) | undefi
 export const connectServer: Connect = (url, clock, dial) => {
   const connection = new Connection(url, clock, dial);
   const { client } = connection;
-  const orders = new OrderFeed(connection);
+  const orders = new ConfigFeed(connection);
   return {
     opened: connection.opened,
     ended: connection.ended,
@@ -148,7 +148,7 @@ function handshakeCalls(
       );
     },
     async enrol(request) {
-      return enrolledAnswer.parse(
+      return enrolledResponse.parse(
         await connection.call('enrol', () => client.enrol.mutate(request)),
       );
     },
@@ -159,14 +159,14 @@ function handshakeCalls(
       await connection.call('changeKey', () => client.changeKey.mutate(proof));
     },
     async open(proof) {
-      return openedAnswer.parse(await connection.call('open', () => client.open.mutate(proof)));
+      return openedResponse.parse(await connection.call('open', () => client.open.mutate(proof)));
     },
   };
 }
 
-async function sendReport(client: Client, report: Report): Promise<ReportAnswer> {
+async function sendReport(client: Client, report: Report): Promise<ReportResponse> {
   try {
-    acknowledgementAnswer.parse(await client.report.mutate(report));
+    acknowledgementResponse.parse(await client.report.mutate(report));
     return { kind: 'taken', reason: '' };
   } catch (error) {
     const said = serverErrorOf(error);

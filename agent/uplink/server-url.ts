@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 
 const AGENT_PATH = '/agent';
 const SCHEMES: Record<string, string> = {
@@ -19,13 +19,13 @@ export function agentSocketUrl(serverUrl: string): string {
   if (url === undefined || scheme === undefined) {
     throw new AppError(
       'INVALID',
-      `The server's address "${serverUrl}" is not one: expected http://host:port or https://host.`,
+      `Invalid server address "${serverUrl}": expected http://host:port or https://host.`,
     );
   }
   if (scheme === 'ws:' && !isLoopback(url.hostname)) {
     throw new AppError(
       'INVALID',
-      `The server's address "${serverUrl}" is in plain text over a network: expected https:// or wss://; http:// and ws:// reach this machine alone.`,
+      `The server address "${serverUrl}" is unencrypted: expected https:// or wss://; http:// and ws:// are allowed only for localhost.`,
     );
   }
   const path = url.pathname.replace(/\/$/, '') || AGENT_PATH;

@@ -1,9 +1,9 @@
-import type { Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { QuestionAnswer } from '@/common/protocol/question';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { AgentResponse } from '@/common/protocol/agent-request';
 import type { Report } from '@/common/protocol/report';
-import type { Random } from '@/common/random';
 import { type AlertFollower, followAlerts } from './alert-follower';
 import { BacklogLane } from './backlog-lane';
 import { type EnforcementFollower, followEnforcement } from './enforcement-follower';
@@ -38,7 +38,7 @@ export interface SessionOptions extends Followers {
   readonly log: Log;
   readonly onDesired: (state: unknown) => void;
   /** @returns nothing for what is no question */
-  readonly onQuestion: AnswerQuestion;
+  readonly onQuestion: HandleRequest;
   readonly onDrained: () => void;
   /** Reports that the server took once and has no more. */
   readonly onMissing: (reports: number) => void;
@@ -50,7 +50,7 @@ export interface SessionOptions extends Followers {
 const RANGES_TOLD_MAX = 1_000;
 
 /** @param asked what the server asks, unchecked @returns nothing for what is no question */
-export type AnswerQuestion = (asked: unknown) => Promise<QuestionAnswer | undefined>;
+export type HandleRequest = (asked: unknown) => Promise<AgentResponse | undefined>;
 
 /** A connection on which the server knows us: live reports on one lane, the backlog on another. */
 export class Session {
@@ -109,7 +109,7 @@ function listenToQuestions(link: ServerLink, { onQuestion, log }: SessionOptions
     onQuestion(asked)
       .then((answer) => answer && link.answer(answer))
       .catch((error: unknown) => {
-        log.info('an answer was not taken', { reason: messageOf(error) });
+        log.info('response rejected', { reason: messageOf(error) });
       });
   });
 }

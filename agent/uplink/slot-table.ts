@@ -1,4 +1,4 @@
-import { type SeriesDescription, seriesDescription, seriesKey } from '@/common/domain/metric';
+import { type SeriesDescription, seriesDescription, seriesKey } from '@/common/base/metric';
 import { REPORT_LIMITS } from '@/common/protocol/report';
 import type { AnnouncedSeries } from './outbox/series-file';
 

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 
 /** Read of an answer that nobody asked for; whoever gives it is not known yet. */
 const BYTES_MAX = 1_024;
@@ -11,7 +11,7 @@ export async function upgradeRefusal(response: IncomingMessage): Promise<AppErro
   const why = plainText(response) ? firstLine(await beginningOf(response)) : '';
   return new AppError(
     'UNREACHABLE',
-    `The server, or a proxy before it, refused the connection with ${statusCode}${why === '' ? '.' : `: ${why}`}`,
+    `The server or its proxy refused the connection with ${statusCode}${why === '' ? '.' : `: ${why}`}`,
   );
 }
 

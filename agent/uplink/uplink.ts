@@ -1,32 +1,32 @@
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import type { MonitoringSink, ReportSink } from '@/agent/collectors/report-sink';
-import type { Clock } from '@/common/clock';
-import type { DesiredState } from '@/common/domain/desired-state';
-import type { AgentEvent } from '@/common/domain/timeline';
-import type { Log } from '@/common/log';
+import type { Identity } from '@/agent/cluster/identity';
+import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { DesiredState } from '@/common/fleet/desired-state';
+import type { AgentEvent } from '@/common/fleet/timeline';
 import type { AgentAlertRequest } from '@/common/protocol/node-alerts';
 import type { Report } from '@/common/protocol/report';
-import type { Random } from '@/common/random';
 import { Credentials } from './credentials';
 import { type ApplyDesired, DesiredApplier } from './desired-applier';
 import { DesiredStore } from './desired-store';
+import { disabledUplink } from './disabled-uplink';
 import { newEpoch } from './epoch';
 import { EpochState } from './epoch-state';
 import { type Hello, helloOf } from './handshake';
-import type { Identity } from './identity';
-import { LinkKeeper } from './link-keeper';
-import { offUplink } from './off-uplink';
 import { describeLoss, describeMissing } from './outbox/loss';
 import { Outbox } from './outbox/outbox';
 import { OUTBOX_LIMITS, type OutboxLimits } from './outbox/outbox-limits';
 import type { AnnouncedSeries } from './outbox/series-file';
+import { Reconnector } from './reconnector';
 import type { Relays } from './relays';
 import { RepeatGuard } from './repeat-guard';
 import { ReportCollector } from './report-collector';
 import { type Connect, connectServer } from './server-link';
 import { agentSocketUrl, connectTcp } from './server-url';
-import { type AnswerQuestion, type Followers, Session } from './session';
+import { type Followers, type HandleRequest, Session } from './session';
 import type { UplinkStatus } from './uplink-status';
 
 export interface UplinkOptions extends Hello {
@@ -50,13 +50,13 @@ export interface Uplink {
   readonly nodeId: string;
   readonly publicKey: Uint8Array;
   /** Takes everything at any time; without a server it takes it and forgets it. */
-  readonly sink: ReportSink & MonitoringSink;
+  readonly sink: ReportSink & SectionSink;
   /** The desired state as it was last told; as of an earlier run until the server says more. */
   readonly desired: DesiredState;
   /** Calls at once with what is known from an earlier run, and with each that follows. */
   onDesired(apply: ApplyDesired): void;
   /** Who answers what the server asks; without one, nobody does. */
-  onQuestion(answer: AnswerQuestion): void;
+  onQuestion(answer: HandleRequest): void;
   /** Calls when the server lacks what it was told once, or was not told: tell all of it again. */
   onForgotten(tellAll: () => void): void;
   /** Calls when the key of this node is another, which the server knows by then. */
@@ -85,27 +85,27 @@ export function createUplink(options: UplinkOptions): Uplink {
   const log = options.log.part('uplink');
   const store = new DesiredStore(join(options.dataDirectory, 'desired-state.json'), log);
   if (options.serverUrl === null)
-    return offUplink(options, new DesiredApplier(store, log, () => {}));
+    return disabledUplink(options, new DesiredApplier(store, log, () => {}));
   return new LinkedUplink({ ...options, log }, agentSocketUrl(options.serverUrl), store);
 }
 
 const STOP_MS_MAX = 1_000;
 
 class LinkedUplink implements Uplink {
-  readonly sink: ReportSink & MonitoringSink;
+  readonly sink: ReportSink & SectionSink;
   readonly #options: UplinkOptions;
   readonly #url: string;
   readonly #credentials: Credentials;
   readonly #outbox: Outbox;
   readonly #collector: ReportCollector;
-  readonly #keeper: LinkKeeper;
+  readonly #keeper: Reconnector;
   readonly #applier: DesiredApplier;
   readonly #guard = new RepeatGuard();
   #epoch: EpochState;
   #stopping = false;
   #tellAll: () => void = () => undefined;
   #followers: Followers = {};
-  #answer: AnswerQuestion = async () => undefined;
+  #answer: HandleRequest = async () => undefined;
 
   constructor(options: UplinkOptions, url: string, store: DesiredStore) {
     const { epoch, dataDirectory, clock, random, log, serverKey = '' } = options;
@@ -125,11 +125,11 @@ class LinkedUplink implements Uplink {
       log,
     });
     this.#applier = new DesiredApplier(store, log, (revision) => {
-      this.#tell('desired-state-applied', `runs revision ${revision} of the desired state`);
+      this.#tell('desired-state-applied', `applied revision ${revision} of the desired state`);
     });
     this.#collector = this.#makeCollector();
     this.sink = this.#sinkOf(this.#collector);
-    this.#keeper = new LinkKeeper({
+    this.#keeper = new Reconnector({
       url,
       credentials: this.#credentials,
       hello: helloOf(options),
@@ -172,7 +172,7 @@ class LinkedUplink implements Uplink {
     this.#applier.onDesired(apply);
   }
 
-  onQuestion(answer: AnswerQuestion): void {
+  onQuestion(answer: HandleRequest): void {
     this.#answer = answer;
   }
 
@@ -215,7 +215,7 @@ class LinkedUplink implements Uplink {
 
   changeKey(): void {
     this.#credentials.makeNextKey();
-    this.#keeper.reconnect('A new key was asked for.');
+    this.#keeper.reconnect('Key rotation was requested.');
   }
 
   start(): void {
@@ -232,20 +232,15 @@ class LinkedUplink implements Uplink {
   }
 
   /** The server learns how far our clock is off when a session is opened: a clock that was set asks for one. */
-  #sinkOf(collector: ReportCollector): ReportSink & MonitoringSink {
+  #sinkOf(collector: ReportCollector): ReportSink & SectionSink {
     return {
       samples: (atMs, samples) => collector.samples(atMs, samples),
       status: (status) => collector.status(status),
       facts: (name, facts) => collector.facts(name, facts),
-      document: (document) => collector.document(document),
-      check: (standing, events) => collector.check(standing, events),
-      checkEvents: (events) => collector.checkEvents(events),
-      groupChange: (change) => collector.groupChange(change),
-      memberChange: (change) => collector.memberChange(change),
-      ruleEvent: (event) => collector.ruleEvent(event),
+      add: (section, ...items) => collector.add(section, ...items),
       event: (event) => {
         collector.event(event);
-        if (event.kind === 'clock-jumped') this.#keeper.reconnect('The clock was set.');
+        if (event.kind === 'clock-jumped') this.#keeper.reconnect('The system clock changed.');
       },
     };
   }
@@ -270,9 +265,9 @@ class LinkedUplink implements Uplink {
   #nextEpoch(): EpochState {
     const { clock, random, log } = this.#options;
     this.#epoch = new EpochState(newEpoch(clock, random));
-    log.info('all slots are used, a new epoch begins', { epoch: this.#epoch.epoch });
+    log.info('all slots are used, starting a new epoch', { epoch: this.#epoch.epoch });
     void this.#outbox.beginEpoch(this.#epoch.epoch);
-    this.#keeper.reconnect('A new epoch begins.');
+    this.#keeper.reconnect('Starting a new epoch.');
     return this.#epoch;
   }
 

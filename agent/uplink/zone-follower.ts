@@ -1,7 +1,7 @@
-import type { Cancel } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { GossipSelf, ZonesTaken } from '@/common/protocol/zone-orders';
+import type { Cancel } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { GossipSelf, ZonesApplied } from '@/common/protocol/zone-config';
 import type { ServerLink } from './server-link';
 
 /** Takes what the server tells an agent of its zone. */
@@ -12,9 +12,9 @@ export interface ZoneFollower {
    * @param said unchecked
    * @returns what this agent has now; nothing where it was not taken
    */
-  take(said: unknown): ZonesTaken | undefined;
+  take(said: unknown): ZonesApplied | undefined;
   /** Calls when the server is to be told again how this agent stands. */
-  onTaken(tell: (taken: ZonesTaken) => void): Cancel;
+  onTaken(tell: (taken: ZonesApplied) => void): Cancel;
 }
 
 interface FollowZones {
@@ -25,10 +25,10 @@ interface FollowZones {
 /** For as long as the connection lasts. */
 export function followZones(link: ServerLink, protocol: number, { zones, log }: FollowZones): void {
   if (zones === undefined) return;
-  const confirm = (taken: ZonesTaken) => {
+  const confirm = (taken: ZonesApplied) => {
     const self = understoodBy(protocol, taken.self);
     link.confirmZones({ ...taken, self }).catch((error: unknown) => {
-      log.info('keys of zones not confirmed', { reason: messageOf(error) });
+      log.info('failed to confirm zone keys', { reason: messageOf(error) });
     });
   };
   const cancel = zones.onTaken(confirm);

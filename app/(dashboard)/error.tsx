@@ -11,7 +11,7 @@ interface ErrorPageProps {
 export default function ErrorPage({ error, retry }: ErrorPageProps) {
   return (
     <>
-      <h1 className="text-title font-medium tracking-tight">This page could not be shown</h1>
+      <h1 className="text-title font-medium tracking-tight">Failed to load this page</h1>
       <Failure error={error} retry={retry}>
         <ButtonLink href="/settings/health">Server health</ButtonLink>
       </Failure>

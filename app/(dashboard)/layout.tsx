@@ -1,5 +1,6 @@
 import Link from 'next/link';
 import type { ReactNode } from 'react';
+import { RoleProvider } from '@/app/_lib/role';
 import { CopyPageButton } from '../_components/shell/copy-page-button';
 import { DemoBanner } from '../_components/shell/demo-banner';
 import { HealthLink } from '../_components/shell/health-link';
@@ -26,7 +27,7 @@ export default async function DashboardLayout({ children }: { children: ReactNod
         href="#content"
         className="sr-only z-50 rounded-md bg-raised px-3 py-2 shadow-raised focus:not-sr-only focus:fixed focus:top-2 focus:left-2"
       >
-        Skip to the content
+        Skip to content
       </a>
       <div className="sticky top-0 hidden h-dvh flex-col border-r border-line px-3 pt-2.5 pb-3 md:flex kiosk:hidden print:hidden">
         <SideNavigation />
@@ -61,7 +62,7 @@ export default async function DashboardLayout({ children }: { children: ReactNod
           tabIndex={-1}
           className="flex flex-1 flex-col gap-5 px-4 py-5 focus-visible:outline-none sm:px-6 print:p-0"
         >
-          {children}
+          <RoleProvider value={user.role}>{children}</RoleProvider>
         </main>
         <BottomNavigation />
       </div>

@@ -5,15 +5,14 @@ import { EmptyState } from '../_components/ui/empty-state';
 export default function NotFound() {
   return (
     <>
-      <h1 className="text-title font-medium tracking-tight">There is nothing here</h1>
+      <h1 className="text-title font-medium tracking-tight">Page not found</h1>
       <div className="rounded-lg border border-line bg-surface">
         <EmptyState
           icon={Compass}
-          title="What this address led to does not exist"
+          title="This page does not exist"
           action={<ButtonLink href="/nodes">See all nodes</ButtonLink>}
         >
-          It may have been removed, or the address is mistyped. The search at the top finds what
-          there is.
+          It may have been removed, or the URL may be wrong. Try the search at the top of the page.
         </EmptyState>
       </div>
     </>

@@ -1,9 +1,11 @@
+import { cookies } from 'next/headers';
 import { requireUser } from '../_lib/current-user';
 import { pastMoment } from '../_lib/past-moment';
 import { serverApi } from '../_lib/server-api';
 import { serverNowMs } from '../_lib/server-now';
+import { CHECKLIST_COOKIE } from './_components/checklist-cookie';
+import { HistoryOverview } from './_components/history/history-overview';
 import { OverviewLive } from './_components/overview-live';
-import { PastOverview } from './_components/past/past-overview';
 
 const EVENTS_SHOWN = 20;
 
@@ -17,11 +19,28 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
     const fleet = await api.past.fleet({ atMs });
     const compliance = await api.past.compliance({ atMs });
     const past = await api.timeline.list({ untilMs: atMs, limit: EVENTS_SHOWN });
-    return <PastOverview fleet={fleet} compliance={compliance} events={past} />;
+    return <HistoryOverview fleet={fleet} compliance={compliance} events={past} />;
   }
-  const [overview, events] = await Promise.all([
+  const [overview, events, checks, incidents, compliance, channels, monitors] = await Promise.all([
     api.nodes.overview(),
     api.timeline.list({ limit: EVENTS_SHOWN }),
+    api.checks.counts(),
+    api.alerts.list({ limit: 5 }),
+    api.compliance.overview(),
+    api.channels.list(),
+    api.monitors.list(),
   ]);
-  return <OverviewLive first={overview} firstEvents={events} mayAdd={user.role === 'admin'} />;
+  return (
+    <OverviewLive
+      first={overview}
+      firstEvents={events}
+      firstHealth={{ checks, incidents, compliance }}
+      progress={{
+        hasChannel: channels.length > 0,
+        hasMonitor: monitors.length > 0,
+        isDismissed: (await cookies()).has(CHECKLIST_COOKIE),
+      }}
+      mayAdd={user.role === 'admin'}
+    />
+  );
 }

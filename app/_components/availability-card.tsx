@@ -1,5 +1,5 @@
-import { type Availability, availablePercent, percentText } from '@/common/domain/availability';
-import { formatDuration } from '@/common/format';
+import { formatDuration } from '@/common/base/format';
+import { type Availability, availablePercent, percentText } from '@/common/monitoring/availability';
 import { Card } from './ui/card';
 
 interface AvailabilityCardProps {
@@ -29,21 +29,26 @@ export function AvailabilityCard({ availability, note }: AvailabilityCardProps) 
 
 function Spent({ downMs, maintenanceMs, unknownMs, ...spent }: Availability) {
   const percent = availablePercent({ ...spent, downMs });
+  // The times of several nodes are summed, so they can exceed the period.
+  const nodes = Math.max(
+    1,
+    Math.round((spent.upMs + downMs + maintenanceMs + unknownMs) / (spent.days * 86_400_000)),
+  );
   const parts = [
     ['down', downMs],
     ['maintenance', maintenanceMs],
-    ['without data', unknownMs],
+    ['no data', unknownMs],
   ] as const;
   return (
     <>
       <span className="block font-medium tabular-nums">
-        {percent === null ? 'Nothing known' : percentText(percent)}
+        {percent === null ? 'No data' : percentText(percent)}
       </span>
       {parts
         .filter(([, ms]) => ms >= 1_000)
         .map(([word, ms]) => (
           <span key={word} className="block text-small text-ink-3">
-            {formatDuration(ms / 1_000)} {word}
+            {formatDuration(ms / nodes / 1_000)} {word}
           </span>
         ))}
     </>

@@ -3,7 +3,7 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { Play } from 'lucide-react';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
-import type { CheckWhy as Why } from '@/common/domain/check-view';
+import type { CheckWhy as Why } from '@/common/monitoring/check-view';
 import { CheckExplanationView } from './explain/check-explanation';
 import { Button } from './ui/button';
 import { CheckStatus } from './ui/check-status';
@@ -33,7 +33,7 @@ export function CheckWhy({ nodeId, check, mayRun }: CheckWhyProps) {
   if (error !== null && data === undefined) {
     return (
       <ErrorCard
-        title="It could not be explained"
+        title="Failed to load the explanation"
         action={<Button onClick={() => void refetch()}>Try again</Button>}
       >
         {error.message}
@@ -60,8 +60,8 @@ export function CheckWhy({ nodeId, check, mayRun }: CheckWhyProps) {
       ) : (
         <p className="text-ink-2">
           {data.isLive
-            ? 'No expression decides here: what it came to is its output, from a program or from outside.'
-            : 'Nothing was kept of why; its node says more when it answers again.'}
+            ? 'This check has no expression to explain. Its result comes from a program or is submitted externally.'
+            : 'No explanation was stored. Details will be available when the node reconnects.'}
         </p>
       )}
       <Freshness why={data} isFetching={isFetching} />
@@ -78,7 +78,8 @@ function Freshness({ why, isFetching }: { readonly why: Why; readonly isFetching
         </>
       ) : (
         <>
-          {why.note} {why.parts.length > 0 && 'This is what was kept when it became a problem, '}
+          {why.note}{' '}
+          {why.parts.length > 0 && 'Showing the explanation stored when the problem started, '}
           {why.parts.length > 0 && <RelativeTime atMs={why.atMs} />}
           {why.parts.length > 0 && '.'}
         </>

@@ -1,6 +1,6 @@
 'use client';
 import type { ApiCall } from '@/app/_lib/call-text';
-import { CallShown } from './call-shown';
+import { ApiCallView } from './api-call-view';
 import { Disclosure } from './ui/disclosure';
 
 interface CopyAsProps {
@@ -23,10 +23,10 @@ export function CopyAs({ path, type = 'mutation', isProven = false, onNode, inpu
       note={isProven ? `${path}: command` : `${path}: command, curl, TypeScript`}
     >
       {input === undefined ? (
-        <p className="mt-2 pl-6 text-ink-3">Once every field is right.</p>
+        <p className="mt-2 pl-6 text-ink-3">Complete the form first.</p>
       ) : (
         <div className="mt-2">
-          <CallShown call={{ path, type, input }} isProven={isProven} onNode={onNode} />
+          <ApiCallView call={{ path, type, input }} isProven={isProven} onNode={onNode} />
         </div>
       )}
     </Disclosure>

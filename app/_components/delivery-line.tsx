@@ -1,7 +1,7 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
-import type { DeliveryRow, DeliveryState } from '@/common/domain/incident';
-import { formatAge } from '@/common/format';
+import type { DeliveryRow, DeliveryState } from '@/common/alerting/incident';
+import { formatAge } from '@/common/base/format';
 import { RelativeTime } from './ui/relative-time';
 import { StatusIcon, type StatusKind } from './ui/status';
 
@@ -13,19 +13,19 @@ interface DeliveryShown {
 }
 
 const SHOWN: Readonly<Record<DeliveryState, DeliveryShown>> = {
-  waiting: { kind: 'warning', word: 'waits', verb: 'is to be told' },
-  delivered: { kind: 'ok', word: 'delivered', verb: 'was told' },
-  refused: { kind: 'critical', word: 'refused', verb: 'was not told' },
-  expired: { kind: 'critical', word: 'given up after a week', verb: 'was not told' },
-  merged: { kind: 'pending', word: 'with a later message', verb: 'was told' },
+  waiting: { kind: 'warning', word: 'queued', verb: 'has not yet received' },
+  delivered: { kind: 'ok', word: 'delivered', verb: 'received' },
+  refused: { kind: 'critical', word: 'rejected', verb: 'did not receive' },
+  expired: { kind: 'critical', word: 'expired after a week', verb: 'did not receive' },
+  merged: { kind: 'pending', word: 'merged into a later message', verb: 'received' },
 };
 
 const KINDS: Readonly<Record<DeliveryRow['kind'], string>> = {
-  problem: 'the problem',
-  update: 'news of it',
+  problem: 'the alert',
+  update: 'an update',
   reminder: 'a reminder',
-  escalation: 'an escalation, as nobody had taken it',
-  recovery: 'that it is over',
+  escalation: 'an escalation (unacknowledged)',
+  recovery: 'the resolved notification',
   test: 'a test',
 };
 
@@ -41,7 +41,7 @@ export function DeliveryLine({ delivery, isOfChannel = false }: DeliveryLineProp
   const { kind: status, word, verb } = SHOWN[state];
   const again = useNow((nowMs) => {
     if (state !== 'waiting') return '';
-    return atMs <= nowMs ? ', tried again now' : `, tried again in ${formatAge(atMs - nowMs)}`;
+    return atMs <= nowMs ? ', retrying now' : `, retrying in ${formatAge(atMs - nowMs)}`;
   });
   const isPlain = state === 'delivered' && attempts === 1;
   return (
@@ -63,7 +63,7 @@ export function DeliveryLine({ delivery, isOfChannel = false }: DeliveryLineProp
         {!isPlain && (
           <p className="text-small text-ink-3">
             {word}
-            {attempts > 1 && `, ${attempts} tries`}
+            {attempts > 1 && `, ${attempts} attempts`}
             {again}
             {response !== '' && state !== 'merged' && `: ${response}`}
           </p>

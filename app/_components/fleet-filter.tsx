@@ -34,7 +34,7 @@ export function FleetFilter<Name extends string>(props: FleetFilterProps<Name>) 
         placeholder={placeholder}
       />
       <GroupSetField
-        label="On nodes in groups"
+        label="Node groups"
         placeholder="Groups: web & !db"
         value={params.group}
         onChange={(group) => onChange({ group })}
@@ -64,7 +64,7 @@ export function UnlinkChip({ onPress, children }: UnlinkChipProps) {
   return (
     <Chip pressed onPress={onPress}>
       {children}
-      <X aria-label=", take this filter away" className="size-3.5" />
+      <X aria-label=", remove filter" className="size-3.5" />
     </Chip>
   );
 }

@@ -7,8 +7,8 @@ export function FunctionDoc({ doc }: { doc: Doc }) {
     <div className="flex min-w-0 flex-col gap-2">
       <code className="font-mono font-medium [overflow-wrap:anywhere]">{signature}</code>
       <p className="text-ink-2">
-        {summary} Gives {returns}
-        {needsHost ? '; asks the machine, so the Lab refuses it.' : '.'}
+        {summary} Returns {returns}
+        {needsHost ? '; requires host access, so it is unavailable in the Lab.' : '.'}
       </p>
       {parameters.length > 0 && (
         <dl className="grid grid-cols-[auto_minmax(0,1fr)] gap-x-4 gap-y-1 text-small">

@@ -1,8 +1,8 @@
 'use client';
 import { useId } from 'react';
 import { cx } from '@/app/_lib/cx';
-import { formatPlural } from '@/common/format';
-import { countWords, useSetCount } from './group-set/use-set-count';
+import { formatPlural } from '@/common/base/format';
+import { countText, useSetCount } from './group-set/use-set-count';
 import { useSetText } from './group-set/use-set-text';
 import { Input } from './ui/input';
 import { Offers } from './ui/offers';
@@ -28,7 +28,7 @@ export function GroupSetField(props: GroupSetFieldProps) {
   const { text, offers, problem, chosen } = field;
   const isOpen = offers.length > 0;
   const count = useSetCount(problem === undefined && text.trim() !== '' ? text.trim() : undefined);
-  const note = problem?.sentence ?? (count === undefined ? '' : countWords(count));
+  const note = problem?.sentence ?? (count === undefined ? '' : countText(count));
   return (
     <div className={cx('relative min-w-0', className)}>
       <Input

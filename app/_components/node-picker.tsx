@@ -5,7 +5,7 @@ import { Input } from '@/app/_components/ui/input';
 import { NodeStatus } from '@/app/_components/ui/node-status';
 import { Offers } from '@/app/_components/ui/offers';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { NodeRow } from '@/common/domain/node';
+import type { NodeRow } from '@/common/fleet/node';
 
 interface NodePickerProps {
   readonly node: NodeRow | undefined;
@@ -19,7 +19,7 @@ const OFFERED = 8;
 
 /** One node of all, found by the server while one types. */
 export function NodePicker(props: NodePickerProps) {
-  const { node, onPick, placeholder = 'Which node?', isInline = false } = props;
+  const { node, onPick, placeholder = 'Select a node', isInline = false } = props;
   const id = useId();
   const [query, setQuery] = useState<string>();
   const [chosen, setChosen] = useState(0);

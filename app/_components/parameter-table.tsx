@@ -1,8 +1,8 @@
-import { HiddenValues } from '@/app/_components/hidden-values';
+import { OverriddenValues } from '@/app/_components/overridden-values';
 import { Badge } from '@/app/_components/ui/badge';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import type { ParameterView } from '@/common/domain/check-view';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { ParameterView } from '@/common/monitoring/check-view';
 
 interface ParameterTableProps {
   readonly parameters: readonly ParameterView[];
@@ -59,7 +59,7 @@ function ParameterRow({ view: { parameter, nodes }, of }: { view: ParameterView;
       </Td>
       <Td label="Set in" className="align-top font-mono text-small text-ink-2">
         <span className="[overflow-wrap:anywhere]">{place}</span>
-        <HiddenValues parameter={parameter} />
+        <OverriddenValues parameter={parameter} />
       </Td>
     </tr>
   );

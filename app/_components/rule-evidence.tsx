@@ -1,9 +1,9 @@
-import type { RuleTold } from '@/common/domain/compliance-told';
+import type { ReportedRule } from '@/common/compliance/reported-rules';
 
 /** What was expected and what was found, one under the other, and why it was left so. */
-export function Evidence({ differences, reason }: Pick<RuleTold, 'differences' | 'reason'>) {
+export function Evidence({ differences, reason }: Pick<ReportedRule, 'differences' | 'reason'>) {
   if (differences.length === 0 && reason === '')
-    return <span className="text-ink-3">as it shall be</span>;
+    return <span className="text-ink-3">compliant</span>;
   return (
     <div className="flex flex-col gap-1.5 [overflow-wrap:anywhere]">
       {differences.map(({ what, expected, found }) => (

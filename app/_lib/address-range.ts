@@ -13,7 +13,7 @@ export function addressRangeError(text: string): string | undefined {
   const bitsMax = bitsOf(address);
   const tooMany = bits !== undefined && !(/^\d{1,3}$/.test(bits) && Number(bits) <= bitsMax);
   if (bitsMax === 0 || rest.length > 0 || tooMany || range.length > LENGTH_MAX) {
-    return 'Write an address or a range, such as 10.1.0.0/16 or 2001:db8::/32.';
+    return 'Enter an IP address or CIDR range, such as 10.1.0.0/16 or 2001:db8::/32.';
   }
   return undefined;
 }

@@ -9,11 +9,11 @@ import {
 } from '@trpc/client';
 import superjson from 'superjson';
 import { CALL_BATCH_MAX } from '@/common/protocol/call-batch';
-import type { AppRouter } from '@/server/trpc/app-router';
+import type { AppRouter } from '@/server/api/app-router';
 import { authSettled } from './auth-request';
 import { reportConnection } from './live-store';
 import { loginPath } from './local-path';
-import { noAnswerLink } from './no-answer-link';
+import { noResponseLink } from './no-response-link';
 import { pageSocket } from './page-socket';
 import { askForProof } from './proof';
 import { proveAgainLink } from './prove-again-link';
@@ -41,7 +41,7 @@ export function apiClient(): ApiClient {
       splitLink({
         condition: (operation) => operation.type === 'subscription',
         true: wsLink({ client: socket(), transformer: superjson }),
-        false: [noAnswerLink, http()],
+        false: [noResponseLink, http()],
       }),
     ],
   });

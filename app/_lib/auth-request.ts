@@ -1,7 +1,7 @@
 'use client';
 
 /** What came of a request about passwords, codes and cookies, which are not the router's business. */
-export type AuthAnswer =
+export type AuthResponse =
   | { readonly ok: true; readonly data: Readonly<Record<string, unknown>> }
   | {
       readonly ok: false;
@@ -27,13 +27,13 @@ export async function authSettled(): Promise<void> {
 export function authRequest(
   path: string,
   body: Readonly<Record<string, unknown>>,
-): Promise<AuthAnswer> {
+): Promise<AuthResponse> {
   const answer = send(path, body);
   underWay = Promise.allSettled([underWay, answer]);
   return answer;
 }
 
-async function send(path: string, body: Readonly<Record<string, unknown>>): Promise<AuthAnswer> {
+async function send(path: string, body: Readonly<Record<string, unknown>>): Promise<AuthResponse> {
   try {
     const answer = await fetch(`/api/auth${path}`, {
       method: 'POST',
@@ -53,21 +53,21 @@ async function send(path: string, body: Readonly<Record<string, unknown>>): Prom
   }
 }
 
-export const NO_ANSWER = 'The server does not answer. Check that it runs, then try again.';
+export const NO_RESPONSE = 'The server is not responding. Check that it is running and try again.';
 
 /**
  * Why a request was refused, in a sentence.
  * @param words by the library's code, where there is something better to say than what it says
  */
 export function refusalOf(
-  answer: Extract<AuthAnswer, { ok: false }>,
+  answer: Extract<AuthResponse, { ok: false }>,
   words: Readonly<Record<string, string>>,
 ): string {
-  if (answer.status === 0) return NO_ANSWER;
+  if (answer.status === 0) return NO_RESPONSE;
   const said = Object.hasOwn(words, answer.code) ? words[answer.code] : undefined;
   if (said !== undefined) return said;
   if (answer.message !== '') return answer.message;
-  return `The server refused this (HTTP ${answer.status}).`;
+  return `The server rejected the request (HTTP ${answer.status}).`;
 }
 
 function recordOf(value: unknown): Readonly<Record<string, unknown>> {

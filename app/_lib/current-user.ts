@@ -2,10 +2,10 @@ import 'server-only';
 import { headers } from 'next/headers';
 import { redirect } from 'next/navigation';
 import { cache } from 'react';
-import type { User } from '@/common/domain/user';
-import type { Actor } from '@/server/auth/actor';
-import { CLIENT_ADDRESS_HEADER } from '@/server/http/client-address';
-import { runtime } from '@/server/services';
+import type { User } from '@/common/admin/user';
+import { runtime } from '@/server/api/services';
+import type { Actor } from '@/server/platform/actor';
+import { CLIENT_ADDRESS_HEADER } from '@/server/platform/client-address';
 import { loginPath } from './local-path';
 
 /** Who asks and by which session; asked once a request. */

@@ -1,4 +1,4 @@
-/** As in common/domain/user.ts, whose schemas a page need not load; a test holds them together. */
+/** As in common/admin/user.ts, whose schemas a page need not load; a test holds them together. */
 export const PASSWORD_LENGTHS = { min: 12, max: 128 } as const;
 
 export interface PasswordStrength {
@@ -18,10 +18,13 @@ const STRONG_FROM = 16;
 export function passwordStrength(password: string): PasswordStrength {
   const length = distinctLength(password);
   if (password.length < PASSWORD_LENGTHS.min) {
-    return { score: 0, hint: `At least ${PASSWORD_LENGTHS.min} characters. Four random words do.` };
+    return {
+      score: 0,
+      hint: `At least ${PASSWORD_LENGTHS.min} characters, for example four random words.`,
+    };
   }
   if (length < WEAK_BELOW) {
-    return { score: 1, hint: 'Weak: its characters repeat or follow one another.' };
+    return { score: 1, hint: 'Weak: repeated or sequential characters.' };
   }
   if (length < STRONG_FROM) return { score: 2, hint: 'Good.' };
   return { score: 3, hint: 'Strong.' };

@@ -1,4 +1,4 @@
-import { WALL_MS_MAX } from '@/common/domain/moment';
+import { WALL_MS_MAX } from '@/common/base/moment';
 
 type Param = string | readonly string[] | undefined;
 

@@ -28,7 +28,7 @@ export function askForProof(): Promise<boolean> {
 }
 
 /** Closes the dialog; what waited goes on, or is refused. */
-export function answerProof(given: boolean): void {
+export function handleProof(given: boolean): void {
   const now = wanted.get();
   wanted.set(null);
   now?.answer(given);

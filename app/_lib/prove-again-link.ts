@@ -1,6 +1,6 @@
 import { TRPCClientError, type TRPCLink } from '@trpc/client';
 import { observable, type Unsubscribable } from '@trpc/server/observable';
-import type { AppRouter } from '@/server/trpc/app-router';
+import type { AppRouter } from '@/server/api/app-router';
 
 /**
  * Repeats a call that the server refused until its person gives the password again, once that was

@@ -1,6 +1,6 @@
 import 'server-only';
 import { cache } from 'react';
-import { runtime } from '@/server/services';
+import { runtime } from '@/server/api/services';
 import { currentActor } from './current-user';
 
 /** The server's procedures, called in this process in the name of whoever asked for the page. */

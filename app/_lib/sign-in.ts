@@ -1,7 +1,7 @@
 'use client';
-import { type AuthAnswer, authRequest, refusalOf } from './auth-request';
+import { type AuthResponse, authRequest, refusalOf } from './auth-request';
 
-const WRONG = 'The e-mail or the password is wrong.';
+const WRONG = 'Incorrect email or password.';
 const TOO_MANY = 'Too many attempts. Wait a minute, then try again.';
 
 /** `code`: the password was right, and a code is asked for before there is a session. */
@@ -19,16 +19,16 @@ export async function signIn(email: string, password: string): Promise<SignIn> {
 }
 
 /** Unknown and wrong are told alike; how long to wait is the server's to say. */
-function signInRefusal(answer: Extract<AuthAnswer, { ok: false }>): string {
+function signInRefusal(answer: Extract<AuthResponse, { ok: false }>): string {
   if (answer.status === 400 || answer.status === 401) return WRONG;
   if (answer.status === 429) return answer.message || TOO_MANY;
   return refusalOf(answer, {});
 }
 
 const CODE_WORDS: Readonly<Record<string, string>> = {
-  INVALID_CODE: 'This is not the code that the app shows now. Codes change every 30 seconds.',
-  INVALID_BACKUP_CODE: 'This is no backup code, or it was used before: each works once.',
-  INVALID_TWO_FACTOR_COOKIE: 'This took too long. Start again with your password.',
+  INVALID_CODE: 'Incorrect code. Codes change every 30 seconds.',
+  INVALID_BACKUP_CODE: 'This backup code is invalid or was already used.',
+  INVALID_TWO_FACTOR_COOKIE: 'Sign-in timed out. Start again with your password.',
   ACCOUNT_TEMPORARILY_LOCKED: 'Too many wrong codes. Wait a few minutes, then start again.',
   TOO_MANY_ATTEMPTS_REQUEST_NEW_CODE: 'Too many wrong codes. Start again with your password.',
 };
@@ -59,7 +59,7 @@ export async function leaveForProvider(next: string): Promise<string | undefined
     errorCallbackURL: '/login',
   });
   if (!answer.ok) return refusalOf(answer, {});
-  if (typeof answer.data.url !== 'string') return 'The server named no address to sign in at.';
+  if (typeof answer.data.url !== 'string') return 'The server did not return a sign-in URL.';
   location.assign(answer.data.url);
   return undefined;
 }

@@ -1,6 +1,6 @@
 import type { TRPCLink } from '@trpc/client';
 import { tap } from '@trpc/server/observable';
-import type { AppRouter } from '@/server/trpc/app-router';
+import type { AppRouter } from '@/server/api/app-router';
 import { isSignedOut } from './query-client';
 
 /** Tells when the server no longer knows who asks, whatever was asked and by whom. */

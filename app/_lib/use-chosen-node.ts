@@ -1,6 +1,6 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
-import type { NodeRow } from '@/common/domain/node';
+import type { NodeRow } from '@/common/fleet/node';
 import { useTRPC } from './trpc';
 
 /** @param wanted the id in the address; without one the first that there is */

@@ -1,36 +1,190 @@
-import type { Condition, Severity } from '../domain/alert';
-import type { Acknowledgement } from '../domain/silence';
+import type { TimelineEntry } from '@/common/fleet/timeline';
+import type { Severity, SubjectKind } from './alert';
+import type { MessageKind } from './alert-message';
+import type { IncidentStatus } from './alert-query';
+import type { Acknowledgement } from './silence';
 
-/** What went wrong together, under a number that people can say. */
-export interface Incident {
-  /** `42` */
+/** An incident: related alerts that are notified together. */
+export interface IncidentRow {
+  /** The incident number. */
   readonly id: string;
-  /** What its subjects may have in common, see `causesOf`: `node:lan`, `role:web.shop check:http.shop` */
-  readonly cause: string;
-  /** `12 nodes of lan are down`; once all is well, what was wrong. */
+  /** `linux.disks is critical on db-1`, `12 nodes of lan are down` */
   readonly title: string;
-  /** The worst that is open. */
+  /** Highest current severity; `ok` once resolved. */
   readonly severity: Severity | 'ok';
+  /** Highest severity reached. */
+  readonly worst: Severity;
   readonly openedMs: number;
-  /** When the last of it was well; null while something is wrong. It opens again if that comes back soon. */
+  /** Null while it is open. */
   readonly closedMs: number | null;
-  /** Nothing more can come of it: it need not be handed back after a restart. */
-  readonly isSettled: boolean;
+  /** Number of subjects that are firing. */
+  readonly open: number;
+  readonly subjects: number;
+  /** One affected node; null if it concerns no enrolled node. */
+  readonly node: { readonly id: string; readonly name: string } | null;
+  /** The check shared by all subjects; null if none. */
+  readonly check: string | null;
+  readonly standing: IncidentStatus;
+  /** Why notifications are suppressed; empty if they are not. */
+  readonly held: string;
   readonly ack: Acknowledgement | null;
-  /** When the last subject was added. */
-  readonly joinedMs: number;
-  /** Since when somebody should see to it and nobody does; escalation counts from here. */
-  readonly waitingMs: number | null;
-  /** All that was ever wrong in it, as it stands now. */
-  readonly subjects: readonly IncidentSubject[];
+  /** Time of the last notification; null if none was sent. */
+  readonly toldMs: number | null;
 }
 
-export interface IncidentSubject {
-  readonly condition: Condition;
-  /** When the engine learned that it stands so, by the engine's time. */
-  readonly changedMs: number;
-  /** How bad it ever was. */
-  readonly worst: Severity;
-  /** Nobody watches it any more, so that it has ended without being well. */
-  readonly isGone: boolean;
+export interface IncidentPage {
+  readonly rows: readonly IncidentRow[];
+  /** Number of matches on all pages. */
+  readonly total: number;
+  /** Cursor of the next page; null on the last page. */
+  readonly next: string | null;
+}
+
+export interface OpenIncidentPage extends IncidentPage {
+  /** Counts of all matches, ignoring the status filter. */
+  readonly counts: Readonly<Record<IncidentStatus, number>>;
+}
+
+/** Incident details. */
+export interface IncidentDetail extends IncidentRow {
+  /** Why different checks were grouped; empty for a single check or for node alerts. */
+  readonly shared: readonly string[];
+  /** Up to 500 subjects, firing and most severe first. */
+  readonly members: readonly IncidentMember[];
+  /** The last 500 events, oldest first. */
+  readonly events: readonly IncidentEvent[];
+  /** Newest first; at most 200. */
+  readonly deliveries: readonly DeliveryRow[];
+  /** Related changes within 30 minutes of the start, oldest first. */
+  readonly related: readonly TimelineEntry[];
+}
+
+/** A subject of an incident. */
+export interface IncidentMember {
+  readonly key: string;
+  readonly kind: SubjectKind;
+  readonly nodeId: string | null;
+  readonly nodeName: string;
+  readonly check: string | null;
+  /** Current severity. */
+  readonly severity: Severity | 'ok';
+  readonly sinceMs: number;
+  readonly text: string;
+  /** Link to the external monitor; empty for OpsBro's own alerts. */
+  readonly link: string;
+  readonly isFlapping: boolean;
+  /** Channels notified of the alert and not yet of its resolution. */
+  readonly toldTo: readonly string[];
+  /** Why notifications are suppressed or pending; empty if all were sent. */
+  readonly why: string;
+}
+
+/** An event in an incident's history. */
+export interface IncidentEvent {
+  readonly id: string;
+  readonly atMs: number;
+  readonly kind: 'opened' | 'changed' | 'told' | 'acknowledged' | 'released' | 'note' | 'closed';
+  /** A user name, or `server`. */
+  readonly actor: string;
+  readonly text: string;
+}
+
+/**
+ * `waiting`: queued. `refused`: permanently rejected. `expired`: undelivered for a week.
+ * `merged`: included in a later notification.
+ */
+export type DeliveryState = 'waiting' | 'delivered' | 'refused' | 'expired' | 'merged';
+
+/** One notification to one channel. */
+export interface DeliveryRow {
+  readonly id: string;
+  readonly channelId: string;
+  /** The channel's name at that time. */
+  readonly channelName: string;
+  readonly kind: MessageKind;
+  readonly title: string;
+  readonly createdMs: number;
+  readonly state: DeliveryState;
+  readonly attempts: number;
+  /** Time of the next attempt, or of completion. */
+  readonly atMs: number;
+  /** The receiver's response, or the connection error. */
+  readonly response: string;
+}
+
+/** The noisiest alerts, with suggestions. */
+export interface NoiseReport {
+  readonly sinceMs: number;
+  readonly incidents: number;
+  readonly messages: number;
+  /** Up to 20 checks with the most incidents; `node` stands for unreachable nodes. */
+  readonly talkers: readonly NoisyCheck[];
+  /** Up to 20 flapping checks, most state changes first. */
+  readonly flappers: readonly Flapper[];
+}
+
+export interface NoisyCheck {
+  /** `linux.memory`; null for nodes that were down. */
+  readonly check: string | null;
+  readonly incidents: number;
+  readonly nodes: number;
+  /** Median problem duration. */
+  readonly medianMs: number;
+  /** Number that resolved within five minutes. */
+  readonly short: number;
+  /** A suggestion for reducing noise; may be empty. */
+  readonly advice: string;
+}
+
+export interface Flapper {
+  readonly nodeId: string;
+  readonly nodeName: string;
+  readonly check: string;
+  readonly changes: number;
+  readonly isFlapping: boolean;
+  /** A suggestion for reducing noise; may be empty. */
+  readonly advice: string;
+}
+
+/** Actual and simulated problems of a check. */
+export interface Backtest {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** Number of nodes evaluated. */
+  readonly nodes: number;
+  readonly was: PastAlerts;
+  /** Null if no change was requested or it cannot be simulated; see `notes`. */
+  readonly would: PastAlerts | null;
+  /** Limitations of the result. */
+  readonly notes: readonly string[];
+}
+
+/** Warning and critical periods of a check. Unknown periods are omitted. */
+export interface PastAlerts {
+  readonly problems: number;
+  /** Median duration. */
+  readonly medianMs: number;
+  /** Highest severity in each equal time slot; null if OK. */
+  readonly ticks: readonly (Severity | null)[];
+  /** The last 200 problems, newest first. */
+  readonly rows: readonly BacktestRow[];
+  /** The five nodes with the most problems. */
+  readonly nodes: readonly {
+    readonly id: string;
+    readonly name: string;
+    readonly problems: number;
+    /** Total problem duration on the node. */
+    readonly lastedMs: number;
+  }[];
+  /** Notifications per channel under the current routes; null if too many to count. */
+  readonly messages: readonly { readonly channel: string; readonly messages: number }[] | null;
+}
+
+export interface BacktestRow {
+  readonly nodeId: string;
+  readonly nodeName: string;
+  readonly severity: Severity;
+  readonly startMs: number;
+  /** Null if ongoing. */
+  readonly endMs: number | null;
 }

@@ -1,4 +1,4 @@
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import { LIMITS } from './limits';
 import { float, int, isInt, isIntNumber, type Numeric, toDouble, tooLarge } from './numbers';
 
@@ -63,15 +63,15 @@ export function moduloNumbers(left: Numeric, right: Numeric): Numeric {
 export function powerNumbers(base: Numeric, exponent: Numeric): Numeric {
   if (isInt(base) && isInt(exponent) && Number(exponent) >= 0) return integerPower(base, exponent);
   const [a, b] = [toDouble(base), toDouble(exponent)];
-  if (a === 0 && b < 0) throw new Fault('zero cannot be raised to a negative power.');
+  if (a === 0 && b < 0) throw new OperationError('zero cannot be raised to a negative power.');
   // JavaScript has 1 ** nan and (-1) ** inf as nan, everybody else as 1.
   if (a === 1 || (a === -1 && Math.abs(b) === Number.POSITIVE_INFINITY)) return float(1);
   if (a < 0 && Number.isFinite(a) && Number.isFinite(b) && !Number.isInteger(b)) {
-    throw new Fault('a negative number has no fractional power among real numbers.');
+    throw new OperationError('a negative number cannot be raised to a fractional power.');
   }
   const power = a ** b;
   if (Number.isFinite(a) && Number.isFinite(b) && !Number.isFinite(power)) {
-    throw new Fault('the number is too large.');
+    throw new OperationError('the number is too large.');
   }
   return float(power);
 }
@@ -137,6 +137,6 @@ function floorDivideDoubles(a: number, b: number): number {
   return quotient - floor > 0.5 ? floor + 1 : floor;
 }
 
-function byZero(): Fault {
-  return new Fault('division by zero.');
+function byZero(): OperationError {
+  return new OperationError('division by zero.');
 }

@@ -1,6 +1,6 @@
-import { nearest } from '@/common/nearest';
+import { nearest } from '@/common/base/nearest';
 import type { ExpressionFunction, Parameter } from './define-function';
-import { Fault, type Span } from './fault';
+import { OperationError, type Span } from './errors';
 import { numericOf, toDouble } from './numbers';
 import type { CallNode, NamedArgument, Node } from './syntax';
 import { Dict, isTrue, itemsOf, kindOf, type List, type Value } from './values';
@@ -31,15 +31,20 @@ export function bindArguments({
 }: CallNode): Binding[] {
   const { parameters } = called;
   const byName = namedArguments(called, named);
+  // Parameters after a rest parameter can only be named.
+  const restAt = parameters.findIndex(({ rest }) => rest);
   const surplus = positional[parameters.length];
-  if (surplus !== undefined && !parameters.at(-1)?.rest) {
-    throw new BindingError(surplus, `expected ${signatureOf(called)}, found one argument more.`);
+  if (surplus !== undefined && restAt === -1) {
+    throw new BindingError(surplus, `too many arguments; expected ${signatureOf(called)}.`);
   }
   return parameters.map((parameter, at) => {
-    const placed = positional.slice(at, parameter.rest ? undefined : at + 1);
+    const placed = placedAt(positional, at, restAt);
     const argument = byName.get(parameter.name);
     if (argument !== undefined && placed.length > 0) {
-      throw new BindingError(argument.span, `${parameter.name} was given already, by its place.`);
+      throw new BindingError(
+        argument.span,
+        `${parameter.name} was already passed as a positional argument.`,
+      );
     }
     const nodes = argument === undefined ? placed : [argument.value];
     if (nodes.length > 0 || parameter.rest || parameter.default !== undefined) {
@@ -57,7 +62,7 @@ function namedArguments(
   const byName = new Map<string, NamedArgument>();
   for (const argument of named) {
     const { name, span } = argument;
-    if (byName.has(name)) throw new BindingError(span, `${name} was given already.`);
+    if (byName.has(name)) throw new BindingError(span, `duplicate argument ${name}.`);
     if (!names.includes(name)) {
       const near = nearest(name, names);
       const meant =
@@ -86,7 +91,7 @@ function defaultText(value: NonNullable<Parameter['default']> | null): string {
   return typeof value === 'string' ? `'${value}'` : String(value);
 }
 
-/** An argument as its parameter wants it. @throws {Fault} when it is of another kind */
+/** An argument as its parameter wants it. @throws {OperationError} when it is of another kind */
 export function convertArgument(
   { name, kind, ...parameter }: Parameter,
   value: Value,
@@ -94,14 +99,14 @@ export function convertArgument(
   if (value === null && parameter.default === null) return null;
   const converted = convert(kind, value);
   if (converted !== undefined) return converted;
-  throw new Fault(`${name} is ${WORDS[kind]}, found ${kindOf(value)}.`);
+  throw new OperationError(`${name} must be ${WORDS[kind]}, found ${kindOf(value)}.`);
 }
 
 const WORDS: Readonly<Record<Parameter['kind'], string>> = {
   any: 'a value',
-  text: 'a text',
+  text: 'a string',
   number: 'a number',
-  integer: 'a whole number',
+  integer: 'an integer',
   boolean: 'True or False',
   list: 'a list',
   dict: 'a dict',
@@ -126,4 +131,9 @@ function convert(kind: Parameter['kind'], value: Value): Value | undefined {
       return kind === 'number' || Number.isInteger(double) ? double : undefined;
     }
   }
+}
+
+function placedAt(positional: readonly Node[], at: number, restAt: number): readonly Node[] {
+  if (at === restAt) return positional.slice(at);
+  return restAt !== -1 && at > restAt ? [] : positional.slice(at, at + 1);
 }

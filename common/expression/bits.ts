@@ -1,4 +1,4 @@
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import { setOf } from './hash-key';
 import type { Meter } from './limits';
 import { int } from './numbers';
@@ -30,7 +30,7 @@ export function subtractSets(left: ValueSet, right: ValueSet, meter: Meter): Val
 function wholeOf(operator: string, value: Value): bigint {
   if (typeof value === 'bigint' || typeof value === 'boolean') return BigInt(value);
   if (typeof value === 'number' && Number.isSafeInteger(value)) return BigInt(value);
-  throw new Fault(`${operator} works on whole numbers and on sets, found ${kindOf(value)}.`);
+  throw new OperationError(`${operator} requires integers or sets, found ${kindOf(value)}.`);
 }
 
 function combineIntegers(operator: BitOperator, left: bigint, right: bigint): bigint {

@@ -1,5 +1,5 @@
 import { multiplyNumbers } from './arithmetic';
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import type { Meter } from './limits';
 import { integerText, numberText, padEnd, padStart } from './number-format';
 import { isInt, type Numeric, numericOf } from './numbers';
@@ -25,10 +25,11 @@ export function formatBraces(
   meter.text(format.length);
   const text = format.replace(FIELD, (whole, inner: string | undefined) => {
     if (whole === '{{' || whole === '}}') return whole.charAt(0);
-    if (inner === undefined) throw new Fault(`a ${whole} itself is written ${whole}${whole}.`);
+    if (inner === undefined)
+      throw new OperationError(`write a literal ${whole} as ${whole}${whole}.`);
     const [, name = '', spec = ''] = /^([^:]*):?(.*)$/s.exec(inner) ?? [];
     if (!NAME.test(name)) {
-      throw new Fault(`a field is {}, {0} or {name}, found {${inner.slice(0, 40)}}.`);
+      throw new OperationError(`a field is {}, {0} or {name}, found {${inner.slice(0, 40)}}.`);
     }
     const value = pick(name === '' ? String(next++) : name, positional, named);
     const piece = formatField(value, spec, meter);
@@ -45,7 +46,7 @@ function pick(
   named: ReadonlyMap<string, Value>,
 ): Value {
   const value = /^\d/.test(name) ? positional[Number(name)] : named.get(name);
-  if (value === undefined) throw new Fault(`format was given no value for {${name}}.`);
+  if (value === undefined) throw new OperationError(`format has no value for {${name}}.`);
   return value;
 }
 
@@ -65,10 +66,13 @@ interface FieldForm {
 function readForm(spec: string): FieldForm {
   const match = SPEC.exec(spec);
   if (match === null) {
-    throw new Fault(`{:${spec.slice(0, 20)}} is no form for a value; write {:.2f}.`);
+    throw new OperationError(
+      `invalid format specifier {:${spec.slice(0, 20)}}; expected one such as {:.2f}.`,
+    );
   }
   const [, fill = ' ', align, sign = '', mark, zero, width, comma, precision, type = ''] = match;
-  if (Number(width) > WIDTH_MAX) throw new Fault(`a width of ${width} is more than ${WIDTH_MAX}.`);
+  if (Number(width) > WIDTH_MAX)
+    throw new OperationError(`width ${width} exceeds the maximum of ${WIDTH_MAX}.`);
   return {
     fill,
     align,
@@ -89,7 +93,7 @@ function formatField(value: Value, spec: string, meter: Meter): string {
   const number = isNumber ? numericOf(value) : undefined;
   if (number !== undefined) return formatNumber(number, form, meter);
   if (form.type !== '' && form.type !== 's') {
-    throw new Fault(`{:${form.type}} writes a number, found ${kindOf(value)}.`);
+    throw new OperationError(`{:${form.type}} requires a number, found ${kindOf(value)}.`);
   }
   const text = [...textOf(value, meter)].slice(0, form.places).join('');
   return aligned(text, form.align ?? '<', form.fill, form.width);
@@ -106,7 +110,7 @@ function formatNumber(number: Numeric, form: FieldForm, meter: Meter): string {
 function fieldNumber(number: Numeric, { type, places, prefix }: FieldForm, meter: Meter): string {
   if (type === '%') return `${numberText('f', multiplyNumbers(number, 100), places)}%`;
   if (type !== '' && 'dxXob'.includes(type)) {
-    if (!isInt(number)) throw new Fault(`{:${type}} writes a whole number, found a fraction.`);
+    if (!isInt(number)) throw new OperationError(`{:${type}} requires an integer, found a float.`);
     return type === 'b' ? BigInt(number).toString(2) : integerText(type, number, { prefix });
   }
   if (type !== '') return numberText(type, number, places);

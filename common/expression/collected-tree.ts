@@ -1,5 +1,5 @@
-import type { SeriesDescription } from '../domain/metric';
-import type { Json } from '../json';
+import type { Json } from '@/common/base/json';
+import type { SeriesDescription } from '@/common/base/metric';
 import { fromJson } from './json';
 import type { Path } from './path';
 import { findIn } from './scope';

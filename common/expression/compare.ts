@@ -1,5 +1,5 @@
 import { compareTexts } from './code-points';
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import { hashKey } from './hash-key';
 import type { Meter } from './limits';
 import { type Numeric, numericOf } from './numbers';
@@ -76,7 +76,7 @@ function isSubset(left: ValueSet, right: ValueSet): boolean {
   return true;
 }
 
-/** @throws {Fault} for values that have no order, such as a text and a number */
+/** @throws {OperationError} for values that have no order, such as a text and a number */
 export function isOrdered(
   operator: OrderOperator,
   left: Value,
@@ -95,7 +95,9 @@ export function isOrdered(
   if ((isList(left) && isList(right)) || (left instanceof Tuple && right instanceof Tuple)) {
     return isOrderedItems(operator, itemsOf(left) ?? [], itemsOf(right) ?? [], meter);
   }
-  throw new Fault(`${kindOf(left)} ${operator} ${kindOf(right)}: these two have no order.`);
+  throw new OperationError(
+    `${kindOf(left)} ${operator} ${kindOf(right)}: these values cannot be compared.`,
+  );
 }
 
 function orderOfTexts(left: string, right: string, meter: Meter): number {
@@ -135,20 +137,22 @@ function isOrderedItems(operator: OrderOperator, left: List, right: List, meter:
   return holds(operator, left.length, right.length);
 }
 
-/** The operator `in`. @throws {Fault} where nothing can be in */
+/** The operator `in`. @throws {OperationError} where nothing can be in */
 export function contains(container: Value, wanted: Value, meter: Meter): boolean {
   if (typeof container === 'string') {
     meter.read(container.length);
     if (typeof wanted === 'string') return includes(container, wanted);
-    throw new Fault(`only a text can be in a text, found ${kindOf(wanted)}.`);
+    throw new OperationError(
+      `in requires a string on the left when searching a string, found ${kindOf(wanted)}.`,
+    );
   }
   if (container instanceof Dict) return container.entries.has(hashKey(wanted, meter));
   if (container instanceof ValueSet) return container.items.has(hashKey(wanted, meter));
   meter.spend(sizeOf(container));
   const items = itemsOf(container);
   if (items === undefined) {
-    throw new Fault(
-      `in looks into a text, a list, a tuple, a dict or a set, found ${kindOf(container)}.`,
+    throw new OperationError(
+      `in requires a string, list, tuple, dict or set, found ${kindOf(container)}.`,
     );
   }
   return items.some((item) => item === wanted || equals(item, wanted, meter));
@@ -160,7 +164,7 @@ export function isSame(left: Value, right: Value): boolean {
   return left instanceof WholeFloat && right instanceof WholeFloat && left.number === right.number;
 }
 
-/** Below zero, zero or above zero, for sorting. @throws {Fault} for values that have no order */
+/** Below zero, zero or above zero, for sorting. @throws {OperationError} for values that have no order */
 export function order(left: Value, right: Value, meter: Meter): number {
   if (typeof left === 'string' && typeof right === 'string')
     return orderOfTexts(left, right, meter);

@@ -1,6 +1,6 @@
 import { bindArguments, convertArgument } from './bind-arguments';
 import type { Arguments, ExpressionFunction, Parameter } from './define-function';
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import { type Compile, evaluateAll, type Frame, type Run, Suspension } from './frame';
 import type { Meter } from './limits';
 import { callMethod } from './methods/method-table';
@@ -54,13 +54,13 @@ function callOf(node: CallNode): Call {
 }
 
 function runPure(called: ExpressionFunction, given: Arguments, frame: Frame): Value {
-  if (called.run === undefined) throw new Fault(`${called.name} has nothing to run.`);
+  if (called.run === undefined) throw new OperationError(`${called.name} has no implementation.`);
   return bounded(called.run(given, frame), frame.meter);
 }
 
 function askHost(called: ExpressionFunction, given: Arguments, frame: Frame): Value {
   if (frame.around.host === undefined) {
-    return new Missing(`${called.name} asks a machine, and there is no agent here`);
+    return new Missing(`${called.name} requires host access and can only run on an agent`);
   }
   const words = Object.values(given).map((value) => reprOf(value, frame.meter));
   const key = `${called.name}(${words.join(', ')})`;

@@ -1,4 +1,4 @@
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
 import type { HostFacts } from './host-facts';
 import type { Meter } from './limits';
 import type { Regex } from './regex';

@@ -1,4 +1,4 @@
-import { formatDuration } from '../duration';
+import { formatDuration } from '@/common/base/duration';
 import type { ExplainedNode, ExplainedOrigin, Explanation, Outcome } from './explain';
 
 /** How the parts of the text are dressed; as they are where nothing is given. */
@@ -35,7 +35,7 @@ function* lines(
 function line({ text, outcome, origin }: ExplainedNode, paint: ExplanationPaint): string {
   const flat = text.replace(/\s+/g, ' ').trim();
   const shown = flat.length <= TEXT_LENGTH ? flat : `${flat.slice(0, TEXT_LENGTH - 1)}…`;
-  if (outcome.is === 'skipped') return paint.dim(`${shown}  (not needed)`);
+  if (outcome.is === 'skipped') return paint.dim(`${shown}  (not evaluated)`);
   const from = origin === undefined ? '' : `  ${paint.dim(`← ${originText(origin)}`)}`;
   return `${shown} ${paint.dim('=')} ${outcomeText(outcome, paint)}${from}`;
 }
@@ -47,7 +47,7 @@ function outcomeText(outcome: Outcome, paint: ExplanationPaint): string {
     case 'missing':
       return paint.missing(`missing: ${outcome.reason}`);
     case 'failed':
-      return paint.failed(outcome.isBelow ? 'failed below' : `failed: ${outcome.sentence}`);
+      return paint.failed(outcome.isBelow ? 'subexpression failed' : `failed: ${outcome.sentence}`);
     case 'skipped':
       return '';
   }

@@ -1,7 +1,7 @@
-import type { Json } from '@/common/json';
-import type { ExpressionError } from './fault';
-import { Fault } from './fault';
-import type { Surroundings } from './frame';
+import type { Json } from '@/common/base/json';
+import { redactCredentials } from '@/common/base/redact';
+import { type ExpressionError, OperationError } from './errors';
+import type { EvaluationContext } from './frame';
 import { toJson } from './json';
 import { Meter } from './limits';
 import { pathText } from './path';
@@ -9,24 +9,24 @@ import { quoted, reprOf } from './show';
 import { childrenOf, type Node, type ReferenceNode } from './syntax';
 import { isTrue, Missing, type Value } from './values';
 
-/** Why an expression came to what it did. Data alone: it can be sent and kept. */
+/** A serialisable evaluation trace of an expression. */
 export interface Explanation {
   readonly text: string;
-  /** What it came to; `failed` carries the sentence, `missing` the reason. */
+  /** The result. `failed` includes the error and `missing` the reason. */
   readonly outcome: Outcome;
   readonly root: ExplainedNode;
 }
 
 export interface ExplainedNode {
   readonly kind: Node['kind'];
-  /** As it stands in the expression, and where. */
+  /** Source text and position in the expression. */
   readonly text: string;
   readonly start: number;
   readonly end: number;
   readonly outcome: Outcome;
-  /** Of a reference: where its value came from. */
+  /** Source of a reference's value. */
   readonly origin?: ExplainedOrigin;
-  /** None below a constant. */
+  /** Empty for a constant. */
   readonly children: readonly ExplainedNode[];
 }
 
@@ -34,7 +34,7 @@ export type Outcome =
   | {
       readonly is: 'value';
       readonly value: Json;
-      /** As `repr` writes it, cut when long. */
+      /** The value's `repr`, truncated if long. */
       readonly shown: string;
       readonly isTrue: boolean;
     }
@@ -45,7 +45,7 @@ export type Outcome =
   | { readonly is: 'failed'; readonly sentence: string; readonly isBelow: boolean };
 
 export interface ExplainedOrigin {
-  /** The path that was found, of several. */
+  /** The alternative path that was found. */
   readonly path: string;
   readonly source: string;
   readonly atMs: number | null;
@@ -65,7 +65,7 @@ interface Traced {
   readonly error?: ExpressionError;
 }
 
-export function explain(traced: Traced, around: Surroundings): Explanation {
+export function explain(traced: Traced, around: EvaluationContext): Explanation {
   const { text, tree, error } = traced;
   const describe = (node: Node): ExplainedNode => {
     const origin = node.kind === 'reference' ? originOf(node, around) : undefined;
@@ -106,12 +106,15 @@ function valueOutcome(value: Value): Outcome {
 
 /** For people, cut when long. */
 function shownOf(value: Value): string {
-  const text = typeof value === 'string' ? quoted(value.slice(0, SHOWN_LENGTH)) : written(value);
+  const text =
+    typeof value === 'string'
+      ? quoted(value.slice(0, SHOWN_LENGTH))
+      : redactCredentials(written(value).slice(0, 4_096));
   return text.length <= SHOWN_LENGTH ? text : `${text.slice(0, SHOWN_LENGTH - 1)}…`;
 }
 
 function written(value: Value): string {
-  return bounded(value, reprOf, 'too large to be shown');
+  return bounded(value, reprOf, 'too large to display');
 }
 
 function jsonOf(value: Value): Json {
@@ -126,14 +129,14 @@ function bounded<Result, Otherwise>(
   try {
     return write(value, new Meter());
   } catch (error) {
-    if (error instanceof Fault) return otherwise;
+    if (error instanceof OperationError) return otherwise;
     throw error;
   }
 }
 
 function originOf(
   { paths }: ReferenceNode,
-  { scope, clock }: Surroundings,
+  { scope, clock }: EvaluationContext,
 ): ExplainedOrigin | undefined {
   const path = paths.find((each) => !(scope.lookup(each) instanceof Missing));
   const origin = path === undefined ? undefined : scope.origin(path);

@@ -1,5 +1,5 @@
-import type { Clock } from '@/common/clock';
-import type { Random } from '@/common/random';
+import type { Clock } from '@/common/base/clock';
+import type { Random } from '@/common/base/random';
 import type { Arguments, ExpressionFunction, FunctionTools } from './define-function';
 import type { HostFacts } from './host-facts';
 import { Meter } from './limits';
@@ -9,7 +9,7 @@ import type { Node } from './syntax';
 import { Missing, type Value } from './values';
 
 /** What an expression is evaluated in. */
-export interface Surroundings {
+export interface EvaluationContext {
   readonly scope: Scope;
   readonly clock: Clock;
   readonly random: Random;
@@ -25,7 +25,7 @@ export type Run = (frame: Frame) => Value;
 export type Compile = (node: Node) => Run;
 
 /** A question to the machine that the expression cannot go on without. */
-export interface Question {
+export interface HostQuery {
   readonly key: string;
   readonly function: ExpressionFunction;
   readonly given: Arguments;
@@ -33,10 +33,10 @@ export interface Question {
 
 /** Thrown to leave a run that lacks an answer; the next one has it. */
 export class Suspension extends Error {
-  readonly question: Question;
+  readonly question: HostQuery;
 
-  constructor(question: Question) {
-    super('an answer of the machine is awaited');
+  constructor(question: HostQuery) {
+    super('waiting for a host query');
     this.question = question;
   }
 }
@@ -45,7 +45,7 @@ export class Suspension extends Error {
 export class Frame implements FunctionTools {
   readonly scope: Scope;
   readonly meter: Meter;
-  readonly around: Surroundings;
+  readonly around: EvaluationContext;
   /** The node whose operation is under way, for errors. */
   at: Node;
   /** What is known of earlier runs of the same evaluation; absent where there is only one. */
@@ -55,7 +55,7 @@ export class Frame implements FunctionTools {
   #wallMs: number | undefined;
 
   constructor(
-    around: Surroundings,
+    around: EvaluationContext,
     tree: Node,
     memory: {
       readonly meter?: Meter;

@@ -1,6 +1,10 @@
 import { signatureOf } from './bind-arguments';
-import type { ExpressionFunction, FunctionGroup, Parameter } from './define-function';
-import { FUNCTION_GROUPS } from './define-function';
+import {
+  type ExpressionFunction,
+  FUNCTION_GROUPS,
+  type FunctionGroup,
+  type Parameter,
+} from './define-function';
 import { BASIC_FUNCTIONS } from './functions/basic';
 import { CLUSTER_FUNCTIONS } from './functions/cluster';
 import { DISPLAY_FUNCTIONS } from './functions/display';
@@ -12,6 +16,8 @@ import { RANDOM_FUNCTIONS } from './functions/random';
 import { STRING_FUNCTIONS } from './functions/string';
 import { SYSTEM_FUNCTIONS } from './functions/system';
 import { TIME_FUNCTIONS } from './functions/time';
+import type { Language } from './parser';
+import { ROOTS } from './scope';
 
 /** Those that come with the language. */
 export const FUNCTIONS: readonly ExpressionFunction[] = [
@@ -34,7 +40,7 @@ export function functionTable(
 ): ReadonlyMap<string, ExpressionFunction> {
   const table = new Map<string, ExpressionFunction>();
   for (const each of functions) {
-    if (table.has(each.name)) throw new Error(`There are two functions ${each.name}.`);
+    if (table.has(each.name)) throw new Error(`Duplicate function ${each.name}.`);
     table.set(each.name, each);
   }
   for (const [former, name] of FORMER_NAMES) {
@@ -44,13 +50,15 @@ export function functionTable(
   return table;
 }
 
-/** What functions were called in packs of the original that are still around. */
+/** Names used by the original's packs and by its specification. */
 const FORMER_NAMES = [
+  ['fileexists', 'file_exists'],
+  ['is_in_defined_group', 'is_in_static_group'],
   ['get_os', 'system_get_os'],
   ['hosting_context_is_active', 'hosting_driver_is_active'],
 ] as const;
 
-/** What the command, the page and the handbook say of a function. */
+/** Documentation of an expression function. */
 export interface FunctionDoc {
   readonly name: string;
   readonly group: FunctionGroup;
@@ -64,7 +72,7 @@ export interface FunctionDoc {
     readonly kind: Parameter['kind'];
     readonly help: string;
     readonly isOptional: boolean;
-    /** What it is when it is not given; null where there is none. */
+    /** Default value; null if there is none. */
     readonly default: string | number | boolean | null;
   }[];
   readonly examples: readonly { readonly expression: string; readonly result: string }[];
@@ -96,4 +104,9 @@ function describe(each: ExpressionFunction): FunctionDoc {
     })),
     examples: examples.map(([expression, result]) => ({ expression, result })),
   };
+}
+
+/** The functions and the roots that expressions may name. @param added by packs */
+export function createLanguage(added: readonly ExpressionFunction[] = []): Language {
+  return { functions: functionTable([...FUNCTIONS, ...added]), roots: ROOTS };
 }

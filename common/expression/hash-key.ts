@@ -1,10 +1,10 @@
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import type { Meter } from './limits';
 import { Dict, type HashKey, kindOf, Tuple, type Value, ValueSet, WholeFloat } from './values';
 
 /**
  * Equal for values that Python calls equal: `1`, `1.0` and `True` are one key.
- * @throws {Fault} for a list, a dict or a set
+ * @throws {OperationError} for a list, a dict or a set
  */
 export function hashKey(value: Value, meter: Meter): HashKey {
   switch (typeof value) {
@@ -24,7 +24,7 @@ function keyOfObject(value: Value, meter: Meter): HashKey {
   if (value === null) return 'n';
   if (value instanceof WholeFloat) return value.number === 0 ? 0 : value.number;
   if (value instanceof Tuple) return keyOfTuple(value, meter);
-  throw new Fault(`${kindOf(value)} cannot be the key of a dict or a member of a set.`);
+  throw new OperationError(`${kindOf(value)} cannot be the key of a dict or a member of a set.`);
 }
 
 /** The keys of its items with their lengths, so that no two tuples share one. */

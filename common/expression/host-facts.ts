@@ -41,6 +41,7 @@ export interface ClusterFacts {
   /** @param filter empty strings stand for all */
   countNodes(filter: { readonly group: string; readonly state: string }): Value;
   hasEvent(kind: string): Value;
+  isLeader(): Value;
   complianceState(rule: string): Value;
   /** @param mode of their files: `audit`, `enforce`, or `all` */
   driftedRules(mode: string): Value;

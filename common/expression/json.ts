@@ -1,5 +1,5 @@
-import type { Json } from '@/common/json';
-import { Fault } from './fault';
+import type { Json } from '@/common/base/json';
+import { OperationError } from './errors';
 import type { Meter } from './limits';
 import { reprOf } from './show';
 import { Dict, type HashKey, isList, itemsOf, Missing, type Value, WholeFloat } from './values';
@@ -9,8 +9,7 @@ const DEPTH_MAX = 64;
 /** Data as values: objects become dicts that have nothing but their own keys. */
 export function fromJson(json: Json, depth = 0): Value {
   if (typeof json !== 'object' || json === null) return json;
-  if (depth > DEPTH_MAX)
-    return new Missing(`these data are nested deeper than ${DEPTH_MAX} levels`);
+  if (depth > DEPTH_MAX) return new Missing(`the data is nested deeper than ${DEPTH_MAX} levels`);
   if (isJsonList(json)) return json.map((item) => fromJson(item, depth + 1));
   const entries = new Map<HashKey, readonly [Value, Value]>();
   for (const [key, value] of Object.entries(json)) {
@@ -25,7 +24,7 @@ function isJsonList(json: Json): json is readonly Json[] {
 
 /**
  * A value as data; a missing one is null, a tuple and a set are lists, keys are texts.
- * @throws {Fault} when it is too large
+ * @throws {OperationError} when it is too large
  */
 export function toJson(value: Value, meter: Meter): Json {
   meter.spend(1);
@@ -40,7 +39,7 @@ export function toJson(value: Value, meter: Meter): Json {
   if (value instanceof Missing) return null;
   if (value instanceof Dict) return dictToJson(value, meter);
   const items = isList(value) ? value : itemsOf(value);
-  if (items === undefined) throw new Fault('this value has no form as JSON.');
+  if (items === undefined) throw new OperationError('this value cannot be serialised as JSON.');
   return items.map((item) => toJson(item, meter));
 }
 

@@ -1,4 +1,4 @@
-import { Fault } from './fault';
+import { OperationError } from './errors';
 
 /** What one expression may cost. Far beyond what monitoring needs, far below what a machine feels. */
 export const LIMITS = {
@@ -33,35 +33,35 @@ export class Meter {
     this.#stepsMax = stepsMax;
   }
 
-  /** @throws {Fault} when the budget is spent. */
+  /** @throws {OperationError} when the budget is spent. */
   spend(steps: number): void {
     this.#steps += steps;
     if (this.#steps > this.#stepsMax) {
-      throw new Fault(
-        `this takes more than ${this.#stepsMax.toLocaleString('en')} steps; expected less data or a simpler expression.`,
+      throw new OperationError(
+        `evaluation exceeds ${this.#stepsMax.toLocaleString('en')} steps; use less data or a simpler expression.`,
       );
     }
   }
 
-  /** @throws {Fault} when a text of this length may not be. */
+  /** @throws {OperationError} when a text of this length may not be. */
   text(length: number): void {
     if (length > LIMITS.textLength) {
-      throw new Fault(
-        `the text would have ${length.toLocaleString('en')} characters; at most ${LIMITS.textLength.toLocaleString('en')} are allowed.`,
+      throw new OperationError(
+        `the string would have ${length.toLocaleString('en')} characters; at most ${LIMITS.textLength.toLocaleString('en')} are allowed.`,
       );
     }
     this.read(length);
   }
 
-  /** For a text that is gone through: characters cost less than items. @throws {Fault} */
+  /** For a text that is gone through: characters cost less than items. @throws {OperationError} */
   read(length: number): void {
     this.spend(1 + (length >>> 4));
   }
 
-  /** @throws {Fault} when a list of this length may not be. */
+  /** @throws {OperationError} when a list of this length may not be. */
   list(length: number): void {
     if (length > LIMITS.listLength) {
-      throw new Fault(
+      throw new OperationError(
         `the list would have ${length.toLocaleString('en')} items; at most ${LIMITS.listLength.toLocaleString('en')} are allowed.`,
       );
     }

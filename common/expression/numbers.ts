@@ -1,4 +1,4 @@
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import { LIMITS } from './limits';
 import { type Value, WholeFloat } from './values';
 
@@ -21,12 +21,13 @@ export function isIntNumber(value: number): boolean {
   return Number.isSafeInteger(value) && !Object.is(value, -0);
 }
 
-/** The nearest double. @throws {Fault} for an int beyond all doubles */
+/** The nearest double. @throws {OperationError} for an int beyond all doubles */
 export function toDouble(value: Numeric): number {
   if (typeof value === 'number') return value;
   if (value instanceof WholeFloat) return value.number;
   const double = Number(value);
-  if (!Number.isFinite(double)) throw new Fault('the whole number is too large for a fraction.');
+  if (!Number.isFinite(double))
+    throw new OperationError('the integer is too large to convert to a float.');
   return double;
 }
 
@@ -35,7 +36,7 @@ export function float(double: number): Numeric {
   return Number.isSafeInteger(double) ? new WholeFloat(double) : double;
 }
 
-/** The int of this size. @throws {Fault} when it is too large */
+/** The int of this size. @throws {OperationError} when it is too large */
 export function int(value: bigint): number | bigint {
   if (value >= BigInt(Number.MIN_SAFE_INTEGER) && value <= BigInt(Number.MAX_SAFE_INTEGER)) {
     return Number(value);
@@ -46,13 +47,13 @@ export function int(value: bigint): number | bigint {
 
 const INT_MAX = 2n ** BigInt(LIMITS.integerBits);
 
-export function tooLarge(): Fault {
-  return new Fault(`the whole number would have more than ${LIMITS.integerBits} bits.`);
+export function tooLarge(): OperationError {
+  return new OperationError(`the integer would have more than ${LIMITS.integerBits} bits.`);
 }
 
-/** The int below or at a double. @throws {Fault} for what is no finite number */
+/** The int below or at a double. @throws {OperationError} for what is no finite number */
 export function intOf(double: number): number | bigint {
-  if (!Number.isFinite(double)) throw new Fault(`${double} has no whole number.`);
+  if (!Number.isFinite(double)) throw new OperationError(`cannot convert ${double} to an integer.`);
   return int(BigInt(double));
 }
 

@@ -9,7 +9,7 @@ import {
   subtractNumbers,
 } from './arithmetic';
 import { type BitOperator, combineBits, invertBits, subtractSets } from './bits';
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import type { Meter } from './limits';
 import { isInt, type Numeric, numericOf } from './numbers';
 import { formatPercent } from './percent-format';
@@ -44,7 +44,7 @@ export function applyUnary(operator: UnaryOperator, value: Value): Value {
   if (operator === '~') return invertBits(value);
   const number = numericOf(value);
   if (number === undefined) {
-    throw new Fault(`the sign ${operator} stands before a number, found ${kindOf(value)}.`);
+    throw new OperationError(`unary ${operator} requires a number, found ${kindOf(value)}.`);
   }
   return operator === '-' ? negate(number) : number;
 }
@@ -67,12 +67,14 @@ function onNumbers(
   return operate(a, b);
 }
 
-function mismatch(operator: BinaryOperator, left: Value, right: Value): Fault {
+function mismatch(operator: BinaryOperator, left: Value, right: Value): OperationError {
   const hint =
     operator === '+' && (typeof left === 'string' || typeof right === 'string')
-      ? " To put a value into a text write '%s' % value."
+      ? " To insert a value into a string, use '%s' % value."
       : '';
-  return new Fault(`${operator} does not go between ${kindOf(left)} and ${kindOf(right)}.${hint}`);
+  return new OperationError(
+    `${operator} is not supported between ${kindOf(left)} and ${kindOf(right)}.${hint}`,
+  );
 }
 
 function add(left: Value, right: Value, meter: Meter): Value {

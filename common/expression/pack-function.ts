@@ -1,4 +1,4 @@
-import type { Json } from '../json';
+import type { Json } from '@/common/base/json';
 import type {
   ArgumentsOf,
   ExpressionFunction,
@@ -6,7 +6,7 @@ import type {
   Parameter,
   ParameterKind,
 } from './define-function';
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import { fromJson, toJson } from './json';
 import type { Meter } from './limits';
 import { Missing, type Value } from './values';
@@ -94,8 +94,10 @@ export function fromPack(definition: PackFunction): ExpressionFunction {
       try {
         return resultOf(name, definition.run(plain(given, meter), tools));
       } catch (error) {
-        if (error instanceof Fault || error instanceof RangeError) throw error;
-        throw new Fault(`${name}: ${error instanceof Error ? error.message : String(error)}`);
+        if (error instanceof OperationError || error instanceof RangeError) throw error;
+        throw new OperationError(
+          `${name}: ${error instanceof Error ? error.message : String(error)}`,
+        );
       }
     },
   };
@@ -116,11 +118,12 @@ const DEPTH_MAX = 32;
 const ITEMS_MAX = 100_000;
 
 function resultOf(name: string, result: unknown): Value {
-  if (result === undefined) return new Missing(`${name} gave nothing`);
+  if (result === undefined) return new Missing(`${name} returned no value`);
   let items = 0;
   const check = (part: unknown, depth: number): Json => {
     items += 1;
-    if (depth > DEPTH_MAX || items > ITEMS_MAX) throw new Fault(`${name} gave too much.`);
+    if (depth > DEPTH_MAX || items > ITEMS_MAX)
+      throw new OperationError(`${name} returned too much data.`);
     if (part === null || ['string', 'number', 'boolean'].includes(typeof part)) {
       return part as Json;
     }
@@ -129,7 +132,9 @@ function resultOf(name: string, result: unknown): Value {
       const entries = Object.entries(part);
       return Object.fromEntries(entries.map(([key, item]) => [key, check(item, depth + 1)]));
     }
-    throw new Fault(`${name} gave what no JSON can say: a ${typeof part}.`);
+    throw new OperationError(
+      `${name} returned a ${typeof part}, which cannot be serialised as JSON.`,
+    );
   };
   return fromJson(check(result, 0));
 }

@@ -17,7 +17,7 @@ export function parseArguments(parser: Parser): GivenArguments {
       if (reader.takeOperator(')')) return { ...given, end };
       readOne(parser, given);
       if (reader.takeOperator(',')) continue;
-      const close = reader.expectOperator(')', 'or a comma behind the argument');
+      const close = reader.expectOperator(')', 'or a comma after the argument');
       return { ...given, end: close.end };
     }
   });
@@ -31,7 +31,7 @@ function readOne(
   if ('name' in argument) given.named.push(argument);
   else if (given.named.length === 0) given.positional.push(argument);
   else {
-    const problem = 'arguments without a name stand before those with one.';
+    const problem = 'positional arguments must come before keyword arguments.';
     throw parser.reader.problem(problem, argument);
   }
 }

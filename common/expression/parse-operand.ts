@@ -1,7 +1,7 @@
-import { nearest } from '@/common/nearest';
+import { nearest } from '@/common/base/nearest';
 import { isMethodName, METHOD_NAMES } from './methods/method-table';
 import { parseArguments } from './parse-arguments';
-import { itemOf, parseAttribute, parseFilter, parseVariable } from './parse-template-words';
+import { itemOf, parseAttribute, parseVariable } from './parse-template-syntax';
 import { parseReference, parseText } from './parse-text';
 import type { Parser } from './parser';
 import type { Node } from './syntax';
@@ -14,15 +14,13 @@ const CONSTANTS: ReadonlyMap<string, Value> = new Map<string, Value>([
   ['None', null],
 ]);
 
-/** A value and what hangs behind it: `[…]`, `.method(…)`, and in templates `| filter`. */
-export function parseOperand(parser: Parser): Node {
+/** A value with its subscripts and method calls. */
+export function parseOperand(parser: Parser, atom: Node = parseAtom(parser)): Node {
   const { reader } = parser;
-  const hasFilters = parser.language.filters !== undefined;
-  let node = parseAtom(parser);
+  let node = atom;
   for (;;) {
     if (reader.takeOperator('[')) node = parseSubscript(parser, node);
     else if (reader.takeOperator('.')) node = parseMethod(parser, node);
-    else if (hasFilters && reader.takeOperator('|')) node = parseFilter(parser, node);
     else return node;
   }
 }
@@ -73,18 +71,20 @@ function parseName(
 function unknownFunction({ language }: Parser, name: string): string {
   const near = nearest(name, language.functions.keys());
   const hint =
-    near === undefined ? '"opsbro evaluator list" shows them all.' : `Did you mean ${near}?`;
-  return `there is no function ${name}. ${hint}`;
+    near === undefined
+      ? 'Run "opsbro evaluator list" to list all functions.'
+      : `Did you mean ${near}?`;
+  return `unknown function ${name}. ${hint}`;
 }
 
 function unknownName({ language }: Parser, name: string): string {
-  if (language.functions.has(name)) return `${name} is a function; expected ( behind it.`;
+  if (language.functions.has(name)) return `${name} is a function; expected ( after it.`;
   const constant = nearest(name, CONSTANTS.keys());
-  if (constant !== undefined) return `there is nothing called ${name}. Did you mean ${constant}?`;
+  if (constant !== undefined) return `unknown name ${name}. Did you mean ${constant}?`;
   const root = language.roots.has(name) ? name : nearest(name, language.roots);
-  if (root !== undefined) return `values are written {{${root}.…}}.`;
-  if (isForeign(name)) return `${name} is no part of this language; expected a value.`;
-  return `there is nothing called ${name}. A text is written '${name}', a value {{collector.…}}.`;
+  if (root !== undefined) return `write references as {{${root}.…}}.`;
+  if (isForeign(name)) return `${name} is not supported; expected a value.`;
+  return `unknown name ${name}. Write a string as '${name}' and a reference as {{collector.…}}.`;
 }
 
 function parseBracket(parser: Parser): Node {
@@ -138,7 +138,7 @@ function parseDict(parser: Parser, start: number): Node {
   const pairs: (readonly [Node, Node])[] = [];
   while (!reader.takeOperator('}')) {
     const key = parser.expression();
-    reader.expectOperator(':', 'behind the key');
+    reader.expectOperator(':', 'after the key');
     pairs.push([key, parser.expression()]);
     if (reader.takeOperator(',')) continue;
     const { end } = reader.expectOperator('}', 'or a comma');
@@ -155,14 +155,14 @@ function parseSubscript(parser: Parser, container: Node): Node {
     const to = isOneOf(parser, ':', ']') ? undefined : parser.expression();
     const hasStep = reader.takeOperator(':');
     const step = !hasStep || isOneOf(parser, ']') ? undefined : parser.expression();
-    const { end } = reader.expectOperator(']', 'behind the slice');
+    const { end } = reader.expectOperator(']', 'after the slice');
     return reader.node({ kind: 'slice', container, from, to, step, start: container.start, end });
   });
 }
 
 function parseIndex(parser: Parser, container: Node, index: Node | undefined): Node {
   const { reader, language } = parser;
-  const { end } = reader.expectOperator(']', 'behind the index');
+  const { end } = reader.expectOperator(']', 'after the index');
   if (index === undefined) throw reader.problem('expected an index.');
   if (language.filters !== undefined) return itemOf(parser, container, index, end);
   return reader.node({ kind: 'subscript', container, index, start: container.start, end });
@@ -179,15 +179,14 @@ function parseMethod(parser: Parser, receiver: Node): Node {
   const isData = parser.language.filters !== undefined;
   const attribute = isData ? parseAttribute(parser, receiver) : undefined;
   if (attribute !== undefined) return attribute;
-  if (token.kind !== 'name') throw reader.unexpected('the name of a method');
+  if (token.kind !== 'name') throw reader.unexpected('a method name');
   reader.next();
   if (!isMethodName(token.text)) {
     const near = nearest(token.text, METHOD_NAMES);
-    const hint =
-      near === undefined ? "A key of a dict is written ['key']." : `Did you mean ${near}?`;
-    throw reader.problem(`there is no method ${token.text}. ${hint}`, token);
+    const hint = near === undefined ? "Use ['key'] to read a dict key." : `Did you mean ${near}?`;
+    throw reader.problem(`unknown method ${token.text}. ${hint}`, token);
   }
-  reader.expectOperator('(', `behind the method ${token.text}`);
+  reader.expectOperator('(', `after the method ${token.text}`);
   const given = parseArguments(parser);
   const start = receiver.start;
   return reader.node({

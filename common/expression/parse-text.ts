@@ -1,4 +1,4 @@
-import type { Span } from './fault';
+import type { Span } from './errors';
 import type { Parser } from './parser';
 import { readReference } from './read-reference';
 import type { Node, ReferenceNode } from './syntax';

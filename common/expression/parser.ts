@@ -1,9 +1,9 @@
 import type { ExpressionFunction } from './define-function';
-import { ExpressionError, Fault, type Span } from './fault';
+import { ExpressionError, OperationError, type Span } from './errors';
 import { LIMITS } from './limits';
 import type { BinaryOperator } from './operators';
 import { parseOperand } from './parse-operand';
-import { concatenated, parseTest } from './parse-template-words';
+import { concatenated, parseFilter, parseTest } from './parse-template-syntax';
 import type { Path } from './path';
 import type { CompareNode, CompareOperator, ConditionalNode, LogicNode, Node } from './syntax';
 import { TokenReader } from './token-reader';
@@ -33,7 +33,7 @@ export interface Language {
 export function parse(source: string, language: Language): Node {
   if (source.length > LIMITS.sourceLength) {
     const span = { start: LIMITS.sourceLength, end: LIMITS.sourceLength };
-    const problem = `an expression has at most ${LIMITS.sourceLength} characters, this one ${source.length}.`;
+    const problem = `an expression can have at most ${LIMITS.sourceLength} characters, found ${source.length}.`;
     throw new ExpressionError(source.slice(0, LIMITS.sourceLength), span, problem);
   }
   return parseWithin(source, { start: 0, end: source.length }, language, { nodes: 0, depth: 0 });
@@ -76,7 +76,7 @@ function tokensOf(source: string, within: Span, { roots }: Language) {
   try {
     return tokenize(source, within, (word) => roots.has(word));
   } catch (error) {
-    if (!(error instanceof Fault)) throw error;
+    if (!(error instanceof OperationError)) throw error;
     throw new ExpressionError(source, within, error.message);
   }
 }
@@ -98,9 +98,9 @@ function parseConditional(parser: Parser): Node {
     const then = parseOr(parser);
     if (!reader.takeName('if')) return then;
     const condition = parseOr(parser);
-    const isShort = parser.language.filters !== undefined && reader.peek().kind === 'end';
+    const isShort = parser.language.filters !== undefined && reader.peek().kind !== 'name';
     if (isShort) return reader.node(conditional(then, condition, emptyAt(condition.end)));
-    if (!reader.takeName('else')) throw reader.unexpected('else and what the value is otherwise');
+    if (!reader.takeName('else')) throw reader.unexpected('else followed by a value');
     const otherwise = parser.expression();
     return reader.node(conditional(then, condition, otherwise));
   });
@@ -123,7 +123,10 @@ function parseLogic(parser: Parser, operator: LogicNode['operator'], operand: ()
   const { reader } = parser;
   const first = operand();
   const operands = [first];
-  while (reader.takeName(operator)) operands.push(operand());
+  // Jinja2 has no && and ||, so templates reject them.
+  const takeSign = () =>
+    parser.language.filters === undefined && reader.takeOperator(operator === 'or' ? '||' : '&&');
+  while (reader.takeName(operator) || takeSign()) operands.push(operand());
   const last = operands.at(-1) ?? first;
   if (operands.length === 1) return first;
   return reader.node({ kind: 'logic', operator, operands, start: first.start, end: last.end });
@@ -142,8 +145,6 @@ function parseNot(parser: Parser): Node {
 function parseCompare(parser: Parser): Node {
   const { reader } = parser;
   const first = parseBinary(parser, 0);
-  if (parser.language.filters !== undefined && reader.takeName('is'))
-    return parseTest(parser, first);
   const rest: CompareNode['rest'][number][] = [];
   for (;;) {
     const operator = takeCompare(reader);
@@ -169,7 +170,7 @@ function takeCompare(reader: TokenReader): CompareOperator | undefined {
   if (token.kind !== 'name' || token.text !== 'not') return undefined;
   reader.next();
   if (reader.takeName('in')) return 'not in';
-  throw reader.unexpected('in behind not');
+  throw reader.unexpected('in after not');
 }
 
 /** From the loosest on; those of one line bind equally and go from left to right. */
@@ -183,18 +184,22 @@ const LEVELS: readonly (readonly BinaryOperator[])[] = [
 
 function parseBinary(parser: Parser, level: number): Node {
   const operators = LEVELS[level];
-  if (operators === undefined) return parseUnary(parser);
+  const isTemplate = parser.language.filters !== undefined;
+  if (operators === undefined) return isTemplate ? parseTemplatePower(parser) : parseUnary(parser);
   const { reader } = parser;
-  let left = parseBinary(parser, level + 1);
-  const joins = parser.language.filters !== undefined && operators.includes('+');
-  for (;;) {
-    if (joins && reader.takeOperator('~')) {
-      left = reader.node(concatenated(left, parseBinary(parser, level + 1)));
-      continue;
+  const joins = isTemplate && operators.includes('+');
+  const operand = () => {
+    let node = parseBinary(parser, level + 1);
+    while (joins && reader.takeOperator('~')) {
+      node = reader.node(concatenated(node, parseBinary(parser, level + 1)));
     }
+    return node;
+  };
+  let left = operand();
+  for (;;) {
     const operator = operators.find((each) => reader.takeOperator(each));
     if (operator === undefined) return left;
-    const right = parseBinary(parser, level + 1);
+    const right = operand();
     left = reader.node({
       kind: 'binary',
       operator,
@@ -221,10 +226,32 @@ function parseUnary(parser: Parser): Node {
 function parsePower(parser: Parser): Node {
   const { reader } = parser;
   const left = parseOperand(parser);
-  if (!reader.takeOperator('**')) return left;
+  if (parser.language.filters !== undefined || !reader.takeOperator('**')) return left;
   return reader.nested(() => {
     const right = parseUnary(parser);
     const span = { start: left.start, end: right.end };
     return reader.node({ kind: 'binary', operator: '**', left, right, ...span });
   });
+}
+
+/** Jinja binds signs first, then filters and tests, then powers from left to right. */
+function parseTemplatePower(parser: Parser): Node {
+  const { reader } = parser;
+  let left = parseFiltered(parser);
+  while (reader.takeOperator('**')) {
+    const right = parseFiltered(parser);
+    const span = { start: left.start, end: right.end };
+    left = reader.node({ kind: 'binary', operator: '**', left, right, ...span });
+  }
+  return left;
+}
+
+function parseFiltered(parser: Parser): Node {
+  const { reader } = parser;
+  let node = parseUnary(parser);
+  for (;;) {
+    if (reader.takeOperator('|')) node = parseOperand(parser, parseFilter(parser, node));
+    else if (reader.takeName('is')) node = parseTest(parser, node, () => parseOperand(parser));
+    else return node;
+  }
 }

@@ -1,5 +1,5 @@
 import { characters } from './code-points';
-import { Fault } from './fault';
+import { OperationError } from './errors';
 import { hashKey } from './hash-key';
 import type { Meter } from './limits';
 import { alternateForm, integerText, numberText, padded } from './number-format';
@@ -57,9 +57,9 @@ export function formatPercent(format: string, given: Value, meter: Meter): strin
 
 function checkType(type: string, whole: string): void {
   if (type !== '' && 'diuoxXeEfFgGcrsa'.includes(type)) return;
-  const found = type === '' ? 'the end of the text' : type;
-  throw new Fault(
-    `after ${whole.slice(0, 20)} expected one of s d i f e g x o c r % in the format, found ${found}; a % itself is written %%.`,
+  const found = type === '' ? 'the end of the string' : type;
+  throw new OperationError(
+    `after ${whole.slice(0, 20)} expected one of s d i f e g x o c r % in the format, found ${found}; write a literal % as %%.`,
   );
 }
 
@@ -81,7 +81,9 @@ class PercentValues {
     if (key !== undefined) return this.#named(key);
     const value = this.#items[this.#at];
     if (value === undefined) {
-      throw new Fault(`the format has more places than the ${this.#items.length} given values.`);
+      throw new OperationError(
+        `the format has more placeholders than the ${this.#items.length} given values.`,
+      );
     }
     this.#at += 1;
     return value;
@@ -89,18 +91,18 @@ class PercentValues {
 
   end(): void {
     if (this.#usedKeys || this.#at === this.#items.length || this.#given instanceof Dict) return;
-    throw new Fault(
-      `the format has ${this.#at} places for ${this.#items.length} given values; a place is written %s.`,
+    throw new OperationError(
+      `the format has ${this.#at} placeholders for ${this.#items.length} given values; write a placeholder as %s.`,
     );
   }
 
   #named(key: string): Value {
     this.#usedKeys = true;
     if (!(this.#given instanceof Dict)) {
-      throw new Fault(`%(${key}) takes its value from a dict, found ${kindOf(this.#given)}.`);
+      throw new OperationError(`%(${key}) requires a dict, found ${kindOf(this.#given)}.`);
     }
     const entry = this.#given.entries.get(hashKey(key, this.#meter));
-    if (entry === undefined) throw new Fault(`the given dict has no key '${key}'.`);
+    if (entry === undefined) throw new OperationError(`the given dict has no key '${key}'.`);
     return entry[1];
   }
 }
@@ -108,7 +110,8 @@ class PercentValues {
 function widthOf(text: string, takes: PercentValues): { length: number; leftwards: boolean } {
   const size = text === '*' ? starOf(takes) : Number(text || 0);
   const length = Math.abs(size);
-  if (length > WIDTH_MAX) throw new Fault(`a width of ${length} is more than ${WIDTH_MAX}.`);
+  if (length > WIDTH_MAX)
+    throw new OperationError(`width ${length} exceeds the maximum of ${WIDTH_MAX}.`);
   return { length, leftwards: size < 0 };
 }
 
@@ -116,13 +119,13 @@ function precisionOf(text: string | undefined, takes: PercentValues): number | u
   if (text === undefined) return undefined;
   const precision = text === '*' ? Math.max(0, starOf(takes)) : Number(text || 0);
   if (precision <= PRECISION_MAX) return precision;
-  throw new Fault(`a precision of ${precision} is more than ${PRECISION_MAX}.`);
+  throw new OperationError(`precision ${precision} exceeds the maximum of ${PRECISION_MAX}.`);
 }
 
 function starOf(takes: PercentValues): number {
   const value = takes.next();
   if (typeof value === 'number' && Number.isInteger(value)) return value;
-  throw new Fault(`* in a format takes a whole number, found ${kindOf(value)}.`);
+  throw new OperationError(`* in a format requires an integer, found ${kindOf(value)}.`);
 }
 
 function convert(conversion: Conversion, value: Value, meter: Meter): string {
@@ -141,7 +144,9 @@ function convertNumber(conversion: Conversion, value: Value): string {
   const { type, precision, flags } = conversion;
   const number = numericOf(value);
   if (number === undefined) {
-    throw new Fault(`%${type} writes a number, found ${kindOf(value)}; %s writes anything.`);
+    throw new OperationError(
+      `%${type} requires a number, found ${kindOf(value)}; %s accepts any value.`,
+    );
   }
   const plus = flags.includes('+') ? '+' : flags.includes(' ') ? ' ' : '';
   const zeros = flags.includes('0');
@@ -152,7 +157,7 @@ function convertNumber(conversion: Conversion, value: Value): string {
     return padded(text, { ...conversion, plus, zeros });
   }
   if ('xXo'.includes(type) && !isInt(number)) {
-    throw new Fault(`%${type} writes a whole number, found one with a fraction.`);
+    throw new OperationError(`%${type} requires an integer, found a float.`);
   }
   const text = integerText(type, number, { precision, prefix: flags.includes('#') });
   return padded(text, { ...conversion, plus, zeros });
@@ -162,7 +167,9 @@ function characterOf(value: Value): string {
   if (typeof value === 'string' && characters(value).length === 1) return value;
   const isCode = typeof value === 'number' && Number.isInteger(value);
   if (isCode && value >= 0 && value <= 0x10ffff) return String.fromCodePoint(value);
-  throw new Fault(`%c writes one character or the number of one, found ${kindOf(value)}.`);
+  throw new OperationError(
+    `%c requires a single character or a code point, found ${kindOf(value)}.`,
+  );
 }
 
 function asciiOf(text: string): string {

@@ -1,12 +1,12 @@
-import { askHost } from './ask-host';
 import { BindingError } from './bind-arguments';
-import { compile } from './compile';
+import { compile, type Watch } from './compile';
+import { ExpressionError, OperationError } from './errors';
 import { type Explanation, explain } from './explain';
-import { ExpressionError, Fault } from './fault';
-import { Frame, type Run, type Surroundings, Suspension } from './frame';
+import { type EvaluationContext, Frame, type Run, Suspension } from './frame';
 import type { HostFacts } from './host-facts';
 import { LIMITS, Meter } from './limits';
 import { type Language, parse } from './parser';
+import { queryHost } from './query-host';
 import { requirePaths } from './require-paths';
 import { childrenOf, type Node } from './syntax';
 import { Missing, type Value } from './values';
@@ -21,11 +21,11 @@ export interface Program {
    * At once; what would have to be asked of the machine is missing.
    * @throws {ExpressionError} where it is wrong
    */
-  evaluate(around: Surroundings): Value;
+  evaluate(around: EvaluationContext): Value;
   /** As `evaluate`, asking the machine without holding anybody up. @throws {ExpressionError} */
-  resolve(around: Surroundings): Promise<Value>;
+  resolve(around: EvaluationContext): Promise<Value>;
   /** As `resolve`, with what each part came to and why. What is wrong is in the explanation. */
-  explain(around: Surroundings): Promise<Explanation>;
+  explain(around: EvaluationContext): Promise<Explanation>;
 }
 
 /**
@@ -47,7 +47,7 @@ export function createProgram(text: string, language: Language): Program {
       try {
         return run(frame);
       } catch (error) {
-        throw placed(text, frame, error);
+        throw withLocation(text, frame, error);
       }
     },
     resolve: (around) => runTree({ text, tree, run }, around),
@@ -65,9 +65,9 @@ export function createProgram(text: string, language: Language): Program {
 }
 
 /** @throws {ExpressionError} for a call that does not fit its function */
-export function compileTree(text: string, tree: Node): Run {
+export function compileTree(text: string, tree: Node, watch?: Watch): Run {
   try {
-    return compile(tree);
+    return compile(tree, watch);
   } catch (error) {
     if (!(error instanceof BindingError)) throw error;
     throw new ExpressionError(text, error.span, error.message);
@@ -96,7 +96,7 @@ interface Running {
   readonly trace?: Map<Node, Value>;
 }
 
-function runTree({ text, tree, run, trace }: Running, around: Surroundings): Promise<Value> {
+function runTree({ text, tree, run, trace }: Running, around: EvaluationContext): Promise<Value> {
   const makeFrame = (memory: FrameMemory) => {
     trace?.clear();
     return new Frame(around, tree, memory);
@@ -107,7 +107,7 @@ function runTree({ text, tree, run, trace }: Running, around: Surroundings): Pro
 type FrameMemory = Required<Pick<Frame, 'meter'>> & { readonly answers: Map<string, Value> };
 
 /** What may have to run several times, since it asks the machine. */
-export interface Asker<Result> {
+export interface HostQuerier<Result> {
   readonly text: string;
   /** Of all its runs together. */
   readonly meter: Meter;
@@ -122,8 +122,8 @@ export interface Asker<Result> {
  * @throws {ExpressionError}
  */
 export async function runToEnd<Result>(
-  { text, meter, makeFrame, run }: Asker<Result>,
-  around: Surroundings,
+  { text, meter, makeFrame, run }: HostQuerier<Result>,
+  around: EvaluationContext,
 ): Promise<Result> {
   const answers = new Map<string, Value>();
   const endMs = around.clock.nowMs() + LIMITS.hostMs;
@@ -132,7 +132,7 @@ export async function runToEnd<Result>(
     try {
       return run(frame);
     } catch (error) {
-      if (!(error instanceof Suspension)) throw placed(text, frame, error);
+      if (!(error instanceof Suspension)) throw withLocation(text, frame, error);
       const { question } = error;
       answers.set(question.key, await answerTo(question, { text, frame, around, asked, endMs }));
     }
@@ -142,7 +142,7 @@ export async function runToEnd<Result>(
 interface Asking {
   readonly text: string;
   readonly frame: Frame;
-  readonly around: Surroundings;
+  readonly around: EvaluationContext;
   readonly asked: number;
   readonly endMs: number;
 }
@@ -153,31 +153,32 @@ async function answerTo(
 ): Promise<Value> {
   const { host } = around;
   const name = question.function.name;
-  if (host === undefined) return new Missing(`${name} asks a machine, and there is no agent here`);
+  if (host === undefined)
+    return new Missing(`${name} requires host access and can only run on an agent`);
   if (asked >= LIMITS.hostCalls) {
     throw new ExpressionError(
       text,
       frame.at,
-      `this asks the machine more than ${LIMITS.hostCalls} times.`,
+      `the expression makes more than ${LIMITS.hostCalls} host queries.`,
     );
   }
   if (around.clock.nowMs() >= endMs) {
-    return new Missing(`${name} was not asked: earlier questions took too long`);
+    return new Missing(`${name} was skipped: earlier host queries took too long`);
   }
   try {
-    return await askHost(question, { ...around, host: host satisfies HostFacts }, frame.meter);
+    return await queryHost(question, { ...around, host: host satisfies HostFacts }, frame.meter);
   } catch (error) {
-    throw placed(text, frame, error);
+    throw withLocation(text, frame, error);
   }
 }
 
 /** An error of values, with its place. A stack that overflows is the expression's doing as well. */
-export function placed(text: string, frame: Frame, error: unknown): unknown {
-  if (error instanceof Fault) {
+export function withLocation(text: string, frame: Frame, error: unknown): unknown {
+  if (error instanceof OperationError) {
     return new ExpressionError(text, frame.at, error.message, { cause: error });
   }
   if (!(error instanceof RangeError)) return error;
-  return new ExpressionError(text, frame.at, 'this is too large to be evaluated.', {
+  return new ExpressionError(text, frame.at, 'the expression is too large to evaluate.', {
     cause: error,
   });
 }

@@ -1,5 +1,5 @@
 import { RE2JS } from 're2js';
-import { Recent } from '../recent';
+import { BoundedCache } from '@/common/base/bounded-cache';
 import type { Pattern, Regex } from './regex';
 
 /** Every run of a check asks for the same few patterns. */
@@ -9,7 +9,7 @@ const REPEATS_MAX = 1_000;
 
 /** Regular expressions in the syntax of RE2: no look-around, no references back. */
 export function createRegex(): Regex {
-  const kept = new Recent<string, Pattern>(KEPT_MAX);
+  const kept = new BoundedCache<string, Pattern>(KEPT_MAX);
   return {
     compile(pattern, { ignoreCase }) {
       const key = `${ignoreCase} ${pattern}`;
@@ -24,7 +24,20 @@ function compile(pattern: string, ignoreCase: boolean): Pattern {
     throw new Error(`it repeats up to ${repeats} times; at most ${REPEATS_MAX} are allowed`);
   }
   const compiled = RE2JS.compile(pattern, ignoreCase ? RE2JS.CASE_INSENSITIVE : 0);
-  return { size: compiled.programSize(), test: (text) => compiled.matcher(text).find() };
+  return {
+    size: compiled.programSize(),
+    test: (text) => compiled.matcher(text).find(),
+    *matches(text) {
+      const matcher = compiled.matcher(text);
+      while (matcher.find()) {
+        const groups = Array.from(
+          { length: matcher.groupCount() + 1 },
+          (_, at) => matcher.group(at) ?? '',
+        );
+        yield { start: matcher.start(), end: matcher.end(), groups };
+      }
+    },
+  };
 }
 
 /** At worst: repetitions of groups multiply, those side by side add up. */

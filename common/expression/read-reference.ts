@@ -1,5 +1,5 @@
-import { nearest } from '@/common/nearest';
-import { ExpressionError, type Span } from './fault';
+import { nearest } from '@/common/base/nearest';
+import { ExpressionError, type Span } from './errors';
 import { createPath, type Path } from './path';
 import type { Node, ReferenceNode } from './syntax';
 
@@ -58,14 +58,16 @@ function readAlternative(reader: ReferenceReader, within: Span, first: Path): Re
 function readPath(reader: ReferenceReader, within: Span, root: string | undefined): ReadPath {
   const { segments, end } = readSegments(reader.source, within);
   if (root !== undefined) return { path: createPath(root, segments), end };
-  const [first = '', ...rest] = segments;
+  const [written = '', ...rest] = segments;
+  // The specification uses both spellings.
+  const first = written === 'collectors' && !reader.roots.has(written) ? 'collector' : written;
   const span = { start: within.start, end };
   if (!reader.roots.has(first)) throw unknownRoot(reader, span, first);
   if (rest.length > 0) return { path: createPath(first, rest), end };
   throw new ExpressionError(
     reader.source,
     span,
-    `expected a path below ${first}, such as {{${first}.name}}.`,
+    `expected a path under ${first}, such as {{${first}.name}}.`,
   );
 }
 
@@ -77,7 +79,7 @@ function unknownRoot(
   const near = nearest(found, roots);
   const known = `expected one of ${[...roots].join(', ')}`;
   const meant = near === undefined ? known : `did you mean ${near}`;
-  const problem = `there is nothing called ${JSON.stringify(found.slice(0, 40))} to look in; ${meant}${near === undefined ? '.' : '?'}`;
+  const problem = `unknown namespace ${JSON.stringify(found.slice(0, 40))}; ${meant}${near === undefined ? '.' : '?'}`;
   return new ExpressionError(source, span, problem);
 }
 
@@ -100,7 +102,7 @@ function readSegments(source: string, { start, end }: Span): Segments {
       const problem =
         segment.text === ''
           ? 'expected a name here in the path.'
-          : `a path has at most ${SEGMENTS_MAX} names.`;
+          : `a path can have at most ${SEGMENTS_MAX} segments.`;
       throw new ExpressionError(source, { start: segment.start, end: at }, problem);
     }
     if (at >= end || source.charAt(at) !== '.') return { segments, end: at };

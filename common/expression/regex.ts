@@ -1,6 +1,6 @@
-import { messageOf } from '../errors';
-import { Fault } from './fault';
-import { LIMITS } from './limits';
+import { messageOf } from '@/common/base/errors';
+import { OperationError } from './errors';
+import { LIMITS, type Meter } from './limits';
 
 /**
  * Regular expressions whose time grows with the text and not with the pattern's cunning: JavaScript's
@@ -16,6 +16,8 @@ export interface Pattern {
   readonly size: number;
   /** Whether it matches anywhere in the text. */
   test(text: string): boolean;
+  /** Non-overlapping matches. Group 0 is the whole match; an unmatched group is empty. */
+  matches(text: string): Iterable<{ start: number; end: number; groups: readonly string[] }>;
 }
 
 /** Comparisons of a state and a character in one search: 40 ms at worst. */
@@ -26,14 +28,28 @@ export function isSearchable(pattern: Pattern, text: string): boolean {
   return pattern.size * text.length <= WORK_MAX;
 }
 
-/** @throws {Fault} for a pattern that is wrong or too long */
+/** @throws {OperationError} for a pattern that is wrong or too long */
 export function compiledPattern(regex: Regex, pattern: string, ignoreCase: boolean): Pattern {
   if (pattern.length > LIMITS.patternLength) {
-    throw new Fault(`a pattern has at most ${LIMITS.patternLength} characters.`);
+    throw new OperationError(`a pattern can have at most ${LIMITS.patternLength} characters.`);
   }
   try {
     return regex.compile(pattern, { ignoreCase });
   } catch (error) {
-    throw new Fault(`the pattern is wrong: ${messageOf(error)}.`);
+    throw new OperationError(`invalid pattern: ${messageOf(error)}.`);
   }
+}
+
+/** Compiles a pattern and charges the meter for one search of `text`. @throws {OperationError} */
+export function searchablePattern(
+  pattern: string,
+  text: string,
+  { regex, meter }: { readonly regex: Regex | undefined; readonly meter: Meter },
+): Pattern {
+  if (regex === undefined) throw new OperationError('regular expressions are not available here.');
+  const compiled = compiledPattern(regex, pattern, false);
+  if (!isSearchable(compiled, text))
+    throw new OperationError('the string is too long for this pattern.');
+  meter.read(compiled.size * (text.length + 16));
+  return compiled;
 }

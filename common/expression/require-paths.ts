@@ -1,4 +1,4 @@
-import { ExpressionError } from './fault';
+import { ExpressionError } from './errors';
 import type { Language } from './parser';
 import type { Path } from './path';
 import { childrenOf, type Node } from './syntax';

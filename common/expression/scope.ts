@@ -1,4 +1,4 @@
-import { nearest } from '@/common/nearest';
+import { nearest } from '@/common/base/nearest';
 import type { Path } from './path';
 import { Dict, isList, Missing, type Value } from './values';
 
@@ -40,7 +40,9 @@ export function scopeOf(roots: Readonly<Record<string, RootScope>>): Scope {
   return {
     lookup(path) {
       const root = byRoot.get(path.root);
-      return root === undefined ? new Missing(`nothing here has ${path.root}`) : root.lookup(path);
+      return root === undefined
+        ? new Missing(`${path.root} is not available here`)
+        : root.lookup(path);
     },
     origin: (path) => byRoot.get(path.root)?.origin(path),
   };
@@ -82,7 +84,7 @@ function placeName(name: string, segments: readonly string[], at: number): strin
 function findAll(value: Value, rest: readonly string[], name: string): Value {
   const children = childrenOf(value).map((child) => findIn(child, rest, `${name}.*`));
   const found = children.filter((child) => !(child instanceof Missing));
-  if (found.length === 0) return new Missing(`nothing in ${name} fits *.${rest.join('.')}`);
+  if (found.length === 0) return new Missing(`nothing in ${name} matches *.${rest.join('.')}`);
   return rest.includes('*') ? found.flatMap((child) => (isList(child) ? child : [child])) : found;
 }
 
@@ -98,8 +100,9 @@ function childOf(value: Value, segment: string): Value | undefined {
 }
 
 function absent(value: Value, segment: string, name: string): Missing {
-  if (isList(value)) return new Missing(`${name} is a list of ${value.length}, without ${segment}`);
-  if (!(value instanceof Dict)) return new Missing(`${name} has nothing below it`);
+  if (isList(value))
+    return new Missing(`${name} is a list of length ${value.length} and has no item ${segment}`);
+  if (!(value instanceof Dict)) return new Missing(`${name} has no nested values`);
   const keys = [...value.entries.values()].flatMap(([key]) =>
     typeof key === 'string' ? [key] : [],
   );

@@ -1,6 +1,6 @@
 import type { OrderOperator } from './compare';
 import type { ExpressionFunction } from './define-function';
-import type { Span } from './fault';
+import type { Span } from './errors';
 import type { BinaryOperator, UnaryOperator } from './operators';
 import type { Path } from './path';
 import type { Value } from './values';

@@ -1,4 +1,4 @@
-import type { Surroundings } from './frame';
+import type { EvaluationContext } from './frame';
 import { Meter } from './limits';
 import type { Language } from './parser';
 import { createProgram, type Program } from './program';
@@ -12,7 +12,7 @@ export interface Template {
   /** Its references. */
   readonly programs: readonly Program[];
   /** @returns a missing value when one of its references is */
-  fill(around: Surroundings): string | Missing;
+  fill(around: EvaluationContext): string | Missing;
 }
 
 /**

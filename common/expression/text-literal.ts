@@ -1,4 +1,4 @@
-import { ExpressionError, type Span } from './fault';
+import { ExpressionError, type Span } from './errors';
 import { referenceEnd } from './reference-end';
 import type { TextToken } from './tokens';
 
@@ -65,7 +65,7 @@ export function readText(
   throw new ExpressionError(
     source,
     { start, end: Math.min(open + quote.length, limit) },
-    `this text has no end; expected ${quote} behind it.`,
+    `this string is not closed; expected ${quote} after it.`,
   );
 }
 
@@ -103,7 +103,7 @@ function readHex(source: string, at: number, length: number): readonly [string, 
     throw new ExpressionError(
       source,
       { start: at, end: Math.min(end, source.length) },
-      `expected ${length} hexadecimal digits of a character behind ${source.slice(at, at + 2)}.`,
+      `expected ${length} hexadecimal digits after ${source.slice(at, at + 2)}.`,
     );
   }
   return [String.fromCodePoint(code), end];

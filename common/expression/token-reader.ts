@@ -1,4 +1,4 @@
-import { ExpressionError, type Span } from './fault';
+import { ExpressionError, type Span } from './errors';
 import { LIMITS } from './limits';
 import type { ReadSize } from './parser';
 import { childrenOf, type Node } from './syntax';
@@ -48,7 +48,7 @@ export class TokenReader {
 
   peek(): Token {
     const token = this.#tokens[this.#at] ?? this.#tokens.at(-1);
-    if (token === undefined) throw new Error('there is always a token for the end');
+    if (token === undefined) throw new Error('missing end token');
     return token;
   }
 
@@ -82,7 +82,7 @@ export class TokenReader {
   nested<Result>(read: () => Result): Result {
     this.#size.depth += 1;
     if (this.#size.depth > LIMITS.depth) {
-      throw this.problem(`this is nested deeper than ${LIMITS.depth} levels.`);
+      throw this.problem(`nesting exceeds ${LIMITS.depth} levels.`);
     }
     const result = read();
     this.#size.depth -= 1;
@@ -94,7 +94,7 @@ export class TokenReader {
     this.#size.nodes += 1;
     if (this.#size.nodes > LIMITS.nodes) {
       throw this.problem(
-        `an expression has at most ${LIMITS.nodes} parts; put some into a variable.`,
+        `an expression can have at most ${LIMITS.nodes} parts; move some into a variable.`,
       );
     }
     const height = 1 + Math.max(0, ...childrenOf(node).map((each) => this.#heights.get(each) ?? 1));
@@ -103,7 +103,7 @@ export class TokenReader {
     throw new ExpressionError(
       this.source,
       node,
-      `more than ${LIMITS.depth} operations hang on one another; put some into a variable.`,
+      `more than ${LIMITS.depth} chained operations; move some into a variable.`,
     );
   }
 
@@ -117,9 +117,9 @@ export class TokenReader {
     const token = this.peek();
     const found = this.source.slice(token.start, token.end);
     const meant = MEANT.get(found);
-    if (meant !== undefined) return this.problem(`${found} is written ${meant} here.`);
+    if (meant !== undefined) return this.problem(`use ${meant} instead of ${found}.`);
     if (isForeign(found)) {
-      return this.problem(`${found} is no part of this language; expected ${expected}.`);
+      return this.problem(`${found} is not supported; expected ${expected}.`);
     }
     const shown = token.kind === 'end' ? 'the end' : found.slice(0, 40);
     return this.problem(`expected ${expected}, found ${shown}.`);

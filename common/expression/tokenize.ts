@@ -1,4 +1,4 @@
-import { ExpressionError, type Span } from './fault';
+import { ExpressionError, type Span } from './errors';
 import { float, int } from './numbers';
 import { referenceEnd } from './reference-end';
 import { readText } from './text-literal';
@@ -52,7 +52,7 @@ function readToken(source: string, rest: Span, isRoot: (word: string) => boolean
   throw new ExpressionError(
     source,
     { start, end: start + character.length },
-    `${JSON.stringify(character)} is no part of an expression; a text goes in quotes.`,
+    `unexpected character ${JSON.stringify(character)}; strings must be quoted.`,
   );
 }
 
@@ -60,7 +60,7 @@ function readReference(source: string, { start, end: limit }: Span): Token {
   const end = referenceEnd(source, start, limit);
   if (end !== undefined) return { kind: 'reference', start, end };
   const span = { start, end: start + 2 };
-  throw new ExpressionError(source, span, 'this {{ has no end; expected }} behind the path.');
+  throw new ExpressionError(source, span, 'this {{ is not closed; expected }} after the path.');
 }
 
 function readNumber(source: string, start: number, text: string): Token {
@@ -73,7 +73,7 @@ function readNumber(source: string, start: number, text: string): Token {
     throw new ExpressionError(
       source,
       { start, end: end + (/\w/.test(next) ? 1 : 0) },
-      'this is no number; expected one such as 42, 1_000, 0.5, 1e3 or 0xff.',
+      'invalid number; expected one such as 42, 1_000, 0.5, 1e3 or 0xff.',
     );
   }
   return { kind: 'number', value: numberOf(source, plain, { start, end }), start, end };
@@ -84,7 +84,7 @@ const DIGITS_MAX = 1_000;
 
 function numberOf(source: string, plain: string, span: Span) {
   if (plain.length > DIGITS_MAX) {
-    throw new ExpressionError(source, span, `a number has at most ${DIGITS_MAX} digits.`);
+    throw new ExpressionError(source, span, `a number can have at most ${DIGITS_MAX} digits.`);
   }
   const isWhole = /^0[xob]/i.test(plain) || /^\d+$/.test(plain);
   return isWhole ? int(BigInt(plain.replace(/^0+(?=\d)/, ''))) : float(Number(plain));

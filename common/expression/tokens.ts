@@ -1,4 +1,4 @@
-import type { Span } from './fault';
+import type { Span } from './errors';
 import type { Value } from './values';
 
 export type Token = NumberToken | TextToken | NameToken | OperatorToken | ReferenceToken | EndToken;

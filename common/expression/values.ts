@@ -81,7 +81,7 @@ export function itemsOf(value: Value): List | undefined {
 export function kindOf(value: Value): string {
   switch (typeof value) {
     case 'string':
-      return 'text';
+      return 'a string';
     case 'boolean':
       return 'a boolean';
     case 'number':

@@ -2,12 +2,15 @@ import {
   closeSync,
   constants,
   fsyncSync,
+  ftruncateSync,
   openSync,
   renameSync,
+  truncateSync,
   unlinkSync,
   writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { isWindows } from './is-windows';
 
 const FRESH =
   constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | (constants.O_NOFOLLOW ?? 0);
@@ -38,12 +41,25 @@ export function writeWhole(fd: number, bytes: Uint8Array): void {
 
 /** Makes the names in a directory survive a power cut. */
 export function fsyncDirectory(path: string): void {
+  // Windows cannot flush a directory; NTFS journals names.
+  if (isWindows) return;
   const fd = openSync(path, constants.O_RDONLY);
   try {
     fsyncSync(fd);
   } finally {
     closeSync(fd);
   }
+}
+
+/** Windows cannot truncate through a handle that was opened for appending. */
+export function truncateAppended(fd: number, path: string, length: number): void {
+  if (isWindows) truncateSync(path, length);
+  else ftruncateSync(fd, length);
+}
+
+/** Whether a mode has any of these bits. On Windows, the data directory's ACL applies instead. */
+export function grants(mode: number, bits: number): boolean {
+  return !isWindows && (mode & bits) !== 0;
 }
 
 export function unlinkIfThere(path: string): void {

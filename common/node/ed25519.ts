@@ -7,7 +7,7 @@ import {
   sign as signWith,
   verify,
 } from 'node:crypto';
-import { Recent } from '../recent';
+import { BoundedCache } from '@/common/base/bounded-cache';
 
 /** A key pair of which only the signatures leave. */
 export interface Signer {
@@ -59,7 +59,7 @@ export function isSignedBy(
 }
 
 /** The same few sign again and again. */
-const readKeys = new Recent<string, KeyObject>(256);
+const readKeys = new BoundedCache<string, KeyObject>(256);
 
 /** As a JSON Web Key: OpenSSL takes ten times as long over DER. */
 function readPublicKey(publicKey: Uint8Array): KeyObject {

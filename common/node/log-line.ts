@@ -1,4 +1,4 @@
-import type { LogLevel } from '../log';
+import type { LogLevel } from '@/common/base/log';
 
 export interface LogRecord {
   readonly wallMs: number;

@@ -1,9 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import pino, { type Logger } from 'pino';
 import { createStream, type RotatingFileStream } from 'rotating-file-stream';
-import type { Clock } from '../clock';
-import type { Log, LogLevel } from '../log';
+import type { Clock } from '@/common/base/clock';
+import type { Log, LogLevel } from '@/common/base/log';
 import { formatLogLine } from './log-line';
+import type { LogTap } from './log-tap';
 
 export interface LogOutputOptions {
   readonly clock: Clock;
@@ -16,6 +17,7 @@ export interface LogOutputOptions {
   readonly filesKept?: number;
   /** Where lines go besides; none for a program that prints something else. */
   readonly console?: LogConsole;
+  readonly tap?: LogTap;
 }
 
 /** What standard output offers. */
@@ -61,7 +63,8 @@ function createPartLog(
   files: LogFiles,
   partLog: (name: string) => Log,
 ): Log {
-  const { clock, level, console } = options;
+  const { clock, level, console, tap } = options;
+  tap?.register(part);
   const pretty = console?.isTTY === true;
   const lines: Logger = pino(
     {
@@ -80,11 +83,13 @@ function createPartLog(
   const at =
     (name: LogLevel) =>
     (message: string, fields: Record<string, unknown> = {}) => {
-      if (!lines.isLevelEnabled(name)) return;
-      lines[name](fields, message);
-      if (!pretty) return;
+      const isEnabled = lines.isLevelEnabled(name);
+      if (!isEnabled && name === 'debug' && tap?.isFollowed(part) !== true) return;
       const record = { wallMs: clock.wallMs(), level: name, part, message, fields };
-      console.write(formatLogLine(record, console.colors === true));
+      tap?.add(record);
+      if (!isEnabled) return;
+      lines[name](fields, message);
+      if (pretty) console.write(formatLogLine(record, console.colors === true));
     };
   return {
     debug: at('debug'),

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { chmodSync, linkSync, lstatSync, renameSync, rmSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { dirname, join } from 'node:path';
-import type { AppError } from '../errors';
+import type { AppError } from '@/common/base/errors';
 
 /** Takes the claim back: the socket is gone, unless it is another process's by now. */
 export type ReleaseSocket = () => void;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { AppError } from '../errors';
+import { AppError } from '@/common/base/errors';
 import { hasErrno } from './atomic-file';
 
 /**
@@ -16,14 +16,14 @@ export function startFailure(error: unknown, directory: string): unknown {
 function reasonOf(error: unknown, directory: string): string | undefined {
   if (AppError.is(error)) return undefined;
   if (hasErrno(error, 'ENOSPC', 'EDQUOT')) {
-    return `The disk of ${directory} is full. Free some space, or choose another data directory with --data.`;
+    return `The disk containing ${directory} is full. Free some space, or choose another data directory with --data.`;
   }
   if (hasErrno(error, 'EACCES', 'EROFS', 'EPERM')) {
-    return `${directory} cannot be written by this user. Choose another data directory with --data.`;
+    return `${directory} is not writable by this user. Choose another data directory with --data.`;
   }
   if (hasErrno(error, 'ENOTDIR', 'EEXIST')) {
     const file = fileInTheWay((error as NodeJS.ErrnoException).path ?? directory);
-    return `${file} is no directory. Move it away, or choose another data directory with --data.`;
+    return `${file} is not a directory. Move it, or choose another data directory with --data.`;
   }
   return undefined;
 }

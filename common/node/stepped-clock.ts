@@ -1,4 +1,4 @@
-import type { Cancel, Clock } from '../clock';
+import type { Cancel, Clock } from '@/common/base/clock';
 
 interface Timer {
   readonly dueMs: number;

@@ -1,6 +1,10 @@
-import { parseJson } from '../json';
-import { type SignedSwitch, type SwitchOrder, switchOrder } from '../protocol/enforcement-orders';
-import { transcript } from '../protocol/transcript';
+import { parseJson } from '@/common/base/json';
+import {
+  type SignedSwitch,
+  type SwitchPosition,
+  switchPosition,
+} from '@/common/protocol/enforcement-config';
+import { transcript } from '@/common/protocol/transcript';
 import { fingerprintOf, isSignedBy } from './ed25519';
 
 const CONTEXT = 'opsbro kill switch v1';
@@ -10,7 +14,7 @@ interface SwitchSigner {
 }
 
 /** A position of the kill switch that agents believe, from whomever they have it. */
-export function signSwitch(order: SwitchOrder, signer: SwitchSigner): SignedSwitch {
+export function signSwitch(order: SwitchPosition, signer: SwitchSigner): SignedSwitch {
   const text = JSON.stringify(order);
   const { publicKey, signature } = signer.sign(transcript(CONTEXT, [text]));
   return {
@@ -32,10 +36,10 @@ export function switchKeyId({ publicKey }: SignedSwitch): string {
 export function verifiedSwitch(
   signed: SignedSwitch,
   keyIds: readonly string[],
-): SwitchOrder | undefined {
+): SwitchPosition | undefined {
   if (!keyIds.includes(switchKeyId(signed))) return undefined;
   const publicKey = Buffer.from(signed.publicKey, 'base64');
   const signature = Buffer.from(signed.signature, 'base64');
   if (!isSignedBy(publicKey, transcript(CONTEXT, [signed.text]), signature)) return undefined;
-  return switchOrder.safeParse(parseJson(signed.text)).data;
+  return switchPosition.safeParse(parseJson(signed.text)).data;
 }

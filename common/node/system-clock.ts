@@ -1,4 +1,4 @@
-import type { Clock } from '../clock';
+import type { Clock } from '@/common/base/clock';
 
 /** The clock of this process. Timers do not keep the process alive: whoever serves or listens does. */
 export const systemClock: Clock = {

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { type Random, seededRandom } from '../random';
+import { type Random, seededRandom } from '@/common/base/random';
 
 /** Chance for jitter, seeded once from the kernel's. Secrets come from `node:crypto` directly. */
 export function systemRandom(): Random {

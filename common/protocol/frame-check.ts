@@ -48,7 +48,7 @@ export function checkFrame(bytes: Uint8Array): void {
   const open: number[] = [1];
   let at = 0;
   for (let values = 0; open.length > 0; values++) {
-    if (values > VALUES_MAX || open.length > DEPTH_MAX) throw new Error('the frame is too rich');
+    if (values > VALUES_MAX || open.length > DEPTH_MAX) throw new Error('the frame is too complex');
     const value = valueAt(view, at);
     at += value.sizeBytes;
     if (at > bytes.length) throw cutOff();
@@ -92,7 +92,7 @@ function longValueAt(view: DataView, at: number, type: number): Value {
   const map = MAP.get(type);
   if (map !== undefined) return { sizeBytes: 1 + map, members: numberAt(view, at + 1, map) * 2 };
   if (type === UNDEFINED && numberAt(view, at + 1, 1) === 0) return { sizeBytes: 3, members: 0 };
-  throw new Error('the frame has a value of an unknown kind');
+  throw new Error('the frame has a value of an unknown type');
 }
 
 function numberAt(view: DataView, at: number, sizeBytes: number): number {
@@ -102,5 +102,5 @@ function numberAt(view: DataView, at: number, sizeBytes: number): number {
 }
 
 function cutOff(): Error {
-  return new Error('the frame is cut off');
+  return new Error('the frame is truncated');
 }

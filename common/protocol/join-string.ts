@@ -1,4 +1,4 @@
-import { AppError } from '../errors';
+import { AppError } from '@/common/base/errors';
 
 /** What lets one machine in: `ops1.<tokenId>.<seed>.<fingerprint>@host:port`. */
 export interface JoinString {
@@ -26,9 +26,9 @@ export function parseJoinString(text: string): JoinString {
   if (!trimmed.startsWith('ops1.')) throw invalid('it does not begin with "ops1."');
   const [, tokenId = '', seed = '', fingerprint = '', host = '', port = ''] =
     FORM.exec(trimmed) ?? [];
-  if (tokenId === '') throw invalid('a part is missing or was cut off');
+  if (tokenId === '') throw invalid('it is incomplete or truncated');
   const number = Number(port);
-  if (number < 1 || number > 65_535) throw invalid('its port is not from 1 to 65535');
+  if (number < 1 || number > 65_535) throw invalid('the port must be from 1 to 65535');
   return {
     tokenId,
     seed: fromBase64Url(seed),
@@ -41,7 +41,7 @@ export function parseJoinString(text: string): JoinString {
 function invalid(why: string): AppError {
   return new AppError(
     'INVALID',
-    `The join string cannot be used: ${why}. Expected "ops1.….….…@host:port", whole, as the page "Add a node" shows it.`,
+    `Invalid join string: ${why}. Expected the full "ops1.….….…@host:port" string from "Add a node".`,
   );
 }
 

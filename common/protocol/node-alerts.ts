@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { acknowledgeRequest, incidentId } from '../domain/alert-query';
-import { machineText } from '../domain/text';
+import { acknowledgeRequest, incidentId } from '@/common/alerting/alert-query';
+import { machineText } from '@/common/base/text';
 
 /** A node silences itself for a week at most. */
 export const NODE_SILENCE_MS_MAX = 7 * 86_400_000;
@@ -12,7 +12,7 @@ const wish = {
     .number()
     .int()
     .min(60_000)
-    .max(NODE_SILENCE_MS_MAX, 'a node silences itself for a week at most'),
+    .max(NODE_SILENCE_MS_MAX, 'a node can silence itself for at most one week'),
 };
 
 /** What whoever is at a machine may ask of its server about alerts: of that node, and nothing else. */
@@ -49,7 +49,7 @@ const handedSilence = z.strictObject({
   ...wish,
 });
 
-export type HandedSilence = z.infer<typeof handedSilence>;
+export type ForwardedSilence = z.infer<typeof handedSilence>;
 
 /** What agents ask of the server about alerts, for whoever is at their machine and of their own accord. */
 export const agentAlertRequest = z.discriminatedUnion('ask', [

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { SavedAlerts } from '../alerting/alert-effects';
-import { SEVERITIES, SUBJECT_KINDS } from '../domain/alert';
-import { moment } from '../domain/moment';
-import { acknowledgement } from '../domain/silence';
-import { machineText } from '../domain/text';
+import { SEVERITIES, SUBJECT_KINDS } from '@/common/alerting/alert';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import { acknowledgement } from '@/common/alerting/silence';
+import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
 
 const INCIDENTS_MAX = 2_000;
 const SUBJECTS_MAX = 20_000;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '../domain/text';
+import { machineText } from '@/common/base/text';
 import { TICKET_BYTES } from './ticket';
 import { nonceParts, type SessionNonces, transcript } from './transcript';
 

@@ -8,10 +8,16 @@
  * 6: agents that gossip with nobody say so.
  * 7: the server tells of the kill switch and of waivers.
  * 8: an agent follows all of its orders by one subscription.
+ * 9: rules have titles.
  */
-export const PROTOCOL = 8;
+export const PROTOCOL = 9;
 export const PROTOCOL_MIN = 2;
+/**
+ * The version in an agent's challenge request. A server rejects versions above its own, so this is
+ * the oldest server that the agent works with. The session uses the highest common version.
+ */
+export const CHALLENGE_PROTOCOL = 8;
 
-export function speaks(version: number): boolean {
+export function supportsProtocol(version: number): boolean {
   return version >= PROTOCOL_MIN && version <= PROTOCOL;
 }

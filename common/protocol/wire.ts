@@ -21,7 +21,7 @@ export const wire = {
     checkFrame(bytes);
     const unpacked: unknown = packr.unpack(bytes);
     if (Array.isArray(unpacked) && unpacked.length > MESSAGES_AT_ONCE_MAX) {
-      throw new Error(`at most ${MESSAGES_AT_ONCE_MAX} messages travel in one frame`);
+      throw new Error(`a frame can contain at most ${MESSAGES_AT_ONCE_MAX} messages`);
     }
     return unpacked;
   },

@@ -1,5 +1,5 @@
 name: apache
 version: 1.0.0
-summary: Whether Apache answers, its requests, and how many of its workers are busy.
+summary: Apache availability, requests and worker usage.
 topics: [monitoring, metrology]
 keywords: [apache, httpd, web, http, server status]

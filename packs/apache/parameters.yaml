@@ -1,4 +1,4 @@
 url:
   type: string
   default: http://127.0.0.1/server-status?auto
-  help: The page of mod_status in its form for programs. On another machine it is asked whether Apache runs here or not.
+  help: URL of the machine-readable mod_status page. A remote URL is queried even if Apache is not running locally.

@@ -1,1 +1,1 @@
-look: { type: bool, default: true, help: Whether machines are compared with the baseline at all. }
+look: { type: bool, default: true, help: Audit hosts against the baseline. }

@@ -1,5 +1,5 @@
 name: dns
 version: 1.0.0
-summary: Whether servers of names answer, with what they should, and how fast.
+summary: DNS server availability, expected records and response time.
 topics: [monitoring, metrology]
 keywords: [dns, name, resolver, probe, latency]

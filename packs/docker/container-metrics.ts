@@ -6,34 +6,41 @@ const IMAGE_LENGTH_MAX = 100;
 
 /** What is told of each container. */
 export const CONTAINER = group({
-  image: fact('The image that it was made from.'),
+  id: fact('Container ID, shortened to 12 characters.'),
+  image: fact('Container image.'),
   state: fact('Such as running, restarting or exited.'),
-  health: fact('What its own health check says: healthy, unhealthy, starting, or none.'),
-  running: gauge('count', 'One while it runs.'),
-  restarts: optional(counter('count', 'How often its policy has had it started again.')),
-  cpu_percent: optional(gauge('percent', 'Processor time, in shares of one processor.')),
-  memory_bytes: optional(gauge('bytes', 'Memory in use, without files that are merely cached.')),
-  memory_used_percent: optional(gauge('percent', 'Share of its own limit, where it has one.')),
-  received_bytes_per_second: optional(gauge('bytes/s', 'Received over all of its networks.')),
-  sent_bytes_per_second: optional(gauge('bytes/s', 'Sent over all of its networks.')),
+  health: fact('Health check status: healthy, unhealthy, starting or none.'),
+  running: gauge('count', 'Set to 1 if the container is running.'),
+  restarts: optional(counter('count', 'Restarts triggered by the restart policy.')),
+  cpu_percent: optional(gauge('percent', 'CPU usage as a percentage of one core.')),
+  memory_bytes: optional(
+    gauge('bytes', 'Memory usage, excluding page cache if the engine reports it.'),
+  ),
+  memory_used_percent: optional(
+    gauge('percent', 'Memory usage as a percentage of the limit, if set.'),
+  ),
+  received_bytes_per_second: optional(gauge('bytes/s', 'Bytes received on all networks.')),
+  sent_bytes_per_second: optional(gauge('bytes/s', 'Bytes sent on all networks.')),
 });
 
 /** What was asked of one container; what did not come in time is missing. */
 export interface KnownContainer {
   readonly listed: ListedContainer;
+  readonly health: string;
   readonly restarts: number | undefined;
   readonly stats: ContainerStats | undefined;
 }
 
 export function containerMetrics(
-  { listed, restarts, stats }: KnownContainer,
+  { listed, health, restarts, stats }: KnownContainer,
   memoryTotal: number,
   rate: CollectContext['rate'],
 ) {
   return {
+    id: listed.Id.slice(0, 12),
     image: listed.Image.slice(0, IMAGE_LENGTH_MAX),
     state: listed.State,
-    health: healthOf(listed),
+    health,
     running: listed.State === 'running' ? 1 : 0,
     restarts,
     ...(stats === undefined ? {} : usageOf(listed.Id, stats, memoryTotal, rate)),

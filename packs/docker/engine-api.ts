@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import type { ServiceAddress } from '@/agent/collectors/network/service-address';
-import { ServiceFault } from '@/agent/collectors/network/service-fault';
+import { ServiceError } from '@/agent/collectors/network/service-error';
 import { readServiceUrl } from '@/agent/collectors/network/service-url';
 
 const count = z.number().min(0);
@@ -25,16 +25,28 @@ export const containerList = z
   )
   .max(5_000);
 
+export const imageList = z
+  .array(
+    z.object({ Id: z.string().max(200), RepoTags: z.array(z.string()).nullish(), Size: count }),
+  )
+  .max(20_000);
+
 export type ListedContainer = z.infer<typeof containerList>[number];
 
-export const containerInspect = z.object({ RestartCount: count });
+const health = z.object({ Status: z.string().max(50) }).nullish();
+
+export const containerInspect = z.object({
+  RestartCount: count,
+  // Podman before version 4 uses Healthcheck.
+  State: z.object({ Health: health, Healthcheck: health }).optional(),
+});
 
 export const containerStats = z.object({
   cpu_stats: z.object({ cpu_usage: z.object({ total_usage: count }) }),
   memory_stats: z.object({
     usage: count.optional(),
     limit: count.optional(),
-    stats: z.object({ inactive_file: count, total_inactive_file: count }).partial().optional(),
+    stats: z.object({ inactive_file: count, total_inactive_file: count }).partial().nullish(),
   }),
   networks: z.record(z.string(), z.object({ rx_bytes: count, tx_bytes: count })).nullish(),
 });
@@ -50,6 +62,7 @@ const BYTES_MAX = 8_388_608;
 export class EngineApi {
   readonly address: ServiceAddress;
   readonly #base: { readonly url: string; readonly socketPath?: string };
+  #prefix = '';
 
   constructor({ socket, url }: { readonly socket: string; readonly url: string }) {
     if (url === '') {
@@ -62,6 +75,13 @@ export class EngineApi {
     }
   }
 
+  /** Selects the engine's API version. Paths stay unversioned if a proxy blocks the ping. */
+  async negotiate(signal: AbortSignal): Promise<void> {
+    const { headers } = await fetchText({ ...this.#base, url: `${this.#base.url}/_ping`, signal });
+    const version = String(headers['api-version']);
+    this.#prefix = /^\d+\.\d+$/.test(version) ? `/v${version}` : '';
+  }
+
   /** @throws {ServiceFault | EngineRefusal} */
   async get<Form extends z.ZodType>(
     path: string,
@@ -71,15 +91,15 @@ export class EngineApi {
     const { url, ...rest } = this.#base;
     const { status, text } = await fetchText({
       ...rest,
-      ...{ url: `${url}${path}`, signal, bytesMax: BYTES_MAX },
+      ...{ url: `${url}${this.#prefix}${path}`, signal, bytesMax: BYTES_MAX },
     });
     const [question = path] = path.split('?');
     if (status === 401 || status === 403) {
-      throw new EngineRefusal(`${url} answers ${question} with ${status}`);
+      throw new EngineRefusal(`${url} returned ${status} for ${question}`);
     }
     const found = form.safeParse(status === 200 ? jsonIn(text) : undefined);
     if (found.success) return found.data;
-    throw new ServiceFault('broken', `the engine answered ${question} with ${status} and no data`);
+    throw new ServiceError('broken', `the engine returned ${status} without data for ${question}`);
   }
 }
 

@@ -1,5 +1,5 @@
 name: docker
 version: 1.0.0
-summary: The containers of a Docker engine, how they fare, and what they use.
+summary: Docker container status and resource usage.
 topics: [monitoring, metrology]
 keywords: [docker, container, podman, image, health]

@@ -1,21 +1,21 @@
 socket:
   type: string
   default: /run/docker.sock
-  help: Where the engine's API listens. Whoever may write there is root, so the agent only reads; a proxy in between (see url) can make sure of that.
+  help: Docker API socket. Write access is equivalent to root, so the agent only reads. Use a proxy (see url) to enforce this.
 url:
   type: string
   default: ""
-  help: Ask here in place of the socket, such as http://127.0.0.1:2375 of a proxy that lets nothing through but GET of /info and /containers.
+  help: API URL to use instead of the socket, such as http://127.0.0.1:2375 for a proxy that allows only GET /info and /containers.
 containers_max:
   type: int
   default: 50
   min: 0
   max: 200
-  help: So many containers are told one by one, the running ones first. Each costs the engine two questions every thirty seconds.
+  help: Maximum number of containers reported individually, running ones first. Each costs two API requests every 30 seconds.
 memory_warning:
   type: float
   default: 95
   min: 0
   max: 100
   unit: percent
-  help: Share of its own limit of memory that a container may use before the check memory warns.
+  help: Warning threshold for container memory usage, as a percentage of its limit.

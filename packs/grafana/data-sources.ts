@@ -91,9 +91,9 @@ async function call(
   });
   const { status } = answer;
   if (status === 401 || status === 403) {
-    throw new GrafanaRefusal(`Grafana answered with ${status}`);
+    throw new GrafanaRefusal(`Grafana returned HTTP ${status}`);
   }
   if (status === 200 || (status === 404 && change === undefined)) return answer;
   const said = answer.text.replace(/\s+/g, ' ').slice(0, 200);
-  throw new Error(`Grafana answered ${path} with ${status}: ${said}`);
+  throw new Error(`Grafana returned HTTP ${status} for ${path}: ${said}`);
 }

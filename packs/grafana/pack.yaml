@@ -1,5 +1,5 @@
 name: grafana
 version: 1.0.0
-summary: Keeps the metrics of OpsBro among the data sources of a Grafana.
+summary: Registers OpsBro as a data source in Grafana.
 topics: [metrology]
 keywords: [grafana, data source, dashboards, connector]

@@ -1,9 +1,12 @@
-import { type BookLimits, ReceivedBook } from '@/agent/collectors/listener/received-book';
 import { describeReceived } from '@/agent/collectors/listener/received-name';
+import {
+  ReceivedRegistry,
+  type RegistryLimits,
+} from '@/agent/collectors/listener/received-registry';
 import type { Refusal } from '@/agent/collectors/listener/refusal';
 import type { Sample } from '@/agent/collectors/report-sink';
 import type { Received } from '@/agent/collectors/shape';
-import type { SeriesDescription } from '@/common/domain/metric';
+import type { SeriesDescription } from '@/common/base/metric';
 import { readGraphiteLine } from './graphite-line';
 
 interface Point {
@@ -34,11 +37,11 @@ const POINTS_MAX = 20_000;
 
 /** Gathers what is sent until it is flushed; each value keeps the time that it came with. */
 export class GraphiteWindow {
-  readonly #book: ReceivedBook<Track>;
+  readonly #book: ReceivedRegistry<Track>;
   #points = 0;
 
-  constructor(limits: BookLimits) {
-    this.#book = new ReceivedBook(limits);
+  constructor(limits: RegistryLimits) {
+    this.#book = new ReceivedRegistry(limits);
   }
 
   /** @returns why the line is refused */
@@ -54,7 +57,7 @@ export class GraphiteWindow {
       series: describeReceived('graphite.metrics', name, {
         unit: 'count',
         kind: 'gauge',
-        help: 'As it was sent.',
+        help: 'Received value.',
       }),
       newest: undefined,
       news: new Map(),

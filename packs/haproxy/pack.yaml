@@ -1,5 +1,5 @@
 name: haproxy
 version: 1.0.0
-summary: Whether HAProxy answers, which servers it holds for down, and what it passes on.
+summary: HAProxy availability, backend server status and traffic.
 topics: [monitoring, metrology]
 keywords: [haproxy, proxy, load balancer, http, tcp]

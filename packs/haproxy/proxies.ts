@@ -5,12 +5,12 @@ import type { StatLine } from './show-stat';
 type Rate = CollectContext['rate'];
 
 export const FRONTEND = group({
-  sessions: gauge('count', 'Sessions of clients that are open.'),
+  sessions: gauge('count', 'Open client sessions.'),
   requests_per_second: optional(gauge('per-second', 'HTTP requests.')),
   sessions_per_second: optional(gauge('per-second', 'New sessions.')),
-  received_bytes_per_second: optional(gauge('bytes/s', 'What clients sent.')),
-  sent_bytes_per_second: optional(gauge('bytes/s', 'What was sent to clients.')),
-  errors_per_second: optional(gauge('per-second', 'Answers with 5xx.')),
+  received_bytes_per_second: optional(gauge('bytes/s', 'Bytes received from clients.')),
+  sent_bytes_per_second: optional(gauge('bytes/s', 'Bytes sent to clients.')),
+  errors_per_second: optional(gauge('per-second', 'HTTP 5xx responses.')),
   denied_per_second: optional(gauge('per-second', 'Requests that a rule denied.')),
 });
 
@@ -28,16 +28,14 @@ export function frontendMetrics(line: StatLine, rate: Rate) {
 }
 
 export const BACKEND = group({
-  up: gauge('count', 'One while a server can take requests, zero while none can.'),
-  servers_up: optional(gauge('count', 'Servers that requests go to, those for reserve too.')),
-  sessions: gauge('count', 'Sessions that are open.'),
-  queue: gauge('count', 'Requests that wait for a server.'),
+  up: gauge('count', 'Set to 1 if at least one server is available, otherwise 0.'),
+  servers_up: optional(gauge('count', 'Available servers, including backups.')),
+  sessions: gauge('count', 'Open sessions.'),
+  queue: gauge('count', 'Queued requests.'),
   requests_per_second: optional(gauge('per-second', 'HTTP requests.')),
-  errors_per_second: optional(gauge('per-second', 'Answers with 5xx.')),
-  failures_per_second: optional(
-    gauge('per-second', 'Tries to reach a server that failed, and answers that broke off.'),
-  ),
-  answer_ms: optional(gauge('ms', 'Mean time to an answer, over the last 1,024 requests.')),
+  errors_per_second: optional(gauge('per-second', 'HTTP 5xx responses.')),
+  failures_per_second: optional(gauge('per-second', 'Connection and response errors.')),
+  answer_ms: optional(gauge('ms', 'Mean response time over the last 1,024 requests.')),
 });
 
 export function backendMetrics(line: StatLine, rate: Rate) {
@@ -57,13 +55,10 @@ export function backendMetrics(line: StatLine, rate: Rate) {
 }
 
 export const SERVER = group({
-  up: gauge(
-    'count',
-    'One while requests may go there, or nobody checks it; zero while it is down.',
-  ),
-  sessions: gauge('count', 'Sessions that are open.'),
-  queue: gauge('count', 'Requests that wait for this server.'),
-  failures_per_second: optional(gauge('per-second', 'Tries to reach it that failed.')),
+  up: gauge('count', 'Set to 1 if the server is up or has no health check, 0 if it is down.'),
+  sessions: gauge('count', 'Open sessions.'),
+  queue: gauge('count', 'Requests queued for this server.'),
+  failures_per_second: optional(gauge('per-second', 'Failed connection attempts.')),
 });
 
 export function serverMetrics(line: StatLine, rate: Rate) {
@@ -75,9 +70,9 @@ export function serverMetrics(line: StatLine, rate: Rate) {
   };
 }
 
-/** As its checks found, and not because somebody took it out on purpose (MAINT, DRAIN). */
+/** Failed health checks or DNS resolution. Other MAINT and DRAIN states are intentional. */
 export function isDown({ status }: StatLine): boolean {
-  return status.startsWith('DOWN');
+  return status.startsWith('DOWN') || status === 'MAINT (resolution)';
 }
 
 function speedOf(line: StatLine, rate: Rate) {

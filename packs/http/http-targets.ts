@@ -1,6 +1,13 @@
+import type { CollectContext } from '@/agent/collectors/define-collector';
 import { type HttpProbe, parseStatuses } from '@/agent/collectors/probe/http-probe';
-import { type ProbeTarget, readTargets } from '@/agent/collectors/probe/probe-target';
+import { parseJsonAssertion } from '@/agent/collectors/probe/json-assertion';
+import {
+  certificatesOf,
+  type ProbeTarget,
+  readTargets,
+} from '@/agent/collectors/probe/probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe/run-probes';
+import { requestOptions } from './request-options';
 
 export interface HttpTarget extends HttpProbe {
   readonly name: string;
@@ -12,10 +19,33 @@ const STATUSES = '200-399';
 const FOLLOW_MAX = 10;
 
 /** @throws {Error} naming the target and what was expected */
-export function readHttpTargets(texts: readonly string[], slowMs: number): HttpTarget[] {
+export function readHttpTargets(
+  texts: readonly string[],
+  slowMs: number,
+  { host, parameters }: Pick<CollectContext, 'host' | 'parameters'>,
+): HttpTarget[] {
   const targets = readTargets(texts, {
     parameter: 'http.targets',
-    options: ['expect', 'contains', 'timeout', 'slow', 'follow', 'verify'],
+    options: [
+      'expect',
+      'contains',
+      'timeout',
+      'slow',
+      'follow',
+      'verify',
+      'ca',
+      'method',
+      'header',
+      'body',
+      'json',
+      'user',
+      'password',
+      'bearer',
+      'proxy',
+      'proxy_user',
+      'proxy_password',
+    ],
+    repeatable: ['header', 'json'],
     nameOf: nameOfUrl,
   });
   return targets.map((target) => ({
@@ -23,6 +53,9 @@ export function readHttpTargets(texts: readonly string[], slowMs: number): HttpT
     url: urlOf(target),
     isExpected: statusesOf(target),
     contains: target.option('contains'),
+    ...requestOptions(target, parameters.text('secrets')),
+    ca: certificatesOf(target, host),
+    json: target.values('json').map((text) => parseJsonAssertion(text, target.fault)),
     follow: followOf(target),
     verify: verifyOf(target),
     timeoutMs: target.durationMs('timeout', {
@@ -43,10 +76,10 @@ function nameOfUrl(target: string): string {
 function urlOf({ target, fault }: ProbeTarget): string {
   const url = URL.canParse(target) ? new URL(target) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.hostname === '') {
-    throw fault('expected an address such as https://shop.example/health');
+    throw fault('expected a URL such as https://shop.example/health');
   }
   if (url.username !== '' || url.password !== '') {
-    throw fault('an address with a password in it would be told to everybody');
+    throw fault('the URL must not contain a password; use user= and password=');
   }
   return url.href;
 }
@@ -61,7 +94,7 @@ function statusesOf({ option, fault }: ProbeTarget): HttpTarget['isExpected'] {
 function followOf({ option, fault }: ProbeTarget): number {
   const text = option('follow') ?? '0';
   if (/^\d{1,2}$/.test(text) && Number(text) <= FOLLOW_MAX) return Number(text);
-  throw fault(`follow=${text}: expected a number of redirections, at most ${FOLLOW_MAX}`);
+  throw fault(`follow=${text}: expected a number of redirects, at most ${FOLLOW_MAX}`);
 }
 
 function verifyOf({ option, fault }: ProbeTarget): boolean {

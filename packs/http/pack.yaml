@@ -1,5 +1,5 @@
 name: http
 version: 1.0.0
-summary: Whether web addresses answer as they should, seen from this machine, and how long each step takes.
+summary: HTTP endpoint availability and timing per phase, probed from this host.
 topics: [monitoring, metrology]
 keywords: [http, https, web, probe, url, latency]

@@ -1,13 +1,21 @@
 targets:
   type: strings
   default: []
+  options: [name, expect, contains, timeout, slow, follow, verify, ca, method, header, body, json, user, password, bearer, proxy, proxy_user, proxy_password]
   help: >-
-    What to GET, one text for each: an address, and behind it options: expect=200 (also 200-299, 200,301; 200-399 unless given),
-    contains="all is well", timeout=5s, slow=1s, follow=3 (redirections, wherever they lead; none unless given), verify=no (any
-    certificate will do), name=shop. For example: https://shop.example/health expect=200 contains=ok
+    URLs to probe, one per entry, each followed by options: expect=200 (also 200-299 or 200,301; default: 200-399),
+    contains="status ok", timeout=5s, slow=1s, follow=3 (redirects to any host; default: none), verify=no (accept any
+    certificate), ca=/etc/ssl/ca.pem, method=POST, body='{"a":1}', header="Accept: text/html" and json=db.status=UP
+    (both repeatable), user=monitor, password=${NAME}, bearer=${NAME}, proxy=http://proxy.example:3128, proxy_user=monitor,
+    proxy_password=${NAME}, name=shop. For example: https://shop.example/health expect=200 contains=ok
+secrets:
+  type: string
+  default: ""
+  secret: true
+  help: Credentials, one NAME=value per line. Targets refer to them as ${NAME} in password, bearer, proxy_password, header and body.
 slow_ms:
   type: float
   default: 2000
   min: 0
   unit: ms
-  help: Time until the whole answer has come of which the check slow warns, for targets without a slow= of their own; 0 for never.
+  help: Warning threshold for total response time, for targets without slow=. 0 disables it.

@@ -4,49 +4,100 @@ cpu_warning:
   min: 0
   max: 100
   unit: percent
-  help: Share of processor time in use that the check cpu warns of when it lasts for five minutes.
+  help: Warning threshold for CPU usage sustained for five minutes.
 cpu_critical:
   type: float
   default: 99
   min: 0
   max: 100
   unit: percent
-  help: What cpu_warning is, for critical.
+  help: Critical threshold for CPU usage sustained for five minutes.
 memory_warning:
   type: float
   default: 92
   min: 0
   max: 100
   unit: percent
-  help: Share of memory that programs cannot get any more, of which the check memory warns.
+  help: Warning threshold for memory usage, excluding reclaimable memory.
 memory_critical:
   type: float
   default: 97
   min: 0
   max: 100
   unit: percent
-  help: What memory_warning is, for critical.
+  help: Critical threshold for memory usage.
 disk_warning:
   type: float
   default: 85
   min: 0
   max: 100
   unit: percent
-  help: How full a file system may be before the check disks warns.
+  help: Warning threshold for file system usage.
 disk_critical:
   type: float
   default: 95
   min: 0
   max: 100
   unit: percent
-  help: What disk_warning is, for critical.
+  help: Critical threshold for file system usage.
 load_warning:
   type: float
   default: 2
   min: 0
-  help: Tasks for each processor over five minutes of which the check load-average warns.
+  help: Warning threshold for the 5-minute load average per CPU.
 load_critical:
   type: float
   default: 5
   min: 0
-  help: What load_warning is, for critical.
+  help: Critical threshold for the 5-minute load average per CPU.
+inodes_warning:
+  type: float
+  default: 85
+  min: 0
+  max: 100
+  unit: percent
+  help: Warning threshold for inode usage.
+inodes_critical:
+  type: float
+  default: 95
+  min: 0
+  max: 100
+  unit: percent
+  help: Critical threshold for inode usage.
+files_warning:
+  type: float
+  default: 80
+  min: 0
+  max: 100
+  unit: percent
+  help: Warning threshold for system-wide file descriptor usage.
+files_critical:
+  type: float
+  default: 95
+  min: 0
+  max: 100
+  unit: percent
+  help: Critical threshold for system-wide file descriptor usage.
+conntrack_warning:
+  type: float
+  default: 80
+  min: 0
+  max: 100
+  unit: percent
+  help: Warning threshold for connection tracking table usage.
+conntrack_critical:
+  type: float
+  default: 95
+  min: 0
+  max: 100
+  unit: percent
+  help: Critical threshold for connection tracking table usage.
+disk_forecast_hours:
+  type: float
+  default: 24
+  min: 0
+  help: Warn if a file system is predicted to fill within this many hours.
+units_ignored:
+  type: strings
+  default: []
+  help: Full names of systemd units to exclude from the failed-units and crash-loops checks.

@@ -1,5 +1,5 @@
 name: mail
 version: 1.0.0
-summary: Sends a mail when a check changes, this machine comes into a group or leaves it, or a member of the cluster does.
+summary: Sends an email when a check, this host's groups or cluster membership change.
 topics: [monitoring]
 keywords: [mail, smtp, notification, handler]

@@ -1,73 +1,73 @@
 enabled:
   type: bool
   default: false
-  help: Whether mails are sent at all. Each agent sends its own; to hear of each problem once, set up channels for alerts instead.
+  help: Enable emails. Each agent sends its own. For deduplicated notifications, use alert channels instead.
 events:
   type: strings
   default: [check]
-  help: What is told; check, group (this machine came into one or left it), compliance (rules drifted, failed, or are kept again), node (a member of the cluster came, died or left, as each agent with this pack sees it).
+  help: "Events to notify about: check, group (this host joined or left one), compliance (rules drifted, failed or recovered), node (a cluster member joined, died or left, as seen by each agent with this pack)."
 severities:
   type: strings
   default: [ok, warning, critical, unknown]
-  help: States of checks that are told.
+  help: Check states to notify about.
 contacts:
   type: strings
   default: []
-  help: Who gets the mails, such as ops@example.com.
+  help: Recipients, such as ops@example.com.
 addr_from:
   type: string
   default: ""
-  help: The address that mails are sent from; opsbro@ and the name of this machine while it is empty.
+  help: Sender address. Defaults to opsbro@ followed by the host name.
 smtp_server:
   type: string
   default: localhost
-  help: The mail server, with a port where it is not the usual one, such as mail.example.com:587.
+  help: SMTP server with an optional port, such as mail.example.com:587.
 smtps:
   type: bool
   default: false
-  help: Speak TLS from the first byte on, as on port 465. Otherwise it begins with STARTTLS, except on this machine.
+  help: Use implicit TLS, as on port 465. Otherwise STARTTLS is used, except on localhost.
 unencrypted:
   type: bool
   default: false
-  help: For a server of one's own network that knows no encryption. No password is sent there.
+  help: Allow an internal SMTP server without TLS. No password is sent to it.
 user:
   type: string
   default: ""
-  help: Where the server asks for one.
+  help: SMTP user name, if required.
 password:
   type: string
   default: ""
   secret: true
-  help: Of the user.
+  help: Password of the user.
 check_subject_template:
   type: string
   default: mail-check-subject.tpl
-  help: The file below templates/ that writes the subject for a check. Another level of this pack may have its own.
+  help: Subject template for check events, in templates/. Other pack levels can override it.
 check_text_template:
   type: string
   default: mail-check-text.tpl
-  help: What check_subject_template is, for the text.
+  help: Body template for check events.
 group_subject_template:
   type: string
   default: mail-group-subject.tpl
-  help: As for checks, when this machine came into a group or left it.
+  help: Template for group membership events.
 group_text_template:
   type: string
   default: mail-group-text.tpl
-  help: What group_subject_template is, for the text.
+  help: Body template for group membership events.
 compliance_subject_template:
   type: string
   default: mail-compliance-subject.tpl
-  help: As for checks, when a file of rules stands otherwise.
+  help: Template for compliance events.
 compliance_text_template:
   type: string
   default: mail-compliance-text.tpl
-  help: What compliance_subject_template is, for the text.
+  help: Body template for compliance events.
 node_subject_template:
   type: string
   default: mail-node-subject.tpl
-  help: As for checks, when something happened to a member of the cluster.
+  help: Template for cluster member events.
 node_text_template:
   type: string
   default: mail-node-text.tpl
-  help: What node_subject_template is, for the text.
+  help: Body template for cluster member events.

@@ -1,7 +1,7 @@
 host:
   type: string
   default: 127.0.0.1
-  help: Where memcached listens. On this machine it is asked only when a process of it runs or it is enabled at boot; on another it is always asked.
+  help: Server host. A local server is queried only if it is running or enabled at boot. A remote server is always queried.
 port:
   type: int
   default: 11211
@@ -11,27 +11,27 @@ port:
 socket:
   type: string
   default: ""
-  help: Path of a socket of this machine to use in place of host and port, as its option -s says it.
+  help: Unix socket (memcached -s) to use instead of host and port.
 user:
   type: string
   default: ""
-  help: Name in its file of users (option -Y); empty where it has none.
+  help: User name from the authentication file (memcached -Y). Empty if there is none.
 password:
   type: string
   default: ""
   secret: true
-  help: Of the user.
+  help: Password of the user.
 connections_warning:
   type: float
   default: 80
   min: 0
   max: 100
   unit: percent
-  help: Share of the connections that memcached accepts (option -c) of which the check connections warns.
+  help: Warning threshold for connection usage, as a percentage of the limit (memcached -c).
 connections_critical:
   type: float
   default: 95
   min: 0
   max: 100
   unit: percent
-  help: What connections_warning is, for critical.
+  help: Critical threshold for connection usage.

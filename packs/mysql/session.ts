@@ -1,5 +1,5 @@
 import type { Connection } from 'mysql2';
-import { ServiceFault, serviceFault } from '@/agent/collectors/network/service-fault';
+import { ServiceError, serviceError } from '@/agent/collectors/network/service-error';
 import { untilAborted } from '@/agent/collectors/network/until-aborted';
 
 export interface SessionOptions {
@@ -28,12 +28,13 @@ export class Refusal extends Error {}
 /** Names of the server's refusals that only other parameters or grants mend. */
 const REFUSED =
   /^(?:ER_\w*ACCESS_DENIED\w*|ER_HOST_NOT_PRIVILEGED|ER_HOST_IS_BLOCKED|ER_PLUGIN_IS_NOT_LOADED|AUTH_SWITCH_PLUGIN_ERROR|ER_NOT_SUPPORTED_AUTH_MODE|ER_MUST_CHANGE_PASSWORD\w*)$/;
-const FULL = 'ER_CON_COUNT_ERROR';
+const UNAVAILABLE =
+  /^ER_(?:CON_COUNT_ERROR|TOO_MANY_USER_CONNECTIONS|CANT_CREATE_THREAD|SERVER_SHUTDOWN)$/;
 
 /**
  * Works on a connection of its own, which is closed whatever happens. The library is loaded by the
  * first who has a server to ask.
- * @throws {ServiceFault} {@link Refusal}
+ * @throws {ServiceError} {@link Refusal}
  */
 export async function withSession<Value>(
   { where, connection: options, signal }: SessionOptions,
@@ -45,7 +46,10 @@ export async function withSession<Value>(
   const connection = mysql.createConnection({ ...rest, ...trust, disableEval: true });
   connection.on('error', () => undefined);
   try {
-    return await untilAborted(work(sessionOn(connection)), signal);
+    const value = await untilAborted(work(sessionOn(connection)), signal);
+    // Without COM_QUIT the server counts and logs an aborted connection.
+    await untilAborted(connection.promise().end(), signal).catch(() => undefined);
+    return value;
   } catch (error) {
     throw faultOf(error, where, signal);
   } finally {
@@ -71,10 +75,11 @@ function sessionOn(connection: Connection): Session {
 function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
   const { code = '', errno } = Object(error) as { code?: string; errno?: number };
   const message = error instanceof Error ? error.message : String(error);
-  if (signal.aborted) return serviceFault(where, error, signal);
+  if (signal.aborted) return serviceError(where, error, signal);
   if (REFUSED.test(code)) return new Refusal(message, { cause: error });
-  if (code === FULL) return new ServiceFault('broken', `${where} lets nobody in: ${message}`);
+  if (UNAVAILABLE.test(code))
+    return new ServiceError('broken', `${where} is not accepting connections: ${message}`);
   // Errors of the server have their number, those of the network a negative one or none.
   if (errno !== undefined && errno > 0) return new Error(`${where}: ${message}`, { cause: error });
-  return serviceFault(where, error, signal);
+  return serviceError(where, error, signal);
 }

@@ -1,4 +1,4 @@
 url:
   type: string
   default: http://127.0.0.1/nginx_status
-  help: The page of stub_status. On another machine it is asked whether nginx runs here or not.
+  help: URL of the stub_status page. A remote URL is queried even if nginx is not running locally.

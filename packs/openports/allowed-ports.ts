@@ -38,7 +38,7 @@ function parseRule(text: string): Rule {
   if (isPort) return ruleOf(protocol, { from: Number(from), to: Number(to) });
   if (/^[A-Za-z_][^/\s]{0,63}$/.test(what)) return ruleOf(protocol, what);
   throw new Error(
-    `The parameter openports.allowed has ${JSON.stringify(text)}: expected a port (22), a range (8000-8100), tcp/443, udp/53 or the name of a process.`,
+    `Invalid entry ${JSON.stringify(text)} in openports.allowed: expected a port (22), a range (8000-8100), tcp/443, udp/53 or a process name.`,
   );
 }
 

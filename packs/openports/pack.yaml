@@ -1,5 +1,5 @@
 name: openports
 version: 1.0.0
-summary: The ports on which a machine can be reached, who listens there, and those nobody expects.
+summary: Open ports, their listening processes, and unexpected ports.
 topics: [monitoring, metrology, system compliance]
 keywords: [ports, sockets, listen, tcp, udp, firewall]

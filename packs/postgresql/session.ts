@@ -5,9 +5,9 @@ import {
   isThisMachine,
   type ServiceAddress,
 } from '@/agent/collectors/network/service-address';
-import { ServiceFault, serviceFault } from '@/agent/collectors/network/service-fault';
+import { ServiceError, serviceError } from '@/agent/collectors/network/service-error';
 import { untilAborted } from '@/agent/collectors/network/until-aborted';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -37,7 +37,7 @@ export function roleOf(host: Host, parameters: CollectorParameters): string {
 /**
  * Asks one statement on a connection of its own, which is closed whatever happens. The library is
  * loaded by the first who has a server to ask.
- * @throws {ServiceFault} {@link Refusal}
+ * @throws {ServiceError} {@link Refusal}
  */
 export async function queryRows(
   {
@@ -90,15 +90,15 @@ const SERVES_NOBODY = new Set(['53300', '57P01', '57P02', '57P03']);
 function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
   const code = String(Object(error).code ?? '');
   const message = error instanceof Error ? error.message : String(error);
-  if (signal.aborted) return serviceFault(where, error, signal);
+  if (signal.aborted) return serviceError(where, error, signal);
   // It wants a password and was given none: the library says so by itself, without a code.
   const wantsPassword = /^SASL: .*password must be a/.test(message);
   if (REFUSED.has(code) || wantsPassword) return new Refusal(message, { cause: error });
   if (SERVES_NOBODY.has(code)) {
-    return new ServiceFault('broken', `${where} lets nobody in: ${message}`);
+    return new ServiceError('broken', `${where} is not accepting connections: ${message}`);
   }
   const isOfServer = /^[0-9A-Z]{5}$/.test(code) && /\d/.test(code);
   return isOfServer
     ? new Error(`${where}: ${message}`, { cause: error })
-    : serviceFault(where, error, signal);
+    : serviceError(where, error, signal);
 }

@@ -8,6 +8,8 @@ import { percentOf } from '@/agent/collectors/percent-of';
 export const STATISTICS = `
 WITH activity AS (
   SELECT * FROM pg_stat_activity WHERE backend_type = 'client backend'
+    -- Without pg_monitor, the type of another role's backend is hidden.
+    OR (backend_type IS NULL AND datid IS NOT NULL AND usesysid IS NOT NULL)
 ), slots AS (
   SELECT active, pg_wal_lsn_diff(
     CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
@@ -28,6 +30,7 @@ WITH activity AS (
   FROM pg_stat_database
 )
 SELECT totals.*,
+  NOT pg_has_role('pg_read_all_stats', 'USAGE') AS is_restricted,
   current_setting('server_version') AS version,
   pg_is_in_recovery() AS is_standby,
   extract(epoch FROM now() - pg_postmaster_start_time()) AS uptime,
@@ -79,6 +82,16 @@ const GAUGES = [
   'archive_failing',
 ] as const;
 
+/** Without pg_monitor, these would cover only the agent's own sessions. */
+const RESTRICTED = {
+  connections_active: undefined,
+  connections_idle_in_transaction: undefined,
+  connections_waiting_for_lock: undefined,
+  oldest_transaction_seconds: undefined,
+  missing_permission:
+    'transactions, locks and replica lag are not monitored: GRANT pg_monitor to the role',
+};
+
 type Speeds = { readonly [Key in (typeof COUNTERS)[number] as `${Key}/s`]: number | undefined };
 type Gauges = { readonly [Key in (typeof GAUGES)[number]]: number | undefined };
 
@@ -103,6 +116,7 @@ export function postgresqlData(
     connections_percent: percentOf(gauges.connections, gauges.max_connections),
     cache_hit_percent: percentOf(hits, blocks),
     ...standbyData(row),
+    ...(row.is_restricted === true && RESTRICTED),
   };
 }
 

@@ -1,5 +1,5 @@
 name: programs
 version: 1.0.0
-summary: Runs programs and scripts of yours, and keeps the numbers that they print.
+summary: Runs custom programs and scripts and stores their output as metrics.
 topics: [metrology, monitoring]
 keywords: [script, program, custom, metrics, json, perfdata]

@@ -1,5 +1,6 @@
-import type { SeriesDescription } from '@/common/domain/metric';
-import { measureOf, parsePerfdata } from '@/common/domain/perfdata';
+import type { SeriesDescription } from '@/common/base/metric';
+import { coerceNumber } from '@/common/base/typed-values';
+import { measureOf, parsePerfdata } from '@/common/monitoring/perfdata';
 
 /** A number that a program printed. */
 export interface PrintedValue extends Pick<SeriesDescription, 'unit' | 'kind'> {
@@ -7,7 +8,7 @@ export interface PrintedValue extends Pick<SeriesDescription, 'unit' | 'kind'> {
   readonly value: number;
 }
 
-const VALUES_MAX = 200;
+export const VALUES_MAX = 200;
 const DEPTH_MAX = 8;
 
 /**
@@ -15,13 +16,17 @@ const DEPTH_MAX = 8;
  * performance data: all of the text, or what stands behind a `|` as plugins have it.
  * @throws {SyntaxError} for a text that begins as JSON and is none
  */
-export function readProgramOutput(text: string): PrintedValue[] {
+export function readProgramOutput(
+  text: string,
+  limit = VALUES_MAX,
+  onAmbiguous?: (item: string) => void,
+): PrintedValue[] {
   const trimmed = text.trim();
-  if (/^[{[]/.test(trimmed)) return [...numbersIn(JSON.parse(trimmed), [])].slice(0, VALUES_MAX);
+  if (/^[{[]/.test(trimmed)) return [...numbersIn(JSON.parse(trimmed), [])].slice(0, limit);
   const [first = '', ...rest] = trimmed.split('\n');
   const isPlugin = trimmed.includes('|');
   const data = isPlugin ? `${behindBar(first)} ${behindBar(rest.join('\n'))}` : trimmed;
-  return parsePerfdata(data).map(({ label, value, unit: said }) => {
+  return parsePerfdata(data, limit, onAmbiguous).map(({ label, value, unit: said }) => {
     const { unit, kind, factor } = measureOf(said);
     return { name: label, value: value * factor, unit, kind };
   });
@@ -36,7 +41,7 @@ function* numbersIn(value: unknown, keys: readonly string[]): Generator<PrintedV
   if (typeof value === 'object' && value !== null) {
     if (keys.length === DEPTH_MAX) return;
     for (const [key, inner] of Object.entries(value)) yield* numbersIn(inner, [...keys, key]);
-  } else if (typeof value === 'boolean' || Number.isFinite(value)) {
+  } else if (typeof value === 'boolean' || Number.isFinite(coerceNumber(value))) {
     yield { name: keys.join('.'), value: Number(value), unit: 'count', kind: 'gauge' };
   }
 }

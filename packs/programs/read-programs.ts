@@ -1,4 +1,4 @@
-import { splitWords } from '@/common/domain/plugin-words';
+import { splitArguments } from '@/common/monitoring/plugin-arguments';
 
 export interface Program {
   readonly name: string;
@@ -17,10 +17,9 @@ export function readPrograms(texts: readonly string[]): Program[] {
     const fault = (problem: string) =>
       new Error(`programs.programs: ${JSON.stringify(text.slice(0, 120))}: ${problem}.`);
     const [, name, command = ''] = /^([a-z][a-z0-9_-]{0,39})=(.+)$/s.exec(text.trim()) ?? [];
-    if (name === undefined)
-      throw fault('expected a name, = and a command, such as queue=/bin/queue');
-    if (programs.has(name)) throw fault(`another program is called ${name}`);
-    const words = splitWords(command);
+    if (name === undefined) throw fault('expected name=command, such as queue=/bin/queue');
+    if (programs.has(name)) throw fault(`duplicate program name ${name}`);
+    const words = splitArguments(command);
     if (typeof words === 'string') throw fault(words);
     programs.set(name, { name, words });
   }

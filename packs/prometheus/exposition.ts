@@ -1,4 +1,4 @@
-import type { MetricFamily, PrometheusSeries } from '@/common/prometheus/describe-series';
+import type { MetricFamily, PrometheusSeries } from '@/common/metrics/promql/describe-series';
 
 /** One line with a value. */
 export interface ExposedSample {

@@ -46,12 +46,10 @@ function urlOf({ target, fault }: ProbeTarget): URL {
   const text = /^\d{1,5}$/.test(target) ? `http://127.0.0.1:${target}` : target;
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.hostname === '') {
-    throw fault(
-      'expected a port such as 9100, or an address such as http://127.0.0.1:9100/metrics',
-    );
+    throw fault('expected a port such as 9100, or a URL such as http://127.0.0.1:9100/metrics');
   }
   if (url.username !== '' || url.password !== '') {
-    throw fault('an address with a password in it would be told to everybody');
+    throw fault('the URL must not contain a password, because it is visible to all users');
   }
   if (url.pathname === '/') url.pathname = '/metrics';
   return url;
@@ -67,7 +65,7 @@ function namesOf({ option, fault }: ProbeTarget, name: string): RegExp | undefin
   const text = option(name);
   if (text === undefined) return undefined;
   if (!/^[\w:*,]+$/.test(text)) {
-    throw fault(`${name}=${text}: expected names of metrics with commas between, such as go_*,up`);
+    throw fault(`${name}=${text}: expected comma-separated metric names, such as go_*,up`);
   }
   const patterns = text.split(',').map((each) => each.replace(/\*+/g, '\\w*'));
   return new RegExp(`^(?:${patterns.join('|')})$`);

@@ -25,17 +25,17 @@ export async function scrape(
     signal,
   });
   const durationMs = nowMs() - begunMs;
-  if (status !== 200) return downFor(`it answered with ${status}`);
+  if (status !== 200) return downFor(`returned HTTP ${status}`);
   const isOpenMetrics =
     headers['content-type']?.startsWith('application/openmetrics-text') === true;
   // Part of an answer would be taken for all of it.
   if (isOpenMetrics && !/^# EOF\n?$/m.test(text.slice(-6))) {
-    return downFor('its answer is cut off: OpenMetrics ends with # EOF');
+    return downFor('truncated response: OpenMetrics must end with # EOF');
   }
   const exposition = readExposition(text, isOpenMetrics);
   const [first] = exposition.malformed;
   if (exposition.samples.length === 0 && first !== undefined) {
-    return downFor(`its answer is not in Prometheus' text format: ${first}`);
+    return downFor(`response is not in Prometheus text format: ${first}`);
   }
   return { up: 1, exposition, durationMs };
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import type { TlsTrust } from '@/agent/collectors/network/service-address';
-import { parseJson } from '@/common/json';
+import { parseJson } from '@/common/base/json';
 
 /** Where the management plugin is, and who asks. */
 export interface ManagementApi {
@@ -52,7 +52,10 @@ const nodeForm = z.object({
 /** Of a server that has just begun nothing is known, which Erlang writes as an empty list. */
 const youngNode = z.preprocess((value) => (Array.isArray(value) ? {} : value), nodeForm);
 
+const membersForm = z.array(z.object({ name: z.string(), running: optionalFlag }));
+
 const queuesForm = z.object({
+  total_count: optionalCount,
   items: z.array(
     z.object({
       name: z.string(),
@@ -71,6 +74,9 @@ export interface ManagementReadings {
   readonly overview: z.output<typeof overviewForm>;
   readonly node: z.output<typeof nodeForm>;
   readonly queues: z.output<typeof queuesForm>['items'];
+  /** Queues in the virtual hosts where the user has permissions. */
+  readonly visibleQueues: number;
+  readonly members: z.output<typeof membersForm>;
 }
 
 /** So many queues are told one by one: those with most messages. */
@@ -88,8 +94,9 @@ export async function readManagement(api: ManagementApi): Promise<ManagementRead
   const node = await get(api, `nodes/${name}?columns=${columns}`, youngNode);
   const page = `page=1&page_size=${QUEUES_MAX}&sort=messages&sort_reverse=true`;
   const wanted = Object.keys(queuesForm.shape.items.element.shape).join(',');
-  const { items } = await get(api, `queues?${page}&columns=${wanted}`, queuesForm);
-  return { overview, node, queues: items };
+  const { items, total_count } = await get(api, `queues?${page}&columns=${wanted}`, queuesForm);
+  const members = await get(api, 'nodes?columns=name,running', membersForm);
+  return { overview, node, members, queues: items, visibleQueues: total_count ?? items.length };
 }
 
 async function get<Form extends z.ZodType>(
@@ -104,8 +111,8 @@ async function get<Form extends z.ZodType>(
   if (status === 401 || status === 403) throw new Refusal(reasonIn(text));
   const read = form.safeParse(parseJson(text));
   if (status === 200 && read.success) return read.data;
-  const what = status === 200 ? 'something else than its management API' : `HTTP ${status}`;
-  throw new Error(`${origin} answered ${what} to ${path.split('?', 1)[0]}`);
+  const what = status === 200 ? 'an invalid management API response' : `HTTP ${status}`;
+  throw new Error(`${origin} returned ${what} for ${path.split('?', 1)[0]}`);
 }
 
 function reasonIn(text: string): string {

@@ -1,5 +1,5 @@
 name: rabbitmq
 version: 1.0.0
-summary: RabbitMQ, and what its management plugin tells of queues, messages, memory, disk and the cluster.
+summary: RabbitMQ queues, messages, memory, disk and cluster status from the management plugin.
 topics: [automatic detection, monitoring, metrology]
 keywords: [rabbitmq, amqp, queue, messages]

@@ -16,7 +16,7 @@ type Speeds = { readonly [Key in (typeof COUNTERS)[number] as `${Key}/s`]: numbe
 
 /** What the collector tells of the readings; what this version does not know is left out. */
 export function rabbitmqData(
-  { overview, node, queues }: ManagementReadings,
+  { overview, node, members, queues, visibleQueues }: ManagementReadings,
   rate: CollectContext['rate'],
 ) {
   const { object_totals: objects, queue_totals: totals, message_stats: stats } = overview;
@@ -26,6 +26,7 @@ export function rabbitmqData(
   };
   const speeds = Object.fromEntries(COUNTERS.map((key) => [`${key}/s`, speed(key)])) as Speeds;
   const [longest] = [...queues].sort((a, b) => b.messages - a.messages);
+  const hidden = (objects.queues ?? 0) - visibleQueues;
   return {
     version: overview.rabbitmq_version,
     cluster: overview.cluster_name,
@@ -40,6 +41,11 @@ export function rabbitmqData(
     messages_unacknowledged: totals.messages_unacknowledged ?? 0,
     ...speeds,
     ...nodeData(node),
+    members_down: members.filter(({ running }) => running === false).map(({ name }) => name),
+    missing_permission:
+      hidden > 0
+        ? `${hidden} queues are not monitored. For each virtual host, run: rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'`
+        : undefined,
     longest_queue: longest === undefined ? undefined : queueName(longest),
     longest_queue_messages: longest?.messages,
     queues: queueData(queues),

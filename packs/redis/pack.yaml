@@ -1,5 +1,5 @@
 name: redis
 version: 1.0.0
-summary: Redis and Valkey, and what their INFO tells of memory, clients, commands, replication and persistence.
+summary: Redis and Valkey memory, clients, commands, replication and persistence.
 topics: [automatic detection, monitoring, metrology]
 keywords: [redis, valkey, cache, database, key-value]

@@ -1,65 +1,65 @@
 host:
   type: string
   default: 127.0.0.1
-  help: Where Redis listens. On this machine it is asked only when a process of it runs or it is enabled at boot; on another it is always asked.
+  help: Server host. A local server is queried only if it is running or enabled at boot. A remote server is always queried.
 port:
   type: int
   default: 6379
   min: 1
   max: 65535
-  help: The TCP port; the one of tls-port when tls is true.
+  help: TCP port. Use the tls-port value if tls is true.
 socket:
   type: string
   default: ""
-  help: Path of a socket of this machine to use in place of host and port, such as /run/redis/redis-server.sock.
+  help: Unix socket to use instead of host and port, such as /run/redis/redis-server.sock.
 user:
   type: string
   default: ""
-  help: Name of an ACL user (Redis 6 and newer) that may run INFO; empty for the user default.
+  help: ACL user (Redis 6 and newer) allowed to run INFO. Empty for the default user.
 password:
   type: string
   default: ""
   secret: true
-  help: Of the user, or the one of requirepass. Empty where Redis wants none.
+  help: ACL user or requirepass password. Empty if none is required.
 tls:
   type: bool
   default: false
-  help: Speak TLS. The certificate has to be one that tls_ca, or else the system, vouches for.
+  help: Use TLS over TCP. The certificate must be trusted by tls_ca or, if unset, the CAs bundled with Node.js.
 tls_ca:
   type: string
   default: ""
-  help: File with the certificates to trust in place of the system's.
+  help: CA certificate file to use instead of the CAs bundled with Node.js.
 memory_warning:
   type: float
   default: 90
   min: 0
   max: 100
   unit: percent
-  help: Share of maxmemory in use of which the check memory warns, where Redis refuses writes when it is full (maxmemory-policy noeviction).
+  help: Warning threshold for memory usage, as a percentage of maxmemory. Applies only with maxmemory-policy noeviction.
 memory_critical:
   type: float
   default: 97
   min: 0
   max: 100
   unit: percent
-  help: What memory_warning is, for critical.
+  help: Critical threshold for memory usage.
 clients_warning:
   type: float
   default: 80
   min: 0
   max: 100
   unit: percent
-  help: Share of maxclients connected of which the check clients warns.
+  help: Warning threshold for connected clients, as a percentage of maxclients.
 clients_critical:
   type: float
   default: 95
   min: 0
   max: 100
   unit: percent
-  help: What clients_warning is, for critical.
+  help: Critical threshold for connected clients, as a percentage of maxclients.
 replica_silence_warning:
   type: int
   default: 60
   min: 1
   unit: seconds
-  help: How long a replica may hear nothing of its primary, which speaks every ten seconds, before the check replication warns.
+  help: Warning threshold for the time without data from the primary, which pings every ten seconds.

@@ -1,5 +1,5 @@
 name: slack
 version: 1.0.0
-summary: Writes to Slack when a check changes, this machine comes into a group or leaves it, or a member of the cluster does.
+summary: Posts to Slack when a check, this host's groups or cluster membership change.
 topics: [monitoring]
 keywords: [slack, chat, notification, handler]

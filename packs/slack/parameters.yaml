@@ -1,45 +1,45 @@
 enabled:
   type: bool
   default: false
-  help: Whether anything is written at all. Each agent writes its own; to hear of each problem once, set up channels for alerts instead.
+  help: Enable Slack messages. Each agent sends its own. For deduplicated notifications, use alert channels instead.
 enabled_if_group:
   type: string
   default: slack
-  help: Machines in this group write as if enabled were true; empty for none.
+  help: Also enable messages on hosts in this group. Empty for none.
 events:
   type: strings
   default: [check]
-  help: What is told; check, group (this machine came into one or left it), compliance (rules drifted, failed, or are kept again), node (a member of the cluster came, died or left, as each agent with this pack sees it).
+  help: "Events to notify about: check, group (this host joined or left one), compliance (rules drifted, failed or recovered), node (a cluster member joined, died or left, as seen by each agent with this pack)."
 severities:
   type: strings
   default: [ok, warning, critical, unknown]
-  help: States of checks that are told.
+  help: Check states to notify about.
 token:
   type: string
   default: ""
   secret: true
-  help: The bot token of an app (xoxb-…) that may chat:write. While it is empty the variable SLACK_TOKEN of the agent counts.
+  help: Bot token (xoxb-…) with the chat:write scope. Defaults to the agent's SLACK_TOKEN environment variable.
 channel:
   type: string
   default: "#alerts"
-  help: Where to write; the app has to be invited there.
+  help: Channel to post to. The app must be invited to it.
 api:
   type: string
   default: https://slack.com/api
-  help: Where Slack's API is; https://slack-gov.com/api for GovSlack.
+  help: Slack API URL. Use https://slack-gov.com/api for GovSlack.
 check_template:
   type: string
   default: slack-check.tpl
-  help: The file below templates/ that writes the text for a check. Another level of this pack may have its own.
+  help: Template for check events, in templates/. Other pack levels can override it.
 group_template:
   type: string
   default: slack-group.tpl
-  help: As for checks, when this machine came into a group or left it.
+  help: Template for group membership events.
 compliance_template:
   type: string
   default: slack-compliance.tpl
-  help: As for checks, when a file of rules stands otherwise.
+  help: Template for compliance events.
 node_template:
   type: string
   default: slack-node.tpl
-  help: As for checks, when something happened to a member of the cluster.
+  help: Template for cluster member events.

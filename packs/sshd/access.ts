@@ -1,9 +1,9 @@
-import type { Setting } from './server-config';
+import type { SshdDirective } from '@/agent/collectors/service/sshd-config';
 
 /** What an SSH server with these settings does; the defaults are those of OpenSSH. */
-export function accessOf(settings: readonly Setting[]) {
+export function accessOf(settings: readonly SshdDirective[]) {
   const first = (keyword: string) =>
-    settings.find((setting) => setting.keyword === keyword)?.value.toLowerCase();
+    settings.find((setting) => setting.keyword === keyword)?.values[0]?.toLowerCase();
   const isOn = (keyword: string, otherwise: 'yes' | 'no') =>
     (first(keyword) ?? otherwise) === 'yes';
   const rootLogin = first('permitrootlogin') ?? 'prohibit-password';
@@ -20,17 +20,25 @@ export function accessOf(settings: readonly Setting[]) {
   };
 }
 
-function portsOf(settings: readonly Setting[]): number[] {
-  const ports = settings
-    .filter(({ keyword, value }) => keyword === 'port' && /^\d{1,5}$/.test(value))
-    .map(({ value }) => Number(value));
-  return ports.length === 0 ? [22] : ports;
+/** `Port` applies only to listen addresses without their own port. */
+function portsOf(settings: readonly SshdDirective[]): number[] {
+  const configured = listOf(settings, 'port')
+    .map((port) => (port === 'ssh' ? 22 : Number(port)))
+    .filter(Number.isInteger);
+  const ports = configured.length === 0 ? [22] : configured;
+  const bound = settings
+    .filter(({ keyword }) => keyword === 'listenaddress')
+    .flatMap(({ values: [address = ''] }) => {
+      const port = /^(?:\[.*\]|[^:]*):(\d+)$/.exec(address)?.[1];
+      return port === undefined ? ports : [Number(port)];
+    });
+  return [...new Set(bound.length === 0 ? ports : bound)];
 }
 
 /** These lines add up, unlike the others. */
-function listOf(settings: readonly Setting[], keyword: string): string[] {
+function listOf(settings: readonly SshdDirective[], keyword: string): string[] {
   return settings
     .filter((setting) => setting.keyword === keyword)
-    .flatMap(({ value }) => value.split(/\s+/))
+    .flatMap(({ values }) => values)
     .slice(0, 100);
 }

@@ -28,7 +28,7 @@ export function readHostKeys(host: Host): HostKeys {
 export function parsePublicKey(text: string): string | undefined {
   const [line = ''] = text.trimStart().split('\n', 1);
   const [, type, key] =
-    /^((?:ssh|ecdsa|sk)-[\w@.-]+) ([A-Za-z0-9+/]+={0,2})(?:\s|$)/.exec(line) ?? [];
+    /^((?:ssh|ecdsa|sk)-[\w@.-]+)[ \t]+([A-Za-z0-9+/]+={0,2})(?:\s|$)/.exec(line) ?? [];
   return type === undefined ? undefined : `${type} ${key}`;
 }
 

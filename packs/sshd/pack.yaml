@@ -1,5 +1,5 @@
 name: sshd
 version: 1.0.0
-summary: Whether the SSH server listens, who it lets in, and how many logins fail.
+summary: SSH server availability, authentication settings and failed logins.
 topics: [monitoring, metrology, system compliance]
 keywords: [ssh, sshd, openssh, login, keys]

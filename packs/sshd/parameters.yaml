@@ -2,4 +2,4 @@ failed_logins_warning:
   type: float
   default: 0
   min: 0
-  help: Failed logins by password in a minute, over ten minutes, of which the check failed-logins warns; 0 for never.
+  help: Warning threshold for failed password logins per minute, sustained for ten minutes. 0 disables it.

@@ -1,7 +1,7 @@
 import { describeReceived, type ReceivedName } from '@/agent/collectors/listener/received-name';
 import type { Refusal } from '@/agent/collectors/listener/refusal';
 import type { Sample } from '@/agent/collectors/report-sink';
-import type { SeriesDescription, Unit } from '@/common/domain/metric';
+import type { SeriesDescription, Unit } from '@/common/base/metric';
 import type { StatsdLine } from './statsd-line';
 
 /** What has been sent under one name since the flush before. */
@@ -31,8 +31,8 @@ export class CounterBucket implements Bucket {
 
   constructor(name: ReceivedName) {
     this.#series = seriesOf('statsd.counters', name, [
-      ['count', 'count', 'Sum of what was counted since the flush before.'],
-      ['rate', 'per-second', 'What was counted, a second.'],
+      ['count', 'count', 'Counter total since the last flush.'],
+      ['rate', 'per-second', 'Counter rate per second.'],
     ]);
   }
 
@@ -91,7 +91,7 @@ export class SetBucket implements Bucket {
     this.#series = describeReceived('statsd.sets', name, {
       unit: 'count',
       kind: 'gauge',
-      help: 'Different values since the flush before.',
+      help: 'Unique values since the last flush.',
     });
   }
 

@@ -1,5 +1,5 @@
 name: statsd
 version: 1.0.0
-summary: Takes in the metrics that programs send to statsd, DogStatsD's tags included.
+summary: Receives StatsD metrics, including DogStatsD tags.
 topics: [metrology]
 keywords: [statsd, dogstatsd, metrics, udp, listener]

@@ -22,7 +22,7 @@ const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 /**
  * Reads `name:value|type|@rate|#tag:value,tag`, as statsd and DogStatsD have it, where several values
  * may stand behind one name. Fields of DogStatsD that say nothing of the value are passed over.
- * Tags may stand in the name too, as Graphite has them: `name;tag=value`.
+ * Tags may stand in the name too, as `name;tag=value` (Graphite) or `name,tag=value` (Telegraf).
  */
 export function readStatsdLine(line: string): StatsdLine | Refusal {
   if (line.startsWith('_e{') || line.startsWith('_sc|')) return 'not_supported';
@@ -35,9 +35,17 @@ export function readStatsdLine(line: string): StatsdLine | Refusal {
   if (!values.every((value) => isValue(type, value))) return 'malformed';
   const rate = rateOf(fields);
   if (rate === undefined) return 'malformed';
-  const [name = '', ...inName] = head.slice(0, colon).split(';');
+  const [name = '', ...inName] = head.slice(0, colon).split(/;|,(?=[^,;=]+=)/);
   const read = readName(name, [...inName.map(graphiteTag), ...tagsOf(fields)]);
   return typeof read === 'string' ? read : { name: read, type, values, rate };
+}
+
+/** Splits `t:5|ms:7|ms` into one line per measurement. Colons in DogStatsD fields do not split. */
+export function splitMeasurements(line: string): string[] {
+  const name = line.slice(0, line.indexOf(':') + 1);
+  const rest = line.slice(name.length);
+  if (!/^[^|]+\|[a-z]+(?:\|@[^|:]+)?:/.test(rest) || rest.includes('|#')) return [line];
+  return rest.split(':').map((measurement) => name + measurement);
 }
 
 function isType(text: string): text is StatsdType {

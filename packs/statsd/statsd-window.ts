@@ -1,12 +1,15 @@
-import { type BookLimits, ReceivedBook } from '@/agent/collectors/listener/received-book';
 import type { ReceivedName } from '@/agent/collectors/listener/received-name';
+import {
+  ReceivedRegistry,
+  type RegistryLimits,
+} from '@/agent/collectors/listener/received-registry';
 import type { Refusal } from '@/agent/collectors/listener/refusal';
 import type { Sample } from '@/agent/collectors/report-sink';
 import { type Bucket, CounterBucket, GaugeBucket, type MemberRoom, SetBucket } from './buckets';
-import { readStatsdLine, type StatsdType } from './statsd-line';
+import { readStatsdLine, type StatsdType, splitMeasurements } from './statsd-line';
 import { TimerBucket } from './timer-bucket';
 
-export interface StatsdWindowOptions extends BookLimits {
+export interface StatsdWindowOptions extends RegistryLimits {
   /** Above 0 and below 100. */
   readonly percentiles: readonly number[];
 }
@@ -31,18 +34,23 @@ const MEMBERS_MAX = 50_000;
 /** Gathers what is sent until it is flushed. */
 export class StatsdWindow {
   readonly #percentiles: readonly number[];
-  readonly #book: ReceivedBook<Bucket & { readonly place: Place }>;
+  readonly #book: ReceivedRegistry<Bucket & { readonly place: Place }>;
   readonly #room: MemberRoom = { left: MEMBERS_MAX };
   #flushedMs: number;
 
   constructor({ percentiles, ...limits }: StatsdWindowOptions, nowMs: number) {
     this.#percentiles = percentiles;
-    this.#book = new ReceivedBook(limits);
+    this.#book = new ReceivedRegistry(limits);
     this.#flushedMs = nowMs;
   }
 
   /** @returns why the line is refused */
   take(text: string, source: string, nowMs: number): Refusal | undefined {
+    const refusals = splitMeasurements(text).map((each) => this.#record(each, source, nowMs));
+    return refusals.find((refusal) => refusal !== undefined);
+  }
+
+  #record(text: string, source: string, nowMs: number): Refusal | undefined {
     const line = readStatsdLine(text);
     if (typeof line === 'string') return line;
     const place = PLACES[line.type];

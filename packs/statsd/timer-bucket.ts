@@ -1,6 +1,6 @@
 import type { ReceivedName } from '@/agent/collectors/listener/received-name';
 import type { Sample } from '@/agent/collectors/report-sink';
-import type { SeriesDescription, Unit } from '@/common/domain/metric';
+import type { SeriesDescription, Unit } from '@/common/base/metric';
 import { type Bucket, seriesOf } from './buckets';
 import type { StatsdLine } from './statsd-line';
 import { ValueSketch } from './value-sketch';
@@ -32,19 +32,19 @@ export class TimerBucket implements Bucket {
   constructor(name: ReceivedName, { below, unit, percentiles }: TimerOptions) {
     this.#percentiles = percentiles;
     this.#series = seriesOf(below, name, [
-      ['count', 'count', 'Events since the flush before, those that were not sent included.'],
-      ['count_ps', 'per-second', 'Events a second.'],
+      ['count', 'count', 'Events since the last flush, adjusted for the sample rate.'],
+      ['count_ps', 'per-second', 'Events per second.'],
       ['mean', unit, 'Mean of the values.'],
       ['std', unit, 'Standard deviation of the values.'],
       ['lower', unit, 'The smallest value.'],
       ['upper', unit, 'The largest value.'],
-      ['median', unit, 'Half of the values are smaller; off by one percent at most.'],
+      ['median', unit, 'Median, accurate to 1 percent.'],
       ...percentiles.map(
         (percent) =>
           [
             `upper_${String(percent).replace('.', '_')}`,
             unit,
-            `The largest value of the lower ${percent} percent; off by one percent at most.`,
+            `Percentile ${percent}, accurate to 1 percent.`,
           ] as const,
       ),
     ]);

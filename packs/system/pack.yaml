@@ -1,6 +1,6 @@
 name: system
 version: 1.0.0
-summary: What every machine has - processors, memory, disks, network, and what it is.
+summary: CPU, memory, disk, network and system information for every host.
 topics:
   - metrology
   - monitoring

@@ -1,5 +1,5 @@
 name: tcp
 version: 1.0.0
-summary: Whether ports of other machines accept connections, seen from this machine, and how fast.
+summary: TCP port availability and connect time, probed from this host.
 topics: [monitoring, metrology]
 keywords: [tcp, port, probe, connect, latency]

@@ -1,12 +1,13 @@
 targets:
   type: strings
   default: []
+  options: [name, contains, timeout, slow]
   help: >-
-    Where to connect, one text for each: host and port, and behind them options: contains=SSH-2.0 (what whoever listens
-    says by itself), timeout=5s, slow=100ms, name=database. For example: db.example:5432 name=database
+    Targets, one host:port per entry, each followed by options: contains=SSH-2.0 (expected text in the
+    server banner), timeout=5s, slow=100ms, name=database. For example: db.example:5432 name=database
 slow_ms:
   type: float
   default: 1000
   min: 0
   unit: ms
-  help: Time until the connection is open of which the check slow warns, for targets without a slow= of their own; 0 for never.
+  help: Warning threshold for connect time, for targets without slow=. 0 disables it.

@@ -1,17 +1,18 @@
 targets:
   type: strings
   default: []
+  options: [name, servername, ca, trust, timeout]
   help: >-
-    Whose certificate to look at, one text for each: host and port (443 unless given), and behind them options:
-    servername=shop.example (the name it has to be for; the host unless given), ca=/etc/ssl/our-ca.pem (trusted in place of
-    the system's), trust=any (nobody has to have signed it), timeout=5s, name=shop. For example: shop.example name=shop
+    Targets, one host:port per entry (default port: 443), each followed by options:
+    servername=shop.example (expected name; default: the host), ca=/etc/ssl/our-ca.pem (used instead of
+    the CAs bundled with Node.js), trust=any (accept any issuer), timeout=5s, name=shop. For example: shop.example name=shop
 warning_days:
   type: float
   default: 14
   min: 0
-  help: Days that a certificate has to be valid for still, or the check certificates warns.
+  help: Warning threshold for days until certificate expiry.
 critical_days:
   type: float
   default: 3
   min: 0
-  help: What warning_days is, for critical.
+  help: Critical threshold for days until certificate expiry.

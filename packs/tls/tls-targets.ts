@@ -1,5 +1,10 @@
 import type { Host } from '@/agent/collectors/host';
-import { hostAndPort, type ProbeTarget, readTargets } from '@/agent/collectors/probe/probe-target';
+import {
+  certificatesOf,
+  hostAndPort,
+  type ProbeTarget,
+  readTargets,
+} from '@/agent/collectors/probe/probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe/run-probes';
 import type { TlsProbe } from '@/agent/collectors/probe/tls-probe';
 
@@ -33,14 +38,6 @@ export function readTlsTargets(texts: readonly string[], host: Host): TlsTarget[
       }),
     };
   });
-}
-
-function certificatesOf({ option, fault }: ProbeTarget, host: Host): string | undefined {
-  const path = option('ca');
-  if (path === undefined) return undefined;
-  const text = path.startsWith('/') ? host.tryText(path) : undefined;
-  if (text?.includes('-----BEGIN CERTIFICATE-----')) return text;
-  throw fault(`ca=${path}: expected the whole path of a file with certificates in PEM`);
 }
 
 function needsTrust({ option, fault }: ProbeTarget): boolean {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { Policy } from '@/server/auth/policy';
-import { appRouter } from '@/server/trpc/app-router';
+import { appRouter } from '@/server/api/app-router';
+import type { Policy } from '@/server/platform/policy';
 import { type ProcedureTypes, readProcedures } from './read-procedures';
 import { type JsonSchema, SCHEMAS } from './type-schema';
 
@@ -45,7 +45,7 @@ function definitionOf(path: string): Definition {
   // By their paths; the type, which has them by area, says less of each than there is.
   const procedures: unknown = appRouter._def.procedures;
   const found = (procedures as Readonly<Record<string, { _def: Definition } | undefined>>)[path];
-  if (found === undefined) throw new Error(`The router has no ${path}.`);
+  if (found === undefined) throw new Error(`Procedure ${path} not found in the router.`);
   return found._def;
 }
 
@@ -59,9 +59,9 @@ function pathOf({ types, definition }: Described) {
     'x-policy': policyOf(definition, types.path),
   };
   const responses = {
-    200: answer('What was asked for.', envelope({ result: { data: { json: types.output } } })),
+    200: answer('Successful response.', envelope({ result: { data: { json: types.output } } })),
     429: TOO_MANY,
-    default: answer('It was refused or failed.', { $ref: `${SCHEMAS}Problem` }),
+    default: answer('The request was rejected or failed.', { $ref: `${SCHEMAS}Problem` }),
   };
   if (definition.type === 'query') {
     const parameters = input && [{ name: 'input', in: 'query', ...input }];
@@ -91,7 +91,7 @@ function schemaOf({ inputs }: Definition): z.ZodType | undefined {
   const [input, ...others] = inputs;
   if (input === undefined) return undefined;
   if (input instanceof z.ZodType && others.length === 0) return input;
-  throw new Error('A procedure takes one zod schema as its input.');
+  throw new Error('A procedure must have exactly one zod input schema.');
 }
 
 function inputSchema(schema: z.ZodType): JsonSchema {
@@ -104,7 +104,7 @@ function isRequired(schema: z.ZodType): boolean {
 }
 
 function policyOf({ meta }: Definition, path: string): Policy {
-  if (meta === undefined) throw new Error(`${path} says nothing of who may call it.`);
+  if (meta === undefined) throw new Error(`${path} has no access policy.`);
   return meta.policy;
 }
 
@@ -141,15 +141,15 @@ function envelope(content: Nested): JsonSchema {
   return { type: 'object', properties: { [key]: schema }, required: [key] };
 }
 
-const ABOUT = `Everything that the pages do, for scripts. A query is \`GET /api/trpc/<path>?input=<JSON>\`, a mutation \`POST /api/trpc/<path>\` with a JSON body; both wrap what is said as \`{"json": …}\`. Instants are numbers of milliseconds since 1970 (their names end in \`Ms\`), ids are text. An answer may carry \`meta\` beside \`json\`, which marks numbers that JSON has no word for; it can be ignored. New fields may appear in answers. Subscriptions, under \`x-subscriptions\`, are served over the WebSocket \`/ws\` in tRPC's protocol.`;
+const ABOUT = `The API provides every dashboard operation. A query is \`GET /api/trpc/<path>?input=<JSON>\`, a mutation \`POST /api/trpc/<path>\` with a JSON body; both wrap the input as \`{"json": …}\`. Timestamps are milliseconds since the Unix epoch (their names end in \`Ms\`) and IDs are strings. A response may include \`meta\` beside \`json\`, which marks numbers that JSON cannot represent; it can be ignored. New fields may appear in responses. Subscriptions, under \`x-subscriptions\`, are served over the WebSocket \`/ws\` in tRPC's protocol.`;
 
 const PROBLEM: JsonSchema = envelope({
   error: {
     json: {
       type: 'object',
       properties: {
-        message: { type: 'string', description: 'A sentence for a person.' },
-        code: { type: 'number', description: "JSON-RPC's number for `data.code`." },
+        message: { type: 'string', description: 'Human-readable error message.' },
+        code: { type: 'number', description: 'JSON-RPC error code for `data.code`.' },
         data: {
           type: 'object',
           properties: {
@@ -167,7 +167,7 @@ const PROBLEM: JsonSchema = envelope({
 });
 
 const TOO_MANY = {
-  ...answer('Too many tries; the message says when to come back.', { $ref: `${SCHEMAS}Problem` }),
+  ...answer('Rate limit exceeded. Retry after the indicated delay.', { $ref: `${SCHEMAS}Problem` }),
   headers: {
     'Retry-After': { description: 'Seconds to wait.', schema: { type: 'integer', minimum: 1 } },
   },
@@ -178,12 +178,12 @@ const SECURITY = {
     type: 'http',
     scheme: 'bearer',
     description:
-      'An API token, made under Settings, API tokens. It has scopes and never does more than its owner may.',
+      'An API token, created under Settings → API tokens. It is limited by its scopes and by the permissions of its owner.',
   },
   session: {
     type: 'apiKey',
     in: 'cookie',
     name: 'better-auth.session_token',
-    description: 'Somebody who has signed in with a browser.',
+    description: 'Browser session cookie.',
   },
 };

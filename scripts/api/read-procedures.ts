@@ -10,7 +10,7 @@ export interface ProcedureTypes {
   readonly output: JsonSchema;
 }
 
-const SHAPE_FILE = 'server/openapi/api-shape.ts';
+const SHAPE_FILE = 'server/api/openapi/api-shape.ts';
 
 /** @returns every procedure of the router with the type of its answer */
 export function readProcedures(directory: string): {
@@ -78,7 +78,7 @@ function members(checker: Checker, symbol: TypeSymbol): readonly TypeSymbol[] {
 
 function typeOf(checker: Checker, symbol: TypeSymbol | undefined): Type {
   const type = symbol && checker.getTypeOfSymbol(symbol);
-  if (type === undefined) throw new Error('A type of the router could not be read.');
+  if (type === undefined) throw new Error('Failed to read a router type.');
   return type;
 }
 

@@ -71,7 +71,7 @@ export class TypeSchemas {
       this.named.set(name, {});
       this.named.set(name, described(this.#inline(type, name), about));
     } else if (known !== type.id) {
-      throw new Error(`Two types that the API shows are called ${name}: rename one.`);
+      throw new Error(`Duplicate API type name ${name}. Rename one of the types.`);
     }
     return { $ref: SCHEMAS + name };
   }
@@ -84,7 +84,9 @@ export class TypeSchemas {
       return { const: this.#checker.typeToString(type) === 'true' };
     if (type.isUnionType()) return this.#union(type.getTypes(), place);
     if (type.isIntersectionType() || type.isObjectType()) return this.#object(type, place);
-    throw new Error(`${place}: ${this.#checker.typeToString(type)} cannot be told as plain JSON.`);
+    throw new Error(
+      `${place}: ${this.#checker.typeToString(type)} cannot be represented as plain JSON.`,
+    );
   }
 
   #union(types: readonly Type[], place: string): JsonSchema {
@@ -116,7 +118,9 @@ export class TypeSchemas {
     }
     const isFunction = checker.getSignaturesOfType(type, SignatureKind.Call).length > 0;
     if (isFunction || isForeign(type.getSymbol())) {
-      throw new Error(`${place}: ${checker.typeToString(type)} cannot be told as plain JSON.`);
+      throw new Error(
+        `${place}: ${checker.typeToString(type)} cannot be represented as plain JSON.`,
+      );
     }
     return this.#record(type, place);
   }

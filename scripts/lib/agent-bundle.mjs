@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import { root } from './set-up.mjs';
+import { NODE_MIN, root } from './set-up.mjs';
 
 /** What both builds of the agent have in common: for Node's loader, and as one executable file. */
 export const agentBundle = {
@@ -19,6 +19,20 @@ export const agentBundle = {
   /** @type {'warning'} */
   logLevel: 'warning',
 };
+
+/**
+ * Constants that both builds insert into the program.
+ * @param {string} version
+ * @returns {Promise<Record<string, string>>}
+ */
+export async function buildConstants(version) {
+  const install = await readFile(join(root, 'agent/cli/service/install.sh'), 'utf8');
+  const deploy = await readFile(join(root, 'agent/cli/deploy/deploy.sh'), 'utf8');
+  return {
+    OPSBRO_VERSION: JSON.stringify(version),
+    OPSBRO_DEPLOY_SCRIPT: JSON.stringify(install.replace('@nodeMin@', NODE_MIN.join('.')) + deploy),
+  };
+}
 
 /** zod brings its messages in fifty languages, 300 kB that no agent ever says. */
 function withoutLocales() {

@@ -22,11 +22,11 @@ export async function agentPublicKey(directory) {
 
 /**
  * The line that says what went wrong: the last, or the error above a stack and Node's own version.
- * @param {string} complaint what a process wrote to standard error
+ * @param {string} stderr what a process wrote to standard error
  * @returns {string} without a full stop; empty when it said nothing
  */
-export function reasonIn(complaint) {
-  const lines = complaint.trim().split('\n');
+export function reasonIn(stderr) {
+  const lines = stderr.trim().split('\n');
   const crash = lines.findLast((line) => /^(\w*Error|FATAL ERROR)\b/.test(line));
   return (crash ?? lines.at(-1) ?? '').replace(/\.$/, '');
 }
@@ -55,16 +55,16 @@ export function keepAgent({ directory, name, server, serverKey, flags, onEnd }) 
       detached: true,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
-    let complaint = '';
+    let stderr = '';
     started.stderr?.setEncoding('utf8').on('data', (text) => {
-      complaint = (complaint + text).slice(-2_000);
+      stderr = (stderr + text).slice(-2_000);
     });
     const startedMs = performance.now();
     started.on('exit', (code, signal) => {
       if (stopped) return;
       if (performance.now() - startedMs > RESTART_MS_MAX) waitMs = RESTART_MS_MIN;
-      const why = reasonIn(complaint) || `by ${signal ?? `code ${code}`}`;
-      onEnd(`${why}; starting it again in ${waitMs / 1_000} s`);
+      const why = reasonIn(stderr) || (signal === null ? `exit code ${code}` : `signal ${signal}`);
+      onEnd(`${why}; restarting in ${waitMs / 1_000} s`);
       timer = setTimeout(() => {
         child = start();
       }, waitMs);

@@ -89,7 +89,7 @@ function typeText(schema, indent) {
   if (schema.type === 'object') return objectText(schema, indent);
   const primitive = PRIMITIVES[/** @type {keyof typeof PRIMITIVES} */ (schema.type)];
   if (primitive === undefined && schema.type !== undefined) {
-    throw new Error(`A client's types cannot say ${JSON.stringify(schema)}.`);
+    throw new Error(`Cannot generate a client type for ${JSON.stringify(schema)}.`);
   }
   return primitive ?? 'unknown';
 }
@@ -137,7 +137,7 @@ function comment({ description }, indent) {
   return description ? `${indent}/** ${description.replaceAll('*/', '* /')} */\n` : '';
 }
 
-const HEAD = `// Made from server/openapi/openapi.json.
+const HEAD = `// Generated from server/api/openapi/openapi.json.
 import type { CallOptions } from './client-options';
 
 /** Every procedure of the server, such as \`client.nodes.list.query({ state: 'stale' })\`. */`;

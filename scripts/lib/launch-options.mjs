@@ -1,18 +1,24 @@
 import { join, resolve } from 'node:path';
 // Whole, because a Node too old for `parseArgs` must get as far as being told so.
 import util from 'node:util';
-import { root } from './set-up.mjs';
+import { userDataDirectory } from '../../common/node/install-layout.mjs';
+import { isCheckout, root } from './set-up.mjs';
 import { Trouble } from './stages.mjs';
 
-export const USAGE = `Usage: npm start -- [options]
+const DEFAULT_DATA = isCheckout ? join(root, 'var') : userDataDirectory(process.env);
 
-  --port <port>   where the dashboard listens      OPSBRO_PORT   7788
-  --host <addr>   the address it listens on        OPSBRO_HOST   127.0.0.1
-  --data <dir>    where everything is kept         OPSBRO_DATA   ./var
-  --name <name>   what this machine is called      OPSBRO_NAME   its host name
-  --demo <n>      so many agents more, 2 to 100, to which things happen
-  --open          open the dashboard in a browser  OPSBRO_OPEN=1
-  --help          this text
+export const USAGE = `Usage: ${isCheckout ? 'npm start --' : 'opsbro start'} [options]
+
+Run the server, the dashboard and a local agent.
+
+  Option          Description                      Variable      Default
+  --port <port>   Port to listen on                OPSBRO_PORT   7788
+  --host <addr>   Address to listen on             OPSBRO_HOST   127.0.0.1
+  --data <dir>    Data directory                   OPSBRO_DATA   ${isCheckout ? './var' : DEFAULT_DATA}
+  --name <name>   Node name of this machine        OPSBRO_NAME   the hostname
+  --demo <n>      Add 2 to 100 demo agents with simulated incidents
+  --open          Open the dashboard in a browser  OPSBRO_OPEN=1
+  --help          Show this help
 `;
 
 /**
@@ -54,7 +60,7 @@ export function launchOptions(words) {
     port,
     demo: Number(demo),
     host: said(flags.host, env.OPSBRO_HOST, '127.0.0.1'),
-    data: resolve(said(flags.data, env.OPSBRO_DATA, join(root, 'var'))),
+    data: resolve(said(flags.data, env.OPSBRO_DATA, DEFAULT_DATA)),
     name: said(flags.name, env.OPSBRO_NAME, ''),
     open: flags.open === true || env.OPSBRO_OPEN === '1',
     help: flags.help === true,

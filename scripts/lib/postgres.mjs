@@ -38,7 +38,7 @@ function findPrograms() {
   if (newest !== undefined) return join(DEBIAN, String(newest), 'bin');
   const { stdout } = spawnSync('pg_config', ['--bindir'], { encoding: 'utf8' });
   if (stdout) return stdout.trim();
-  throw new Trouble('There is no PostgreSQL here: install it (Debian: apt install postgresql).');
+  throw new Trouble('PostgreSQL not found. Install it (Debian: apt install postgresql).');
 }
 
 /** @param {string} program @param {readonly string[]} words */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { root } from './set-up.mjs';
 import { Trouble } from './stages.mjs';
 
-const COMPLAINT_LENGTH_MAX = 4_000;
+const STDERR_LENGTH_MAX = 4_000;
 
 /**
  * @typedef {object} ServerProcess
@@ -13,12 +13,12 @@ const COMPLAINT_LENGTH_MAX = 4_000;
  * @property {Promise<{ url: string, port: number, agentUrl: string, serverKey: string, setUpLink?: string, ownCertificate?: string }>} ready
  * @property {(publicKey: string, hostname: string, zone?: string) => Promise<string>} enrol gives the node's id
  * @property {(zones: readonly { name: string, note: string, parent: string | null }[]) => Promise<void>} addZones
- * @property {(told: object) => void} demonstrate as common/domain/demonstration.ts has it
- * @property {(hear: (wish: { cause: string } | { isPlaying: boolean }) => void) => void} onWish what people want of a demonstration
+ * @property {(told: object) => void} demonstrate as common/admin/demonstration.ts has it
+ * @property {(listener: (wish: { cause: string } | { isPlaying: boolean }) => void) => void} onWish what people want of a demonstration
  */
 
 /**
- * Starts the server of this checkout and listens to what it tells.
+ * Starts the server and listens for its IPC messages.
  * @param {import('./launch-options.mjs').LaunchOptions} options
  * @param {(step: string) => void} onStep what it is waiting for
  * @returns {ServerProcess}
@@ -43,69 +43,69 @@ export function startServerProcess({ port, host, data }, onStep) {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     },
   );
-  let complaint = '';
+  let stderr = '';
   child.stderr?.setEncoding('utf8').on('data', (text) => {
-    complaint = (complaint + text).slice(-COMPLAINT_LENGTH_MAX);
+    stderr = (stderr + text).slice(-STDERR_LENGTH_MAX);
   });
 
   /** @param {string} kind @returns {Promise<any>} */
-  const told = (kind) =>
+  const nextMessage = (kind) =>
     new Promise((resolve, reject) => {
       /** @param {any} message */
-      const hear = (message) => {
+      const listener = (message) => {
         if (message.kind === kind) settle(() => resolve(message));
         if (message.kind === 'failed') settle(() => reject(new Trouble(message.message)));
       };
       /** @param {number | null} code @param {string | null} signal */
       const end = (code, signal) => {
         const log = join(data, 'server/log/server.log');
-        const how = signal === null ? `with code ${code}` : `by ${signal}`;
-        const words = `The server ended ${how}; its log is ${log}.\n${complaint.trim()}`;
+        const how = signal === null ? `with code ${code}` : `on signal ${signal}`;
+        const words = `The server exited ${how}. Check ${log}.\n${stderr.trim()}`;
         settle(() => reject(new Trouble(words)));
       };
       /** @param {() => void} act */
       const settle = (act) => {
-        child.off('message', hear);
+        child.off('message', listener);
         child.off('exit', end);
         act();
       };
-      child.on('message', hear);
+      child.on('message', listener);
       child.on('exit', end);
     });
   child.on('message', (/** @type {any} */ message) => {
     if (message.kind === 'step') onStep(message.step);
   });
 
-  const listening = told('listening').then(({ url }) => url);
-  const ready = told('ready');
+  const listening = nextMessage('listening').then(({ url }) => url);
+  const ready = nextMessage('ready');
   for (const promise of [listening, ready]) promise.catch(() => {});
-  return { child, listening, ready, ...requestsOf(child, told) };
+  return { child, listening, ready, ...requestsOf(child, nextMessage) };
 }
 
 /**
- * What the server is asked and told.
+ * IPC requests to the server.
  * @param {import('node:child_process').ChildProcess} child
- * @param {(kind: string) => Promise<any>} told
+ * @param {(kind: string) => Promise<any>} nextMessage
  * @returns {Omit<ServerProcess, 'child' | 'listening' | 'ready'>}
  */
-function requestsOf(child, told) {
+function requestsOf(child, nextMessage) {
   return {
     async enrol(publicKey, hostname, zone = '') {
-      const enrolled = told('enrolled');
+      const enrolled = nextMessage('enrolled');
       child.send({ kind: 'enrol', publicKey, hostname, zone });
       return (await enrolled).nodeId;
     },
     async addZones(zones) {
-      const added = told('zones-added');
+      const added = nextMessage('zones-added');
       child.send({ kind: 'add-zones', zones });
       await added;
     },
     demonstrate(shown) {
       if (child.connected) child.send({ kind: 'demonstrate', told: shown });
     },
-    onWish(hear) {
+    onWish(listener) {
       child.on('message', (/** @type {any} */ message) => {
-        if (message.kind === 'wish') hear(message.wish);
+        if (message.kind === 'wish') listener(message.wish);
       });
     },
   };

@@ -3,11 +3,14 @@
 import fs, { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isSourceCheckout } from '../../common/node/install-layout.mjs';
 import { command } from './command.mjs';
 import { fingerprint } from './fingerprint.mjs';
 import { stage, Trouble } from './stages.mjs';
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+/** False in an installed package, which is prebuilt and may be read-only. */
+export const isCheckout = isSourceCheckout(root);
 
 export const NODE_MIN = [20, 19];
 const INSTALL_BYTES = 1_500 * 1024 * 1024;
@@ -23,16 +26,18 @@ const INSTALL_BYTES = 1_500 * 1024 * 1024;
 
 /** @type {Product} */
 const packages = {
-  name: 'packages',
+  name: 'dependencies',
   stamp: 'node_modules/.opsbro-stamp',
-  sources: ['package.json', 'package-lock.json'],
+  sources: ['package-lock.json'],
   make() {
-    checkSpace(INSTALL_BYTES, 'to install its packages');
-    return command('npm', ['ci', '--no-audit', '--no-fund'], {
+    checkSpace(INSTALL_BYTES, 'to install its dependencies');
+    // Overrides settings inherited from an outer `npm install -g` or `npm pack --dry-run`.
+    const local = ['--global=false', '--location=project', '--dry-run=false', '--include=dev'];
+    return command('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts', ...local], {
       cwd: root,
       // Types and tools are needed to build, whatever the environment says.
       env: { NODE_ENV: 'development' },
-      failure: 'The packages could not be installed (npm ci).',
+      failure: 'Failed to install dependencies (npm ci).',
     });
   },
 };
@@ -52,14 +57,14 @@ const agent = scripted('agent', 'scripts/build-agent.mjs', [
 const server = scripted('server', 'scripts/build-server.mjs', ['server', 'common', 'prisma']);
 
 const client = scripted('client', 'scripts/build-client.mjs', [
-  'server/client',
-  'server/openapi/openapi.json',
+  'server/api/client',
+  'server/api/openapi/openapi.json',
   'scripts/lib/client-types.mjs',
 ]);
 
 /** @type {Product} */
 const pages = {
-  name: 'pages',
+  name: 'dashboard',
   stamp: 'dist/.pages-stamp',
   sources: [
     ...['app', 'common', 'public', 'server', 'prisma/schema.prisma', 'next.config.ts'],
@@ -69,11 +74,11 @@ const pages = {
     await command(process.execPath, ['node_modules/next/dist/bin/next', 'build'], {
       cwd: root,
       env: { NODE_ENV: 'production', NEXT_TELEMETRY_DISABLED: '1' },
-      failure: 'The pages could not be built (next build).',
+      failure: 'Failed to build the dashboard (next build).',
     });
     await command(process.execPath, ['scripts/compress-pages.mjs'], {
       cwd: root,
-      failure: 'The scripts of the pages could not be compressed.',
+      failure: 'Failed to compress the dashboard assets.',
     });
   },
 };
@@ -92,7 +97,7 @@ function scripted(name, script, sources) {
     make: () =>
       command(process.execPath, [script], {
         cwd: root,
-        failure: `The ${name} could not be built (${script}).`,
+        failure: `Failed to build the ${name} (${script}).`,
       }),
   };
 }
@@ -108,13 +113,18 @@ export function checkNode() {
   const [needMajor = 0, needMinor = 0] = NODE_MIN;
   if (major > needMajor || (major === needMajor && minor >= needMinor)) return;
   throw new Trouble(
-    `OpsBro needs Node ${NODE_MIN.join('.')} or newer; this is ${process.versions.node} (${process.execPath}). Install a newer one from https://nodejs.org.`,
+    `OpsBro requires Node.js ${NODE_MIN.join('.')} or newer, but found ${process.versions.node} (${process.execPath}). Install a newer version from https://nodejs.org.`,
   );
 }
 
-/** Installs, generates and builds what is missing; says nothing of what is there already. */
+/** Runs `npm ci` unless node_modules matches the lock file. */
+export function installPackages() {
+  return makeTogether([packages]);
+}
+
+/** Installs, generates and builds whatever is missing or outdated. */
 export async function setUp() {
-  await makeTogether([packages]);
+  await installPackages();
   await makeTogether([databaseClient]);
   await makeTogether([agent, server, client, pages]);
 }
@@ -157,7 +167,7 @@ function checkSpace(bytesMin, purpose) {
   const free = bavail * bsize;
   if (free >= bytesMin) return;
   throw new Trouble(
-    `The disk of ${root} has ${mib(free)} left; OpsBro needs ${mib(bytesMin)} ${purpose}. Free some space and start again.`,
+    `Not enough disk space in ${root}: ${mib(free)} free. OpsBro needs ${mib(bytesMin)} ${purpose}. Free some space and try again.`,
   );
 }
 

@@ -1,4 +1,4 @@
-import { terminalCell, terminalJson, terminalText } from '@/common/terminal-text';
+import { terminalCell, terminalJson, terminalText } from '@/common/base/terminal-text';
 
 /** Where a command's words go; what a terminal would obey in them is shown instead. */
 export interface CliOutput {

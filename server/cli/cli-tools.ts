@@ -1,19 +1,19 @@
 import type { Command } from 'commander';
-import type { Clock } from '@/common/clock';
-import type { Actor } from '../auth/actor';
-import type { ConsoleClient } from '../console/console-client';
+import type { Clock } from '@/common/base/clock';
+import type { ConsoleClient } from '@/server/api/console/console-client';
+import type { Actor } from '@/server/platform/actor';
+import type { CliLocations, LocationOptions } from './cli-locations';
 import type { CliOutput } from './cli-output';
-import type { CliPlaces, PlaceOptions } from './cli-places';
 
 /** What every command may use; it never prints or exits by itself. */
 export interface CliTools {
   readonly out: CliOutput;
-  readonly places: CliPlaces;
+  readonly places: CliLocations;
   readonly clock: Clock;
   /** Whoever runs the command, as the audit log names him. */
   readonly actor: Actor;
   /** The running server of the data directory that the options name. */
-  client(options: PlaceOptions): ConsoleClient;
+  client(options: LocationOptions): ConsoleClient;
 }
 
 export interface JsonOption {
@@ -36,5 +36,5 @@ export function topicOf(program: Command, name: string, summary: string): Comman
 
 export const DATABASE_URL_FILE = [
   '--database-url-file <file>',
-  'File with the connection string of a PostgreSQL; else DATABASE_URL.',
+  'File that contains the PostgreSQL connection string. Default: DATABASE_URL.',
 ] as const;

@@ -1,5 +1,6 @@
 import { userInfo } from 'node:os';
 import { env } from 'node:process';
+import { userDataDirectory } from '@/common/node/install-layout.mjs';
 
 export interface CliEnvironment {
   /** The data directory that is meant when none is named. */
@@ -15,4 +16,8 @@ export function readCliEnvironment(): CliEnvironment {
     databaseUrl: env.DATABASE_URL || undefined,
     user: env.SUDO_USER || userInfo().username,
   };
+}
+
+export function readUserDataDirectory(): string {
+  return userDataDirectory(env);
 }

@@ -1,10 +1,10 @@
 import { Command, CommanderError } from 'commander';
-import type { Clock } from '@/common/clock';
-import { AppError, messageOf } from '@/common/errors';
-import { consoleActor } from '../console/console-actor';
-import { consoleFailure, createConsoleClient } from '../console/console-client';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import { consoleActor } from '@/server/api/console/console-actor';
+import { consoleFailure, createConsoleClient } from '@/server/api/console/console-client';
+import { createCliLocations } from './cli-locations';
 import type { CliOutput } from './cli-output';
-import { createCliPlaces } from './cli-places';
 import type { CliTools } from './cli-tools';
 import { addBackupCommands } from './commands/backup';
 import { addCallCommand } from './commands/call';
@@ -12,7 +12,9 @@ import { addComplianceCommands } from './commands/compliance';
 import { addEnrolmentCommands } from './commands/enrolment';
 import { addMoveCommand } from './commands/move';
 import { addPackCommands } from './commands/packs';
+import { addServiceCommands } from './commands/service';
 import { addStatusCommands } from './commands/status';
+import { addTokenCommands } from './commands/tokens';
 import { addUserCommands } from './commands/users';
 import type { CliEnvironment } from './env';
 
@@ -23,6 +25,12 @@ export interface ServerProgramDeps {
   readonly projectDirectory: string;
   readonly clock: Clock;
 }
+
+const EXAMPLES = `
+Examples:
+  opsbro server status
+  opsbro server join-token create --uses 10 --group web
+  opsbro server packs push ./packs --reason "Raise the disk threshold"`;
 
 const EXIT_FAILED = 1;
 const EXIT_MISUSE = 2;
@@ -52,8 +60,13 @@ export async function runServerProgram(
   }
 }
 
-function createProgram({ out, environment, projectDirectory, clock }: ServerProgramDeps): Command {
-  const places = createCliPlaces(environment, projectDirectory);
+export function createProgram({
+  out,
+  environment,
+  projectDirectory,
+  clock,
+}: ServerProgramDeps): Command {
+  const places = createCliLocations(environment, projectDirectory);
   const tools: CliTools = {
     out,
     places,
@@ -62,7 +75,8 @@ function createProgram({ out, environment, projectDirectory, clock }: ServerProg
     client: (options) => createConsoleClient(places.serverDirectory(options), environment.user),
   };
   const program = new Command('opsbro server')
-    .description('Look after the server of this machine.')
+    .description('Manage the OpsBro server on this host.')
+    .addHelpText('after', EXAMPLES)
     .exitOverride()
     .configureOutput({
       outputError: () => undefined,
@@ -74,6 +88,8 @@ function createProgram({ out, environment, projectDirectory, clock }: ServerProg
   addBackupCommands(program, tools);
   addMoveCommand(program, tools);
   addUserCommands(program, tools);
+  addTokenCommands(program, tools);
+  addServiceCommands(program, tools, projectDirectory);
   addEnrolmentCommands(program, tools);
   addPackCommands(program, tools);
   addComplianceCommands(program, tools);

@@ -3,5 +3,5 @@ import { InvalidArgumentError } from 'commander';
 /** The number of a revision of packs. @throws {InvalidArgumentError} */
 export function revisionArgument(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('expected the number of a revision, such as 12.');
+  throw new InvalidArgumentError('Expected a revision number, such as 12.');
 }

@@ -1,7 +1,7 @@
 import { signSwitch, verifiedSwitch } from '@/common/node/switch-signature';
-import type { EnforcementOrders, SignedSwitch } from '@/common/protocol/enforcement-orders';
-import type { ServerIdentity } from '../identity/server-identity';
-import type { LiveEvent } from '../live/bus';
+import type { EnforcementConfig, SignedSwitch } from '@/common/protocol/enforcement-config';
+import type { ServerIdentity } from '@/server/access/identity/server-identity';
+import type { LiveEvent } from '@/server/platform/live/bus';
 import { type KillSwitchDeps, moveSwitch } from './kill-switch';
 import { findSwitch, saveConfirmed } from './switch-store';
 import { findNodeWaivers } from './waiver-store';
@@ -10,7 +10,7 @@ export interface AgentEnforcementDeps extends KillSwitchDeps {
   readonly identity: Pick<ServerIdentity, 'sign' | 'keys'>;
 }
 
-type OrdersOf = (nodeId: string) => EnforcementOrders;
+type OrdersOf = (nodeId: string) => EnforcementConfig;
 
 /** Tells agents what not to change, and hears how their kill switch stands. */
 export class AgentEnforcement {
@@ -23,7 +23,7 @@ export class AgentEnforcement {
   }
 
   /** The orders for this node, now and whenever they change, until `signal` ends. */
-  async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<EnforcementOrders> {
+  async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<EnforcementConfig> {
     using changes = this.#deps.bus.follow(['enforcement', 'resync'], signal);
     let told = (await this.#read(nodeId))(nodeId);
     yield told;

@@ -1,39 +1,44 @@
 import { z } from 'zod';
-import { COMPLIANCE_GROUPINGS } from '@/common/domain/compliance-view';
-import { fleetPause } from '@/common/domain/fleet-pause';
-import { machineText } from '@/common/domain/text';
-import { waiverEdit } from '@/common/domain/waiver';
-import { operatorProcedure, provenOperatorProcedure, router, viewerProcedure } from '../trpc/init';
+import { machineText } from '@/common/base/text';
+import { COMPLIANCE_GROUPINGS } from '@/common/compliance/compliance-view';
+import { fleetPause } from '@/common/compliance/fleet-pause';
+import { waiverEdit } from '@/common/compliance/waiver';
+import {
+  operatorProcedure,
+  provenOperatorProcedure,
+  router,
+  viewerProcedure,
+} from '@/server/platform/trpc/init';
 
 const nodeId = machineText(64, 1);
 const name = machineText(200, 1);
 const onNode = z.strictObject({ nodeId, rules: name });
 
 export const complianceRouter = router({
-  /** How the fleet stands with its rules, now and over 90 days; what is kept least comes first. */
+  /** Get fleet compliance now and over 90 days, least compliant rules first. */
   overview: viewerProcedure.query(({ ctx }) => ctx.services.compliance.overview()),
 
-  /** The same for each pack, group or zone. */
+  /** Get compliance by pack, group or zone. */
   groups: viewerProcedure
     .input(z.strictObject({ by: z.enum(COMPLIANCE_GROUPINGS) }))
     .query(({ ctx, input }) => ctx.services.compliance.groups(input.by)),
 
-  /** Rules and nodes; of a large fleet the 300 nodes with most that is wrong. */
+  /** Get rule status by node, for the 300 least compliant nodes. */
   matrix: viewerProcedure.query(({ ctx }) => ctx.services.compliance.matrix()),
 
-  /** A rule on all nodes that have it: what was expected, and what was found. */
+  /** Get a rule's expected and actual values on each node. */
   rule: viewerProcedure
     .input(z.strictObject({ rules: name, rule: name }))
     .query(({ ctx, input }) => ctx.services.compliance.rule(input.rules, input.rule)),
 
-  /** What changed on a node shortly before a rule stood as it does, from here and from its own logs. */
+  /** List changes on a node shortly before a rule's state changed. */
   causes: viewerProcedure
     .input(z.strictObject({ nodeId, rules: name, rule: name }))
     .query(({ ctx, input: { nodeId, rules, rule } }) =>
       ctx.services.compliance.causes(nodeId, rules, rule),
     ),
 
-  /** What happened to rules, newest first; `before` is the id of the last row that is shown. */
+  /** List rule events, newest first. `before` is the last ID of the previous page. */
   history: viewerProcedure
     .input(
       z.strictObject({
@@ -49,37 +54,37 @@ export const complianceRouter = router({
     )
     .query(({ ctx, input }) => ctx.services.compliance.history(input)),
 
-  /** The rules of a node with their evidence, as it told them last. */
+  /** List a node's rules with their last reported evidence. */
   onNode: viewerProcedure
     .input(z.strictObject({ nodeId }))
     .query(({ ctx, input }) => ctx.services.compliance.onNode(input.nodeId)),
 
-  /** Waivers that hold, the next to end first. */
+  /** List active waivers by end time. */
   waivers: viewerProcedure.query(({ ctx }) => ctx.services.compliance.waivers()),
 
-  /** Takes it that a rule is not kept, for a time: until then it is looked at, but neither counted nor enforced. */
+  /** Waive a rule temporarily. It is still audited, but not scored or enforced. */
   waive: operatorProcedure
     .input(waiverEdit)
     .mutation(({ ctx, input }) => ctx.services.compliance.waive(input, ctx.actor)),
 
-  /** Ends a waiver now. */
+  /** End a waiver. */
   endWaiver: operatorProcedure
     .input(z.strictObject({ id: machineText(64, 1) }))
     .mutation(({ ctx, input }) => ctx.services.compliance.endWaiver(input.id, ctx.actor)),
 
-  /** What a rule or a generator changed, by its number in the history; its node keeps it for 30 days. */
+  /** Get a change made by a rule or generator. Nodes retain changes for 30 days. */
   change: operatorProcedure
     .input(z.strictObject({ nodeId, id: machineText(64, 1) }))
     .query(({ ctx, input }) => ctx.services.compliance.change(input.nodeId, input.id)),
 
-  /** What a file of rules would change on a node now, and why it would not. */
+  /** Preview a rule file's changes on a node. */
   plan: operatorProcedure
     .input(onNode)
     .query(({ ctx, input }) => ctx.services.compliance.plan(input.nodeId, input.rules)),
 
   /**
-   * Has a node run a file of rules now. It changes what the file's mode, the machine's owner and a
-   * pause allow, and no more. Needs the extra permission `enforce`.
+   * Run a rule file on a node now. Its mode, the host's allowlist and any pause still apply.
+   * Requires the `enforce` permission.
    */
   enforce: provenOperatorProcedure
     .input(onNode)
@@ -87,18 +92,18 @@ export const complianceRouter = router({
       ctx.services.compliance.enforce(input.nodeId, input.rules, ctx.actor),
     ),
 
-  /** Whether the fleet is paused, by whom and why, and how many nodes have confirmed it. */
+  /** Get the fleet pause status and node confirmations. */
   killSwitch: viewerProcedure.query(({ ctx }) => ctx.services.compliance.killSwitch()),
 
-  /** Lets no rule or generator change any node from now on; they go on looking. */
+  /** Pause all changes by rules and generators. Audits continue. */
   pause: operatorProcedure
     .input(fleetPause.pick({ reason: true }))
     .mutation(({ ctx, input }) => ctx.services.compliance.pause(input.reason, ctx.actor)),
 
-  /** Ends the pause of the fleet, and none of a single machine. Needs the extra permission `enforce`. */
+  /** End the fleet pause. Local pauses remain. Requires the `enforce` permission. */
   resume: provenOperatorProcedure.mutation(({ ctx }) => ctx.services.compliance.resume(ctx.actor)),
 
-  /** The nodes whose rules stand otherwise, of those given or of all, at most twice a second. */
+  /** Stream the nodes whose rule status changed, at most twice a second. */
   watch: viewerProcedure
     .input(z.strictObject({ nodeIds: z.array(nodeId).max(200).optional() }))
     .subscription(({ ctx, input, signal }) => ctx.services.compliance.watch(input.nodeIds, signal)),

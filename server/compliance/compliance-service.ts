@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import type { Clock } from '@/common/clock';
-import type { RulesCard } from '@/common/domain/compliance-told';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
 import {
   byNeed,
   type ComplianceGrouping,
@@ -11,24 +11,25 @@ import {
   type RulePage,
   sumOfRules,
   type Waiver,
-} from '@/common/domain/compliance-view';
-import { WAIVER_MS_MAX, WAIVERS_MAX, type WaiverEdit } from '@/common/domain/waiver';
-import { AppError } from '@/common/errors';
-import type { AuditService } from '../audit/audit-service';
-import type { Actor } from '../auth/actor';
-import type { AskNode } from '../checks/check-questions';
-import type { Database } from '../db/database';
-import type { Bus } from '../live/bus';
-import { changedNodes } from '../live/changed-nodes';
-import type { DocumentStore } from '../monitoring/document-store';
-import type { TimelineService } from '../timeline/timeline-service';
-import type { TimelineStore } from '../timeline/timeline-store';
+} from '@/common/compliance/compliance-view';
+import type { RulesDescriptor } from '@/common/compliance/reported-rules';
+import { WAIVER_MS_MAX, WAIVERS_MAX, type WaiverEdit } from '@/common/compliance/waiver';
+import type { Database } from '@/server/db/database';
+import type { DocumentStore } from '@/server/fleet/nodes/document-store';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import { changedNodes } from '@/server/platform/live/changed-nodes';
+import type { AskNode } from '@/server/platform/requests/request-service';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { createComplianceStore } from './compliance-store';
 import { driftCauses } from './drift-causes';
 import { killSwitch } from './kill-switch';
 import { findMatrix } from './matrix-store';
+import { remediation } from './remediation';
 import { findRuleEvents, type RuleHistoryQuery } from './rule-event-store';
-import { ruleFixes } from './rule-fixes';
+import { withTitles } from './rule-title-queries';
 import { countRules, findScores } from './score-store';
 import { addWaiver, endWaiver, findNodeWaivers, findWaivers } from './waiver-store';
 
@@ -48,7 +49,7 @@ export function createComplianceService(deps: ComplianceServiceDeps) {
   return {
     ...complianceReads(deps),
     ...waiverChanges(deps),
-    ...ruleFixes(deps),
+    ...remediation(deps),
     ...killSwitch(deps),
     watch: changedNodes(deps, 'rules'),
   };
@@ -67,7 +68,7 @@ function complianceReads(deps: ComplianceServiceDeps) {
       return {
         counts: sumOfRules(rows),
         days: days.get('') ?? [],
-        rows: rows.sort(byNeed),
+        rows: await withTitles(database, rows.sort(byNeed)),
         files: await store.heads(),
       };
     },
@@ -83,21 +84,25 @@ function complianceReads(deps: ComplianceServiceDeps) {
       return rows.sort((one, other) => byNeed(one, other) || one.key.localeCompare(other.key));
     },
 
-    matrix: (): Promise<ComplianceMatrix> => findMatrix(database, clock.wallMs()),
+    async matrix(): Promise<ComplianceMatrix> {
+      const matrix = await findMatrix(database, clock.wallMs());
+      return { ...matrix, rows: await withTitles(database, matrix.rows) };
+    },
 
     /** @throws {AppError} NOT_FOUND for a rule that no node has */
     async rule(rules: string, rule: string): Promise<RulePage> {
       const nowMs = clock.wallMs();
       const definition = await store.definition(rules, rule);
       if (definition === undefined) {
-        throw new AppError('NOT_FOUND', `No node has a rule ${rule} in ${rules}.`);
+        throw new AppError('NOT_FOUND', `Rule ${rule} in ${rules} not found on any node.`);
       }
       const all = await store.rules(nowMs);
       const found = all.find((one) => one.rules === rules && one.rule === rule);
       const members = await store.members(rules, rule, nowMs);
       const waivers = await findWaivers(database, nowMs, rules);
+      const [label] = await withTitles(database, [{ rules, rule }]);
       return {
-        ...{ rules, rule, members, ...definition, counts: found?.counts ?? NO_RULES },
+        ...{ rules, rule, ...label, members, ...definition, counts: found?.counts ?? NO_RULES },
         waivers: waivers.filter((waiver) => ['', rule].includes(waiver.rule)),
       };
     },
@@ -105,7 +110,8 @@ function complianceReads(deps: ComplianceServiceDeps) {
     history: (query: RuleHistoryQuery) => findRuleEvents(database, query),
 
     /** Every file of rules that a node has, as it told them. */
-    onNode: (nodeId: string): Promise<readonly RulesCard[]> => documents.list(nodeId, 'rules'),
+    onNode: (nodeId: string): Promise<readonly RulesDescriptor[]> =>
+      documents.list(nodeId, 'rules'),
 
     waivers: (): Promise<Waiver[]> => findWaivers(database, clock.wallMs()),
   };
@@ -117,16 +123,13 @@ function waiverChanges({ database, audit, clock, bus }: ComplianceServiceDeps) {
     async waive(edit: WaiverEdit, by: Actor): Promise<{ readonly id: string }> {
       const nowMs = clock.wallMs();
       if (edit.expiresMs <= nowMs || edit.expiresMs > nowMs + WAIVER_MS_MAX) {
-        throw new AppError(
-          'INVALID',
-          'A waiver ends within a year; expected a later day, up to then.',
-        );
+        throw new AppError('INVALID', 'The waiver expiry must be in the future and within a year.');
       }
       const id = randomUUID();
       await database.transaction(async (sql) => {
         const others = (await findNodeWaivers(sql, nowMs, edit.nodeId)).get(edit.nodeId) ?? [];
         if (others.length >= WAIVERS_MAX) {
-          const message = `${WAIVERS_MAX} waivers hold there already; end some, or waive a whole file of rules.`;
+          const message = `Limit of ${WAIVERS_MAX} active waivers reached. End some, or waive a whole rule set.`;
           throw new AppError('CONFLICT', message);
         }
         await addWaiver(sql, { ...edit, id, createdBy: by.user.name, createdMs: nowMs });
@@ -142,7 +145,7 @@ function waiverChanges({ database, audit, clock, bus }: ComplianceServiceDeps) {
     async endWaiver(id: string, by: Actor): Promise<void> {
       await database.transaction(async (sql) => {
         const ended = await endWaiver(sql, id, clock.wallMs());
-        if (ended === undefined) throw new AppError('NOT_FOUND', 'This waiver is over already.');
+        if (ended === undefined) throw new AppError('NOT_FOUND', 'This waiver has already ended.');
         await audit.record(sql, { by, action: 'rule.unwaive', ...targetOf(ended), before: { id } });
       });
       bus.publish({ kind: 'enforcement' });

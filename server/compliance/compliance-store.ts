@@ -1,24 +1,24 @@
-import { rulesCard } from '@/common/domain/compliance-told';
 import {
-  RULE_STANDINGS,
+  RULE_STATUSES,
   type RuleMember,
   type RulePage,
   type RuleRow,
   type RulesHead,
-} from '@/common/domain/compliance-view';
-import { ALL_KEYS } from '@/common/domain/node-document';
-import type { Database } from '../db/database';
-import { countedDocuments } from '../monitoring/counted-documents';
-import { type StoredSigns, signsOf } from '../nodes/node-row';
-import { signColumns } from '../nodes/standing-sql';
+} from '@/common/compliance/compliance-view';
+import { rulesDescriptor } from '@/common/compliance/reported-rules';
+import { ALL_KEYS } from '@/common/protocol/node-document';
+import type { Database } from '@/server/db/database';
+import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
+import { signColumns } from '@/server/fleet/nodes/status-sql';
+import { countedDocuments } from '@/server/monitoring/document-count-queries';
+import { RULE_STATUS_SQL, rankOf } from './rule-status-sql';
 import { addedUp, timesOf } from './score-store';
-import { rankOf, STANDING_RULES } from './standing-rules-sql';
 
 const MEMBERS_MAX = 500;
 const RULES_MAX = 1_000;
 
 /** A rule of all that its file has: what is told of it besides how it stands. */
-const detail = rulesCard.shape.rules.element;
+const detail = rulesDescriptor.shape.rules.element;
 
 /** Reads how nodes stand with their rules; that is written by ingest, see `saveRules`. */
 export function createComplianceStore(database: Database) {
@@ -31,7 +31,7 @@ export function createComplianceStore(database: Database) {
         standing: string;
         count: number;
       }>(
-        `SELECT rules, rule, standing, count(*)::int4 AS count FROM ${STANDING_RULES}
+        `SELECT rules, rule, standing, count(*)::int4 AS count FROM ${RULE_STATUS_SQL}
          GROUP BY rules, rule, standing ORDER BY rules, rule`,
         timesOf(nowMs),
       );
@@ -83,7 +83,7 @@ export function createComplianceStore(database: Database) {
         `SELECT said."nodeId", said.name, said.standing, ${signColumns('node')},
            (SELECT item FROM jsonb_array_elements(doc.json -> 'rules') AS item
             WHERE item ->> 'name' = $4 LIMIT 1) AS detail
-         FROM ${STANDING_RULES.replace(/standing_rules$/, 'said')}
+         FROM ${RULE_STATUS_SQL.replace(/standing_rules$/, 'said')}
          JOIN "Node" node ON node.id = said."nodeId"
          JOIN "NodeDocument" doc
            ON doc."nodeId" = said."nodeId" AND doc.kind = 'rules' AND doc.key = said.rules
@@ -111,7 +111,7 @@ function memberOf({ nodeId, name, standing, detail: told, ...node }: MemberFound
     {
       ...{ nodeId, nodeName: name, ...signsOf(node), sinceMs, reason, differences, version },
       state,
-      standing: RULE_STANDINGS.find((one) => one === standing) ?? 'unknown',
+      standing: RULE_STATUSES.find((one) => one === standing) ?? 'unknown',
     },
   ];
 }

@@ -1,8 +1,8 @@
-import { type DriftCause, type DriftCauses, machineTraces } from '@/common/domain/drift-cause';
-import { AppError } from '@/common/errors';
-import type { AskNode } from '../checks/check-questions';
-import { CHANGE_KINDS, RUN_KINDS } from '../timeline/change-kinds';
-import type { TimelineStore } from '../timeline/timeline-store';
+import { AppError } from '@/common/base/errors';
+import { type DriftCause, type DriftCauses, hostEvents } from '@/common/compliance/drift-cause';
+import type { AskNode } from '@/server/platform/requests/request-service';
+import { CHANGE_KINDS, RUN_KINDS } from '@/server/platform/timeline/change-kinds';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import type { createComplianceStore } from './compliance-store';
 
 export interface DriftCausesDeps {
@@ -23,7 +23,7 @@ export function driftCauses(
   return async (nodeId: string, rules: string, rule: string): Promise<DriftCauses> => {
     const look = await store.lookOf(nodeId, rules, rule);
     if (look === undefined) {
-      throw new AppError('NOT_FOUND', `The node ${nodeId} has no rule ${rule} in ${rules}.`);
+      throw new AppError('NOT_FOUND', `Rule ${rule} in ${rules} not found on node ${nodeId}.`);
     }
     const untilMs = look.sinceMs;
     // When it was last looked at it was still as it had been.
@@ -49,12 +49,12 @@ async function tracesOf(
   span: { readonly fromMs: number; readonly untilMs: number },
 ): Promise<{ readonly traces: DriftCause[]; readonly note: string }> {
   try {
-    const told = machineTraces.safeParse(await ask(nodeId, { ask: 'traces', ...span }));
+    const told = hostEvents.safeParse(await ask(nodeId, { ask: 'traces', ...span }));
     if (told.success)
       return { traces: told.data.map((each) => ({ ...each, actor: '' })), note: '' };
     return {
       traces: [],
-      note: 'Its agent answered something that this server does not understand.',
+      note: 'The agent returned an invalid response.',
     };
   } catch (error) {
     if (!AppError.is(error)) throw error;

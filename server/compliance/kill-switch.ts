@@ -1,13 +1,13 @@
-import type { Clock } from '@/common/clock';
-import type { FleetSwitchView } from '@/common/domain/fleet-pause';
-import { AppError } from '@/common/errors';
-import type { SwitchOrder } from '@/common/protocol/enforcement-orders';
-import type { AuditService } from '../audit/audit-service';
-import type { Actor } from '../auth/actor';
-import { authorise } from '../auth/policy';
-import type { Database } from '../db/database';
-import type { Bus } from '../live/bus';
-import type { TimelineStore } from '../timeline/timeline-store';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { FleetSwitchView } from '@/common/compliance/fleet-pause';
+import type { SwitchPosition } from '@/common/protocol/enforcement-config';
+import type { Database } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import { authorise } from '@/server/platform/policy';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { findSwitchView, lockSwitch, saveSwitch } from './switch-store';
 
 export interface KillSwitchDeps {
@@ -49,7 +49,7 @@ export function killSwitch(deps: KillSwitchDeps) {
 export async function moveSwitch(
   { database, audit, bus, clock, entries }: KillSwitchDeps,
   by: Actor | 'server',
-  decide: (present: SwitchOrder) => SwitchOrder | undefined,
+  decide: (present: SwitchPosition) => SwitchPosition | undefined,
 ): Promise<void> {
   const told = await database.transaction(async (sql) => {
     const present = await lockSwitch(sql);

@@ -1,7 +1,7 @@
-import type { ComplianceMatrix } from '@/common/domain/compliance-view';
-import type { Sql } from '../db/database';
+import type { ComplianceMatrix } from '@/common/compliance/compliance-view';
+import type { Sql } from '@/server/db/database';
+import { RULE_STATUS_SQL, rankOf } from './rule-status-sql';
 import { timesOf } from './score-store';
-import { rankOf, STANDING_RULES } from './standing-rules-sql';
 
 const NODES_MAX = 300;
 const RULES_MAX = 1_000;
@@ -10,7 +10,7 @@ const RULES_MAX = 1_000;
 export async function findMatrix(sql: Sql, nowMs: number): Promise<ComplianceMatrix> {
   const nodes = await sql.query<{ id: string; name: string; total: number }>(
     `SELECT "nodeId" AS id, min(name) AS name, (count(*) OVER ())::int4 AS total
-         FROM ${STANDING_RULES} GROUP BY "nodeId"
+         FROM ${RULE_STATUS_SQL} GROUP BY "nodeId"
          ORDER BY count(*) FILTER (WHERE standing IN ('error', 'drifted')) DESC, min(name)
          LIMIT ${NODES_MAX}`,
     timesOf(nowMs),
@@ -24,7 +24,7 @@ export async function findMatrix(sql: Sql, nowMs: number): Promise<ComplianceMat
   }>(
     `SELECT rules, rule, array_agg("nodeId") AS "nodeIds",
            array_agg((${rankOf('standing')})::int4) AS ranks
-         FROM ${STANDING_RULES} WHERE "nodeId" = ANY($3::text[])
+         FROM ${RULE_STATUS_SQL} WHERE "nodeId" = ANY($3::text[])
          GROUP BY rules, rule ORDER BY rules, rule LIMIT ${RULES_MAX}`,
     [...timesOf(nowMs), ids],
   );

@@ -1,12 +1,12 @@
-import { COMPLIANCE_STATES, type ComplianceState } from '@/common/domain/compliance';
-import type { RuleEventTold } from '@/common/domain/compliance-told';
-import type { RuleHistoryRow } from '@/common/domain/compliance-view';
-import type { Database, Sql, SqlValue } from '../db/database';
+import { COMPLIANCE_STATES, type ComplianceState } from '@/common/compliance/compliance';
+import type { RuleHistoryRow } from '@/common/compliance/compliance-view';
+import type { ReportedRuleEvent } from '@/common/compliance/reported-rules';
+import type { Database, Sql, SqlValue } from '@/server/db/database';
 
 const DAY_MS = 86_400_000;
 
 /** How long it is known what happened to rules. */
-export const RULE_EVENTS_KEPT_MS = 90 * DAY_MS;
+export const RULE_EVENTS_RETENTION_MS = 90 * DAY_MS;
 
 /** Rows of one statement: others wait for the connection meanwhile. */
 const ROWS_AT_ONCE = 2_000;
@@ -14,7 +14,7 @@ const ROWS_AT_ONCE = 2_000;
 export async function addRuleEvents(
   sql: Sql,
   nodeId: string,
-  events: readonly RuleEventTold[],
+  events: readonly ReportedRuleEvent[],
 ): Promise<void> {
   if (events.length === 0) return;
   const rows = events.map(({ atMs, ...event }) => {
@@ -33,7 +33,7 @@ export async function addRuleEvents(
 export async function findGenerators(
   sql: Sql,
   nodeId: string,
-  events: readonly Pick<RuleEventTold, 'rules'>[],
+  events: readonly Pick<ReportedRuleEvent, 'rules'>[],
 ): Promise<ReadonlySet<string>> {
   if (events.length === 0) return new Set();
   const { rows } = await sql.query<{ key: string }>(

@@ -2,14 +2,14 @@ import {
   type ComplianceGrouping,
   type DayScore,
   NO_RULES,
-  RULE_STANDINGS,
+  RULE_STATUSES,
   type RuleCounts,
   SCORE_DAYS,
   scoreOf,
-} from '@/common/domain/compliance-view';
-import { STALE_AFTER_MS } from '@/common/domain/node';
-import type { Sql } from '../db/database';
-import { STANDING_RULES } from './standing-rules-sql';
+} from '@/common/compliance/compliance-view';
+import { STALE_AFTER_MS } from '@/common/fleet/node';
+import type { Sql } from '@/server/db/database';
+import { RULE_STATUS_SQL } from './rule-status-sql';
 
 const DAY_MS = 86_400_000;
 /** A year and its comparison. */
@@ -25,7 +25,7 @@ const KEYS: Readonly<Record<By, string>> = {
   zone: `coalesce(nullif(zone, ''), 'default')`,
 };
 
-/** `$1` and `$2` of `STANDING_RULES`. */
+/** `$1` and `$2` of `RULE_STATUS_SQL`. */
 export function timesOf(nowMs: number): readonly [Date, Date] {
   return [new Date(nowMs - STALE_AFTER_MS), new Date(nowMs)];
 }
@@ -38,7 +38,7 @@ export async function countRules(
 ): Promise<ReadonlyMap<string, RuleCounts>> {
   const { rows } = await sql.query<{ key: string; standing: string; count: number }>(
     `SELECT ${KEYS[by]} AS key, standing, count(*)::int4 AS count
-     FROM ${STANDING_RULES} GROUP BY 1, 2`,
+     FROM ${RULE_STATUS_SQL} GROUP BY 1, 2`,
     timesOf(nowMs),
   );
   return addedUp(rows, ({ key }) => key);
@@ -50,7 +50,7 @@ export function addedUp<Row extends { readonly standing: string; readonly count:
 ): ReadonlyMap<string, RuleCounts> {
   const counts = new Map<string, RuleCounts>();
   for (const row of rows) {
-    const standing = RULE_STANDINGS.find((one) => one === row.standing) ?? 'unknown';
+    const standing = RULE_STATUSES.find((one) => one === row.standing) ?? 'unknown';
     const before = counts.get(keyOf(row)) ?? NO_RULES;
     counts.set(keyOf(row), { ...before, [standing]: before[standing] + row.count });
   }

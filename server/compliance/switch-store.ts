@@ -1,17 +1,19 @@
-import type { FleetPause, FleetSwitchView } from '@/common/domain/fleet-pause';
-import type { SwitchOrder } from '@/common/protocol/enforcement-orders';
-import type { Sql } from '../db/database';
+import type { FleetPause, FleetSwitchView } from '@/common/compliance/fleet-pause';
+import type { SwitchPosition } from '@/common/protocol/enforcement-config';
+import type { Sql } from '@/server/db/database';
 
 const NAMED_MAX = 10;
 
 /** How the kill switch stands; the serial is 0 where nobody ever paused. */
-export async function findSwitch(sql: Sql): Promise<SwitchOrder> {
-  const { rows } = await sql.query<SwitchOrder>('SELECT serial::float8, pause FROM "FleetSwitch"');
+export async function findSwitch(sql: Sql): Promise<SwitchPosition> {
+  const { rows } = await sql.query<SwitchPosition>(
+    'SELECT serial::float8, pause FROM "FleetSwitch"',
+  );
   return rows[0] ?? { serial: 0, pause: null };
 }
 
 /** The same, and nobody else moves it until the transaction ends. */
-export async function lockSwitch(sql: Sql): Promise<SwitchOrder> {
+export async function lockSwitch(sql: Sql): Promise<SwitchPosition> {
   await sql.query('LOCK TABLE "FleetSwitch" IN EXCLUSIVE MODE');
   return findSwitch(sql);
 }
@@ -25,7 +27,7 @@ export async function saveSwitch(sql: Sql, serial: number, pause: FleetPause | n
 }
 
 /** Keeps what a node says that it holds, unless it has said something later. */
-export async function saveConfirmed(sql: Sql, nodeId: string, { serial, pause }: SwitchOrder) {
+export async function saveConfirmed(sql: Sql, nodeId: string, { serial, pause }: SwitchPosition) {
   await sql.query(
     `INSERT INTO "NodeSwitch" ("nodeId", serial, "isPaused")
      SELECT id, $2, $3 FROM "Node" WHERE id = $1

@@ -1,7 +1,7 @@
-import type { Waiver } from '@/common/domain/compliance-view';
-import { WAIVERS_MAX } from '@/common/domain/waiver';
-import type { NodeWaiver } from '@/common/protocol/enforcement-orders';
-import type { Sql } from '../db/database';
+import type { Waiver } from '@/common/compliance/compliance-view';
+import { WAIVERS_MAX } from '@/common/compliance/waiver';
+import type { NodeWaiver } from '@/common/protocol/enforcement-config';
+import type { Sql } from '@/server/db/database';
 
 type Row = Omit<Waiver, 'createdMs' | 'expiresMs'> & {
   readonly createdAt: Date;
@@ -75,4 +75,20 @@ export async function endWaiver(
     [id, new Date(nowMs)],
   );
   return rows[0];
+}
+
+export interface Waived {
+  readonly rules: string;
+  readonly rule: string;
+  readonly nodeId: string;
+  readonly group: string;
+}
+
+export async function findWaiversAt(sql: Sql, at: Date) {
+  const { rows } = await sql.query<Waived>(
+    `SELECT rules, rule, "nodeId", "group" FROM "RuleWaiver"
+     WHERE "createdAt" <= $1 AND "expiresAt" > $1 AND ("endedAt" IS NULL OR "endedAt" > $1)`,
+    [at],
+  );
+  return rows;
 }

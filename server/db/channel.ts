@@ -1,4 +1,4 @@
-import type { Cancel } from '@/common/clock';
+import type { Cancel } from '@/common/base/clock';
 import type { Sql } from './database';
 
 export interface Follower {
@@ -44,7 +44,7 @@ export interface Channel {
 export const BODY_BYTES_MAX = 7_800;
 
 /** The embedded database has one server. */
-export const NOBODY_ELSE: Channel = {
+export const SINGLE_SERVER_CHANNEL: Channel = {
   isShared: false,
   id: 'only',
   others: [],

@@ -60,4 +60,4 @@ export async function withSession<Result>(
 }
 
 const WOULD_WAIT_FOR_ITSELF =
-  'a statement outside the transaction waits for the transaction, which waits for the statement: use the sql that transaction() hands to its work';
+  'deadlock: a statement ran outside the open transaction; use the sql that transaction() passes to its callback';

@@ -1,7 +1,7 @@
 import { type BigIntStats, constants } from 'node:fs';
 import { copyFile, lstat, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 import type { Connection } from './connection';
 
 export interface CopyFilesDeps {

@@ -1,8 +1,9 @@
 import {
   chmodSync,
   closeSync,
-  cpSync,
+  copyFileSync,
   fsyncSync,
+  mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -31,8 +32,24 @@ export async function createDataDirectory(directory: string): Promise<void> {
 /** The same from an empty database that was made before, which takes a moment instead of seconds. */
 export function copyDataDirectory(template: string, directory: string): void {
   const draft = newDraft(directory);
-  cpSync(template, draft, { recursive: true });
+  copyTemplate(template, draft);
   publish(draft, directory);
+}
+
+/**
+ * An installed template may be read-only, so its modes are not copied. It also has `.keep` files,
+ * because npm drops empty directories; PostgreSQL must not see those.
+ */
+function copyTemplate(source: string, target: string): void {
+  mkdirSync(target, { recursive: true, mode: 0o700 });
+  for (const entry of readdirSync(source, { withFileTypes: true })) {
+    const [from, to] = [join(source, entry.name), join(target, entry.name)];
+    if (entry.isDirectory()) copyTemplate(from, to);
+    else if (entry.name !== '.keep') {
+      copyFileSync(from, to);
+      chmodSync(to, 0o600);
+    }
+  }
 }
 
 function newDraft(directory: string): string {

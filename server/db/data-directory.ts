@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 
 /** The major version of the PostgreSQL in PGlite; a directory made by another does not open. */
 export const POSTGRESQL_MAJOR = '18';
@@ -51,9 +51,9 @@ export function wasLeftOpen(directory: string): boolean {
 const PID_FILE = 'postmaster.pid';
 
 function foreign(directory: string): string {
-  return `${directory} is not empty and holds no database; choose another data directory with --data, or empty this one`;
+  return `${directory} is not empty and contains no database; choose another data directory with --data, or empty this one`;
 }
 
 function otherMajor(directory: string, major: string): string {
-  return `the database in ${directory} was made by PostgreSQL ${major}, this version of OpsBro needs ${POSTGRESQL_MAJOR}; start the version that made it, or choose another data directory with --data (nothing was changed)`;
+  return `the database in ${directory} was created by PostgreSQL ${major}, this version of OpsBro needs ${POSTGRESQL_MAJOR}; start the version that created it, or choose another data directory with --data (nothing was changed)`;
 }

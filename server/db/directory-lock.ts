@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:f
 import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 
 export interface DirectoryLock {
   release(): Promise<void>;

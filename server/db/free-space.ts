@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
-import type { Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 
 export interface FreeSpaceOptions {
   readonly directory: string;
@@ -59,8 +59,8 @@ export class FreeSpace {
     if (full === this.full) return;
     this.full = full;
     const fields = { directory, freeBytes: this.bytes, floorBytes };
-    if (full) log.warn('disk nearly full, new samples are refused', fields);
-    else log.info('disk has space again', fields);
+    if (full) log.warn('disk nearly full, rejecting new samples', fields);
+    else log.info('disk space recovered', fields);
   }
 }
 

@@ -1,6 +1,6 @@
-import type { Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 
 export interface MaintenanceOptions {
   /** One statement, alone, that may take `limitMs`. */

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import type { Session } from './connection';
 import { inTransaction } from './transaction';
 import { toObjects } from './values';
@@ -103,15 +103,17 @@ async function apply(session: Session, { name, sql, checksum }: Migration): Prom
     });
   } catch (cause) {
     const reason = messageOf(cause);
-    throw new AppError('INVALID', `migration ${name} failed and was undone: ${reason}`, { cause });
+    throw new AppError('INVALID', `migration ${name} failed and was rolled back: ${reason}`, {
+      cause,
+    });
   }
 }
 
 const unfinished = (name: string) =>
-  `migration ${name} was begun by another program and never finished; restore the backup from before it, then start again`;
+  `migration ${name} was started by another program and never finished; restore an earlier backup, then start again`;
 
 const newer = (name: string) =>
-  `the database has migration ${name}, which this version of OpsBro does not know; start the newer version that applied it, or restore a backup from before`;
+  `the database has migration ${name}, which is unknown to this version of OpsBro; start the newer version that applied it, or restore an earlier backup`;
 
 const edited = (name: string) =>
   `migration ${name} was changed after it was applied to this database; restore its file, and put changes into a new migration`;

@@ -1,4 +1,4 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import {
   type Connection,
   type OpenSession,
@@ -6,9 +6,9 @@ import {
   TransactionScope,
   withSession,
 } from './connection';
+import { LockQueue } from './lock-queue';
 import type { PgliteEngine } from './pglite-engine';
 import type { ThreadRequest } from './thread-message';
-import { TurnQueue } from './turn-queue';
 import { toMessage } from './values';
 
 /**
@@ -18,7 +18,7 @@ import { toMessage } from './values';
 export class PgliteConnection implements Connection {
   readonly #engine: PgliteEngine;
   readonly #statementLimitMs: number;
-  readonly #turns = new TurnQueue();
+  readonly #turns = new LockQueue();
   readonly #scope = new TransactionScope();
 
   constructor(engine: PgliteEngine, statementLimitMs: number) {
@@ -48,11 +48,11 @@ export class PgliteConnection implements Connection {
   #session(): OpenSession {
     const engine = this.#engine;
     const { generation } = engine;
-    const order = new TurnQueue();
+    const order = new LockQueue();
     let ended = false;
     const ask = (request: ThreadRequest, limitMs = this.#statementLimitMs) =>
       order.run(() => {
-        if (ended) throw new Error('the transaction is over: it takes no more statements');
+        if (ended) throw new Error('the transaction is already closed');
         if (engine.generation !== generation || engine.state === 'recovering') throw lost();
         return engine.ask(request, limitMs);
       });

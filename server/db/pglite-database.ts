@@ -1,9 +1,16 @@
-import type { Clock } from '@/common/clock';
-import type { AppError } from '@/common/errors';
-import type { Log } from '@/common/log';
-import { NOBODY_ELSE } from './channel';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import type { PGlite } from '@electric-sql/pglite';
+import { PrismaPGlite } from 'pglite-prisma-adapter';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { SINGLE_SERVER_CHANNEL } from './channel';
 import { copyFiles } from './copy-files';
-import { createDatabase } from './create-database';
+import { copyDataDirectory } from './create-data-directory';
 import {
   inspectDataDirectory,
   removeStalePidFile,
@@ -20,12 +27,27 @@ import { MIGRATIONS_DIRECTORY, migrate } from './migrate';
 import { adoptOlderMajor } from './older-major/adopt-older-major';
 import { PgliteConnection } from './pglite-connection';
 import { PgliteEngine } from './pglite-engine';
-import { prismaAdapter } from './prisma-adapter';
-import { prismaOverPglite } from './prisma-pglite';
+import { prismaAdapter, type Translate } from './prisma-adapter';
 import { SpaceReserve } from './space-reserve';
+import { workerUrl } from './start-worker';
 import { runTransaction } from './transaction';
 import { finishSwap } from './transfer/directory-swap';
-import { toObjects } from './values';
+import { type Parsers, toArrays, toObjects, withPrismaParsers } from './values';
+
+/** pglite-prisma-adapter over something that has no more of PGlite than `query`. */
+const prismaOverPglite: Translate = (run) => {
+  const pglite = {
+    async query(text: string, values: unknown[], { parsers }: { parsers: Parsers }) {
+      const result = await run(text, values);
+      return {
+        fields: result.fields.map(({ name, type }) => ({ name, dataTypeID: type })),
+        rows: toArrays(result, withPrismaParsers(parsers)),
+        affectedRows: result.affected,
+      };
+    },
+  };
+  return new PrismaPGlite(pglite as unknown as PGlite).connect();
+};
 
 export interface PgliteDatabaseOptions {
   /** Made when it is missing. PostgreSQL's alone: other things go beside it. */
@@ -147,7 +169,7 @@ async function assemble(
   return {
     kind: 'pglite',
     prisma,
-    channel: NOBODY_ELSE,
+    channel: SINGLE_SERVER_CHANNEL,
     async query<Row>(text: string, values: readonly SqlValue[] = []) {
       const result = await connection.run((session) => session.query(text, values));
       return { rows: toObjects<Row>(result), affected: result.affected };
@@ -187,3 +209,28 @@ const TRANSACTION_LIMIT_MS = 60_000;
 const FREE_BYTES_FLOOR = 256 * 1024 * 1024;
 /** More than a segment of the WAL, since a checkpoint may have to begin one. */
 const CHORE_BYTES_MIN = 24 * 1024 * 1024;
+
+/** An empty database beside the built worker, made by the build with the very same PGlite. */
+const TEMPLATE = './empty-database/';
+
+/**
+ * Makes a new database: a copy of the build's where there is one, else by `initdb` in a process of
+ * its own, which takes 800 MB for some seconds; a thread would leave 120 MB of that behind.
+ *
+ * @throws {AppError} UNREACHABLE with the reason.
+ */
+async function createDatabase(directory: string): Promise<void> {
+  const worker = await workerUrl();
+  const template = fileURLToPath(new URL(TEMPLATE, worker));
+  if (existsSync(`${template}PG_VERSION`)) return copyDataDirectory(template, directory);
+  const script = fileURLToPath(worker);
+  const stdio = ['ignore', 'ignore', 'pipe'] as const;
+  const child = spawn(process.execPath, [script, directory], { stdio: [...stdio] });
+  const [[code, signal], complaints] = await Promise.all([
+    once(child, 'close'),
+    child.stderr === null ? '' : text(child.stderr),
+  ]);
+  if (code === 0) return;
+  const reason = complaints.trim() || `the process exited with ${signal ?? code}`;
+  throw new AppError('UNREACHABLE', `cannot create the database in ${directory}: ${reason}`);
+}

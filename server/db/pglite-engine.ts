@@ -1,6 +1,6 @@
-import type { Clock } from '@/common/clock';
-import { AppError, messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { PgliteThread, ThreadDied } from './pglite-thread';
 import type { StatementResult, ThreadRequest } from './thread-message';
 
@@ -72,7 +72,7 @@ export class PgliteEngine {
       return await thread.ask(request);
     } catch (error) {
       if (!(error instanceof ThreadDied)) throw damageOf(error, this.#options.directory) ?? error;
-      throw new AppError('BUSY', `the database gave no answer: ${error.message}; try again`, {
+      throw new AppError('BUSY', `the database did not respond: ${error.message}; try again`, {
         cause: error,
       });
     } finally {
@@ -88,7 +88,7 @@ export class PgliteEngine {
     this.#thread = undefined;
     const stop = this.#watch(thread, CLOSE_LIMIT_MS);
     await thread.ask({ kind: 'close' }).catch((error: unknown) => {
-      this.#options.log.warn('database did not close by itself', { reason: messageOf(error) });
+      this.#options.log.warn('database did not close cleanly', { reason: messageOf(error) });
     });
     stop();
     await thread.kill('the database is closed');
@@ -98,19 +98,19 @@ export class PgliteEngine {
     const { directory, log, prepare } = this.#options;
     prepare();
     const thread: PgliteThread = await PgliteThread.start(directory, {
-      onLog: (line) => log.warn('postgresql says', { line }),
+      onLog: (line) => log.warn('postgresql output', { line }),
       onDeath: (reason) => this.#onDeath(thread, reason),
     });
     const stop = this.#watch(thread, OPEN_LIMIT_MS);
     try {
       await thread.ready();
     } catch (error) {
-      await thread.kill('it did not start');
+      await thread.kill('failed to start');
       throw error;
     } finally {
       stop();
     }
-    if (this.#isClosed()) return await thread.kill('the database was closed meanwhile');
+    if (this.#isClosed()) return await thread.kill('the database was closed during startup');
     this.#thread = thread;
     this.generation += 1;
     this.version = shortVersion(thread.version);
@@ -119,7 +119,7 @@ export class PgliteEngine {
 
   #onDeath(thread: PgliteThread, reason: string): void {
     if (this.state === 'closed') return;
-    this.#options.log.warn('database thread ended, reopening', { reason });
+    this.#options.log.warn('database thread exited, reopening', { reason });
     this.state = 'recovering';
     this.restarts += 1;
     this.#thread = undefined;
@@ -138,7 +138,7 @@ export class PgliteEngine {
         break;
       } catch (error) {
         failure = messageOf(error);
-        this.#options.log.warn('database did not reopen, trying again', { reason: failure });
+        this.#options.log.warn('failed to reopen database, retrying', { reason: failure });
         await this.#pause(delayMs);
       }
     }
@@ -175,7 +175,7 @@ export class PgliteEngine {
       'UNREACHABLE',
       `the database in ${directory} failed ${often} and stays closed (last: ${reason}); see the log, check disk and memory, then start again`,
     );
-    this.#options.log.error('database given up', { reason });
+    this.#options.log.error('database recovery abandoned', { reason });
     onFatal(error);
   }
 
@@ -218,7 +218,7 @@ function damageOf(error: unknown, directory: string): AppError | undefined {
   if (!DAMAGED.has(code)) return undefined;
   return new AppError(
     'BUSY',
-    `the database in ${directory} is damaged: ${messageOf(error)}; stop the server, put the last backup back with "opsbro server restore", and start it again`,
+    `the database in ${directory} is damaged: ${messageOf(error)}; stop the server, restore the latest backup with "opsbro server restore", and start it again`,
     { cause: error },
   );
 }

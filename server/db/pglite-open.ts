@@ -54,7 +54,7 @@ export async function assertDurable(
   const before = fileSystem.syncs;
   await pglite.query(`SELECT pg_logical_emit_message(true, 'opsbro', 'self-test')`);
   if (fileSystem.syncs === before) {
-    throw new Error('self-test: a commit was answered without fsync, expected at least one');
+    throw new Error('self-test: a commit was acknowledged without fsync, expected at least one');
   }
 }
 

@@ -12,6 +12,7 @@ import type {
   ThreadMessage,
   ThreadRequest,
 } from './thread-message';
+import { assertNotTruncated } from './truncation-check';
 
 // The thread that runs PostgreSQL; `PgliteThread` is its other end, and one message one statement.
 // Run as a process, with a directory, it makes a database there and ends; see `createDatabase`.
@@ -37,6 +38,7 @@ async function serve({ directory, wasm }: WorkerData): Promise<void> {
   const pglite = await openPglite(fileSystem, { wasm, onLog });
   onCrash(pglite, die);
   await assertDurable(pglite, fileSystem);
+  await assertNotTruncated(pglite);
   const { rows } = await pglite.query<{ version: string }>('SELECT version()');
   const statements = new PgliteStatements(pglite);
   parentPort?.on('message', (request: ThreadRequest) => {

@@ -1,5 +1,5 @@
 import type { ClientConfig } from 'pg';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 
 /** Where a PostgreSQL is. */
 export interface PostgresAddress {
@@ -51,7 +51,7 @@ function parsed(connectionString: string): URL {
   if (url === undefined || !/^postgres(ql)?:$/.test(url.protocol) || url.pathname.length < 2) {
     throw new AppError(
       'INVALID',
-      'DATABASE_URL: expected a connection string of PostgreSQL, such as postgresql://user:password@host:5432/database; unset it to use the embedded database (it is not shown here, since it may hold a password).',
+      'DATABASE_URL: expected a PostgreSQL connection string, such as postgresql://user:password@host:5432/database; unset it to use the embedded database (the value is hidden because it may contain a password).',
     );
   }
   return url;

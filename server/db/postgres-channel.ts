@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { Client } from 'pg';
-import type { Cancel, Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import { BODY_BYTES_MAX, type Channel, type Follower, type OtherServer } from './channel';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { BODY_BYTES_MAX } from '@/server/db/channel';
+import type { Channel, Follower, OtherServer } from './channel';
 import type { Sql } from './database';
 import type { PostgresAddress } from './postgres-address';
 
@@ -91,8 +92,7 @@ export class PostgresChannel implements Channel {
 
   /** @throws {RangeError} for a body that no NOTIFY carries. */
   #envelope(topic: string, body: string): string {
-    if (Buffer.byteLength(body) > BODY_BYTES_MAX)
-      throw new RangeError(`${topic}: too long to tell`);
+    if (Buffer.byteLength(body) > BODY_BYTES_MAX) throw new RangeError(`${topic}: event too large`);
     return `${this.id} ${topic} ${body}`;
   }
 
@@ -110,7 +110,7 @@ export class PostgresChannel implements Channel {
       query_timeout: STATEMENT_LIMIT_MS,
     });
     client.on('error', (error) => this.#lose(client, error));
-    client.on('end', () => this.#lose(client, new Error('it was closed')));
+    client.on('end', () => this.#lose(client, new Error('connection closed')));
     client.on('notification', ({ payload = '' }) => this.#hear(payload));
     try {
       await client.connect();
@@ -127,7 +127,7 @@ export class PostgresChannel implements Channel {
 
   #lose(client: Client, error: unknown): void {
     if (this.#isClosed || client !== this.#client) return;
-    this.#deps.log.warn('news of other servers lost, trying again', { reason: messageOf(error) });
+    this.#deps.log.warn('event channel lost, reconnecting', { reason: messageOf(error) });
     this.#client = undefined;
     this.#cancel();
     void client.end().catch(() => undefined);
@@ -146,7 +146,7 @@ export class PostgresChannel implements Channel {
       return this.#reconnect(Math.min(Math.max(delayMs * 2, RETRY_MS_MIN), RETRY_MS_MAX));
     }
     if (this.#isClosed) return void this.#client?.end();
-    this.#deps.log.info('news of other servers are back');
+    this.#deps.log.info('event channel restored');
     this.tell(GAP, '');
     this.#missed();
   }

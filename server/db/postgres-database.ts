@@ -1,6 +1,7 @@
-import { Client } from 'pg';
-import type { Clock } from '@/common/clock';
-import type { Log } from '@/common/log';
+import { PrismaPg } from '@prisma/adapter-pg';
+import { Client, Pool, type QueryArrayConfig } from 'pg';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
 import type { Database, SqlValue } from './database';
 import { PrismaClient } from './generated/client';
 import { MIGRATIONS_DIRECTORY, migrate } from './migrate';
@@ -10,11 +11,28 @@ import { PostgresConnection } from './postgres-connection';
 import { openFailure } from './postgres-failure';
 import { PostgresPool } from './postgres-pool';
 import { postgresSession } from './postgres-session';
-import { prismaAdapter } from './prisma-adapter';
-import { prismaOverPostgres } from './prisma-postgres';
+import { prismaAdapter, type Translate } from './prisma-adapter';
 import { SizeGauge } from './size-gauge';
 import { runTransaction } from './transaction';
 import { toObjects } from './values';
+
+/** adapter-pg over something that has no more of a pool than `query`; the pool opens no connection. */
+const prismaOverPostgres: Translate = (run) => {
+  const pool = Object.assign(new Pool(), {
+    async query({ text, values = [], types }: QueryArrayConfig) {
+      const { fields, rows, affected } = await run(text, values);
+      const parsers = fields.map(({ type }) => types?.getTypeParser(type, 'text'));
+      const parse = (value: string | null, column: number): unknown =>
+        value === null ? null : parsers[column]?.(value);
+      return {
+        fields: fields.map(({ name, type }) => ({ name, dataTypeID: type })),
+        rows: rows.map((row) => row.map(parse)),
+        rowCount: affected,
+      };
+    },
+  });
+  return new PrismaPg(pool).connect();
+};
 
 export interface PostgresDatabaseOptions {
   /** Holds a password: neither for logs nor for messages. */

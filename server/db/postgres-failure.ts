@@ -1,5 +1,5 @@
 import { DatabaseError } from 'pg';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 
 /**
  * SQLSTATEs after which a connection is of no use: class 08, the server shuts down or starts, our
@@ -28,8 +28,7 @@ export function connectionLost(cause: unknown): AppError {
 
 type Sentence = (message: string, limitMs: number) => string;
 
-const inTheWay: Sentence = (message) =>
-  `another transaction was in the way of this one (${message}); try again`;
+const inTheWay: Sentence = (message) => `conflict with another transaction (${message}); try again`;
 
 /** By SQLSTATE or its class. */
 const OFTEN: Readonly<Record<string, Sentence>> = {
@@ -38,30 +37,41 @@ const OFTEN: Readonly<Record<string, Sentence>> = {
   '55P03': inTheWay,
   '53': (message) => `the database is out of resources: ${message}; try again later`,
   '57014': (_, limitMs) =>
-    `a statement took longer than ${limitMs / 1000} s and was ended; try again`,
+    `a statement took longer than ${limitMs / 1000} s and was cancelled; try again`,
 };
 
 /** A sentence for a database that cannot be opened, from what connecting to it threw. */
 export function openFailure(name: string, error: unknown): AppError {
   if (AppError.is(error)) return error;
   const code = (error as { code?: string }).code ?? '';
-  const refused = REFUSED[code];
+  const refused = /unsupported startup parameter/.test(messageOf(error))
+    ? BEHIND_POOLER
+    : REFUSED[code];
   if (refused !== undefined) {
     return new AppError('INVALID', `PostgreSQL at ${name} ${refused}`, { cause: error });
   }
   return new AppError(
     'UNREACHABLE',
-    `PostgreSQL at ${name} cannot be used: ${messageOf(error) || code}; check that it runs and that DATABASE_URL says where`,
+    `PostgreSQL at ${name} is unavailable: ${messageOf(error) || code}; check that it is running and that DATABASE_URL is correct`,
     { cause: error },
   );
 }
 
+export const BEHIND_POOLER =
+  'is behind a connection pooler such as PgBouncer. OpsBro needs session settings, advisory locks and LISTEN: set DATABASE_URL to the PostgreSQL port itself';
+
+const UNTRUSTED =
+  'has an untrusted certificate. Unlike psql, OpsBro also verifies it with sslmode=require: add sslrootcert=FILE to DATABASE_URL, or use sslmode=no-verify';
+
 const ACCOUNT = 'check user and password in DATABASE_URL, and pg_hba.conf';
 
 const REFUSED: Readonly<Record<string, string>> = {
-  '28P01': `does not take this user and password: ${ACCOUNT}`,
-  '28000': `does not let this user in: ${ACCOUNT}`,
+  DEPTH_ZERO_SELF_SIGNED_CERT: UNTRUSTED,
+  SELF_SIGNED_CERT_IN_CHAIN: UNTRUSTED,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNTRUSTED,
+  '28P01': `rejected the user name or password: ${ACCOUNT}`,
+  '28000': `denied access to this user: ${ACCOUNT}`,
   '3D000': 'has no such database: create it with CREATE DATABASE, or correct DATABASE_URL',
   '42501':
-    'does not let this user make tables: make the user the owner of the database, or grant CREATE on the schema public',
+    'does not allow this user to create tables: make the user the owner of the database, or grant CREATE on the schema public',
 };

@@ -1,7 +1,7 @@
 import { Pool, type PoolClient } from 'pg';
-import type { Clock } from '@/common/clock';
-import { AppError, messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { deferred } from './deferred';
 import type { PostgresAddress } from './postgres-address';
 import { openFailure } from './postgres-failure';
@@ -93,7 +93,10 @@ export class PostgresPool {
   lose(error: unknown): void {
     if (this.state !== 'open') return;
     const { clock, log, address } = this.#options;
-    log.warn('database lost, trying again', { database: address.name, reason: messageOf(error) });
+    log.warn('database connection lost, retrying', {
+      database: address.name,
+      reason: messageOf(error),
+    });
     this.state = 'recovering';
     this.losses += 1;
     this.#lostMs = clock.nowMs();
@@ -150,7 +153,7 @@ export class PostgresPool {
       this.#recover();
     } catch (error) {
       const { log, address } = this.#options;
-      log.debug('database still away', { database: address.name, reason: messageOf(error) });
+      log.debug('database still unreachable', { database: address.name, reason: messageOf(error) });
       this.#retry(Math.min(Math.max(delayMs * 2, RETRY_MS_MIN), RETRY_MS_MAX));
     }
   }
@@ -159,7 +162,7 @@ export class PostgresPool {
     if (this.state !== 'recovering') return;
     const { clock, log, address } = this.#options;
     const tookMs = Math.round(clock.nowMs() - this.#lostMs);
-    log.info('database is back', { database: address.name, tookMs });
+    log.info('database connection restored', { database: address.name, tookMs });
     this.state = 'open';
     this.#wake();
   }
@@ -197,7 +200,7 @@ function allTaken(cause: unknown): AppError {
 }
 
 function away(name: string, cause: unknown): AppError {
-  return new AppError('BUSY', `the database at ${name} does not answer; try again`, { cause });
+  return new AppError('BUSY', `the database at ${name} is not responding; try again`, { cause });
 }
 
 function closed(name: string): AppError {

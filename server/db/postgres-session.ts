@@ -1,8 +1,8 @@
 import type { ClientBase, CustomTypesConfig, QueryArrayConfig, QueryArrayResult } from 'pg';
 import type { OpenSession } from './connection';
+import { LockQueue } from './lock-queue';
 import { asStatementFailure, connectionLost, isConnectionLost } from './postgres-failure';
 import { affectedRows, type StatementResult } from './thread-message';
-import { TurnQueue } from './turn-queue';
 
 export interface PostgresSessionDeps {
   readonly client: ClientBase;
@@ -17,7 +17,7 @@ export interface PostgresSessionDeps {
 /** One connection of PostgreSQL for one turn; values come as PostgreSQL wrote them. */
 export function postgresSession(deps: PostgresSessionDeps): OpenSession {
   const { client, limitMs, release } = deps;
-  const order = new TurnQueue();
+  const order = new LockQueue();
   let isLost = false;
   let ended = false;
 
@@ -29,7 +29,7 @@ export function postgresSession(deps: PostgresSessionDeps): OpenSession {
   client.on('error', lose);
 
   async function run(statement: Statement): Promise<Answer> {
-    if (ended) throw new Error('the transaction is over: it takes no more statements');
+    if (ended) throw new Error('the transaction is already closed');
     if (isLost) throw connectionLost(undefined);
     try {
       return await client.query(statement);

@@ -1,4 +1,4 @@
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 
 export interface SharedReadOptions<Value> {
   readonly clock: Clock;

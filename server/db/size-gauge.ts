@@ -1,6 +1,6 @@
-import type { Cancel, Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import type { Sql } from './database';
 
 export interface SizeGaugeDeps {
@@ -33,7 +33,7 @@ export class SizeGauge {
       this.sizeBytes = rows[0]?.sizeBytes ?? null;
     } catch (error) {
       this.sizeBytes = null;
-      log.debug('size of the database unknown', { reason: messageOf(error) });
+      log.debug('failed to read database size', { reason: messageOf(error) });
     }
     if (!this.#stopped) this.#cancel = clock.after(PERIOD_MS, () => void this.start());
   }

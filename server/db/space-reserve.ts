@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 
 export interface SpaceReserveOptions {
   /** On the disk of the database, beside its directory. */
@@ -34,7 +34,7 @@ export class SpaceReserve {
       await rename(`${path}.new`, path);
     } catch (error) {
       rmSync(`${path}.new`, { force: true });
-      log.warn('no space reserved for the database', { reason: messageOf(error) });
+      log.warn('failed to reserve database space', { reason: messageOf(error) });
     } finally {
       this.#filling = false;
     }
@@ -45,7 +45,7 @@ export class SpaceReserve {
     const { path, log } = this.#options;
     if (!existsSync(path)) return false;
     rmSync(path, { force: true });
-    log.warn('disk full: the space that was reserved for the database is given up', { path });
+    log.warn('disk full, releasing reserved database space', { path });
     return true;
   }
 }

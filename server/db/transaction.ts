@@ -1,5 +1,5 @@
-import type { Clock } from '@/common/clock';
-import { AppError } from '@/common/errors';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
 import type { Connection, Session } from './connection';
 import type { Sql, SqlValue } from './database';
 import { deferred } from './deferred';
@@ -29,7 +29,7 @@ export async function runTransaction<Result>(
   const open = sqlOf(session);
   const sql: Sql = {
     async query<Row>(text: string, values: readonly SqlValue[] = []) {
-      if (over) throw new Error('the transaction is over: it takes no more statements');
+      if (over) throw new Error('the transaction is already closed');
       return await open.query<Row>(text, values);
     },
   };
@@ -85,5 +85,4 @@ function tooLong(limitMs: number): AppError {
   );
 }
 
-const UNDONE =
-  'the transaction was rolled back instead of committed: one of its statements had failed before';
+const UNDONE = 'the transaction was rolled back instead of committed: an earlier statement failed';

@@ -1,6 +1,7 @@
-import type { Clock } from '@/common/clock';
-import type { CheckStanding } from '@/common/domain/check-told';
+import type { Clock } from '@/common/base/clock';
+import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import type { Report } from '@/common/protocol/report';
+import { EVENT_SECTIONS } from '@/common/protocol/report-sections';
 
 /** Clocks that are nearer than this are taken as they are; the rest of it is for people to see. */
 const SKEW_MS_MAX = 600_000;
@@ -73,17 +74,13 @@ function moved(report: Report, timeOf: (atMs: number) => number): Report {
   return {
     ...move(report),
     frames: report.frames.map(move),
-    events: report.events.map(move),
-    checkEvents: report.checkEvents.map(move),
-    groupChanges: report.groupChanges.map(move),
-    memberChanges: report.memberChanges.map(move),
-    ruleEvents: report.ruleEvents.map(move),
+    ...Object.fromEntries(EVENT_SECTIONS.map((name) => [name, report[name].map(move)])),
   };
 }
 
 /** A check may well have stood as it does for longer than any backlog lasts. */
 function standingBy(timeOf: (atMs: number) => number) {
-  return (standing: CheckStanding): CheckStanding => {
+  return (standing: ReportedCheckStatus): ReportedCheckStatus => {
     const { sinceMs, lastResultMs } = standing;
     const resultMs = lastResultMs === null ? null : timeOf(lastResultMs);
     return { ...standing, sinceMs: timeOf(sinceMs), lastResultMs: resultMs };

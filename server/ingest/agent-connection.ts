@@ -1,11 +1,15 @@
-import type { SavedAlerts } from '@/common/alerting/alert-effects';
-import type { DesiredState } from '@/common/domain/desired-state';
-import type { AlertOrders } from '@/common/protocol/alert-orders';
-import type { EnforcementOrders, SignedSwitch } from '@/common/protocol/enforcement-orders';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { DesiredState } from '@/common/fleet/desired-state';
+import type { AgentResponse, RequestEnvelope } from '@/common/protocol/agent-request';
+import type { EnforcementConfig, SignedSwitch } from '@/common/protocol/enforcement-config';
 import type { Enrolled, EnrolmentRequest } from '@/common/protocol/enrolment';
+import type { FallbackConfig } from '@/common/protocol/fallback-config';
 import type { AgentAlertRequest } from '@/common/protocol/node-alerts';
-import type { PackOrders, PacksTaken, PacksWanted } from '@/common/protocol/pack-orders';
-import type { AskedQuestion, QuestionAnswer } from '@/common/protocol/question';
+import type {
+  PackDeployments,
+  PacksApplied,
+  PacksWanted,
+} from '@/common/protocol/pack-deployments';
 import type { Acknowledgement, Announcement, Report } from '@/common/protocol/report';
 import type {
   Challenge,
@@ -14,7 +18,7 @@ import type {
   SessionOpened,
   SessionProof,
 } from '@/common/protocol/session';
-import type { GossipSelf, ZoneOrders, ZonesTaken } from '@/common/protocol/zone-orders';
+import type { GossipSelf, ZoneConfig, ZonesApplied } from '@/common/protocol/zone-config';
 
 /**
  * One agent's socket, from its challenge to its end. Inputs are checked against their schema
@@ -64,19 +68,19 @@ export interface AgentConnection {
   desired(signal: AbortSignal): AsyncIterable<DesiredState>;
 
   /** What the agent is told of zones, now and whenever it changes, until `signal` ends it. */
-  zones(self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneOrders>;
+  zones(self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneConfig>;
 
   /** What the agent has of that. @throws {AppError} INVALID for a line that names no key */
-  confirmZones(taken: ZonesTaken): Promise<void>;
+  confirmZones(taken: ZonesApplied): Promise<void>;
 
   /** What the agent is asked from now on, until `signal` ends it. */
-  questions(signal: AbortSignal): AsyncIterable<AskedQuestion>;
+  questions(signal: AbortSignal): AsyncIterable<RequestEnvelope>;
 
   /** @throws {AppError} INVALID for an answer to what this node was not asked, or not any more */
-  answer(answer: QuestionAnswer): void;
+  answer(answer: AgentResponse): void;
 
   /** How the agent tells people of alerts without a server, now and whenever that changes, until `signal` ends it. */
-  alerts(signal: AbortSignal): AsyncIterable<AlertOrders>;
+  alerts(signal: AbortSignal): AsyncIterable<FallbackConfig>;
 
   /** What the agent told people meanwhile; from here on this server knows it. */
   alertsTold(told: SavedAlerts): Promise<void>;
@@ -85,16 +89,16 @@ export interface AgentConnection {
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
 
   /** The packs that the server owns, now and whenever they change, until `signal` ends it. */
-  packs(wanted: PacksWanted | undefined, signal: AbortSignal): AsyncIterable<PackOrders>;
+  packs(wanted: PacksWanted | undefined, signal: AbortSignal): AsyncIterable<PackDeployments>;
 
   /** Texts of their files, as many of the first as fit. @throws {AppError} FORBIDDEN for others */
   packTexts(hashes: readonly string[]): Promise<readonly string[]>;
 
   /** What the agent runs of them, and what it refused. */
-  packsTaken(taken: PacksTaken): Promise<void>;
+  packsTaken(taken: PacksApplied): Promise<void>;
 
   /** The kill switch and the waivers, now and whenever they change, until `signal` ends it. */
-  enforcement(signal: AbortSignal): AsyncIterable<EnforcementOrders>;
+  enforcement(signal: AbortSignal): AsyncIterable<EnforcementConfig>;
 
   /** The position of the switch that is in force on the node. */
   confirmSwitch(held: SignedSwitch): Promise<void>;

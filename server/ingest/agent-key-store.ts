@@ -1,5 +1,5 @@
-import { AppError } from '@/common/errors';
-import type { Database } from '../db/database';
+import { AppError } from '@/common/base/errors';
+import type { Database } from '@/server/db/database';
 
 /**
  * Takes down the key that a node is changing to. The same one again changes nothing, so that an
@@ -18,7 +18,7 @@ export async function storeNextKey(
        WHERE other."publicKey" = $2 OR (other."nextPublicKey" = $2 AND other.id <> $1))`,
     [nodeId, publicKey],
   );
-  if (affected === 0) throw new AppError('INVALID', 'This key cannot be taken: it is in use.');
+  if (affected === 0) throw new AppError('INVALID', 'This key is already in use.');
 }
 
 /** The key that proves a node now. */

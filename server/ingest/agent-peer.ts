@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import type { WebSocket } from 'ws';
 import { EXPORTER_BYTES, EXPORTER_LABEL } from '@/common/protocol/session';
-import { parseAddress } from '../http/address-range';
+import { parseAddress } from '@/server/platform/address-range';
 
 /** Who is at the other end of an agent's socket, before anything is proven. */
 export interface AgentPeer {

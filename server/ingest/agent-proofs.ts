@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { isSignedBy } from '@/common/node/ed25519';
 import { type EnrolmentRequest, enrolmentTranscript } from '@/common/protocol/enrolment';
 import {
@@ -11,12 +11,11 @@ import {
   type SessionProof,
 } from '@/common/protocol/session';
 import type { SessionNonces } from '@/common/protocol/transcript';
-import { PROTOCOL, PROTOCOL_MIN, speaks } from '@/common/protocol/version';
-import type { ServerIdentity } from '../identity/server-identity';
+import { PROTOCOL, PROTOCOL_MIN, supportsProtocol } from '@/common/protocol/version';
+import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { AgentPeer } from './agent-peer';
 
-const WRONG_SECRET =
-  'The join string lets nobody in: its secret is not the one that was made with it. Copy it whole once more.';
+const WRONG_SECRET = 'Join string rejected: incorrect secret. Copy the whole string again.';
 
 /** The proofs of one connection: the server's first, then whatever the agent has to prove. */
 export interface AgentProofs {
@@ -39,7 +38,7 @@ export function createAgentProofs(
 
   function agreed(): SessionNonces {
     if (nonces !== undefined) return nonces;
-    throw new AppError('FORBIDDEN', 'Ask for the challenge first.');
+    throw new AppError('FORBIDDEN', 'Request the challenge first.');
   }
 
   function check(
@@ -55,8 +54,9 @@ export function createAgentProofs(
   return {
     async challenge(request, serverTimeMs) {
       checkProtocol(request?.protocol);
-      if (request === undefined) throw new AppError('INVALID', 'Say what shall be signed.');
-      if (nonces !== undefined) throw new AppError('FORBIDDEN', 'A connection has one challenge.');
+      if (request === undefined) throw new AppError('INVALID', 'The data to sign is missing.');
+      if (nonces !== undefined)
+        throw new AppError('FORBIDDEN', 'Only one challenge is allowed per connection.');
       const binding = bindingFor(request, peer);
       nonces = { agentNonce: request.nonce, serverNonce, binding };
       onSpoken();
@@ -89,22 +89,22 @@ function bindingFor({ binding }: ChallengeRequest, peer: AgentPeer): Uint8Array 
     if (peer.mayBeUnbound) return new Uint8Array();
     throw new AppError(
       'INVALID',
-      'This server has a certificate of its own making, and the agent took it for one of an authority: somebody may be in between.',
+      "The agent saw a CA-signed certificate, but this server's is self-signed. The connection may be intercepted.",
     );
   }
   if (peer.exporter !== undefined) return peer.exporter;
   throw new AppError(
     'INVALID',
-    'The encryption ends before this server, at a certificate that no authority vouches for: give the proxy a certificate that the agents trust.',
+    'TLS terminates at a proxy with an untrusted certificate. Install a certificate that the agents trust on the proxy.',
   );
 }
 
 /** An agent of protocol 1 asks for its challenge without saying which one it speaks. */
 function checkProtocol(protocol = 1): void {
-  if (speaks(protocol)) return;
+  if (supportsProtocol(protocol)) return;
   throw new AppError(
     'INVALID',
-    `This server speaks protocol ${PROTOCOL_MIN} to ${PROTOCOL}, the agent ${protocol}: ` +
-      'install the agent that comes with the server.',
+    `This server supports protocol ${PROTOCOL_MIN} to ${PROTOCOL}, the agent uses ` +
+      `${protocol}: install the agent that comes with the server.`,
   );
 }

@@ -1,11 +1,16 @@
 import { z } from 'zod';
-import { alertsTold } from '@/common/protocol/alert-orders';
-import { signedSwitch } from '@/common/protocol/enforcement-orders';
+import { agentResponse } from '@/common/protocol/agent-request';
+import { signedSwitch } from '@/common/protocol/enforcement-config';
 import { enrolmentRequest } from '@/common/protocol/enrolment';
+import { fallbackLog } from '@/common/protocol/fallback-config';
 import { agentAlertRequest } from '@/common/protocol/node-alerts';
-import { ordersWanted } from '@/common/protocol/orders';
-import { packsTaken, packsWanted, packTextsAsked } from '@/common/protocol/pack-orders';
-import { questionAnswer } from '@/common/protocol/question';
+import { packsApplied, packsWanted, packTextsRequest } from '@/common/protocol/pack-deployments';
+import {
+  type ConfigTopic,
+  type ConfigTopics,
+  type ConfigUpdate,
+  configTopics,
+} from '@/common/protocol/pushed-config';
 import { announcement, report } from '@/common/protocol/report';
 import {
   challengeRequest,
@@ -13,9 +18,26 @@ import {
   sessionProof,
   ticketConfirmation,
 } from '@/common/protocol/session';
-import { gossipSelf, zonesTaken } from '@/common/protocol/zone-orders';
-import { agentProcedure, agentRouterOf, strangerProcedure } from './agent-trpc';
-import { wantedOrders } from './wanted-orders';
+import { gossipSelf, zonesApplied } from '@/common/protocol/zone-config';
+import { interleave, type Source } from '@/server/platform/live/interleave';
+import type { AgentConnection } from './agent-connection';
+import { agentProcedure, agentRouterOf, unauthenticatedProcedure } from './agent-trpc';
+
+/** What an agent is told on the topics that it follows, now and whenever it changes, until `signal` ends it. */
+function configSubscription(
+  connection: AgentConnection,
+  { enforcement, desired, questions, zones, alerts, packs }: ConfigTopics,
+  signal: AbortSignal,
+): AsyncIterable<ConfigUpdate> {
+  const sources: [ConfigTopic, Source<unknown>][] = [];
+  if (enforcement) sources.push(['enforcement', (until) => connection.enforcement(until)]);
+  if (desired) sources.push(['desired', (until) => connection.desired(until)]);
+  if (questions) sources.push(['questions', (until) => connection.questions(until)]);
+  if (zones) sources.push(['zones', (until) => connection.zones(zones, until)]);
+  if (alerts) sources.push(['alerts', (until) => connection.alerts(until)]);
+  if (packs) sources.push(['packs', (until) => connection.packs(packs, until)]);
+  return interleave(sources, signal);
+}
 
 /** Without `parseAsync`, which tRPC would prefer, and for which zod compiles nothing. */
 const synchronousReport = { parse: report.parse, safeParse: report.safeParse };
@@ -43,15 +65,15 @@ const ordersAlone = {
 
 /** Everything that an agent may ask of the server, in the order of a session. */
 export const agentRouter = agentRouterOf({
-  challenge: strangerProcedure
+  challenge: unauthenticatedProcedure
     .input(challengeRequest.optional())
     .query(({ ctx, input }) => ctx.connection.challenge(input)),
 
-  enrol: strangerProcedure
+  enrol: unauthenticatedProcedure
     .input(enrolmentRequest)
     .mutation(({ ctx, input }) => ctx.connection.enrol(input)),
 
-  open: strangerProcedure.input(sessionProof).mutation(async ({ ctx, input }) => {
+  open: unauthenticatedProcedure.input(sessionProof).mutation(async ({ ctx, input }) => {
     const opened = await ctx.connection.open(input);
     ctx.session.opened = opened.admission === 'active';
     return opened;
@@ -74,17 +96,19 @@ export const agentRouter = agentRouterOf({
     .mutation(({ ctx, input }) => ctx.connection.report(input)),
 
   orders: agentProcedure
-    .input(ordersWanted)
-    .subscription(({ ctx, input, signal = NEVER }) => wantedOrders(ctx.connection, input, signal)),
+    .input(configTopics)
+    .subscription(({ ctx, input, signal = NEVER }) =>
+      configSubscription(ctx.connection, input, signal),
+    ),
 
   ...ordersAlone,
 
   confirmZones: agentProcedure
-    .input(zonesTaken)
+    .input(zonesApplied)
     .mutation(({ ctx, input }) => ctx.connection.confirmZones(input)),
 
   alertsTold: agentProcedure
-    .input(alertsTold)
+    .input(fallbackLog)
     .mutation(({ ctx, input }) => ctx.connection.alertsTold(input.told)),
 
   askAlerts: agentProcedure
@@ -92,11 +116,11 @@ export const agentRouter = agentRouterOf({
     .mutation(({ ctx, input }) => ctx.connection.askAlerts(input)),
 
   packTexts: agentProcedure
-    .input(packTextsAsked)
+    .input(packTextsRequest)
     .query(({ ctx, input }) => ctx.connection.packTexts(input.hashes)),
 
   packsTaken: agentProcedure
-    .input(packsTaken)
+    .input(packsApplied)
     .mutation(({ ctx, input }) => ctx.connection.packsTaken(input)),
 
   confirmSwitch: agentProcedure
@@ -104,7 +128,7 @@ export const agentRouter = agentRouterOf({
     .mutation(({ ctx, input }) => ctx.connection.confirmSwitch(input)),
 
   answer: agentProcedure
-    .input(z.strictObject({ given: questionAnswer }))
+    .input(z.strictObject({ given: agentResponse }))
     .mutation(({ ctx, input }) => ctx.connection.answer(input.given)),
 });
 

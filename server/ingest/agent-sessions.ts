@@ -1,40 +1,40 @@
 import { randomUUID } from 'node:crypto';
-import type { Clock } from '@/common/clock';
-import type { DesiredState } from '@/common/domain/desired-state';
-import { AppError } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { DesiredState } from '@/common/fleet/desired-state';
+import { skewText } from '@/common/monitoring/attention';
 import type { Report } from '@/common/protocol/report';
-import type { AgentAlerts } from '../alerts/agent-alerts';
-import type { AuditService } from '../audit/audit-service';
-import type { AgentEnforcement } from '../compliance/agent-enforcement';
-import type { Database } from '../db/database';
-import type { NodeAdmitter } from '../enrolment/admit-node';
-import type { ServerIdentity } from '../identity/server-identity';
-import type { Bus } from '../live/bus';
-import type { SampleStore } from '../metrics/sample-store';
-import { NOT_KEPT } from '../metrics/series-index';
-import type { NodeStore } from '../nodes/node-store';
-import type { AgentPacks } from '../packs/agent-packs';
-import type { QuestionDoor } from '../questions/question-service';
-import type { TimelineStore } from '../timeline/timeline-store';
-import type { AgentZones } from '../zones/agent-zones';
+import type { ServerIdentity } from '@/server/access/identity/server-identity';
+import type { AgentAlerts } from '@/server/alerting/fallback/agent-alerts';
+import type { AgentEnforcement } from '@/server/compliance/agent-enforcement';
+import type { Database } from '@/server/db/database';
+import { storableJson } from '@/server/fleet/nodes/node-facts';
+import type { NodeStore } from '@/server/fleet/nodes/node-store';
+import type { AgentZones } from '@/server/fleet/zones/agent-zones';
+import type { SampleStore } from '@/server/metrics/storage/sample-store';
+import { NOT_STORED, SERIES_PER_NODE_MAX } from '@/server/metrics/storage/series-index';
+import type { AgentPacks } from '@/server/packs/agent-packs';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { RequestEndpoint } from '@/server/platform/requests/request-service';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { type AgentClock, createAgentClock } from './agent-clock';
 import type { AgentConnection } from './agent-connection';
 import type { AgentPeer } from './agent-peer';
 import { createAgentProofs } from './agent-proofs';
 import { NotAdmittedError } from './checked-report';
-import { tellSkew } from './clock-skew';
 import type { Committer } from './committer';
-import { createEnrolmentTurns } from './enrolment-turns';
+import type { NodeAdmitter } from './enrolment/admit-node';
+import { createEnrolmentQueue } from './enrolment-queue';
 import { createHandshakeQueue, type HandshakeQueue } from './handshake-queue';
 import { createLiveSessions } from './live-sessions';
-import { storableJson } from './node-facts';
-import { tellExcess } from './series-excess';
+import { type EntryDeps, recordEntry } from './record-entry';
 import { createSessionOpener } from './session-opener';
-import { standingOf } from './session-standing';
+import { statusOf } from './session-store';
 import { createSlotTable, type SlotTable } from './slot-table';
 import { createTick, type Tick } from './tick';
-import { createUnproven, type Unproven } from './unproven';
+import { createUnauthenticatedPool, type UnauthenticatedPool } from './unauthenticated-pool';
 import { noVitals } from './vitals';
 
 export interface AgentSessionsDeps {
@@ -44,7 +44,7 @@ export interface AgentSessionsDeps {
   readonly audit: AuditService;
   readonly entries: TimelineStore;
   readonly nodes: NodeStore;
-  readonly questions: QuestionDoor;
+  readonly questions: RequestEndpoint;
   readonly zones: AgentZones;
   readonly agentAlerts: AgentAlerts;
   readonly packs: AgentPacks;
@@ -65,16 +65,16 @@ const EPOCHS_MAX = 64;
 export function createAgentSessions(deps: AgentSessionsDeps) {
   const tick = createTick(deps.clock);
   const { database } = deps;
-  const standing = (ids: readonly string[]) => standingOf(database, ids);
+  const standing = (ids: readonly string[]) => statusOf(database, ids);
   const live = createLiveSessions({ ...deps, standing });
-  const unproven = createUnproven(deps.clock);
+  const unproven = createUnauthenticatedPool(deps.clock);
   const opener = createSessionOpener({ ...deps, tick, live });
   const queue = createHandshakeQueue(
     deps.clock,
     () => database.health().waiting,
     deps.committer.isBehind,
   );
-  const enrolments = createEnrolmentTurns(deps.admitter);
+  const enrolments = createEnrolmentQueue(deps.admitter);
   const parts = { ...deps, tick, live, unproven, opener, queue };
   return {
     connect: (peer: AgentPeer): AgentConnection =>
@@ -86,7 +86,7 @@ export function createAgentSessions(deps: AgentSessionsDeps) {
 interface Parts extends AgentSessionsDeps {
   readonly tick: Tick;
   readonly live: ReturnType<typeof createLiveSessions>;
-  readonly unproven: Unproven;
+  readonly unproven: UnauthenticatedPool;
   readonly opener: ReturnType<typeof createSessionOpener>;
   readonly queue: HandshakeQueue;
 }
@@ -111,7 +111,7 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
   /** Of a session that was ended here nothing is taken, whatever the socket still brings. */
   function member(): string {
     if (nodeId !== '' && !isOver) return nodeId;
-    throw new AppError('BUSY', 'This session is over; open another.');
+    throw new AppError('BUSY', 'This session is closed; open another.');
   }
 
   return {
@@ -123,13 +123,13 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
     async open(proof) {
       proofs.checkSession(proof);
       deps.queue.enter();
-      if (isAsked) throw new AppError('FORBIDDEN', 'A connection has one session.');
+      if (isAsked) throw new AppError('FORBIDDEN', 'Only one session is allowed per connection.');
       isAsked = true;
       const place = { sessionId, address: peer.address, startedMs, close };
       const { opened, skewMsBefore } = await opener.open(proof, place);
       nodeId = opened.nodeId; // First, so that `end` finds it whatever fails below.
       const skew = { beforeMs: skewMsBefore, nowMs: proof.clockSkewMs };
-      await tellSkew(deps, opened.nodeId, skew);
+      await recordSkew(deps, opened.nodeId, skew);
       agentClock = createAgentClock(deps.clock, proof.clockSkewMs);
       waiting.leave();
       currentEpoch = proof.epoch;
@@ -223,9 +223,9 @@ function createIntake(
       const descriptions = series.map(({ slot: _slot, ...description }) => description);
       const ids = await deps.samples.resolve(deps.database, member(), descriptions);
       tableOf(run).announce(series, ids);
-      if (isExcessTold || !ids.includes(NOT_KEPT)) return;
+      if (isExcessTold || !ids.includes(NOT_STORED)) return;
       isExcessTold = true;
-      await tellExcess(deps, member());
+      await recordExcess(deps, member());
     },
 
     async report(received) {
@@ -268,3 +268,21 @@ function storableFacts({ collector, json }: Facts): Facts {
 }
 
 type Facts = Report['facts'][number];
+
+/** Tells the timeline when the clock of a node is found wrong, and when it is right again. */
+async function recordSkew(
+  deps: EntryDeps,
+  nodeId: string,
+  { beforeMs, nowMs }: { readonly beforeMs: number | null; readonly nowMs: number },
+): Promise<void> {
+  const before = skewText(beforeMs);
+  const now = skewText(nowMs);
+  if (before === now) return;
+  await recordEntry(deps, { kind: 'node-clock', nodeId, text: now ?? 'clock is back in sync' });
+}
+
+/** Tells the timeline that a node names more series than are kept of one. */
+async function recordExcess(deps: EntryDeps, nodeId: string): Promise<void> {
+  const text = `exceeds the limit of ${SERIES_PER_NODE_MAX} series per node or 2,000 bytes per series name, so some series are dropped: disable a collector, or drop a label with many or long values`;
+  await recordEntry(deps, { kind: 'samples-lost', nodeId, text });
+}

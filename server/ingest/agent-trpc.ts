@@ -1,6 +1,6 @@
 import { initTRPC, TRPCError } from '@trpc/server';
-import { AppError } from '@/common/errors';
-import { asTrpcError } from '../trpc/error-codes';
+import { AppError } from '@/common/base/errors';
+import { asTrpcError } from '@/server/platform/trpc/error-codes';
 import type { AgentConnection } from './agent-connection';
 
 /** What a socket carries through its procedures; make one with `createAgentContext` for each. */
@@ -28,7 +28,7 @@ const t = initTRPC.context<AgentContext>().create({
     const internal = shape.data.code === 'INTERNAL_SERVER_ERROR';
     return {
       ...shape,
-      message: internal ? 'The server failed.' : shape.message.slice(0, MESSAGE_LENGTH_MAX),
+      message: internal ? 'Internal server error.' : shape.message.slice(0, MESSAGE_LENGTH_MAX),
       data: {
         ...shape.data,
         appCode: AppError.is(error.cause) ? error.cause.code : null,
@@ -41,7 +41,7 @@ const t = initTRPC.context<AgentContext>().create({
 export const agentRouterOf = t.router;
 
 /** Open to whoever connects: all that it may lead to is a proof. */
-export const strangerProcedure = procedureFor(() => true);
+export const unauthenticatedProcedure = procedureFor(() => true);
 
 /** For an agent that has proven who it is. */
 export const agentProcedure = procedureFor(({ session }) => session.opened);
@@ -53,7 +53,7 @@ function procedureFor(isLetIn: (context: AgentContext) => boolean) {
       throw new TRPCError({ code: 'FORBIDDEN', cause: new AppError('FORBIDDEN', OPEN_FIRST) });
     }
     if (type === 'subscription' && ++ctx.session.subscriptions > SUBSCRIPTIONS_MAX) {
-      const message = `A connection may subscribe ${SUBSCRIPTIONS_MAX} times; open another.`;
+      const message = `Limit of ${SUBSCRIPTIONS_MAX} subscriptions per connection reached; open another.`;
       throw new TRPCError({ code: 'TOO_MANY_REQUESTS', cause: new AppError('BUSY', message) });
     }
     const result = await next();

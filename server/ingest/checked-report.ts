@@ -1,6 +1,6 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import type { Report } from '@/common/protocol/report';
-import type { PreparedAppend } from '../metrics/sample-store';
+import type { PreparedAppend } from '@/server/metrics/storage/sample-store';
 import type { VitalValues } from './vitals';
 
 /** A report whose samples are translated and checked, ready to be written. */
@@ -23,7 +23,7 @@ export function hasParts(report: Report): boolean {
 /** Nothing is taken of a node that is shut out, whatever its connection was told of that. */
 export class NotAdmittedError extends AppError {
   constructor() {
-    super('BUSY', 'This node is not let in any more: open another session.');
+    super('BUSY', 'This node is no longer admitted. Open another session.');
     this.name = 'NotAdmittedError';
   }
 }

@@ -1,5 +1,5 @@
-import type { Cancel, Clock } from '@/common/clock';
-import { STALE_AFTER_MS } from '@/common/domain/node';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { STALE_AFTER_MS } from '@/common/fleet/node';
 import { type CheckedReport, hasParts } from './checked-report';
 
 /** Well within the three quarters of a second after which an agent syncs what was not acknowledged. */

@@ -1,9 +1,9 @@
-import type { Clock } from '@/common/clock';
-import type { DocumentKind } from '@/common/domain/node-document';
-import type { Database } from '../db/database';
-import type { Bus } from '../live/bus';
-import type { MetricService } from '../metrics/metric-service';
-import type { SampleStore } from '../metrics/sample-store';
+import type { Clock } from '@/common/base/clock';
+import type { DocumentKind } from '@/common/protocol/node-document';
+import type { Database } from '@/server/db/database';
+import type { MetricService } from '@/server/metrics/metric-service';
+import type { SampleStore } from '@/server/metrics/storage/sample-store';
+import type { Bus } from '@/server/platform/live/bus';
 import type { CheckedReport } from './checked-report';
 import type { ReportWriter } from './report-writer';
 

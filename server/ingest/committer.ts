@@ -1,6 +1,6 @@
-import type { Clock } from '@/common/clock';
-import { AppError, messageOf } from '@/common/errors';
-import type { DatabaseHealth } from '../db/database';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { DatabaseHealth } from '@/server/db/database';
 import { type CheckedReport, hasParts } from './checked-report';
 import { CommitDelay } from './commit-delay';
 
@@ -107,10 +107,10 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
      */
     commit(checked: CheckedReport): Promise<void> {
       if (health().full) {
-        throw new AppError('BUSY', "The server's disk is full; the agent keeps its reports.");
+        throw new AppError('BUSY', "The server's disk is full; reports stay queued on the agent.");
       }
       if (waitingWeight >= QUEUE_MAX) {
-        throw new AppError('BUSY', 'The server has too many reports to write; come back later.');
+        throw new AppError('BUSY', 'The server has too many reports to write; try again later.');
       }
       return new Promise((resolve, reject) => {
         const weight = weightOf(checked);
@@ -160,7 +160,7 @@ function batchLength(queue: readonly Waiting[]): number {
 function refusal(error: unknown): unknown {
   const { code } = error as { code?: unknown };
   if (typeof code !== 'string' || !code.startsWith('22')) return error;
-  return new AppError('INVALID', `The database does not take this report: ${messageOf(error)}`, {
+  return new AppError('INVALID', `The database rejected this report: ${messageOf(error)}`, {
     cause: error,
   });
 }

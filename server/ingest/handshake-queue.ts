@@ -1,5 +1,5 @@
-import type { Clock } from '@/common/clock';
-import { AppError } from '@/common/errors';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
 
 /** Sessions that are opened in a second; each costs a signature and two statements. */
 const HANDSHAKES_PER_SECOND = 200;
@@ -49,7 +49,7 @@ export function createHandshakeQueue(
         return;
       }
       nextPlaceMs = Math.max(nextPlaceMs, nowMs) + (isBehind ? PLACE_BEHIND_MS : PLACE_MS);
-      throw new AppError('BUSY', 'Many agents connect at the same time; come back in a moment.', {
+      throw new AppError('BUSY', 'Too many agents are connecting; try again in a moment.', {
         retryAfterMs: Math.ceil(nextPlaceMs - nowMs),
       });
     },

@@ -1,10 +1,10 @@
-import type { Cancel, Clock } from '@/common/clock';
-import type { Admission } from '@/common/domain/node';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import type { Bus, LiveEventOf } from '../live/bus';
-import { isEqual } from './judge-ticket';
-import type { SessionStanding } from './session-standing';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Admission } from '@/common/fleet/node';
+import type { Bus, LiveEventOf } from '@/server/platform/live/bus';
+import type { SessionStatus } from './session-store';
+import { isEqual } from './verify-ticket';
 
 /** The sessions that nodes hold with this server, so that they end when they must. */
 export interface LiveSessions {
@@ -30,7 +30,7 @@ export interface LiveSessionsDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  readonly standing: (nodeIds: readonly string[]) => Promise<ReadonlyMap<string, SessionStanding>>;
+  readonly standing: (nodeIds: readonly string[]) => Promise<ReadonlyMap<string, SessionStatus>>;
 }
 
 /** What another server told may be lost with the connection that carried it. */
@@ -68,7 +68,7 @@ export function createLiveSessions({ bus, clock, log, standing }: LiveSessionsDe
 
   function lookNow(): void {
     look().catch((error: unknown) => {
-      log.warn('sessions not looked at', { reason: messageOf(error) });
+      log.warn('failed to check sessions', { reason: messageOf(error) });
     });
   }
 
@@ -111,10 +111,10 @@ export function createLiveSessions({ bus, clock, log, standing }: LiveSessionsDe
   };
 }
 
-function whyOver(session: LiveSession, found: SessionStanding | undefined): string | undefined {
+function whyOver(session: LiveSession, found: SessionStatus | undefined): string | undefined {
   if (found === undefined) return 'the node was removed';
-  if (found.admission !== session.admission) return `the node is ${found.admission} by now`;
+  if (found.admission !== session.admission) return `the node is now ${found.admission}`;
   const isNewest = found.ticket === null || isEqual(found.ticket, session.ticket);
   if (found.admission !== 'active' || isNewest) return undefined;
-  return 'another connection of this node was opened';
+  return 'replaced by a newer connection from this node';
 }

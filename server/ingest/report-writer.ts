@@ -1,14 +1,15 @@
-import type { TimelineEntry } from '@/common/domain/timeline';
-import type { CollectorStore } from '../collectors/collector-store';
-import { findGenerators } from '../compliance/rule-event-store';
-import type { Sql } from '../db/database';
-import type { RecordMemberChanges } from '../membership/member-event-store';
-import { monitoringEntries } from '../monitoring/monitoring-entries';
-import type { WriteMonitoring } from '../monitoring/monitoring-writer';
-import type { NewEntry, TimelineStore } from '../timeline/timeline-store';
+import type { TimelineEntry } from '@/common/fleet/timeline';
+import { findGenerators } from '@/server/compliance/rule-event-store';
+import { withTitles } from '@/server/compliance/rule-title-queries';
+import type { Sql } from '@/server/db/database';
+import type { RecordMemberChanges } from '@/server/fleet/membership/member-event-store';
+import { nodeFactsOf } from '@/server/fleet/nodes/node-facts';
+import type { CollectorStore } from '@/server/monitoring/collectors/collector-store';
+import { monitoringEntries } from '@/server/monitoring/monitoring-entries';
+import type { NewEntry, TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { type CheckedReport, hasParts } from './checked-report';
-import { type NodeFacts, nodeFactsOf } from './node-facts';
-import { type NewReport, saveNodeRows } from './node-rows';
+import type { WriteMonitoring } from './monitoring-writer';
+import { claimSequences, saveNodeFacts, saveNodeRows } from './report-store';
 
 export interface ReportWriterDeps {
   readonly collectors: CollectorStore;
@@ -38,7 +39,7 @@ export function createReportWriter(deps: ReportWriterDeps) {
       const fresh: CheckedReport[] = [];
       const told: TimelineEntry[] = [];
       for (const wave of wavesOf(batch)) {
-        const reports = await claim(sql, wave);
+        const reports = await claimSequences(sql, wave);
         const news = reports.map(({ checked }) => checked);
         fresh.push(...news);
         const withParts = news.filter(({ report }) => hasParts(report));
@@ -64,31 +65,6 @@ function wavesOf(batch: readonly CheckedReport[]): readonly CheckedReport[][] {
   return waves;
 }
 
-/** @returns those that were not here yet */
-async function claim(sql: Sql, wave: readonly CheckedReport[]): Promise<readonly NewReport[]> {
-  const { rows } = await sql.query<{ nodeId: string; last: bigint }>(
-    `INSERT INTO "AgentEpoch" AS known ("nodeId", epoch, received)
-     SELECT said.id, said.epoch, int8multirange(int8range(said.sequence, said.sequence, '[]'))
-     FROM unnest($1::text[], $2::text[], $3::int8[]) AS said(id, epoch, sequence)
-     ON CONFLICT ("nodeId", epoch) DO UPDATE
-     SET received = known.received + excluded.received, "lastAt" = now()
-     WHERE NOT known.received @> excluded.received
-     RETURNING "nodeId", (upper(received) - 1)::int8 AS last`,
-    [
-      wave.map(({ nodeId }) => nodeId),
-      wave.map(({ report }) => report.epoch),
-      wave.map(({ report }) => report.sequence),
-    ],
-  );
-  const lastOf = new Map(rows.map(({ nodeId, last }) => [nodeId, Number(last)]));
-  return wave.flatMap((checked) => {
-    const { nodeId, report, currentEpoch } = checked;
-    const last = lastOf.get(nodeId);
-    if (last === undefined) return [];
-    return [{ checked, isNewest: report.epoch === currentEpoch && last === report.sequence }];
-  });
-}
-
 /** All of reports but their samples. */
 async function writeParts(
   { collectors, entries, writeMonitoring, recordMembers }: ReportWriterDeps,
@@ -109,20 +85,13 @@ async function writeParts(
   const ofMembers: TimelineEntry[] = [];
   for (const { nodeId, report } of wave) {
     const generators = await findGenerators(sql, nodeId, report.ruleEvents);
-    const happened = [...report.events, ...monitoringEntries(report, generators)];
+    const ruleEvents = await withTitles(sql, report.ruleEvents, nodeId);
+    const happened = [
+      ...report.events,
+      ...monitoringEntries({ ...report, ruleEvents }, generators),
+    ];
     told.push(...happened.map((entry) => ({ ...entry, nodeId, actor: 'agent' })));
     ofMembers.push(...(await recordMembers(sql, nodeId, report.memberChanges)));
   }
   return [...(await entries.add(sql, told)), ...ofMembers];
-}
-
-/** Facts that are the newest of their collector hold until there are others, whenever they came. */
-async function saveNodeFacts(sql: Sql, nodeId: string, facts: NodeFacts): Promise<void> {
-  const columns = Object.entries(facts);
-  if (columns.length === 0) return;
-  const assignments = columns.map(([name], index) => `"${name}" = $${index + 2}`).join(', ');
-  await sql.query(`UPDATE "Node" SET ${assignments} WHERE id = $1`, [
-    nodeId,
-    ...columns.map(([, value]) => value),
-  ]);
 }

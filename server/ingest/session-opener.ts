@@ -1,8 +1,8 @@
-import type { EnrolmentChange } from '@/common/domain/enrolment';
-import { AppError } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { AppError } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { EnrolmentChange } from '@/common/fleet/enrolment';
 import type { NewKeyProof, SessionProof } from '@/common/protocol/session';
-import type { Bus } from '../live/bus';
+import type { Bus } from '@/server/platform/live/bus';
 import { findPublicKey, storeNextKey } from './agent-key-store';
 import type { LiveSessions } from './live-sessions';
 import {
@@ -27,7 +27,7 @@ export interface SessionPlace {
 
 type OpenedSession = Extract<OpenResult, { readonly kind: 'opened' }>;
 
-const REPLACED = 'another connection of this node was opened';
+const REPLACED = 'replaced by a newer connection from this node';
 
 /** Opens sessions and tells everybody who has to know: pages, the node's other sessions. */
 export function createSessionOpener(deps: SessionOpenerDeps) {
@@ -58,7 +58,7 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
     /** @throws {AppError} BUSY when another connection of the node was opened since */
     async confirm(nodeId: string, ticket: Uint8Array): Promise<void> {
       if (await confirmTicket(deps, nodeId, ticket)) return;
-      throw new AppError('BUSY', 'Another connection of this node was opened since.');
+      throw new AppError('BUSY', 'Replaced by a newer connection from this node.');
     },
 
     /** The key by which a node proves itself now. @throws {AppError} NOT_FOUND */
@@ -81,8 +81,8 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
   }
 
   function tellQuarantine(nodeId: string, name: string): void {
-    log.error('identity in use twice, node shut out', { nodeId });
-    const reason = 'the identity of this node is in use twice';
+    log.error('duplicate identity, node quarantined', { nodeId });
+    const reason = 'duplicate node identity';
     bus.publish({ kind: 'agent-session', nodeId, holder: '', reason });
     bus.publish({ kind: 'node', nodeId });
     tellEnrolment('quarantined', nodeId, name);

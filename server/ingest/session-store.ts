@@ -1,17 +1,19 @@
 import { randomBytes } from 'node:crypto';
-import type { Clock } from '@/common/clock';
-import type { TimelineEntry } from '@/common/domain/timeline';
-import { AppError } from '@/common/errors';
+import { chunked } from '@/common/base/chunked';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Admission } from '@/common/fleet/node';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 import { nodeIdOf } from '@/common/node/node-id';
 import type { ReceivedRange, SessionOpened, SessionProof } from '@/common/protocol/session';
 import { makeTicket, ticketIssuedMs } from '@/common/protocol/ticket';
-import type { AuditService } from '../audit/audit-service';
-import type { Database, Sql } from '../db/database';
-import type { TimelineStore } from '../timeline/timeline-store';
-import { isEqual, judgeTicket, lastIssuedMs } from './judge-ticket';
-import { type NodeRecord, nodeOfKey } from './node-record';
-import { noteClaimant, quarantine, type Suspect } from './quarantine';
+import type { Database, Sql } from '@/server/db/database';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { type NodeRecord, nodeOfKey } from './node-identity-queries';
+import { quarantine, recordDuplicate, type Suspect } from './quarantine';
 import type { Tick } from './tick';
+import { isEqual, lastIssuedMs, verifyTicket } from './verify-ticket';
 
 export interface SessionStoreDeps {
   readonly database: Database;
@@ -21,7 +23,7 @@ export interface SessionStoreDeps {
   readonly tick: Tick;
 }
 
-export interface Asking {
+export interface SessionRequest {
   readonly proof: SessionProof;
   readonly address: string;
   /** When the connection began, by the tick. */
@@ -53,12 +55,12 @@ type Told = readonly TimelineEntry[];
 const RANGES_MAX = 1_000;
 
 const IN_USE_TWICE =
-  'The identity of this node is in use twice: the machine was copied, or an old image of it was started. Nothing is taken from either until an admin chooses one on the page of the node. On a copy run "opsbro agent rekey", then "opsbro agent join" with a new join string.';
+  'Duplicate node identity: the host was cloned, or an old image of it was started. Reports from both are rejected until an admin selects one on the node page. On a clone, run "opsbro agent rekey", then "opsbro agent join" with a new join string.';
 const OTHER_CHOSEN =
-  'Another machine was chosen to keep the identity of this node. Run "opsbro agent rekey" here, then "opsbro agent join" with a new join string.';
+  'Another host was selected to keep this node identity. Run "opsbro agent rekey" here, then "opsbro agent join" with a new join string.';
 
 /** Takes down who opens a session, decides whether it is let in, and says what is here of it. */
-export function openSession(deps: SessionStoreDeps, asking: Asking): Promise<OpenResult> {
+export function openSession(deps: SessionStoreDeps, asking: SessionRequest): Promise<OpenResult> {
   return deps.database.transaction(async (sql): Promise<OpenResult> => {
     const node = await nodeOfKey(sql, asking.proof.publicKey);
     if (node === undefined) return refuse('', 'UNAUTHENTICATED', unknown(asking.proof));
@@ -69,7 +71,7 @@ export function openSession(deps: SessionStoreDeps, asking: Asking): Promise<Ope
         await takeDown(sql, deps, node, asking);
         return opened(node, answer(deps, node, { admission: 'pending' }));
       case 'quarantined':
-        await noteClaimant(sql, node, suspectOf(asking), deps.clock.wallMs());
+        await recordDuplicate(sql, node, suspectOf(asking), deps.clock.wallMs());
         return refuse(node.id, 'FORBIDDEN', IN_USE_TWICE);
       case 'revoked':
         return refuse(node.id, 'FORBIDDEN', revoked(node));
@@ -96,20 +98,16 @@ async function openActive(
   sql: Sql,
   deps: SessionStoreDeps,
   node: NodeRecord,
-  asking: Asking,
+  asking: SessionRequest,
 ): Promise<OpenResult> {
   const { proof, startedMs } = asking;
-  const verdict = judgeTicket(node, { ...proof, startedMs });
+  const verdict = verifyTicket(node, { ...proof, startedMs });
   deps.tick.witness(lastIssuedMs(node));
   switch (verdict) {
     case 'good':
       return letIn(sql, deps, node, asking);
     case 'late':
-      return refuse(
-        node.id,
-        'BUSY',
-        'Another connection of this node was opened since; try again.',
-      );
+      return refuse(node.id, 'BUSY', 'Replaced by a newer connection from this node; try again.');
     case 'other-chosen':
       return refuse(node.id, 'FORBIDDEN', OTHER_CHOSEN);
     case 'copy': {
@@ -124,7 +122,7 @@ async function letIn(
   sql: Sql,
   deps: SessionStoreDeps,
   node: NodeRecord,
-  asking: Asking,
+  asking: SessionRequest,
 ): Promise<OpenResult> {
   const { publicKey } = asking.proof;
   deps.tick.witness(ticketIssuedMs(asking.proof.ticket));
@@ -171,7 +169,7 @@ async function takeDown(
   sql: Sql,
   { clock }: SessionStoreDeps,
   { id, ticket, nextTicket }: NodeRecord,
-  { proof, address }: Asking,
+  { proof, address }: SessionRequest,
 ): Promise<void> {
   await sql.query(
     `UPDATE "Node" SET hostname = $2, "agentVersion" = $3, "clockSkewMs" = $4, "machineId" = $5,
@@ -225,7 +223,7 @@ function answer(
   };
 }
 
-function suspectOf({ proof, address }: Asking): Suspect {
+function suspectOf({ proof, address }: SessionRequest): Suspect {
   const { hostname, machineId, bootId, ticket } = proof;
   return { hostname, machineId, bootId, ticket, address };
 }
@@ -240,9 +238,35 @@ function refuse(nodeId: string, code: AppError['code'], message: string) {
 }
 
 function unknown({ publicKey }: SessionProof): string {
-  return `This server does not know the node ${nodeIdOf(publicKey)}: let it in with "opsbro agent join" and a join string.`;
+  return `Unknown node ${nodeIdOf(publicKey)}: enrol it with "opsbro agent join" and a join string.`;
 }
 
 function revoked({ admissionReason }: NodeRecord): string {
-  return `This node was shut out${admissionReason === '' ? '' : `: ${admissionReason}`}. To let it in again run "opsbro agent rekey", then "opsbro agent join" with a new join string.`;
+  return `This node was revoked${admissionReason === '' ? '' : `: ${admissionReason}`}. To enrol it again, run "opsbro agent rekey", then "opsbro agent join" with a new join string.`;
+}
+
+/** What the database says of a node whose session is open. */
+export interface SessionStatus {
+  readonly admission: Admission;
+  /** Of the newest session, whichever server has it; `null` before the first. */
+  readonly ticket: Uint8Array | null;
+}
+
+/** Of one statement: others wait for the embedded database meanwhile. */
+const NODES_AT_ONCE = 250;
+
+/** Of nodes that were removed there is none. */
+export async function statusOf(
+  database: Pick<Database, 'query'>,
+  nodeIds: readonly string[],
+): Promise<ReadonlyMap<string, SessionStatus>> {
+  const found = new Map<string, SessionStatus>();
+  for (const some of chunked(nodeIds, NODES_AT_ONCE)) {
+    const { rows } = await database.query<SessionStatus & { readonly id: string }>(
+      `SELECT id, admission, coalesce("nextTicket", ticket) AS ticket FROM "Node" WHERE id = ANY($1)`,
+      [some],
+    );
+    for (const { id, ...standing } of rows) found.set(id, standing);
+  }
+  return found;
 }

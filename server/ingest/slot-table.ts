@@ -1,8 +1,8 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import type { Announcement, SampleFrame } from '@/common/protocol/report';
 import { eachSample, frameLength } from '@/common/protocol/sample-frame';
-import type { SeriesFrame } from '../metrics/sample-store';
-import { NOT_KEPT } from '../metrics/series-index';
+import type { SeriesFrame } from '@/server/metrics/storage/sample-store';
+import { NOT_STORED } from '@/server/metrics/storage/series-index';
 import { type Vital, type VitalValues, vitalOf } from './vitals';
 
 const UNKNOWN = 0xffff_ffff;
@@ -50,7 +50,7 @@ export function createSlotTable(): SlotTable {
         const id = ids[slot] ?? UNKNOWN;
         if (id === UNKNOWN) throw new AppError('INVALID', `Slot ${slot} was never announced.`);
         vitalsOfSlots.get(slot)?.(value, vitals);
-        if (id === NOT_KEPT) return;
+        if (id === NOT_STORED) return;
         seriesIds[index] = id;
         values[index] = value;
         index += 1;

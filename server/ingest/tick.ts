@@ -1,4 +1,4 @@
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 
 /**
  * Milliseconds that never repeat and never go back, whatever the clock does, and that are ahead of

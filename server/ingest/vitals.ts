@@ -1,4 +1,4 @@
-import type { SeriesDescription } from '@/common/domain/metric';
+import type { SeriesDescription } from '@/common/base/metric';
 
 /** The few numbers that are kept with the node itself, for lists and for the fleet. */
 export interface VitalValues {
@@ -32,6 +32,10 @@ const PLAIN: Readonly<Record<string, Vital>> = {
     vitals.memoryPercent = value;
   },
   'memory.memtotal': (value, vitals) => {
+    vitals.memoryTotalBytes = value * KIB;
+  },
+  // The only total on platforms without /proc/meminfo.
+  'memory.phys_total': (value, vitals) => {
     vitals.memoryTotalBytes = value * KIB;
   },
   'loadaverage.load1': (value, vitals) => {

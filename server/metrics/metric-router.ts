@@ -1,49 +1,58 @@
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
-import { catalogueQuery, exploreQuery } from '@/common/domain/explore';
-import { rangeQuery, seriesSelector } from '@/common/domain/range';
-import { sentSamples } from '@/common/domain/sent-samples';
-import { storedQuery } from '@/common/domain/stored-samples';
-import { machineText } from '@/common/domain/text';
-import { describeFunctions } from '@/common/graphite/function-table';
-import { batchOf } from '../prometheus/series-batch';
-import { operatorProcedure, router, viewerProcedure } from '../trpc/init';
-import { askNodeSamples } from './node-samples';
+import { machineText } from '@/common/base/text';
+import { catalogueQuery, exploreQuery } from '@/common/metrics/explore';
+import { describeFunctions } from '@/common/metrics/graphite/function-table';
+import { rangeQuery, seriesSelector } from '@/common/metrics/range';
+import { sentSamples } from '@/common/metrics/sent-samples';
+import { storedQuery } from '@/common/metrics/stored-samples';
+import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+import { requestNodeSamples } from './node-samples';
+import { batchOf } from './prometheus/series-batch';
 
+const RULE_FILE_LENGTH_MAX = 262_144;
 const nodeId = machineText(64, 1);
 
 export const metricRouter = router({
-  /** Series over a stretch of time, in as many buckets as a chart has room for. */
+  /** Query series over a time range, in buckets. */
   range: viewerProcedure
     .input(rangeQuery)
     .query(({ ctx, input }) => ctx.services.metrics.range(input)),
 
-  /** Every series of a node with its last sample. */
+  /** List a node's series with their latest samples. */
   rows: viewerProcedure
     .input(z.strictObject({ nodeId }))
     .query(({ ctx, input }) => ctx.services.metrics.rows(input.nodeId)),
 
-  /** Samples that a node keeps itself: the last day as measured, whether or not it arrived here. */
+  /** Read the last day's raw samples from a node's local store. */
   detail: viewerProcedure
     .input(z.strictObject({ nodeId, ...storedQuery.shape }))
     .query(({ ctx, input: { nodeId: asked, ...query } }) =>
-      askNodeSamples(ctx.services.questions.ask, asked, query),
+      requestNodeSamples(ctx.services.questions.ask, asked, query),
     ),
 
-  /** The metrics that the nodes of a group set have, with their labels. */
+  /** List the metrics and labels of a group set. */
   catalogue: viewerProcedure
     .input(catalogueQuery)
     .query(({ ctx, input }) => ctx.services.explore.catalogue(input)),
 
-  /** Series of many nodes, worked out in Graphite's language, in as many buckets as there is room for. */
+  /** Evaluate Graphite targets across nodes. */
   chart: viewerProcedure
     .input(exploreQuery)
     .query(({ ctx, input }) => ctx.services.explore.chart(input)),
 
-  /** The functions of that language, as Graphite describes them. */
+  /** List the supported Graphite functions. */
   functions: viewerProcedure.query(() => describeFunctions()),
 
-  /** Takes in samples of a script, which stand below the name of its token; see remote write too. */
+  /** List the deployed alerting and recording rules with their last evaluation. */
+  rules: viewerProcedure.query(({ ctx }) => ctx.services.queryRules.list()),
+
+  /** Evaluate a Prometheus rule file once, without storing anything. */
+  previewRules: viewerProcedure
+    .input(z.strictObject({ text: z.string().max(RULE_FILE_LENGTH_MAX) }))
+    .query(({ ctx, input }) => ctx.services.queryRules.preview(input.text)),
+
+  /** Write samples. They are stored under the token's name. */
   write: operatorProcedure.input(sentSamples).mutation(({ ctx, input }) =>
     ctx.services.received.take(
       batchOf(
@@ -57,7 +66,7 @@ export const metricRouter = router({
     ),
   ),
 
-  /** Samples as they arrive. */
+  /** Stream live samples. */
   watch: viewerProcedure
     .input(
       z.strictObject({

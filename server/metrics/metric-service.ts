@@ -4,9 +4,9 @@ import type {
   RangeQuery,
   SeriesRow,
   SeriesSelector,
-} from '@/common/domain/range';
-import type { SampleStore, SeriesFrame } from './sample-store';
-import { SeriesWatches } from './series-watches';
+} from '@/common/metrics/range';
+import type { SampleStore, SeriesFrame } from './storage/sample-store';
+import { SeriesWatches } from './storage/series-watches';
 
 export interface MetricServiceDeps {
   /** Sends on what nodes report. */
@@ -26,7 +26,7 @@ export function createMetricService({ store, forward }: MetricServiceDeps) {
       return store.range(query);
     },
 
-    /** Every series of a node with its last sample. */
+    /** List a node's series with their latest samples. */
     rows(nodeId: string): Promise<SeriesRow[]> {
       return store.rows(nodeId);
     },

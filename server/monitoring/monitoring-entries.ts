@@ -1,10 +1,9 @@
-import type { CheckHistoryEntry } from '@/common/domain/check-report';
-import { isProblem } from '@/common/domain/check-state';
-import type { ComplianceState } from '@/common/domain/compliance';
-import type { RuleEventTold } from '@/common/domain/compliance-told';
-import type { GroupChange } from '@/common/domain/detection';
+import { isProblem } from '@/common/base/check-state';
+import type { ComplianceState, RuleEvent } from '@/common/compliance/compliance';
+import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
+import type { GroupChange } from '@/common/monitoring/detection';
 import type { Report } from '@/common/protocol/report';
-import { groupSubject, type NewEntry } from '../timeline/timeline-store';
+import { groupSubject, type NewEntry } from '@/server/platform/timeline/timeline-store';
 
 type Told = Pick<NewEntry, 'kind' | 'atMs' | 'text' | 'subject'>;
 
@@ -41,25 +40,28 @@ function checkEntry(event: CheckHistoryEntry): Told[] {
 }
 
 /** Drift, its end, and every change that a rule made. */
-function ruleEntry(event: RuleEventTold, isGenerator: boolean): Told[] {
-  const { rules, rule, from, to, atMs, text, changes } = event;
+function ruleEntry(event: RuleEvent, isGenerator: boolean): Told[] {
+  const { rules, rule, title, from, to, atMs, text, changes } = event;
   const isWrong = (state: ComplianceState) => state === 'drifted' || state === 'error';
   if (isWrong(from) === isWrong(to) && changes.length === 0) return [];
+  // The first audit of a node is its starting point. The compliance score summarises it.
+  if (from === 'pending' && to === 'drifted' && !isGenerator && changes.length === 0) return [];
   const said = text === '' ? '' : `: ${cut(text)}`;
   const hasChanged = changes.length > 0;
   if (isGenerator) {
     const kind = hasChanged ? 'generator-wrote' : 'generator-state';
     return [{ kind, atMs, text: `generator ${rules} is ${to}${said}` }];
   }
+  const label = title === undefined ? rule : `"${title}"`;
   const kind = hasChanged ? 'rule-fixed' : 'rule-state';
-  return [{ kind, atMs, text: `rule ${rules} ${rule} is ${to}${said}` }];
+  return [{ kind, atMs, text: `rule ${rules} ${label} is ${to}${said}` }];
 }
 
 const BY: Readonly<Record<GroupChange['source'], string>> = {
-  given: 'given by people',
-  configured: 'named in its configuration',
+  given: 'assigned by a user',
+  configured: 'set in its configuration',
   detected: 'detected',
-  hosting: 'told by its hosting',
+  hosting: 'reported by its hosting provider',
 };
 
 function groupEntry({ change, group, source, detector, atMs }: GroupChange): Told {

@@ -1,5 +1,5 @@
-import { type Json, parseJson } from '@/common/json';
-import { storableJson } from '../ingest/node-facts';
+import { type Json, parseJson } from '@/common/base/json';
+import { storableJson } from '@/server/fleet/nodes/node-facts';
 
 /** Deeper than any expression nests; PostgreSQL reads JSON with its stack. */
 const DEPTH_MAX = 200;

@@ -1,26 +1,30 @@
-import { GLOBAL_SCOPE, scopeOfZone } from '@/common/domain/pack-revision';
-import { AppError } from '@/common/errors';
-import type { PackOrders, PacksTaken } from '@/common/protocol/pack-orders';
-import type { Bus } from '../live/bus';
-import { saveTaken, zoneOfNode } from './node-packs-store';
-import { OrderDesk, type OrderDeskDeps, type PackReceiver } from './order-desk';
+import { AppError } from '@/common/base/errors';
+import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
+import type { PackDeployments, PacksApplied } from '@/common/protocol/pack-deployments';
+import type { Bus } from '@/server/platform/live/bus';
+import {
+  DeploymentSigner,
+  type DeploymentSignerDeps,
+  type PackReceiver,
+} from './deployment-signer';
+import { saveApplied, zoneOfNode } from './node-packs-store';
 import { findTexts } from './revision-store';
 
-export interface AgentPacksDeps extends OrderDeskDeps {
+export interface AgentPacksDeps extends DeploymentSignerDeps {
   readonly bus: Bus;
 }
 
 /** What agents are told of packs, and what they say to it. */
 export interface AgentPacks {
   /** The packs for this node, now and whenever they change, until `signal` ends. */
-  follow(receiver: PackReceiver, signal: AbortSignal): AsyncIterable<PackOrders>;
+  follow(receiver: PackReceiver, signal: AbortSignal): AsyncIterable<PackDeployments>;
   /**
    * Texts of files that this node is to have, as many of the first as fit into an answer.
    * @throws {AppError} FORBIDDEN for others
    */
   texts(nodeId: string, hashes: readonly string[]): Promise<readonly string[]>;
   /** What the node runs now, and what it refused. */
-  taken(nodeId: string, taken: PacksTaken): Promise<void>;
+  taken(nodeId: string, taken: PacksApplied): Promise<void>;
 }
 
 /** An agent takes frames of a megabyte, in which a character may take three bytes. */
@@ -28,9 +32,9 @@ const ANSWER_LENGTH_MAX = 300_000;
 
 export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
   const { database, bus, clock } = deps;
-  const desk = new OrderDesk(deps);
+  const desk = new DeploymentSigner(deps);
 
-  async function ordersOf(receiver: PackReceiver): Promise<PackOrders | undefined> {
+  async function ordersOf(receiver: PackReceiver): Promise<PackDeployments | undefined> {
     const zone = await zoneOfNode(database, receiver.nodeId);
     if (zone === undefined) return undefined;
     const global = (await desk.find(GLOBAL_SCOPE, receiver))?.order ?? null;
@@ -65,13 +69,13 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       const receiver = { nodeId, handsOn: true };
       const own = await Promise.all(scopes.map((scope) => desk.find(scope, receiver)));
       if (!hashes.every((hash) => own.some((known) => known?.hashes.has(hash)))) {
-        throw new AppError('FORBIDDEN', 'No present revision of this node has such a file.');
+        throw new AppError('FORBIDDEN', "File not found in this node's current revisions.");
       }
       return fitting(await findTexts(database, hashes), hashes);
     },
 
     async taken(nodeId, { scopes }) {
-      await database.transaction((sql) => saveTaken(sql, nodeId, scopes, clock.wallMs()));
+      await database.transaction((sql) => saveApplied(sql, nodeId, scopes, clock.wallMs()));
     },
   };
 }
@@ -81,7 +85,8 @@ function fitting(texts: ReadonlyMap<string, string>, hashes: readonly string[]):
   let length = 0;
   for (const hash of hashes) {
     const text = texts.get(hash);
-    if (text === undefined) throw new AppError('CONFLICT', `The text ${hash} is lost here.`);
+    if (text === undefined)
+      throw new AppError('CONFLICT', `File content ${hash} is missing on the server.`);
     length += text.length;
     if (answer.length > 0 && length > ANSWER_LENGTH_MAX) break;
     answer.push(text);

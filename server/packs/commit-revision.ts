@@ -1,16 +1,16 @@
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
 import {
   differencesOf,
   type FileDifference,
   type RevisionFile,
   revisionFiles,
-} from '@/common/domain/pack-revision';
-import { AppError } from '@/common/errors';
-import type { AuditAuthor } from '../audit/audit-change';
-import type { AuditService } from '../audit/audit-service';
-import type { Sql } from '../db/database';
-import type { Bus } from '../live/bus';
-import type { TimelineService } from '../timeline/timeline-service';
+} from '@/common/packs/pack-revision';
+import type { Sql } from '@/server/db/database';
+import type { AuditAuthor } from '@/server/platform/audit/audit-change';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import {
   addRevision,
   findRevision,
@@ -35,6 +35,8 @@ export interface RevisionChange {
   /** As the history names him. */
   readonly author: string;
   readonly by: AuditAuthor;
+  /** The revision that it is derived from. Default: the newest. */
+  readonly parent?: number;
   /** What the next revision consists of. */
   next(sql: Sql, before: StoredRevision): Promise<NextRevision>;
   /** Notes which shipped texts the files follow. */
@@ -54,12 +56,12 @@ export async function commitRevision(
   { scope, reason, author, by, ...change }: RevisionChange,
 ): Promise<number> {
   await lockRevisions(sql);
-  const before = await revisionOf(sql, scope);
+  const before = await revisionOf(sql, scope, change.parent);
   const next = await change.next(sql, before);
   const files = checkedFiles(next.files);
   const changed = differencesOf(before.files, files);
   await change.check?.(changed, before);
-  if (changed.length === 0) throw new AppError('INVALID', 'Nothing would be changed by that.');
+  if (changed.length === 0) throw new AppError('INVALID', 'No changes to deploy.');
   const number = await nextNumber(sql, scope);
   const made = { author, reason, createdMs: clock.wallMs() };
   const marked = (await change.mark?.(sql, changed)) ?? changed;
@@ -81,13 +83,13 @@ export async function revisionOf(
 ): Promise<StoredRevision> {
   const found = await findRevision(sql, scope, number);
   if (found !== undefined) return found;
-  throw new AppError('NOT_FOUND', `There is no revision ${number} of ${scope}.`);
+  throw new AppError('NOT_FOUND', `Revision ${number} of ${scope} not found.`);
 }
 
 function checkedFiles(files: readonly RevisionFile[]): readonly RevisionFile[] {
   const { error } = revisionFiles.safeParse(files);
   if (error === undefined) return files;
-  throw new AppError('INVALID', `This is no set of packs: ${error.issues[0]?.message}.`);
+  throw new AppError('INVALID', `Invalid pack set: ${error.issues[0]?.message}.`);
 }
 
 interface Committed {
@@ -98,7 +100,7 @@ interface Committed {
 }
 
 /** Agents hear of it, and the timeline. Once it is committed. */
-export async function tellRevision(
+export async function announceRevision(
   { bus, timeline }: { readonly bus: Bus; readonly timeline: TimelineService },
   { scope, number, author, reason }: Committed,
 ): Promise<void> {

@@ -1,7 +1,7 @@
-import { GLOBAL_SCOPE, type PackNodeRow, scopeOfZone } from '@/common/domain/pack-revision';
-import type { ScopeTaken } from '@/common/protocol/pack-orders';
-import type { Sql } from '../db/database';
-import { ZONE_OF_NODE } from '../zones/zone-store';
+import { GLOBAL_SCOPE, type PackNodeRow, scopeOfZone } from '@/common/packs/pack-revision';
+import type { ScopeApplied } from '@/common/protocol/pack-deployments';
+import type { Sql } from '@/server/db/database';
+import { ZONE_OF_NODE } from '@/server/db/node-sql';
 
 /** The zone of a node; nothing for one that was removed. */
 export async function zoneOfNode(sql: Sql, nodeId: string): Promise<string | undefined> {
@@ -13,10 +13,10 @@ export async function zoneOfNode(sql: Sql, nodeId: string): Promise<string | und
 }
 
 /** Keeps what a node says that it runs: of these scopes and of no others. */
-export async function saveTaken(
+export async function saveApplied(
   sql: Sql,
   nodeId: string,
-  scopes: readonly ScopeTaken[],
+  scopes: readonly ScopeApplied[],
   nowMs: number,
 ): Promise<void> {
   await sql.query('DELETE FROM "NodePacks" WHERE "nodeId" = $1 AND scope <> ALL($2::text[])', [

@@ -1,12 +1,12 @@
+import { AppError, messageOf } from '@/common/base/errors';
 import {
   type FleetPreview,
   isNoChange,
   type PackPreview,
   packPreview,
-} from '@/common/domain/pack-preview';
-import type { PackDraft, PackNodeRow } from '@/common/domain/pack-revision';
-import { AppError, messageOf } from '@/common/errors';
-import type { QuestionService } from '../questions/question-service';
+} from '@/common/packs/pack-preview';
+import type { PackDraft, PackNodeRow } from '@/common/packs/pack-revision';
+import type { RequestService } from '@/server/platform/requests/request-service';
 
 type Node = Pick<PackNodeRow, 'nodeId' | 'name'>;
 
@@ -23,11 +23,11 @@ const TEXT_LENGTH_MAX = 250_000;
 export async function previewPush(
   draft: PackDraft,
   nodes: readonly Node[],
-  { ask }: QuestionService,
+  { ask }: RequestService,
 ): Promise<FleetPreview> {
   const length = draft.changes.reduce((sum, { text }) => sum + (text?.length ?? 0), 0);
   if (length > TEXT_LENGTH_MAX) {
-    const message = `The changed files have ${length} characters, and a preview takes ${TEXT_LENGTH_MAX}: look at fewer of them at once.`;
+    const message = `The changed files have ${length} characters, and the preview limit is ${TEXT_LENGTH_MAX}. Preview fewer files at once.`;
     throw new AppError('INVALID', message);
   }
   const answers = new Map<string, { nodes: Node[]; preview: PackPreview }>();
@@ -45,7 +45,7 @@ export async function previewPush(
         answers.set(key, same);
       } catch (error) {
         const isExpected = AppError.is(error);
-        const reason = isExpected ? messageOf(error) : 'It gave an answer that cannot be read.';
+        const reason = isExpected ? messageOf(error) : 'The agent returned an invalid response.';
         silent.push({ nodeId, name, reason });
       }
     }

@@ -1,7 +1,9 @@
-import type { Clock } from '@/common/clock';
-import { readExplanationParts } from '@/common/domain/explanation-told';
-import type { FleetPreview } from '@/common/domain/pack-preview';
-import { type RecordedNow, recordedNow } from '@/common/domain/pack-recording';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import { readExplanationParts } from '@/common/monitoring/reported-explanation';
+import type { PackTexts } from '@/common/packs/edits/pack-edit';
+import type { FleetPreview } from '@/common/packs/pack-preview';
+import { type RecordedNow, recordedNow } from '@/common/packs/pack-recording';
 import {
   differencesOf,
   type FileDifference,
@@ -10,39 +12,42 @@ import {
   type PackDraftCheck,
   type PackFileChange,
   type PackFileText,
+  type PackNodeRow,
   type PackPush,
   type PackRestore,
   type RevisionFile,
   scopeOfZone,
   type TextDifference,
-} from '@/common/domain/pack-revision';
-import { AppError } from '@/common/errors';
-import type { PackTexts } from '@/common/pack-edits/pack-edit';
-import type { AuditService } from '../audit/audit-service';
-import type { Actor } from '../auth/actor';
-import type { Database, Sql } from '../db/database';
-import { byForm, toldAnswer } from '../lab/told-answer';
-import type { Bus } from '../live/bus';
-import type { QuestionService } from '../questions/question-service';
-import { admit } from '../rollouts/admit-push';
-import { addRollout } from '../rollouts/rollout-store';
-import type { TimelineService } from '../timeline/timeline-service';
-import { listZones } from '../zones/zone-store';
-import { checkDraft } from './check-draft';
-import { checkRules } from './check-rules';
-import { checkText } from './check-text';
-import { commitRevision, type RevisionChange, revisionOf, tellRevision } from './commit-revision';
-import { markOrigins } from './mark-origins';
+} from '@/common/packs/pack-revision';
+import type { Database, Sql } from '@/server/db/database';
+import { listZones } from '@/server/fleet/zones/zone-store';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
+import type { RequestService } from '@/server/platform/requests/request-service';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { authoriseRules } from './authorise-rules';
+import {
+  announceRevision,
+  commitRevision,
+  type RevisionChange,
+  revisionOf,
+} from './commit-revision';
 import { listNodes } from './node-packs-store';
 import { previewPush } from './preview-push';
 import {
   findTexts,
-  keepTexts,
   listRevisions,
   lockRevisions,
   packsWithRules,
   type StoredRevision,
+  saveTexts,
 } from './revision-store';
+import { admit } from './rollouts/admit-push';
+import { commitBesideRollout } from './rollouts/commit-beside-rollout';
+import { addRollout, lockOpenRollout } from './rollouts/rollout-store';
+import { validateText } from './validate-text';
 
 export interface RevisionServiceDeps {
   readonly database: Database;
@@ -50,7 +55,7 @@ export interface RevisionServiceDeps {
   readonly timeline: TimelineService;
   readonly bus: Bus;
   readonly clock: Clock;
-  readonly questions: QuestionService;
+  readonly questions: RequestService;
   /** The packs that came with this server. */
   readonly shipped: () => PackTexts;
 }
@@ -92,15 +97,15 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * @throws {AppError} FORBIDDEN for rules without the right to enforce: a plan shows files
      */
     async preview(draft: PackDraft, by: Actor): Promise<FleetPreview> {
-      for (const change of draft.changes) checkText(change);
-      checkRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
+      for (const change of draft.changes) validateText(change, draft.scope);
+      authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
       const nodes = await listNodes(database, draft.scope, NODES_MAX);
       return previewPush(draft, nodes, deps.questions);
     },
 
     /** Whether a node would take it, for whoever is still writing; nothing of the node is told. */
     check: async (draft: PackDraft): Promise<PackDraftCheck> =>
-      checkDraft(draft, await listNodes(database, draft.scope, NODES_MAX), deps.questions),
+      validateDraft(draft, await listNodes(database, draft.scope, NODES_MAX), deps.questions),
 
     /** Of one file of a draft. @throws {AppError} whatever keeps the node from answering */
     async explain({
@@ -108,13 +113,13 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       ...asked
     }: PackDraft & { readonly nodeId: string; readonly path: string }) {
       const told = await deps.questions.ask(nodeId, { ask: 'explain-draft', ...asked });
-      return toldAnswer(told, readExplanationParts);
+      return parseResponse(told, readExplanationParts);
     },
 
     /** What a pack has to go by on a node now. @throws {AppError} whatever keeps it from answering */
     async record(nodeId: string, pack: string): Promise<RecordedNow> {
       const told = await deps.questions.ask(nodeId, { ask: 'record-pack', pack });
-      return toldAnswer(told, byForm(recordedNow));
+      return parseResponse(told, bySchema(recordedNow));
     },
 
     /**
@@ -122,7 +127,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * @throws {AppError} CONFLICT when somebody else was faster; INVALID for what is no YAML
      */
     push({ changes, follows, source, ...wanted }: PackPush, by: Actor): Promise<number> {
-      for (const change of changes) checkText(change);
+      for (const change of changes) validateText(change, wanted.scope);
       const next = async (sql: Sql, before: StoredRevision) => ({
         ...(source === undefined ? before : { source, sourced: null }),
         files: await changedFiles(sql, before, changes),
@@ -162,24 +167,28 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
   const nowMs = clock.wallMs();
   const author = by.user.name;
   const number = await database.transaction(async (sql) => {
+    // The rollout driver takes these locks in the same order.
+    const open =
+      rollout === undefined && wanted.former === null
+        ? await lockOpenRollout(sql, scope)
+        : undefined;
     await lockRevisions(sql);
     await checkZone(sql, scope);
-    const state = await admit(sql, wanted, nowMs);
+    const state = await admit(sql, { ...wanted, isBesideRollout: open !== undefined }, nowMs);
     const check = async (changed: readonly FileDifference[], before: StoredRevision) => {
       if (before.number !== base) throw overtaken(scope, base, before.number);
-      checkRules(changed, by, nowMs, await packsWithRules(sql));
+      authoriseRules(changed, by, nowMs, await packsWithRules(sql));
     };
-    const revision = await commitRevision(sql, deps, {
-      ...{ scope, reason, author, by, next, check },
-      ...(mark !== undefined && { mark }),
-    });
+    const change = { scope, reason, author, by, next, check, ...(mark !== undefined && { mark }) };
+    if (open !== undefined) return commitBesideRollout(sql, deps, open, change);
+    const revision = await commitRevision(sql, deps, change);
     if (rollout !== undefined) {
       const who = { author, authorId: by.user.id, createdMs: nowMs };
       await addRollout(sql, { scope, revision, base, plan: rollout, state, ...who });
     }
     return revision;
   });
-  await tellRevision(deps, { scope, number, author, reason });
+  await announceRevision(deps, { scope, number, author, reason });
   return number;
 }
 
@@ -188,13 +197,13 @@ async function checkZone(sql: Sql, scope: string): Promise<void> {
   const zones = await listZones(sql);
   if (zones.some(({ name }) => scopeOfZone(name) === scope)) return;
   const known = zones.map(({ name }) => scopeOfZone(name)).join(', ');
-  throw new AppError('NOT_FOUND', `There is no ${scope}; expected global, or one of ${known}.`);
+  throw new AppError('NOT_FOUND', `Unknown scope ${scope}; expected global, or one of ${known}.`);
 }
 
 function overtaken(scope: string, base: number, present: number): AppError {
   return new AppError(
     'CONFLICT',
-    `The packs for ${scope} are at revision ${present} by now, and this was made from ${base}: look at what changed, then push again.`,
+    `The packs for ${scope} are now at revision ${present}, but this change is based on ${base}. Review the changes, then push again.`,
   );
 }
 
@@ -204,7 +213,7 @@ async function changedFiles(
   changes: readonly PackFileChange[],
 ): Promise<readonly RevisionFile[]> {
   const written = changes.flatMap(({ path, text }) => (text === null ? [] : [{ path, text }]));
-  const hashes = await keepTexts(
+  const hashes = await saveTexts(
     sql,
     written.map(({ text }) => text),
   );
@@ -220,4 +229,58 @@ async function changedFiles(
 
 function hashesOf(files: readonly RevisionFile[]): string[] {
   return files.map(({ sha256 }) => sha256);
+}
+
+/** Nodes that are tried, so that one which is away does not keep whoever writes waiting. */
+const TRIED_MAX = 3;
+
+/** Whether nodes would take a draft, as the first of them that answers finds it. */
+async function validateDraft(
+  draft: PackDraft,
+  nodes: readonly PackNodeRow[],
+  questions: RequestService,
+): Promise<PackDraftCheck> {
+  try {
+    for (const change of draft.changes) validateText(change, draft.scope);
+  } catch (error) {
+    if (!AppError.is(error)) throw error;
+    return { by: null, faults: [error.message] };
+  }
+  const asked = nodes.filter(({ revision }) => revision === draft.base).slice(0, TRIED_MAX);
+  for (const node of asked) {
+    const { answers } = await previewPush(draft, [node], questions);
+    const [answer] = answers;
+    if (answer !== undefined) return { by: node.name, faults: answer.preview.faults };
+  }
+  return { by: null, faults: [] };
+}
+
+interface Marking {
+  /** Files that were just brought up to the shipped ones. */
+  readonly follows: readonly string[];
+  readonly shipped: PackTexts;
+}
+
+/**
+ * Notes of new files, and of those that were just updated, which shipped text they were made from, so
+ * that a newer one can be merged into them later.
+ */
+async function markOrigins(
+  sql: Sql,
+  changed: readonly FileDifference[],
+  { follows, shipped }: Marking,
+): Promise<readonly FileDifference[]> {
+  const marked = changed.flatMap(({ path, change }) => {
+    const text = change === 'added' || follows.includes(path) ? shipped.get(path) : undefined;
+    return text === undefined || change === 'removed' ? [] : [{ path, text }];
+  });
+  const hashes = await saveTexts(
+    sql,
+    marked.map(({ text }) => text),
+  );
+  const origins = new Map(marked.map(({ path }, at) => [path, hashes[at]]));
+  return changed.map((file) => {
+    const origin = origins.get(file.path);
+    return origin === undefined ? file : { ...file, origin };
+  });
 }

@@ -1,6 +1,6 @@
-import type { FileDifference, RevisionFile, RevisionRow } from '@/common/domain/pack-revision';
 import { hashOfText } from '@/common/node/text-hash';
-import type { Sql } from '../db/database';
+import type { FileDifference, RevisionFile, RevisionRow } from '@/common/packs/pack-revision';
+import type { Sql } from '@/server/db/database';
 
 export interface StoredRevision {
   readonly scope: string;
@@ -74,7 +74,7 @@ export async function packsWithRules(sql: Sql): Promise<ReadonlySet<string>> {
     `WITH RECURSIVE ${NEWEST}
      SELECT DISTINCT split_part(file ->> 'path', '/', 1) AS pack
      FROM newest, jsonb_array_elements(files) AS file
-     WHERE split_part(file ->> 'path', '/', 2) IN ('compliance', 'generators')`,
+     WHERE split_part(file ->> 'path', '/', 2) IN ('compliance', 'generators', 'installers', 'installors')`,
   );
   return new Set(rows.map(({ pack }) => pack));
 }
@@ -111,7 +111,7 @@ export async function addRevision(sql: Sql, revision: NewRevision): Promise<void
 }
 
 /** @returns their hashes, in the same order */
-export async function keepTexts(sql: Sql, texts: readonly string[]): Promise<readonly string[]> {
+export async function saveTexts(sql: Sql, texts: readonly string[]): Promise<readonly string[]> {
   const hashes = texts.map(hashOfText);
   await sql.query(
     `INSERT INTO "PackText" (sha256, text) SELECT * FROM unnest($1::text[], $2::text[])

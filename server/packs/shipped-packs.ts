@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { projectDirectoryOf } from '@/common/node/project-directory';
-import type { PackTexts } from '@/common/pack-edits/pack-edit';
+import type { PackTexts } from '@/common/packs/edits/pack-edit';
 
 /** What may be laid over: definitions and texts, no code. */
 const DEFINITION = /\.(?:ya?ml|tpl|md)$/;

@@ -5,11 +5,11 @@ import {
   channelOf,
   readLine,
 } from '@/app/(dashboard)/settings/channels/_components/channel-form';
-import { movedTo, stepWords } from '@/app/(dashboard)/settings/routing/_components/prepare-routes';
+import { movedTo, stepText } from '@/app/(dashboard)/settings/routing/_components/prepare-routes';
 import { routeFieldsOf, routeOf } from '@/app/(dashboard)/settings/routing/_components/route-form';
-import type { ChannelRow } from '@/common/domain/channel';
-import type { RouteRow } from '@/common/domain/route-view';
-import { parseDuration } from '@/common/duration';
+import type { ChannelRow } from '@/common/alerting/channel';
+import type { RouteRow } from '@/common/alerting/route-view';
+import { parseDuration } from '@/common/base/duration';
 
 const slack = {
   id: 'c1',
@@ -74,7 +74,7 @@ describe('the form of a route', () => {
     const fields = { ...routeFieldsOf(undefined), name: 'all' };
     const { edit, errors } = routeOf(fields, undefined);
     expect(edit).toBeUndefined();
-    expect(errors.steps).toEqual({ '0': 'Choose whom to tell.' });
+    expect(errors.steps).toEqual({ '0': 'Select at least one channel.' });
   });
 
   test('refuses what is no duration, and takes nothing for never', () => {
@@ -84,9 +84,9 @@ describe('the form of a route', () => {
 });
 
 test('a route names its steps, and a channel that is gone', () => {
-  expect(stepWords(route, [slack])).toEqual([
-    { when: 'at once', channels: 'Ops room' },
-    { when: 'after 15 min, if nobody has taken it', channels: 'a channel that is gone' },
+  expect(stepText(route, [slack])).toEqual([
+    { when: 'immediately', channels: 'Ops room' },
+    { when: 'after 15 min, if unacknowledged', channels: 'deleted channel' },
   ]);
 });
 

@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { compileCheck } from '@/agent/checks/compiled-check';
-import { explainCheck } from '@/agent/checks/explain-check';
+import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
+import { explainCheck } from '@/agent/monitoring/checks/explain-check';
 import {
   rowsOf,
   type ValueLine,
   valueLineOf,
 } from '@/app/(dashboard)/alerts/[id]/_components/value-line';
 import { valueSpecOf } from '@/app/(dashboard)/alerts/[id]/_components/value-spec';
-import type { CheckReport } from '@/common/domain/check-report';
-import type { Range, SeriesRow } from '@/common/domain/range';
 import { fromJson } from '@/common/expression/json';
 import { scopeOf, treeScope } from '@/common/expression/scope';
-import { checkFile, language } from '../agent/checks/check-file';
+import type { Range, SeriesRow } from '@/common/metrics/range';
+import type { CheckReport } from '@/common/monitoring/check-report';
+import { checkFile, language } from '../agent/monitoring/checks/check-file';
 import { surroundings } from '../common/expression/evaluator';
 
 const plain = (tree: Parameters<typeof fromJson>[0]) =>

@@ -5,36 +5,36 @@ import {
   historyQueryOf,
   openQueryOf,
 } from '@/app/(dashboard)/alerts/_components/alert-params';
-import { matcherWords } from '@/app/(dashboard)/alerts/_components/matcher-words';
-import { troubleWords } from '@/app/(dashboard)/alerts/_components/prepare-trouble';
-import { effectWords, windowWords } from '@/app/(dashboard)/alerts/_components/preview-words';
+import { matcherText } from '@/app/(dashboard)/alerts/_components/matcher-text';
+import { failureText } from '@/app/(dashboard)/alerts/_components/prepare-failures';
+import { effectText, windowText } from '@/app/(dashboard)/alerts/_components/preview-text';
 import {
   fieldsFor,
   silenceAlong,
   silenceOf,
 } from '@/app/(dashboard)/alerts/_components/silence-form';
 import { silenceStartsOf } from '@/app/(dashboard)/alerts/_components/silence-start';
-import { spanWords } from '@/app/(dashboard)/alerts/_components/span-words';
-import { byStanding } from '@/app/(dashboard)/alerts/_components/standing-words';
-import { storyOf } from '@/app/(dashboard)/alerts/[id]/_components/prepare-incident';
+import { spanText } from '@/app/(dashboard)/alerts/_components/span-text';
+import { byStatus } from '@/app/(dashboard)/alerts/_components/status-text';
+import { timelineOf } from '@/app/(dashboard)/alerts/[id]/_components/prepare-incident';
 import { timeAround } from '@/app/(dashboard)/alerts/[id]/_components/time-around';
 import {
   keepPath,
   readValues,
+  textFrom,
   valuesFrom,
-  wordsFrom,
 } from '@/app/(dashboard)/checks/[check]/_components/backtest-values';
 import {
-  messageWords,
-  problemWords,
+  messageText,
+  problemText,
 } from '@/app/(dashboard)/checks/[check]/_components/prepare-backtest';
-import { incidentHistoryQuery, incidentQuery } from '@/common/domain/alert-query';
+import { incidentHistoryQuery, incidentQuery } from '@/common/alerting/alert-query';
 import type {
   DeliveryRow,
   IncidentEvent,
   IncidentMember,
   IncidentRow,
-} from '@/common/domain/incident';
+} from '@/common/alerting/incident';
 
 const MINUTE_MS = 60_000;
 const NOW_MS = Date.UTC(2026, 10, 22, 13, 0, 30);
@@ -74,14 +74,14 @@ describe('the list', () => {
       incident({ id: '7', standing: 'acknowledged' }),
       incident({ id: '6' }),
     ];
-    const shown = byStanding(rows).map((part) => part.rows.map(({ id }) => id));
+    const shown = byStatus(rows).map((part) => part.rows.map(({ id }) => id));
     expect(shown).toEqual([['8', '6'], ['7'], ['9']]);
   });
 
   test('says how long a channel has failed, and what waits for it', () => {
     const trouble = { sinceMs: NOW_MS - 20 * MINUTE_MS, reason: 'refused' };
-    expect(troubleWords({ name: 'mail', trouble, waiting: 3 }, NOW_MS)).toBe(
-      'mail has failed for 20 min: 3 messages wait.',
+    expect(failureText({ name: 'mail', trouble, waiting: 3 }, NOW_MS)).toBe(
+      'mail has been failing for 20 min: 3 messages queued.',
     );
   });
 });
@@ -113,7 +113,9 @@ describe('a silence as people type it', () => {
   test('cannot come again from an hour on that the clocks leave out', () => {
     const gap = { ...typed, starts: '2027-03-28T02:30', timeZone: 'Europe/Paris' };
     expect(silenceOf(gap, NOW_MS).edit?.startsMs).toBe(Date.UTC(2027, 2, 28, 1, 30));
-    expect(silenceOf({ ...gap, repeat: 'daily' }, NOW_MS).errors.starts).toContain('leave out');
+    expect(silenceOf({ ...gap, repeat: 'daily' }, NOW_MS).errors.starts).toContain(
+      'skipped by daylight saving time',
+    );
   });
 
   test('is told what is wrong by the field, and is not sent', () => {
@@ -162,28 +164,28 @@ describe('a silence for an alert', () => {
 
 test('a matcher reads as a sentence', () => {
   const all = { group: '', nodeIds: [], roles: [], checks: [], kinds: [], severities: [] };
-  expect(matcherWords(all)).toBe('everything');
-  expect(matcherWords({ ...all, severities: ['critical'], group: 'db' })).toBe(
+  expect(matcherText(all)).toBe('everything');
+  expect(matcherText({ ...all, severities: ['critical'], group: 'db' })).toBe(
     'everything on db, critical only',
   );
-  expect(matcherWords({ ...all, checks: ['linux.*'], nodeIds: ['a', 'b'] })).toBe(
+  expect(matcherText({ ...all, checks: ['linux.*'], nodeIds: ['a', 'b'] })).toBe(
     'linux.* on 2 nodes',
   );
-  expect(matcherWords({ ...all, nodeIds: ['a', 'b'] }, ['web-1', 'web-2'])).toBe(
+  expect(matcherText({ ...all, nodeIds: ['a', 'b'] }, ['web-1', 'web-2'])).toBe(
     'everything on web-1, web-2',
   );
-  expect(matcherWords({ ...all, roles: ['web.shop', 'db.*'], group: 'paris' })).toBe(
-    'everything on nodes that play web.shop or db.* in paris',
+  expect(matcherText({ ...all, roles: ['web.shop', 'db.*'], group: 'paris' })).toBe(
+    'everything on nodes with role web.shop or db.* in paris',
   );
-  expect(matcherWords({ ...all, severities: ['warning', 'critical'], checks: ['a.b'] })).toBe(
+  expect(matcherText({ ...all, severities: ['warning', 'critical'], checks: ['a.b'] })).toBe(
     'a.b, warning or critical only',
   );
 });
 
 test('a stretch of time names its day once, and both where it has two', () => {
   const startMs = Date.UTC(2026, 10, 22, 22);
-  expect(spanWords(startMs, startMs + 60 * MINUTE_MS, 'UTC')).toBe('Sun 22 Nov 22:00–23:00');
-  expect(spanWords(startMs, startMs + 180 * MINUTE_MS, 'UTC')).toBe(
+  expect(spanText(startMs, startMs + 60 * MINUTE_MS, 'UTC')).toBe('Sun 22 Nov 22:00–23:00');
+  expect(spanText(startMs, startMs + 180 * MINUTE_MS, 'UTC')).toBe(
     'Sun 22 Nov 22:00 – Mon 23 Nov 01:00',
   );
 });
@@ -194,7 +196,7 @@ test('what happened is told once: by the message where it is kept, by the event 
   const events = [event('1', 'opened', 1), event('2', 'told', 2), event('3', 'told', 9)];
   const kept = { id: '7', createdMs: 8 } as DeliveryRow;
   const ids = (deliveries: DeliveryRow[]) =>
-    storyOf(events, deliveries).map(
+    timelineOf(events, deliveries).map(
       (line) => (line.is === 'event' ? line.event : line.delivery).id,
     );
   expect(ids([kept])).toEqual(['7', '2', '1']);
@@ -224,7 +226,7 @@ describe('a backtest', () => {
       request: { parameters: { memory_warning: 95 }, forMs: 5 * MINUTE_MS },
       errors: {},
     });
-    expect(wordsFrom({ ...tried, cpu: ' ' })).toEqual(['memory_warning=95', 'for=5m']);
+    expect(textFrom({ ...tried, cpu: ' ' })).toEqual(['memory_warning=95', 'for=5m']);
     expect(keepPath('linux', tried)).toBe('/packs/linux?set=memory_warning=95');
     expect(keepPath('linux', { for: '5m' })).toBeUndefined();
     const { errors } = readValues({ memory_warning: 'much', for: 'long' }, offered);
@@ -243,9 +245,9 @@ describe('a backtest', () => {
       ...{ problems: 3, medianMs: 2 * MINUTE_MS, ticks: [], rows: [], nodes: [] },
       messages,
     };
-    expect(problemWords(alerts)).toBe('3 problems, half of them up to 2 min long');
-    expect(messageWords(alerts)).toBe('6 messages to Ops room, 1 to Pager');
-    expect(messageWords({ ...alerts, messages: [] })).toContain('nobody is told');
+    expect(problemText(alerts)).toBe('3 problems, median duration 2 min');
+    expect(messageText(alerts)).toBe('6 messages to Ops room, 1 to Pager');
+    expect(messageText({ ...alerts, messages: [] })).toContain('no notifications');
   });
 });
 
@@ -270,15 +272,13 @@ describe('what a silence would do', () => {
   const preview = { nodes: 3, conditions: [], conditionsTotal: 2, windows: [windowAt(NOW_MS)] };
 
   test('is no claim about now, where it begins later', () => {
-    expect(effectWords(preview, NOW_MS)).toBe('Holds back 2 problems of now, on 3 nodes:');
-    expect(effectWords(preview, NOW_MS - MINUTE_MS)).toMatch(/^Begins later; it is about 2 prob/);
+    expect(effectText(preview, NOW_MS)).toBe('Suppresses 2 problems currently firing on 3 nodes:');
+    expect(effectText(preview, NOW_MS - MINUTE_MS)).toMatch(/^Starts later; matches 2 prob/);
   });
 
   test('is said by the clocks that it goes by', () => {
     const night = { ...preview, windows: [windowAt(Date.UTC(2026, 11, 24, 1))] };
-    expect(windowWords(night, 'Europe/Paris')).toBe(
-      'Holds Thu 24 Dec 02:00–04:00, by the clocks of Europe/Paris',
-    );
-    expect(windowWords(night, 'Europe/Par')).toMatch(/^Holds Thu 24 Dec \d\d:00–\d\d:00$/);
+    expect(windowText(night, 'Europe/Paris')).toBe('Active Thu 24 Dec 02:00–04:00 (Europe/Paris)');
+    expect(windowText(night, 'Europe/Par')).toMatch(/^Active Thu 24 Dec \d\d:00–\d\d:00$/);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { mergeDetail, missingDetail } from '@/app/_components/chart/merge-detail';
-import type { Range } from '@/common/domain/range';
+import type { Range } from '@/common/metrics/range';
 
 const HOUR_MS = 3_600_000;
 const known = [1, 2, null, null, null, null, 7, 8];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { mergeLive } from '@/app/_components/chart/merge-live';
-import type { Range } from '@/common/domain/range';
+import type { Range } from '@/common/metrics/range';
 
 function rangeOf(stepMs: number, mean: readonly (number | null)[]): Range {
   const series = {

@@ -8,7 +8,7 @@ import {
 } from '@/app/_components/chart/prepare-axis';
 import { bucketAt, legendRows, summaryOf } from '@/app/_components/chart/prepare-legend';
 import { bridge, preparePlot, stack } from '@/app/_components/chart/prepare-plot';
-import type { Range } from '@/common/domain/range';
+import type { Range } from '@/common/metrics/range';
 
 const range = (buckets: number, stepMs: number): Range => ({
   firstMs: 0,

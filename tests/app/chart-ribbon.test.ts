@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { chartCsv, chartFileName, chartJson } from '@/app/_components/chart/prepare-file';
 import { changeMarks, markAt } from '@/app/_components/chart/prepare-ribbon';
-import type { TimelineEntry, TimelineKind } from '@/common/domain/timeline';
+import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 
 function change(atMs: number, kind: TimelineKind): TimelineEntry {
   const who = { nodeId: 'n', nodeName: 'web', actor: 'agent' };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { softWords } from '@/app/_components/ui/prepare-soft';
+import { softText } from '@/app/_components/ui/prepare-soft';
 import { checksAsCsv } from '@/app/(dashboard)/checks/_components/check-csv';
 import {
   checkParams,
@@ -8,11 +8,11 @@ import {
   isUsual,
 } from '@/app/(dashboard)/checks/_components/check-params';
 import { definitionLines } from '@/app/(dashboard)/checks/[check]/_components/prepare-definition';
-import { PROBLEM_STATES } from '@/common/domain/check-counts';
-import { checkQuery } from '@/common/domain/check-query';
-import { runsOf, spansOf, ticksOf } from '@/common/domain/check-span';
-import type { CheckRow } from '@/common/domain/check-view';
-import { cardOf } from '../server/checks/seed-checks';
+import { PROBLEM_STATES } from '@/common/base/check-counts';
+import { checkQuery } from '@/common/monitoring/check-query';
+import { runsOf, spansOf, ticksOf } from '@/common/monitoring/check-span';
+import type { CheckRow } from '@/common/monitoring/check-view';
+import { cardOf } from '../server/monitoring/checks/seed-checks';
 
 const PARAMS = {
   q: '',
@@ -155,14 +155,14 @@ test('checks are taken along as CSV, those that do not apply with their reason',
 });
 
 test.each([
-  [{ attempt: 1, attempts: 3, forMs: 0, sinceMs: 0 }, 'critical once of the 3 times that it takes'],
-  [{ attempt: 11, attempts: 1, forMs: 120_000 }, 'critical for 40 s of the 2 min that it takes'],
+  [{ attempt: 1, attempts: 3, forMs: 0, sinceMs: 0 }, 'critical (soft state, attempt 1 of 3)'],
+  [{ attempt: 11, attempts: 1, forMs: 120_000 }, 'critical (soft state, 40 s of 2 min)'],
   [
     { attempt: 2, attempts: 3, forMs: 120_000 },
-    'critical 2 times of the 3 times and for 40 s of the 2 min that it takes',
+    'critical (soft state, attempt 2 of 3 and 40 s of 2 min)',
   ],
-  [{ attempt: 5, attempts: null, forMs: null }, 'critical, which does not count yet'],
+  [{ attempt: 5, attempts: null, forMs: null }, 'critical (soft state)'],
 ])('results that do not count yet say what they lack: %j', (soft, words) => {
   const sinceMs = 1_000_000;
-  expect(softWords({ state: 'critical', sinceMs, ...soft }, sinceMs + 40_400)).toBe(words);
+  expect(softText({ state: 'critical', sinceMs, ...soft }, sinceMs + 40_400)).toBe(words);
 });

@@ -3,18 +3,26 @@ import {
   failedProbes,
   verdictOf,
 } from '@/app/(dashboard)/nodes/[nodeId]/cluster/_components/prepare-evidence';
-import { accusationWords } from '@/common/domain/accusation-words';
-import type { Accusation } from '@/common/domain/member';
-import type { MembershipEvidence, Witness } from '@/common/domain/membership-view';
+import type { SuspicionReport } from '@/common/fleet/member';
+import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
+import { suspicionText } from '@/common/fleet/suspicion-text';
 
-function accusation(accuser: string, atMs: number, more: Partial<Accusation> = {}): Accusation {
+function accusation(
+  accuser: string,
+  atMs: number,
+  more: Partial<SuspicionReport> = {},
+): SuspicionReport {
   return {
     ...{ subject: 'db', incarnation: 1, accuser, atMs, failure: 'no-answer', helpers: [] },
     ...more,
   };
 }
 
-function witness(name: string, accusations: readonly Accusation[], more: Partial<Witness> = {}) {
+function witness(
+  name: string,
+  accusations: readonly SuspicionReport[],
+  more: Partial<Witness> = {},
+) {
   return {
     ...{ nodeId: name, name, state: 'dead', sinceMs: 9, toldMs: 10, reports: true },
     accusations: [...accusations],
@@ -41,13 +49,13 @@ describe('why a node is held for gone', () => {
 
   test.each<[string, readonly Witness[]]>([
     [
-      '2 peers hold it for dead. web-1 was the first that did not reach it.',
+      '2 peers consider it dead. The first failed probe was from web-1.',
       [witness('a', [first]), witness('b', [second]), witness('c', [], { state: 'suspect' })],
     ],
-    ['1 peer suspects it, and waits for it to answer.', [witness('a', [], { state: 'suspect' })]],
-    ['1 peer was told by it that it leaves.', [witness('a', [], { state: 'left' })]],
-    ['Nobody who reports suspects it.', [witness('a', [first], { reports: false })]],
-    ['Nobody suspects it.', []],
+    ['1 peer suspects it and is waiting for a response.', [witness('a', [], { state: 'suspect' })]],
+    ['1 peer was notified that it left.', [witness('a', [], { state: 'left' })]],
+    ['No reporting peer suspects this node.', [witness('a', [first], { reports: false })]],
+    ['No peer suspects this node.', []],
   ])('is said in a sentence: %s', (words, heldBy) => {
     expect(verdictOf(evidenceOf(heldBy)).words).toBe(words);
   });
@@ -58,15 +66,15 @@ describe('one line about probes', () => {
 
   test('says who was asked to try as well, but not those who tried by themselves', () => {
     const told = [accusation('a', 1, { helpers: ['b', 'c'] }), accusation('b', 2)];
-    expect(accusationWords(told, nameOf)).toBe(
-      'n-a and n-b did not reach it, nor did n-c when asked',
+    expect(suspicionText(told, nameOf)).toBe(
+      'n-a and n-b could not reach it, and indirect probes via n-c failed',
     );
   });
 
   test('calls as many by name as there is room for', () => {
     const of = (count: number) =>
       Array.from({ length: count }, (_, index) => accusation(`${index}`, index));
-    expect(accusationWords(of(3), nameOf, 2)).toBe('n-0, n-1 and n-2 did not reach it');
-    expect(accusationWords(of(4), nameOf, 2)).toBe('n-0, n-1 and 2 more did not reach it');
+    expect(suspicionText(of(3), nameOf, 2)).toBe('n-0, n-1 and n-2 could not reach it');
+    expect(suspicionText(of(4), nameOf, 2)).toBe('n-0, n-1 and 2 more could not reach it');
   });
 });

@@ -8,13 +8,13 @@ import {
   zoneError,
 } from '@/app/(dashboard)/_components/add-node/join-fields';
 import { arrivalsWith } from '@/app/(dashboard)/_components/add-node/prepare-arrivals';
-import { clockWords } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-enrolment';
+import { clockText } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-enrolment';
 import {
+  areSame,
+  duplicateFacts,
   factsOf,
-  saySame,
-  twinFacts,
 } from '@/app/(dashboard)/settings/enrolment/_components/prepare-machine';
-import { groupName } from '@/common/domain/desired-state';
+import { groupName } from '@/common/fleet/desired-state';
 
 test('one machine is let in within an hour by default, and never within more than a day', () => {
   expect(wantedToken(FIELDS_AT_FIRST)).toEqual({
@@ -98,25 +98,25 @@ test('what a machine did not tell is said to be so, not left empty', () => {
     facts,
   });
   const value = (name: string) => shown.find((fact) => fact.name === name)?.value;
-  expect(value('Machine id')).toBe('not told');
-  expect(value('Kernel')).toBe('not told');
+  expect(value('Machine ID')).toBe('not reported');
+  expect(value('Kernel')).toBe('not reported');
   expect(value('System')).toBe('Debian 12');
-  expect(value('Own addresses')).toBe('10.0.0.7');
-  expect(value('Size')).toBe('4 processors');
+  expect(value('Local addresses')).toBe('10.0.0.7');
+  expect(value('Resources')).toBe('4 CPUs');
 });
 
 test('of two machines with one identity, what differs stands out on both', () => {
   const first = { hostname: 'db', address: '10.0.0.1', machineId: 'm', bootId: 'b1' };
   const second = { hostname: 'db', address: '10.0.0.2', machineId: 'm', bootId: 'b2' };
-  const differing = twinFacts(second, [first, second]).filter(({ differs }) => differs);
-  expect(differing.map(({ name }) => name)).toEqual(['Comes from', 'Boot id']);
-  expect(saySame([first, second])).toBe(false);
-  expect(saySame([first, { ...first }])).toBe(true);
+  const differing = duplicateFacts(second, [first, second]).filter(({ differs }) => differs);
+  expect(differing.map(({ name }) => name)).toEqual(['Source address', 'Boot ID']);
+  expect(areSame([first, second])).toBe(false);
+  expect(areSame([first, { ...first }])).toBe(true);
 });
 
 test('a clock that is off by more than half a minute is told with what to do', () => {
-  expect(clockWords(null)).toBe('not compared yet');
-  expect(clockWords(-300)).toBe('agrees with the server’s');
-  expect(clockWords(12_000)).toBe('12 s ahead of the server’s');
-  expect(clockWords(-90_000)).toMatch(/^1 min 30 s behind the server’s\. .*time server/);
+  expect(clockText(null)).toBe('not measured yet');
+  expect(clockText(-300)).toBe('in sync with the server');
+  expect(clockText(12_000)).toBe('12 s ahead of the server');
+  expect(clockText(-90_000)).toMatch(/^1 min 30 s behind the server\. .*NTP/);
 });

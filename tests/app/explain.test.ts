@@ -1,17 +1,17 @@
 import { createElement } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, test } from 'vitest';
-import { compileCheck } from '@/agent/checks/compiled-check';
-import { explainCheck } from '@/agent/checks/explain-check';
+import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
+import { explainCheck } from '@/agent/monitoring/checks/explain-check';
 import { CheckExplanationView } from '@/app/_components/explain/check-explanation';
 import { ExplanationView } from '@/app/_components/explain/explanation-view';
-import type { CheckState } from '@/common/domain/check';
-import type { CheckReport } from '@/common/domain/check-report';
-import type { Surroundings } from '@/common/expression/frame';
+import type { CheckState } from '@/common/base/check-state';
+import type { EvaluationContext } from '@/common/expression/frame';
 import { fromJson } from '@/common/expression/json';
 import { createProgram } from '@/common/expression/program';
 import { type RootScope, scopeOf, treeScope } from '@/common/expression/scope';
-import { checkFile, language } from '../agent/checks/check-file';
+import type { CheckReport } from '@/common/monitoring/check-report';
+import { checkFile, language } from '../agent/monitoring/checks/check-file';
 import { surroundings } from '../common/expression/evaluator';
 import { FakeClock } from '../support/fake-clock';
 
@@ -29,7 +29,7 @@ const parameters = treeScope(fromJson({ memory_critical: 90, memory_warning: 80 
   level: 'core',
 }));
 
-const around = (roots: Readonly<Record<string, RootScope>> = {}): Surroundings => ({
+const around = (roots: Readonly<Record<string, RootScope>> = {}): EvaluationContext => ({
   ...surroundings(),
   clock,
   scope: scopeOf({ collector, parameters, ...roots }),
@@ -85,7 +85,7 @@ describe('the sentence of an explanation', () => {
     ],
     [
       "{{collector.memory.swap}} + 'x' > 1",
-      "Failed because {{collector.memory.swap}} + 'x' failed: column 1: + does not go between a number and text. To put a value into a text write '%s' % value.",
+      "Failed because {{collector.memory.swap}} + 'x' failed: column 1: + is not supported between a number and a string. To insert a value into a string, use '%s' % value.",
     ],
   ])('of %s names what decided, and where that is from', async (text, sentence) => {
     expect((await explained(text)).split(' • ')[0]).toBe(sentence);
@@ -100,12 +100,12 @@ test('the tree says value, unit, source, age, pack and level of each leaf, and w
     `${text}= True`,
     '{{parameters.memory_critical}} > 1= True',
     '{{parameters.memory_critical}}= 90← from parameter of the pack linux, /etc/opsbro/parameters.yaml:3:7, pack linux, level core',
-    '{{collector.memory.swap}} > {{collector.memory.gone}}not needed: decided before',
-    '{{collector.memory.swap}}not needed: decided before',
-    '{{collector.memory.gone}}not needed: decided before',
+    '{{collector.memory.swap}} > {{collector.memory.gone}}not evaluated (short-circuit)',
+    '{{collector.memory.swap}}not evaluated (short-circuit)',
+    '{{collector.memory.gone}}not evaluated (short-circuit)',
   ]);
   expect(await explained('{{collector.memory.swap}} > 1')).toContain(
-    '{{collector.memory.swap}}= 3← from percent, collector memory, measured 3 s before, pack system',
+    '{{collector.memory.swap}}= 3← from percent, collector memory, measured 3 s earlier, pack system',
   );
 });
 
@@ -138,7 +138,7 @@ critical_if: "2 * {{variables.used}} > {{parameters.memory_critical}}"`;
     );
     const gone = MEMORY.replaceAll('>=', '<');
     expect(await explainedCheck(gone, 'critical')).toMatch(
-      /^Critical although max.* is 93.2 .*, not below .*90 .*It changes its state after some attempts/,
+      /^Critical although max.* is 93.2 .*, not below .*90 .*The state changes only after the required attempts/,
     );
     expect(await explainedCheck(gone, 'ok')).toMatch(/^OK because .*not below .*memory_warning/);
     expect(await explainedCheck(MEMORY, 'ok')).toMatch(/^OK although .*above .*memory_critical/);

@@ -5,8 +5,8 @@ import {
   shortNames,
   wrapped,
 } from '@/app/(dashboard)/dashboards/explore/_components/target-text';
-import type { Explored } from '@/common/domain/explore';
-import type { Unit } from '@/common/domain/metric';
+import type { Unit } from '@/common/base/metric';
+import type { Explored } from '@/common/metrics/explore';
 
 describe('a target', () => {
   const disk = { words: ['diskusage', { label: 'mount' }, 'pct_used'] };

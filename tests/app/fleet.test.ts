@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest';
 import {
   byGroup,
-  checksInWords,
-  countStandings,
-  diskInWords,
+  checksText,
+  countStatuses,
+  diskText,
   fleetDensity,
   nodeKind,
-  vitalsInWords,
+  vitalsText,
 } from '@/app/(dashboard)/_components/fleet-view';
 import { mergeRows } from '@/app/(dashboard)/_components/merge-rows';
-import { calmWords } from '@/app/(dashboard)/_components/prepare-attention';
+import { calmText } from '@/app/(dashboard)/_components/prepare-attention';
 import { latestOf, vitalsHistory } from '@/app/(dashboard)/_components/vitals-history';
-import { attentionOf } from '@/common/domain/attention';
-import { countsOf, NO_CHECKS } from '@/common/domain/check-counts';
-import { type NodeRow, STALE_AFTER_MS } from '@/common/domain/node';
-import type { Range, RangeSeries } from '@/common/domain/range';
+import { countsOf, NO_CHECKS } from '@/common/base/check-counts';
+import { type NodeRow, STALE_AFTER_MS } from '@/common/fleet/node';
+import type { Range, RangeSeries } from '@/common/metrics/range';
+import { attentionOf } from '@/common/monitoring/attention';
 
 const NOW_MS = 1_800_000_000_000;
 
@@ -87,8 +87,8 @@ test('a node that reports is as its worst check is, before its collectors', () =
   ]);
   const well = node('a', { checks: countsOf([0, 0, 0, 0, 3, 5]) });
   expect(nodeKind(well, NOW_MS)).toBe('ok');
-  expect(checksInWords(well)).toBe('3 pending, 5 OK');
-  expect(checksInWords(node('a'))).toBe('');
+  expect(checksText(well)).toBe('3 pending, 5 OK');
+  expect(checksText(node('a'))).toBe('');
 });
 
 test('a check that is wrong on many nodes is one thing to read, after silent nodes', () => {
@@ -111,7 +111,7 @@ test('a check that is wrong on many nodes is one thing to read, after silent nod
 test('the states of all nodes add up to the fleet', () => {
   const out = node('d', { lastReportMs: 0, admission: 'revoked' });
   const fleet = [node('a'), node('b', { lastReportMs: null }), node('c', { lastReportMs: 0 }), out];
-  expect(countStandings(fleet, NOW_MS)).toEqual({
+  expect(countStatuses(fleet, NOW_MS)).toEqual({
     ...{ live: 1, stale: 1, pending: 1, down: 0, unreporting: 0, left: 0 },
     ...{ waiting: 0, quarantined: 0, revoked: 1 },
   });
@@ -123,12 +123,12 @@ test('a node stands in each of its groups, and those in none come last', () => {
   expect(groups).toEqual([
     ['par', ['a']],
     ['web', ['a', 'c']],
-    ['in no group', ['b']],
+    ['ungrouped', ['b']],
   ]);
 });
 
 test('what is not known of a node is not said to be zero', () => {
-  expect(vitalsInWords(node('a'))).toBe('CPU 12%, memory 45%, disk —');
+  expect(vitalsText(node('a'))).toBe('CPU 12%, memory 45%, disk —');
 });
 
 test('a node that falls silent asks for a person as soon as it is counted as silent', () => {
@@ -140,7 +140,7 @@ test('a node that falls silent asks for a person as soon as it is counted as sil
   ]);
   const laterMs = NOW_MS + STALE_AFTER_MS;
   const silent = attentionOf(fleet, [], laterMs).filter(({ kind }) => kind === 'node-stale');
-  expect(silent).toHaveLength(countStandings(fleet, laterMs).stale);
+  expect(silent).toHaveLength(countStatuses(fleet, laterMs).stale);
   expect(silent.map(({ nodeId }) => nodeId)).toEqual(['b', 'bad', 'a']);
 });
 
@@ -153,26 +153,26 @@ test('a clock that is more than 30 s off asks for a person, as long as its node 
   ];
   const told = attentionOf(fleet, [], NOW_MS).filter(({ kind }) => kind === 'clock-skew');
   expect(told.map(({ nodeId, text }) => [nodeId, text])).toEqual([
-    ['behind', 'its clock is 31 s behind the server’s'],
-    ['ahead', 'its clock is 2 h ahead of the server’s'],
+    ['behind', 'clock is 31 s behind the server'],
+    ['ahead', 'clock is 2 h ahead of the server'],
   ]);
 });
 
 test('nothing is called well while a node has not reported', () => {
-  expect(calmWords(countStandings([node('a')], NOW_MS))).toBe(
-    'Nothing. Every node reports, every check is well, every collector works.',
+  expect(calmText(countStatuses([node('a')], NOW_MS))).toBe(
+    'No problems. All nodes are reporting, and no checks or collectors are failing.',
   );
-  expect(calmWords(countStandings([node('a'), node('b', { lastReportMs: null })], NOW_MS))).toBe(
-    'Nothing so far. 1 node has not reported yet.',
+  expect(calmText(countStatuses([node('a'), node('b', { lastReportMs: null })], NOW_MS))).toBe(
+    'No problems so far. 1 node has not reported yet.',
   );
 });
 
 test('beside the share of a disk stands what is used, never the share of the whole size', () => {
   const { vitals } = node('a');
   const disk = { ...vitals, diskPercent: 29, diskTotalBytes: 250 * 2 ** 30 };
-  expect(diskInWords({ ...disk, diskUsedBytes: 30 * 2 ** 30 })).toBe('30 GiB used');
-  expect(diskInWords(disk)).toBe('of 250 GiB');
-  expect(diskInWords(vitals)).toBe('');
+  expect(diskText({ ...disk, diskUsedBytes: 30 * 2 ** 30 })).toBe('30 GiB used');
+  expect(diskText(disk)).toBe('of 250 GiB');
+  expect(diskText(vitals)).toBe('');
 });
 
 test('one node is a card, some are tiles, hundreds are cells', () => {

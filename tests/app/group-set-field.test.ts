@@ -5,7 +5,7 @@ import {
   problemOf,
   withName,
 } from '@/app/_components/group-set/prepare-group-set';
-import { countWords } from '@/app/_components/group-set/use-set-count';
+import { countText } from '@/app/_components/group-set/use-set-count';
 
 const groups = ['db', 'debian', 'web', 'zone::lan'].map((name) => ({ name, nodeCount: 1 }));
 const offers = (text: string, caret = text.length) =>
@@ -41,9 +41,9 @@ test('a choice takes the place of the name at the caret, and leaves the rest', (
 });
 
 test('the count says how many of how many, and the first few', () => {
-  expect(countWords({ matches: 12, nodeCount: 300, names: ['a', 'b'] })).toBe(
+  expect(countText({ matches: 12, nodeCount: 300, names: ['a', 'b'] })).toBe(
     'matches 12 of 300 nodes: a, b …',
   );
-  expect(countWords({ matches: 1, nodeCount: 1, names: ['a'] })).toBe('matches 1 of 1 node: a');
-  expect(countWords({ matches: 0, nodeCount: 3, names: [] })).toBe('matches 0 of 3 nodes');
+  expect(countText({ matches: 1, nodeCount: 1, names: ['a'] })).toBe('matches 1 of 1 node: a');
+  expect(countText({ matches: 0, nodeCount: 3, names: [] })).toBe('matches 0 of 3 nodes');
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { endOf, faultOfSpan } from '@/app/(dashboard)/packs/kv/_components/kv-end';
+import { endOf, errorOfSpan } from '@/app/(dashboard)/packs/kv/_components/kv-end';
 
 const ending = { expiresMs: 1_000 };
 
@@ -11,9 +11,9 @@ test.each([
   [' 1h ', ending, { ttlMs: 3_600_000 }],
 ])('%j over %j is written with %j', (span, known, write) => {
   expect(endOf(span, known)).toEqual(write);
-  expect(faultOfSpan(span)).toBeUndefined();
+  expect(errorOfSpan(span)).toBeUndefined();
 });
 
 test('what is no span is told', () => {
-  expect(faultOfSpan('soon')).toMatch(/^Expected a duration .*, or never\.$/);
+  expect(errorOfSpan('soon')).toMatch(/^Expected a duration .*, or never\.$/);
 });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { cellPaths, standingAt } from '@/app/(dashboard)/compliance/_components/matrix-cells';
+import { cellPaths, statusAt } from '@/app/(dashboard)/compliance/_components/matrix-cells';
 
 test('a row is one path for each state, with neighbours as one box, and what is wrong is tall', () => {
   const paths = cellPaths('1177-1');
   expect(paths.map(({ standing }) => standing)).toEqual(['drifted', 'compliant']);
   expect(paths[0]?.d).toBe('M0 0h8v16H0zM20 0h4v16H20z');
   expect(paths[1]?.d).toMatch(/^M8 12\.8h8v3\.2/);
-  expect([standingAt('1177-1', 4), standingAt('1177-1', 5)]).toEqual([undefined, 'drifted']);
+  expect([statusAt('1177-1', 4), statusAt('1177-1', 5)]).toEqual([undefined, 'drifted']);
 });

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { filesInWords } from '@/app/_lib/files-in-words';
+import { filesText } from '@/app/_lib/files-text';
 import { groupsWithWhy } from '@/app/(dashboard)/nodes/[nodeId]/config/_components/prepare-groups';
 import {
   filterPacks,
   isOverridden,
 } from '@/app/(dashboard)/nodes/[nodeId]/config/_components/prepare-packs';
-import type { PackCard, ParameterTold } from '@/common/domain/pack-told';
+import type { PackDescriptor, ReportedParameter } from '@/common/base/pack-descriptor';
 
-const parameter = (name: string, over: Partial<ParameterTold> = {}): ParameterTold => ({
+const parameter = (name: string, over: Partial<ReportedParameter> = {}): ReportedParameter => ({
   name,
   type: 'int',
   help: 'How many.',
@@ -20,7 +20,7 @@ const parameter = (name: string, over: Partial<ParameterTold> = {}): ParameterTo
   hides: [],
   ...over,
 });
-const pack = (name: string, over: Partial<PackCard> = {}): PackCard => ({
+const pack = (name: string, over: Partial<PackDescriptor> = {}): PackDescriptor => ({
   name,
   version: '1',
   summary: `About ${name}.`,
@@ -57,7 +57,7 @@ test('files are counted by kind, those that are off apart', () => {
   const file = (kind: 'checks' | 'collectors', enabled: boolean) =>
     ({ kind, name: 'a', level: 'core', path: '/a', enabled }) as const;
   const files = [file('collectors', true), file('checks', true), file('checks', false)];
-  expect(filesInWords({ files })).toBe('checks 1, collectors 1, 1 turned off');
+  expect(filesText({ files })).toBe('checks 1, collectors 1, 1 disabled');
 });
 
 test('a given group stands as people have it now, whatever the node last told', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { mergeEntries } from '@/app/(dashboard)/_components/timeline/merge-entries';
+import { CPU } from '@/app/(dashboard)/nodes/[nodeId]/_components/cpu-charts';
 import {
   DISK_TRAFFIC,
   NETWORK_TRAFFIC,
@@ -14,10 +15,9 @@ import { factForm, filterFacts } from '@/app/(dashboard)/nodes/[nodeId]/_compone
 import { mountsOf } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-mounts';
 import { topProcessesOf } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-processes';
 import { filterLines, treeLines } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-tree';
-import { CPU } from '@/app/(dashboard)/nodes/[nodeId]/_components/processor-charts';
-import type { CollectorView } from '@/common/domain/node';
-import type { Range, RangeSeries, SeriesRow } from '@/common/domain/range';
-import type { TimelineEntry } from '@/common/domain/timeline';
+import type { CollectorView } from '@/common/fleet/node';
+import type { TimelineEntry } from '@/common/fleet/timeline';
+import type { Range, RangeSeries, SeriesRow } from '@/common/metrics/range';
 
 function rangeWith(
   series: Readonly<Record<string, readonly (number | null)[]>>,
@@ -237,7 +237,7 @@ describe('facts', () => {
   });
 
   test('what is not known is not an empty text', () => {
-    expect(factForm(null)).toEqual({ is: 'leaf', text: 'not known' });
+    expect(factForm(null)).toEqual({ is: 'leaf', text: 'unknown' });
     expect(factForm('')).toEqual({ is: 'leaf', text: 'empty' });
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { panelSpec } from '@/app/(dashboard)/dashboards/_components/panel-spec';
-import type { DashboardPanel } from '@/common/domain/dashboard';
-import type { Range, SeriesRow } from '@/common/domain/range';
+import type { DashboardPanel } from '@/common/metrics/dashboard';
+import type { Range, SeriesRow } from '@/common/metrics/range';
 import { upTo } from '../support/up-to';
 
 test('a panel draws all its lines, and begins again with the colours', () => {

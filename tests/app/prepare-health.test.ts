@@ -6,7 +6,7 @@ import {
   serverFacts,
   storeFacts,
 } from '@/app/(dashboard)/settings/health/_components/prepare-health';
-import type { ServerHealth } from '@/common/domain/server-health';
+import type { ServerHealth } from '@/common/admin/server-health';
 
 const health: ServerHealth = {
   version: '0.1.0',
@@ -49,9 +49,9 @@ test('several servers on one database are named, and one alone is not', () => {
     { id: 'cccc3333', address: '', sinceMs: health.nowMs + 5 },
   ];
   expect(serverFacts({ ...health, servers: { own: 'aaaa1111', others } })).toEqual([
-    { name: 'Server aaaa1111', value: 'this one' },
+    { name: 'Server aaaa1111', value: 'this server' },
     { name: 'Server bbbb2222', value: 'at 10.0.0.2', note: 'for 2 h' },
-    { name: 'Server cccc3333', value: 'on the machine of the database', note: 'for 0 s' },
+    { name: 'Server cccc3333', value: 'on the database host', note: 'for 0 s' },
   ]);
 });
 
@@ -65,16 +65,16 @@ test('a disk that is too full says what that means', () => {
   expect(free).toEqual({
     name: 'Free space',
     value: '1 GiB',
-    note: 'too little: no more samples are taken',
+    note: 'low disk space: new samples are rejected',
   });
 });
 
 test('times, sizes and counts have their units', () => {
-  expect(processFacts(health)[0]).toEqual({ name: 'Running for', value: '2 h 10 min' });
+  expect(processFacts(health)[0]).toEqual({ name: 'Uptime', value: '2 h 10 min' });
   expect(ingestFacts(health)).toContainEqual({
-    name: 'Samples taken',
+    name: 'Samples ingested',
     value: '11.2 M',
-    note: '0 refused',
+    note: '0 rejected',
   });
   expect(storeFacts(health)).toContainEqual({
     name: 'Not sealed yet',

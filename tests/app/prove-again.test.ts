@@ -1,12 +1,12 @@
 import { TRPCClientError, type TRPCLink } from '@trpc/client';
 import { observable } from '@trpc/server/observable';
 import { afterEach, expect, test } from 'vitest';
-import { NO_ANSWER } from '@/app/_lib/auth-request';
-import { noAnswerLink } from '@/app/_lib/no-answer-link';
-import { answerProof, askForProof } from '@/app/_lib/proof';
+import { NO_RESPONSE } from '@/app/_lib/auth-request';
+import { noResponseLink } from '@/app/_lib/no-response-link';
+import { askForProof, handleProof } from '@/app/_lib/proof';
 import { proveAgainLink } from '@/app/_lib/prove-again-link';
 import { signedOutLink } from '@/app/_lib/signed-out-link';
-import type { AppRouter } from '@/server/trpc/app-router';
+import type { AppRouter } from '@/server/api/app-router';
 
 type Link = ReturnType<TRPCLink<AppRouter>>;
 type Operation = Parameters<Link>[0]['op'];
@@ -51,7 +51,7 @@ function call(link: TRPCLink<AppRouter>, next: ReturnType<typeof serverOf>['next
   });
 }
 
-afterEach(() => answerProof(false));
+afterEach(() => handleProof(false));
 
 const needsProof = { reason: 'prove-again', httpStatus: 403 };
 
@@ -60,7 +60,7 @@ test('a call that needs the password again is repeated as it was, once it was gi
   const answered = call(proveAgainLink(askForProof), server.next);
   await Promise.resolve();
   expect(server.asked).toHaveLength(1);
-  answerProof(true);
+  handleProof(true);
   expect(await answered).toBe('done');
   expect(server.asked).toEqual([{ name: 'Bob' }, { name: 'Bob' }]);
 });
@@ -69,7 +69,7 @@ test('a person who does not give it gets the server’s refusal, and nothing is 
   const server = serverOf(refusal(needsProof), 'done');
   const answered = call(proveAgainLink(askForProof), server.next);
   await Promise.resolve();
-  answerProof(false);
+  handleProof(false);
   await expect(answered).rejects.toThrow('no');
   expect(server.asked).toHaveLength(1);
 });
@@ -82,7 +82,7 @@ test('any other refusal asks for nothing', async () => {
 
 test('calls that need it at the same time ask once', async () => {
   const answers = [askForProof(), askForProof()];
-  answerProof(true);
+  handleProof(true);
   expect(await Promise.all(answers)).toEqual([true, true]);
 });
 
@@ -99,14 +99,14 @@ test('whatever is answered with 401 tells that the session is over, and nothing 
 
 test('a call that is not answered says so in a sentence, and not in the words of the browser', async () => {
   const gone = TRPCClientError.from(new TypeError('Failed to fetch'));
-  await expect(call(noAnswerLink, serverOf(gone).next)).rejects.toThrow(NO_ANSWER);
+  await expect(call(noResponseLink, serverOf(gone).next)).rejects.toThrow(NO_RESPONSE);
   const proxied = TRPCClientError.from(new SyntaxError('Unexpected token <'));
-  await expect(call(noAnswerLink, serverOf(proxied).next)).rejects.toThrow(NO_ANSWER);
+  await expect(call(noResponseLink, serverOf(proxied).next)).rejects.toThrow(NO_RESPONSE);
 });
 
 test('a call that is answered, or was given up, keeps its own words', async () => {
   const refused = refusal({ httpStatus: 403 });
-  await expect(call(noAnswerLink, serverOf(refused).next)).rejects.toBe(refused);
+  await expect(call(noResponseLink, serverOf(refused).next)).rejects.toBe(refused);
   const givenUp = TRPCClientError.from(new DOMException('given up', 'AbortError'));
-  await expect(call(noAnswerLink, serverOf(givenUp).next)).rejects.toBe(givenUp);
+  await expect(call(noResponseLink, serverOf(givenUp).next)).rejects.toBe(givenUp);
 });

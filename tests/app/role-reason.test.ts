@@ -14,7 +14,7 @@ describe('the reason of a role', () => {
       ['shop.mem', 'linux.disks/full'],
     ],
     ['shop.up is stale', ['shop.up']],
-    ['the check shop.mem is not for this machine: not in web', ['shop.mem']],
+    ['the check shop.mem is not applicable: not in web', ['shop.mem']],
   ])('%s names its checks', (reason, checks) => {
     expect(checksOf(reason)).toEqual(checks);
   });
@@ -22,7 +22,7 @@ describe('the reason of a role', () => {
   test.each([
     'healthy_if: column 1: division by zero.',
     "{{checks.shop.mem.state}} == 'ok' is not true",
-    'not looked at yet',
+    'not evaluated yet',
     'the disk of shop.mem is critical: full',
     '',
   ])('%s names none', (reason) => {

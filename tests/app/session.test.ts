@@ -5,7 +5,7 @@ import { PASSWORD_LENGTHS, passwordError, passwordStrength } from '@/app/_lib/pa
 import { isSignedOut } from '@/app/_lib/query-client';
 import { THEME_SCRIPT, themeOf } from '@/app/_lib/theme';
 import { providerError } from '@/app/(auth)/login/_components/provider-error';
-import { PASSWORD_LENGTH_MAX, PASSWORD_LENGTH_MIN } from '@/common/domain/user';
+import { PASSWORD_LENGTH_MAX, PASSWORD_LENGTH_MIN } from '@/common/admin/user';
 
 test('a lost socket is tried again soon, later, and never more than five seconds apart', () => {
   expect(retryDelayMs(0, 1)).toBe(250);
@@ -49,7 +49,7 @@ test('pages refuse the lengths of passwords that the server refuses', () => {
 });
 
 test('a word in the address never becomes the text of the sign-in page', () => {
-  expect(providerError('signup_disabled')).toMatch(/invite/);
+  expect(providerError('signup_disabled')).toMatch(/invitation/);
   expect(providerError('<b>hello</b>')).not.toContain('hello');
   expect(providerError('toString')).toBe(providerError('anything'));
 });

@@ -1,9 +1,6 @@
 import { expect, test } from 'vitest';
 import { settingsPagesOf } from '@/app/(dashboard)/settings/_components/settings-pages';
-import {
-  deviceWords,
-  isHandheld,
-} from '@/app/(dashboard)/settings/account/_components/device-words';
+import { deviceText, isHandheld } from '@/app/(dashboard)/settings/account/_components/device-text';
 import { qrPath } from '@/app/(dashboard)/settings/account/_components/qr-path';
 import { auditAsCsv } from '@/app/(dashboard)/settings/audit/_components/audit-csv';
 import {
@@ -11,7 +8,7 @@ import {
   isAuditFiltered,
 } from '@/app/(dashboard)/settings/audit/_components/audit-params';
 import { changesOf } from '@/app/(dashboard)/settings/audit/_components/prepare-changes';
-import { backupStanding } from '@/app/(dashboard)/settings/backups/_components/prepare-backups';
+import { backupStatus } from '@/app/(dashboard)/settings/backups/_components/prepare-backups';
 import {
   clientExample,
   curlExample,
@@ -112,11 +109,11 @@ const PHONE =
   'Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.0 Mobile/15E148 Safari/604.1';
 
 test('a session is told by the browser and the system that people know', () => {
-  expect(deviceWords(FIREFOX)).toBe('Firefox on Linux');
-  expect(deviceWords(EDGE)).toBe('Edge on Windows');
-  expect(deviceWords(PHONE)).toBe('Safari on iPhone');
-  expect(deviceWords('curl/8.9.1')).toBe('curl');
-  expect(deviceWords('')).toBe('Unknown device');
+  expect(deviceText(FIREFOX)).toBe('Firefox on Linux');
+  expect(deviceText(EDGE)).toBe('Edge on Windows');
+  expect(deviceText(PHONE)).toBe('Safari on iPhone');
+  expect(deviceText('curl/8.9.1')).toBe('curl');
+  expect(deviceText('')).toBe('Unknown device');
   expect([FIREFOX, PHONE].map(isHandheld)).toEqual([false, true]);
 });
 
@@ -176,8 +173,8 @@ test('backups that fail or are too old are told as such, whatever was good befor
     lastFailure: null,
     lastPauseMs: null,
   };
-  const kind = (over: Partial<Parameters<typeof backupStanding>[0]>) =>
-    backupStanding({ ...state, ...over }, now).kind;
+  const kind = (over: Partial<Parameters<typeof backupStatus>[0]>) =>
+    backupStatus({ ...state, ...over }, now).kind;
   expect(kind({})).toBe('ok');
   expect(kind({ lastFailure: { atMs: now - 1, reason: 'disk full' } })).toBe('warning');
   expect(kind({ lastFailure: { atMs: 1, reason: 'long ago' } })).toBe('ok');

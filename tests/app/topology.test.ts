@@ -6,7 +6,7 @@ import {
   zonesOf,
 } from '@/app/(dashboard)/nodes/topology/_components/prepare-topology';
 import { layoutTopology } from '@/app/(dashboard)/nodes/topology/_components/topology-layout';
-import type { TopologyNode } from '@/common/domain/membership-view';
+import type { TopologyNode } from '@/common/fleet/membership-view';
 
 const NOW_MS = 1_800_000_000_000;
 

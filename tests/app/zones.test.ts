@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import {
-  gossipWords,
+  gossipText,
   linesOf,
   parentsFor,
   zoneNameError,
 } from '@/app/(dashboard)/settings/zones/_components/prepare-zones';
-import { zoneName } from '@/common/domain/member';
-import type { ZoneKeyChange, ZoneRow } from '@/common/domain/zone';
+import { zoneName } from '@/common/fleet/member';
+import type { ZoneKeyChange, ZoneRow } from '@/common/fleet/zone';
 
 function zone(name: string, change: Partial<ZoneRow> = {}): ZoneRow {
   return {
@@ -50,13 +50,13 @@ test('a change of keys says how far it is and who is awaited', () => {
     awaited: 3,
     awaitedNodes: [node('db-1'), node('web-2')],
   };
-  expect(gossipWords(zone('lyon', { change }))).toEqual({
+  expect(gossipText(zone('lyon', { change }))).toEqual({
     kind: 'pending',
-    word: 'Giving out a new key',
-    note: '7 of 10 nodes confirmed; awaited: db-1, web-2, 1 more',
+    word: 'Distributing new key',
+    note: '7 of 10 nodes confirmed; waiting for: db-1, web-2, 1 more',
   });
-  expect(gossipWords(zone('lyon', { hasGossip: false }))).toMatchObject({ word: 'Off' });
-  expect(gossipWords(zone('lyon', { fault: 'gone' }))).toMatchObject({
+  expect(gossipText(zone('lyon', { hasGossip: false }))).toMatchObject({ word: 'Off' });
+  expect(gossipText(zone('lyon', { fault: 'gone' }))).toMatchObject({
     kind: 'critical',
     note: 'gone',
   });

@@ -7,7 +7,7 @@
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { AlertRig } from '../server/alerts/alert-rig';
+import { AlertRig } from '../server/alerting/alert-rig';
 
 const NODES = Number(process.argv[2] ?? 50);
 const CHANGES = Number(process.argv[3] ?? 2_000);

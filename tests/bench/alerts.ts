@@ -6,8 +6,8 @@
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { AlertEngine } from '@/common/alerting/alert-engine';
-import { checkOf, START_MS, settingsOf, silenceOf } from '../common/alerting/fleet';
+import { AlertEngine } from '@/common/alerting/engine/alert-engine';
+import { checkOf, START_MS, settingsOf, silenceOf } from '../common/alerting/engine/fleet';
 
 const CHECKS = Number(process.argv[2] ?? 200_000);
 const CHECKS_EACH = 20;

@@ -33,12 +33,14 @@ interface BenchServerOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Of Node. */
   readonly flags?: readonly string[];
+  /** A built checkout. Default: the current one. */
+  readonly checkout?: string;
 }
 
 /** The built server in a process of its own, on a port and a directory of its own. */
 export async function startBenchServer(
   directory: string,
-  { environment = {}, flags: moreFlags = [] }: BenchServerOptions = {},
+  { environment = {}, flags: moreFlags = [], checkout = '.' }: BenchServerOptions = {},
 ): Promise<BenchServer> {
   mkdirSync(directory, { recursive: true });
   let port = '0';
@@ -47,9 +49,10 @@ export async function startBenchServer(
   port = new URL(told.url).port;
 
   function launch(): ChildProcess {
-    const flags = JSON.parse(readFileSync('server/v8-flags.json', 'utf8')) as string[];
+    const flags = JSON.parse(readFileSync(`${checkout}/server/v8-flags.json`, 'utf8')) as string[];
     const own = { NODE_ENV: 'production' as const, OPSBRO_PORT: port, OPSBRO_DATA: directory };
     return spawn(process.execPath, [...flags, ...moreFlags, 'dist/server/main.mjs'], {
+      cwd: checkout,
       env: { ...process.env, ...own, ...environment },
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
@@ -91,7 +94,10 @@ export async function startBenchServer(
         '--data',
         agentDirectory,
       ];
-      const publicKey = execFileSync(process.execPath, words, { encoding: 'utf8' }).trim();
+      const publicKey = execFileSync(process.execPath, words, {
+        cwd: checkout,
+        encoding: 'utf8',
+      }).trim();
       await admitAll([{ publicKey: Buffer.from(publicKey, 'base64'), hostname: 'bench' }]);
     },
     admit: (publicKey, hostname) => admitAll([{ publicKey, hostname }]),

@@ -7,17 +7,17 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CheckRunner } from '@/agent/checks/check-runner';
-import { CheckStore } from '@/agent/checks/check-store';
-import { runPlugin } from '@/agent/checks/plugin-process';
+import { CheckReporter } from '@/agent/api/reporting/check-reporter';
 import type { CollectorReport } from '@/agent/collectors/runner';
-import { loneClusterFacts } from '@/agent/expression/cluster-facts';
-import { createEvaluator } from '@/agent/expression/evaluator';
-import { createMachineFacts } from '@/agent/expression/machine-facts';
-import { CheckTeller } from '@/agent/telling/check-teller';
+import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
+import { CheckStore } from '@/agent/monitoring/checks/check-store';
+import { standaloneClusterFacts } from '@/agent/monitoring/expression/cluster-facts';
+import { createEvaluator } from '@/agent/monitoring/expression/evaluator';
+import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
+import { runPlugin } from '@/agent/platform/plugin-process';
+import { seededRandom } from '@/common/base/random';
 import { systemClock } from '@/common/node/system-clock';
-import { seededRandom } from '@/common/random';
-import { checkPack } from '../agent/checks/check-file';
+import { checkPack } from '../agent/monitoring/checks/check-file';
 import { FakeClock } from '../support/fake-clock';
 import { QuietLog } from '../support/quiet-log';
 import { measureNagios } from './nagios-core';
@@ -73,7 +73,7 @@ function createRunner(clock: FakeClock, checks: number, directory: string): Chec
       clock,
       random,
       host: createMachineFacts({
-        cluster: loneClusterFacts({ static: () => [], all: () => [] }, () => false),
+        cluster: standaloneClusterFacts({ static: () => [], all: () => [] }, () => false),
         environment: {},
       }),
       collectors: memory(clock, () => 40 + random.next() * 40),
@@ -85,10 +85,10 @@ function createRunner(clock: FakeClock, checks: number, directory: string): Chec
     searchPath: '',
     onChange: (report, events) => teller.changed(report, events),
   });
-  const teller = new CheckTeller({
+  const teller = new CheckReporter({
     clock,
     log,
-    sink: { check: () => undefined },
+    sink: { add: () => undefined },
     reports: () => runner.reports(),
     report: (id) => runner.report(id),
     explain: (id) => runner.explain(id),

@@ -6,7 +6,7 @@
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { NOT_KEPT } from '@/server/metrics/series-index';
+import { NOT_STORED } from '@/server/metrics/storage/series-index';
 import {
   addNode,
   cores,
@@ -14,7 +14,7 @@ import {
   ingest,
   openStore,
   START_MS,
-} from '../server/metrics/store-fixture';
+} from '../server/metrics/storage/store-fixture';
 import { FakeClock } from '../support/fake-clock';
 import { openTestDatabase } from '../support/test-database';
 
@@ -36,7 +36,7 @@ for (let day = 1; day <= days; day++) {
   const series = OF_A_DAY.map((one) => ({ ...one, labels: { ...one.labels, day: `${day}` } }));
   for (const nodeId of NODES) {
     const seriesIds = Uint32Array.from(await store.resolve(database, nodeId, series));
-    if (seriesIds.includes(NOT_KEPT)) throw new Error(`series of day ${day} found no room`);
+    if (seriesIds.includes(NOT_STORED)) throw new Error(`series of day ${day} found no room`);
     await ingest(store, database, {
       atMs: clock.wallMs(),
       seriesIds,

@@ -6,7 +6,7 @@
  */
 import { loadavg } from 'node:os';
 import { createContext, Script } from 'node:vm';
-import type { Surroundings } from '@/common/expression/frame';
+import type { EvaluationContext } from '@/common/expression/frame';
 import { FUNCTIONS, functionTable } from '@/common/expression/function-table';
 import { fromJson } from '@/common/expression/json';
 import { createPath } from '@/common/expression/path';
@@ -51,7 +51,7 @@ interface Subject {
 
 function subjects(): Subject[] {
   const scope = agentScope();
-  const around: Surroundings = { scope, clock: systemClock, random: systemRandom() };
+  const around: EvaluationContext = { scope, clock: systemClock, random: systemRandom() };
   const language = { functions: functionTable(FUNCTIONS), roots: ROOTS };
   const compiled = (text: string): Subject => {
     const program = createProgram(text, language);
@@ -76,7 +76,7 @@ function subjects(): Subject[] {
 function compileEach(
   text: string,
   language: Parameters<typeof createProgram>[1],
-  around: Surroundings,
+  around: EvaluationContext,
 ): () => unknown {
   return () => createProgram(text, language).evaluate(around);
 }

@@ -1,5 +1,5 @@
 import superjson from 'superjson';
-import { type Client, createClient } from '@/server/client/create-client';
+import { type Client, createClient } from '@/server/api/client/create-client';
 import type { BenchServer } from './bench-server';
 
 const ada = { name: 'Ada', email: 'ada@example.org', password: 'correct horse battery' };

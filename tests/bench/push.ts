@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { type ConsoleClient, createConsoleClient } from '@/server/console/console-client';
+import { type ConsoleClient, createConsoleClient } from '@/server/api/console/console-client';
 import { type BenchServer, startBenchServer } from './bench-server';
 import { percentile } from './percentile';
 import { cpuSeconds, memoryBytes } from './process-meter';

@@ -1,5 +1,5 @@
-import { refreshCheckCounts } from '@/server/checks/refresh-counts';
 import type { Database } from '@/server/db/database';
+import { refreshCheckCounts } from '@/server/monitoring/checks/check-status-store';
 
 /** What a fleet of a benchmark is made of. */
 export interface SeededFleet {

@@ -1,13 +1,22 @@
-import { changesBetween, type PastEntries, type PastPart } from '@/common/domain/node-past';
-import { type Random, seededRandom } from '@/common/random';
+import { type Random, seededRandom } from '@/common/base/random';
+import {
+  changesBetween,
+  type SnapshotEntries,
+  type SnapshotPart,
+} from '@/common/fleet/node-snapshot';
+import {
+  addSnapshots,
+  type NewSnapshot,
+  type Recorded,
+  recordedAfter,
+} from '@/server/api/history/snapshot-store';
 import type { Database } from '@/server/db/database';
-import { addPast, type NewPast, type Recorded, recordedAfter } from '@/server/past/past-store';
 
 const DAY_MS = 86_400_000;
 const ROWS_AT_ONCE = 2_000;
 
 interface Habit {
-  readonly part: PastPart;
+  readonly part: SnapshotPart;
   readonly keys: number;
   readonly texts: readonly string[];
   /** How often something of it changes, and how many keys then. */
@@ -34,7 +43,7 @@ export async function seedPast(database: Database, days: number, nowMs: number):
   for (const { id } of nodes) {
     const past = HABITS.flatMap((habit) => [...pastOf(id, habit, { days, nowMs, random })]);
     for (let start = 0; start < past.length; start += ROWS_AT_ONCE) {
-      await addPast(database, past.slice(start, start + ROWS_AT_ONCE));
+      await addSnapshots(database, past.slice(start, start + ROWS_AT_ONCE));
     }
     written += past.length;
   }
@@ -49,7 +58,11 @@ interface Time {
 }
 
 /** One part of a node, from its first state to its last. */
-function* pastOf(nodeId: string, habit: Habit, { days, nowMs, random }: Time): Generator<NewPast> {
+function* pastOf(
+  nodeId: string,
+  habit: Habit,
+  { days, nowMs, random }: Time,
+): Generator<NewSnapshot> {
   const { part, perDay } = habit;
   let before: Recorded | undefined;
   for (let atMs = nowMs - days * DAY_MS; atMs < nowMs; ) {
@@ -65,7 +78,7 @@ function* pastOf(nodeId: string, habit: Habit, { days, nowMs, random }: Time): G
 
 function next(
   { part, keys, texts, changed }: Habit,
-  before: PastEntries | undefined,
+  before: SnapshotEntries | undefined,
   random: () => number,
 ): Map<string, string> {
   const keyOf = (at: number) =>

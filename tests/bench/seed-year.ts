@@ -1,13 +1,13 @@
-import { HOUR_MS } from '@/common/series/roll-up';
+import { HOUR_MS } from '@/common/metrics/series/roll-up';
 import {
   firstHourOf,
   packRollUps,
   type RollUps,
   WEEK_HOURS,
   weekOf,
-} from '@/common/series/week-roll-ups';
+} from '@/common/metrics/series/week-roll-ups';
 import type { Database } from '@/server/db/database';
-import { joinBytes } from '@/server/metrics/joined-bytes';
+import { joinBytes } from '@/server/metrics/storage/joined-bytes';
 import { fleetValue, SERIES_PER_AGENT, seriesOf } from './fleet/fleet-values';
 
 /** Nodes that measured the same: to make up a year of each of a hundred takes minutes. */

@@ -61,7 +61,7 @@ async function setUp(browser: Browser, server: BenchServer, file: string): Promi
   const { page } = await openPage(browser, server.url);
   await page.goto(server.setUpLink);
   await page.getByLabel('Name').fill(ada.name);
-  await page.getByLabel('E-mail').fill(ada.email);
+  await page.getByLabel('Email').fill(ada.email);
   await page.getByLabel('Password', { exact: true }).fill(ada.password);
   await page.keyboard.press('Enter');
   await page.getByRole('heading', { name: 'Overview' }).waitFor();

@@ -1,125 +1,108 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { startBenchServer } from './bench-server';
 
-/** An agent that is measured: ours or a peer's. */
+/** A running program whose idle cost is measured. */
 export interface Subject {
   readonly name: string;
-  readonly intervalSeconds: number;
-  start(directory: string): ChildProcess;
-  /** How many numbers it has gathered by now; 0 until the first. */
-  samples(): Promise<number>;
-  /** What has to happen each interval for it to collect at all. */
-  poll?(): Promise<unknown>;
+  readonly pid: number;
+  stop(): Promise<void>;
 }
 
-const EXPORTER = 'http://127.0.0.1:29100/metrics';
-const NETDATA = 'http://127.0.0.1:29999/api/v1';
+const EXPORTER_ADDRESS = '127.0.0.1:29100';
+const SCRAPE_INTERVAL_MS = 10_000;
 
-/** Debian's prometheus-node-exporter with its default collectors, scraped every ten seconds. */
-const nodeExporter: Subject = {
-  name: 'prometheus-node-exporter',
-  intervalSeconds: 10,
-  start: () =>
-    spawn('prometheus-node-exporter', ['--web.listen-address=127.0.0.1:29100'], {
-      stdio: 'ignore',
-    }),
-  async samples() {
-    const text = await textOf(EXPORTER);
-    return text.split('\n').filter((line) => line !== '' && !line.startsWith('#')).length;
-  },
-  poll: () => textOf(EXPORTER),
-};
+/** The server and its agent in the default configuration, started as by `npm start`. */
+export async function startOpsbro(checkout: string, directory: string): Promise<Subject[]> {
+  const label = checkout === '.' ? '' : ` (${basename(resolve(checkout))})`;
+  const server = await startBenchServer(directory, { checkout });
+  const data = join(directory, 'agent');
+  await server.enrol(data);
+  const flags: string[] = JSON.parse(readFileSync(join(checkout, 'agent/v8-flags.json'), 'utf8'));
+  const start = ['dist/agent/opsbro.mjs', 'agent', 'start', '--data', data];
+  const uplink = ['--server', server.url.replace('http', 'ws'), '--server-key', server.serverKey];
+  const agent = spawn(process.execPath, [...flags, ...start, ...uplink], {
+    cwd: checkout,
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  return [
+    subjectOf(`OpsBro agent${label}`, agent),
+    { name: `OpsBro server${label}`, pid: server.pid, stop: server.stop },
+  ];
+}
 
-/** Debian's netdata with its default plugins, every second as it comes, values in memory only. */
-const netdata: Subject = {
-  name: 'netdata',
-  intervalSeconds: 1,
-  start(directory) {
-    for (const name of ['cache', 'lib', 'log', 'etc'])
-      mkdirSync(join(directory, name), { recursive: true });
-    const file = join(directory, 'netdata.conf');
-    writeFileSync(
-      file,
-      `[global]
+/** The installed peers, and a Node.js process that only waits. */
+export function startPeers(directory: string): Subject[] {
+  const idle = spawn(process.execPath, ['-e', 'setInterval(() => {}, 10_000)']);
+  return [
+    subjectOf('Node.js, idle', idle),
+    ...(isInstalled('prometheus-node-exporter') ? [startNodeExporter()] : []),
+    ...(isInstalled('netdata') ? [startNetdata(directory)] : []),
+  ];
+}
+
+function startNodeExporter(): Subject {
+  const child = spawn('prometheus-node-exporter', [`--web.listen-address=${EXPORTER_ADDRESS}`], {
+    stdio: 'ignore',
+  });
+  const scrape = async () => (await fetch(`http://${EXPORTER_ADDRESS}/metrics`)).text();
+  const timer = setInterval(() => void scrape(), SCRAPE_INTERVAL_MS);
+  child.once('exit', () => clearInterval(timer));
+  return subjectOf('node_exporter', child);
+}
+
+/**
+ * Netdata with its host and process collectors at their default interval of one second. The other
+ * plugins and scripts are left out because they probe services, cloud metadata and telemetry hosts.
+ */
+function startNetdata(directory: string): Subject {
+  for (const name of ['cache', 'lib/cloud.d', 'log', 'etc', 'plugins']) {
+    mkdirSync(join(directory, name), { recursive: true });
+  }
+  symlinkSync('/usr/lib/netdata/plugins.d/apps.plugin', join(directory, 'plugins/apps.plugin'));
+  writeFileSync(join(directory, 'lib/cloud.d/cloud.conf'), '[global]\n enabled = no\n');
+  writeFileSync(join(directory, 'etc/.opt-out-from-anonymous-statistics'), '');
+  const file = join(directory, 'netdata.conf');
+  writeFileSync(
+    file,
+    `[global]
  run as user = ${process.env.USER ?? 'root'}
 [db]
  mode = ram
- update every = 1
 [directories]
  cache = ${directory}/cache
  lib = ${directory}/lib
  log = ${directory}/log
  config = ${directory}/etc
+ plugins = ${directory}/plugins
 [logs]
  debug = none
- error = ${directory}/log/error.log
  access = none
 [web]
  bind to = 127.0.0.1:29999
 [statsd]
  enabled = no
 `,
-    );
-    return spawn('netdata', ['-D', '-c', file], { stdio: 'ignore' });
-  },
-  async samples() {
-    const { data } = JSON.parse(await textOf(`${NETDATA}/data?chart=system.cpu&points=1&after=-2`));
-    if (data.length === 0) return 0;
-    const { charts } = JSON.parse(await textOf(`${NETDATA}/charts`)) as {
-      charts: Record<string, { dimensions: object }>;
-    };
-    return Object.values(charts).reduce(
-      (sum, { dimensions }) => sum + Object.keys(dimensions).length,
-      0,
-    );
-  },
-};
+  );
+  const env = { ...process.env, DISABLE_TELEMETRY: '1' };
+  return subjectOf('Netdata', spawn('netdata', ['-D', '-c', file], { env, stdio: 'ignore' }));
+}
 
-/** Our agent as `npm start` runs it, with everything on, reporting to a server of its own. */
-export function opsbroAgent(serverUrl: string, serverKey: string): Subject {
+function isInstalled(name: string): boolean {
+  const found = ['/usr/bin', '/usr/sbin'].some((folder) => existsSync(join(folder, name)));
+  if (!found) console.log(`skipped: ${name} is not installed (apt-get install ${name})`);
+  return found;
+}
+
+function subjectOf(name: string, child: ChildProcess): Subject {
+  const exited = new Promise<void>((done) => child.once('exit', () => done()));
   return {
-    name: 'opsbro agent',
-    intervalSeconds: 10,
-    start(directory) {
-      const flags = JSON.parse(readFileSync('agent/v8-flags.json', 'utf8')) as string[];
-      const words = ['dist/agent/opsbro.mjs', 'agent', 'start', '--data', directory];
-      return spawn(
-        process.execPath,
-        [
-          ...[...flags, ...words, '--server', serverUrl.replace('http', 'ws')],
-          ...['--server-key', serverKey],
-        ],
-        { stdio: 'ignore' },
-      );
-    },
-    async samples() {
-      const text = await textOf(`${serverUrl}/metrics`);
-      const committed = /^opsbro_samples_total (\d+)/m.exec(text)?.[1] ?? '0';
-      const series = /^opsbro_series_open (\d+)/m.exec(text)?.[1] ?? '0';
-      return committed === '0' ? 0 : Number(series);
+    name,
+    pid: child.pid ?? 0,
+    stop() {
+      child.kill('SIGTERM');
+      return exited;
     },
   };
-}
-
-/** Debian's packages that are installed here; those that are not are said to be missing. */
-export function peers(): Subject[] {
-  return [nodeExporter, netdata].filter(({ name }) => {
-    const there = ['/usr/bin', '/usr/sbin'].some((folder) => existsSync(join(folder, name)));
-    if (!there) console.log(`skipped: ${name} is not installed (apt-get install ${name})`);
-    return there;
-  });
-}
-
-export function versionOf(name: string): string {
-  const { stdout } = spawnSync('dpkg-query', ['-W', '-f', `\${Version}`, name], {
-    encoding: 'utf8',
-  });
-  return stdout || 'unknown';
-}
-
-async function textOf(url: string): Promise<string> {
-  const answer = await fetch(url, { signal: AbortSignal.timeout(5_000) });
-  if (!answer.ok) throw new Error(`${url}: ${answer.status}`);
-  return answer.text();
 }

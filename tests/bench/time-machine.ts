@@ -7,11 +7,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { seededRandom } from '@/common/base/random';
 import { systemClock } from '@/common/node/system-clock';
-import { seededRandom } from '@/common/random';
+import { createHistoryService } from '@/server/api/history/history-service';
 import type { Database } from '@/server/db/database';
 import { openDatabase } from '@/server/db/open-database';
-import { createPastService } from '@/server/past/past-service';
 import { QuietLog } from '../support/quiet-log';
 import { startBenchServer } from './bench-server';
 import { firstAccount } from './first-account';
@@ -53,7 +53,7 @@ async function measureQuestions(directory: string): Promise<void> {
     await seedFleet(database, { nodes, checks: 40 }, nowMs);
     const rows = await seedPast(database, days, nowMs);
     console.info(`${nodes} nodes, ${days} days: ${rows} changes, ${await sizeMb(database)} MB`);
-    const past = createPastService({ database, clock: systemClock });
+    const past = createHistoryService({ database, clock: systemClock });
     const table: Record<string, Times> = {
       'all nodes': await timed(() => past.fleet(someMoment())),
       compliance: await timed(() => past.compliance(someMoment())),

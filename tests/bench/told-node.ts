@@ -1,9 +1,9 @@
 import { mkdirSync } from 'node:fs';
+import { openIdentity } from '@/agent/cluster/identity';
 import { newEpoch } from '@/agent/uplink/epoch';
-import { openIdentity } from '@/agent/uplink/identity';
 import { createUplink, type Uplink } from '@/agent/uplink/uplink';
-import type { CheckState } from '@/common/domain/check';
-import type { CheckStanding } from '@/common/domain/check-told';
+import type { CheckState } from '@/common/base/check-state';
+import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
 import { QuietLog } from '../support/quiet-log';
@@ -41,7 +41,8 @@ export class ToldNode {
       const from = this.#states.get(check) ?? 'pending';
       this.#states.set(check, state);
       const changed = { check, atMs, kind: 'state', from, to: state, output: state } as const;
-      this.#uplink.sink.check(standingOf(check, state, atMs), from === state ? [] : [changed]);
+      this.#uplink.sink.add('checkEvents', ...(from === state ? [] : [changed]));
+      this.#uplink.sink.add('checks', standingOf(check, state, atMs));
     }
   }
 
@@ -50,7 +51,7 @@ export class ToldNode {
   }
 }
 
-function standingOf(check: string, state: CheckState, atMs: number): CheckStanding {
+function standingOf(check: string, state: CheckState, atMs: number): ReportedCheckStatus {
   return {
     ...{ check, state, sinceMs: atMs, applies: true, reason: '', output: state },
     ...{ isFlapping: false, changePercent: 0, soft: null, lastResultMs: atMs, durationMs: 1 },

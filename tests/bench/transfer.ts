@@ -11,12 +11,12 @@ import { dirname, join } from 'node:path';
 import { Client } from 'pg';
 import { systemClock } from '@/common/node/system-clock';
 import { MIGRATIONS_DIRECTORY, migrate } from '@/server/db/migrate';
-import { moveToDirectory } from '@/server/db/transfer/move';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
 import { readDatabase } from '@/server/db/transfer/read-database';
-import { restoreDirectory, restorePostgres } from '@/server/db/transfer/restore';
 import { writeBackup } from '@/server/db/transfer/write-backup';
+import { moveToDirectory } from '@/server/platform/backups/move';
+import { restoreDirectory, restorePostgres } from '@/server/platform/backups/restore';
 import { startBenchPostgres } from './bench-postgres';
 
 const MB = 1_000_000;

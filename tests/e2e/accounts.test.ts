@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { OidcProvider } from '../server/auth/oidc-provider';
+import { OidcProvider } from '../server/access/auth/oidc-provider';
 import { openBrowser, openPage } from './support/browser';
 import { ada, makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
@@ -44,7 +44,7 @@ const grace = {
 };
 
 async function signIn(page: Page, email: string, password: string): Promise<void> {
-  await page.getByLabel('E-mail').fill(email);
+  await page.getByLabel('Email').fill(email);
   await page.getByLabel('Password', { exact: true }).fill(password);
   await page.getByRole('button', { name: 'Sign in', exact: true }).click();
 }
@@ -56,7 +56,7 @@ describe('a person who is invited', () => {
     await page.goto(link);
     await page.getByText(grace.email).waitFor();
     await page.getByLabel('Password', { exact: true }).fill(grace.password);
-    await page.getByRole('button', { name: 'Create the account' }).click();
+    await page.getByRole('button', { name: 'Create account' }).click();
     await page.getByRole('heading', { name: 'Overview' }).waitFor();
 
     const secret = await turnTwoStepOn(page);
@@ -64,9 +64,9 @@ describe('a person who is invited', () => {
     await page.getByRole('menuitem', { name: 'Sign out' }).click();
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     await signIn(page, grace.email, grace.password);
-    await page.getByRole('heading', { name: 'Confirm that it is you' }).waitFor();
+    await page.getByRole('heading', { name: 'Confirm your identity' }).waitFor();
     // Each code is taken once: this is the one after that with which it was turned on.
-    await page.getByLabel('Code from the app').fill(totpOf(secret, Date.now() + 30_000));
+    await page.getByLabel('Authentication code').fill(totpOf(secret, Date.now() + 30_000));
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     await page.getByRole('heading', { name: 'Overview' }).waitFor();
 
@@ -76,7 +76,7 @@ describe('a person who is invited', () => {
         headers: { authorization: `Bearer ${token}` },
       });
     expect((await ask()).status).toBe(200);
-    await page.getByRole('button', { name: /^Revoke the token/ }).click();
+    await page.getByRole('button', { name: /^Revoke token/ }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Revoke' }).click();
     await page.getByText('Revoked', { exact: true }).waitFor();
     expect((await ask()).status).toBe(401);
@@ -87,7 +87,7 @@ describe('a person who is invited', () => {
   test('finds that the link works once', async () => {
     const { page } = await openPage(browser, launched.url);
     await page.goto(`${launched.url}/invite#no-such-code`);
-    await page.getByRole('heading', { name: 'This link does not work any more' }).waitFor();
+    await page.getByRole('heading', { name: 'This link is no longer valid' }).waitFor();
     await page.context().close();
   });
 });
@@ -97,8 +97,8 @@ async function invite({ name, email }: { name: string; email: string }): Promise
   await page.getByRole('button', { name: 'Invite' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name').fill(name);
-  await dialog.getByLabel('E-mail').fill(email);
-  await dialog.getByRole('button', { name: 'Make the link' }).click();
+  await dialog.getByLabel('Email').fill(email);
+  await dialog.getByRole('button', { name: 'Create invitation link' }).click();
   const link = await dialog.locator('code', { hasText: '/invite#' }).innerText();
   await page.context().close();
   return link;
@@ -113,10 +113,10 @@ async function turnTwoStepOn(page: Page): Promise<string> {
   await dialog.getByRole('button', { name: 'Continue' }).click();
   await dialog.getByText('No camera?').click();
   const secret = await dialog.locator('code').innerText();
-  await dialog.getByLabel('Code from the app').fill(totpOf(secret, Date.now()));
+  await dialog.getByLabel('Authentication code').fill(totpOf(secret, Date.now()));
   await dialog.getByRole('button', { name: 'Turn on' }).click();
   await dialog.getByRole('list', { name: 'Backup codes' }).waitFor();
-  await dialog.getByLabel('I have kept them').check();
+  await dialog.getByLabel('I have saved these codes').check();
   await dialog.getByRole('button', { name: 'Done' }).click();
   await page.getByRole('button', { name: 'New backup codes' }).waitFor();
   return secret;
@@ -128,9 +128,9 @@ async function makeToken(page: Page): Promise<string> {
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name', { exact: true }).fill('nightly report');
   await dialog.getByLabel(/^nodes:read/).check();
-  await dialog.getByRole('button', { name: 'Make the token' }).click();
+  await dialog.getByRole('button', { name: 'Create token' }).click();
   const token = await dialog.locator('code', { hasText: /^opsk_/ }).innerText();
-  await dialog.getByRole('button', { name: 'I have kept it' }).click();
+  await dialog.getByRole('button', { name: 'I have saved the token' }).click();
   return token;
 }
 
@@ -142,7 +142,7 @@ describe('a session that is ended elsewhere', () => {
     await other.getByRole('heading', { name: 'Overview' }).waitFor();
     const { page } = await visit({ browser, launched, session }, '/settings/account');
     const startedMs = performance.now();
-    await page.getByRole('button', { name: 'End all others' }).click();
+    await page.getByRole('button', { name: 'Revoke other sessions' }).click();
     await other.getByRole('heading', { name: 'Sign in' }).waitFor();
     console.info(`signed out after ${((performance.now() - startedMs) / 1_000).toFixed(1)} s`);
     expect(new URL(other.url()).pathname).toBe('/login');
@@ -176,16 +176,16 @@ describe("the company's sign-in service", () => {
     const { page } = await openPage(browser, launched.url);
     await page.goto(`${launched.url}/login?next=/settings/account`);
     await press(page);
-    await page.getByText('Your account has none').waitFor();
+    await page.getByText('Your account uses single sign-on and has no password').waitFor();
     provider.person = person;
     const data = { code: 'FORBIDDEN', httpStatus: 403, reason: 'prove-again' };
-    const refusal = { message: 'Confirm that it is you.', code: -32_003, data };
+    const refusal = { message: 'Confirm your identity.', code: -32_003, data };
     await page.route('**/api/trpc/account.rename**', (route) =>
       route.fulfill({ status: 403, json: [{ error: { json: refusal } }] }),
     );
     await page.getByLabel('Name').fill('Hedy');
     await page.keyboard.press('Enter');
-    const dialog = page.getByRole('dialog', { name: 'Confirm that it is you' });
+    const dialog = page.getByRole('dialog', { name: 'Confirm your identity' });
     await dialog.getByText('Your account has no password').waitFor();
     await dialog.getByRole('button', { name: 'Sign out' }).click();
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
@@ -199,7 +199,7 @@ describe("the company's sign-in service", () => {
     await page.goto(`${launched.url}/login`);
     await press(page);
     await page.waitForURL(/\/login\?error=/);
-    await page.getByRole('alert').getByText('No account here has that e-mail').waitFor();
+    await page.getByRole('alert').getByText('No account exists for that email address').waitFor();
     provider.person = person;
     await signIn(page, ada.email, ada.password);
     await page.getByRole('heading', { name: 'Overview' }).waitFor();
@@ -212,8 +212,8 @@ describe('the audit log', () => {
     const { page } = await visit({ browser, launched, session }, '/settings/audit');
     await page.getByText('user.sign-in').first().click();
     await page.waitForURL(/action=user\.sign-in/);
-    await page.getByRole('button', { name: 'Check the log' }).click();
-    await page.getByText(/^Unaltered: \d+ entries/).waitFor();
+    await page.getByRole('button', { name: 'Verify log' }).click();
+    await page.getByText(/^Hash chain intact: \d+ entries/).waitFor();
     await page.reload();
     await page.getByRole('button', { name: /Action user\.sign-in/ }).waitFor();
     await page.context().close();

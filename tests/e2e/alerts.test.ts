@@ -86,12 +86,14 @@ test(
   async () => {
     const { page, faults } = await open('/settings/channels');
     const dialog = await openWindow(page, page.getByRole('button', { name: 'New channel' }));
-    await dialog.getByLabel('Kind').selectOption('webhook');
+    await dialog.getByLabel('Type').selectOption('webhook');
     await dialog.getByRole('button', { name: 'Save' }).click();
-    await dialog.getByText('Say what to call it').waitFor();
-    await dialog.getByText(/expected an address such as/i).waitFor();
+    await dialog.getByText('Enter a name').waitFor();
+    await dialog.getByText(/expected a URL such as/i).waitFor();
     await dialog.getByLabel('Name').fill('Ops room');
-    await dialog.getByLabel('Address').fill(`http://127.0.0.1:${receiver.port}/alerts`);
+    await dialog
+      .getByLabel('URL', { exact: true })
+      .fill(`http://127.0.0.1:${receiver.port}/alerts`);
     await dialog.getByRole('button', { name: 'Send a test alert' }).click();
     await dialog.getByText(/^Delivered after/).waitFor();
     expect(told()).toEqual([expect.stringMatching(/^alert\.test /)]);
@@ -123,27 +125,27 @@ test(
     await dialog.getByLabel('Name').fill('Backups');
     await dialog.getByLabel('Checks').fill('own.*');
     await dialog.getByRole('button', { name: 'Save' }).click();
-    await dialog.getByText('Choose whom to tell.').waitFor();
+    await dialog.getByText('Select at least one channel.').waitFor();
     await dialog.getByRole('button', { name: 'On call' }).click();
     await dialog.getByRole('button', { name: 'Ops room' }).click();
-    await dialog.getByText('Times').click();
-    await dialog.getByLabel('Gather for').fill('0s');
-    await dialog.getByLabel('Between updates').fill('10s');
+    await dialog.getByText('Timing').click();
+    await dialog.getByLabel('Group wait').fill('0s');
+    await dialog.getByLabel('Group interval').fill('10s');
     await dialog.getByRole('button', { name: 'Save' }).click();
     const route = page.getByRole('listitem').filter({ hasText: 'Backups' });
-    await route.getByText('On call, Ops room at once').waitFor();
-    await route.getByText('Nothing that is wrong now matches').waitFor();
+    await route.getByText('On call, Ops room immediately').waitFor();
+    await route.getByText('No current problems match').waitFor();
 
     await backup.tell('warning', 'the last backup is old');
-    await route.getByText('1 problem of now matches').waitFor();
-    await page.getByRole('combobox', { name: 'Who would be told of this?' }).click();
+    await route.getByText('1 problem currently matches').waitFor();
+    await page.getByRole('combobox', { name: 'Alert to route' }).click();
     await page.getByRole('option', { name: /own\.backup is warning/ }).click();
-    const byRoute = page.getByText('at once, by “Backups”');
+    const byRoute = page.getByText('immediately, via “Backups”');
     await until(
       () => byRoute.count(),
       (channels) => channels === 2,
     );
-    await page.getByText('“Backups” takes it: it is for own.*').waitFor();
+    await page.getByText('“Backups” matches: applies to own.*').waitFor();
     expect(faults).toEqual([]);
     await page.context().close();
   },
@@ -171,21 +173,21 @@ test(
 
     await link.click();
     await page.getByRole('heading', { level: 1, name: title }).waitFor();
-    await page.getByText(`${ada.name} took it`).first().waitFor();
-    await page.getByText('Ops room was told the problem').waitFor();
-    await page.getByText('On call was told the problem').waitFor();
+    await page.getByText(`Acknowledged by ${ada.name}`).first().waitFor();
+    await page.getByText('Ops room received the alert').waitFor();
+    await page.getByText('On call received the alert').waitFor();
     for (const path of ['/alerts', new URL(page.url()).pathname]) {
       expect([path, await faultsOf(path)]).toEqual([path, []]);
     }
     await page.keyboard.press('s');
     await page.getByLabel('Reason').fill('the disk is being changed');
-    await page.getByText(/Holds back 1 problem of now/).waitFor();
-    await page.getByRole('button', { name: 'Silence it' }).click();
+    await page.getByText(/Suppresses 1 problem currently firing/).waitFor();
+    await page.getByRole('button', { name: 'Create silence' }).click();
     await page.getByRole('dialog').waitFor({ state: 'detached' });
 
     await backup.tell('ok', 'done');
-    await page.getByText(/^ended/).waitFor();
-    await page.getByText('Ops room was told that it is over').waitFor();
+    await page.getByText(/^resolved/).waitFor();
+    await page.getByText('Ops room received the resolved notification').waitFor();
     await page.goto(`${launched.url}/alerts/history?check=${backup.id}`);
     await page
       .getByRole('link', { name: /own\.backup/ })
@@ -238,9 +240,9 @@ test(
     await queue.tell('ok', 'none waits');
     await until(
       async () => about(mailbox.subjects),
-      (subjects) => subjects.some((one) => one.includes('well again')),
+      (subjects) => subjects.some((one) => one.includes('OK again')),
     );
-    const [problem, recovery] = ['is critical', 'is well again'].map(
+    const [problem, recovery] = ['is critical', 'is OK again'].map(
       (how) => `${queue.id} ${how} on ${hostname()}`,
     );
     expect(about(mailbox.subjects)).toEqual([problem, recovery]);

@@ -50,10 +50,10 @@ test(
 
     await row.getByRole('link', { name: 'linux.memory' }).click();
     await page.getByRole('heading', { level: 1, name: 'linux.memory' }).waitFor();
-    const why = page.getByRole('region', { name: `Why, on ${hostname()}` });
+    const why = page.getByRole('region', { name: `Explanation on ${hostname()}` });
     const sentence = why.getByText(/^Critical because .*collector\.memory.*level local/);
     await sentence.waitFor({ timeout: LIVE_MS_MAX });
-    const parameters = page.getByRole('region', { name: 'Parameters in force' });
+    const parameters = page.getByRole('region', { name: 'Effective parameters' });
     await parameters.getByText('memory_critical', { exact: true }).waitFor();
     await parameters
       .getByText(/parameters\.yaml:\d+/)
@@ -65,7 +65,7 @@ test(
     setParameter('memory_warning', 92);
     await why.getByText(/^OK because/).waitFor({ timeout: LIVE_MS_MAX });
     await page.goto(`${launched.url}/`);
-    const needsYou = page.getByRole('region', { name: 'Needs you' });
+    const needsYou = page.getByRole('region', { name: 'Needs attention' });
     await until(
       () => needsYou.textContent(),
       (text) => text?.includes('linux.memory') === false,
@@ -91,7 +91,7 @@ critical_if: "{{collector.memory.phys_used}} >= 0.1"
     );
     await page.getByRole('link', { name: /^linux\.shown is critical/ }).click();
     const chart = page.getByRole('figure').filter({ hasText: 'memory.phys_used' });
-    await chart.getByRole('rowheader', { name: 'critical from' }).waitFor();
+    await chart.getByRole('rowheader', { name: 'critical threshold' }).waitFor();
     await chart.locator('canvas').first().waitFor();
     expect(faults).toEqual([]);
     await page.context().close();

@@ -49,10 +49,10 @@ describe('signing in', () => {
   test('is asked of everybody, on every page, and leads back to that page', async () => {
     const { page } = await openPage(browser, launched.url);
     await page.goto(`${launched.url}/settings/health`);
-    await page.getByLabel('E-mail').fill(ada.email);
+    await page.getByLabel('Email').fill(ada.email);
     await page.getByLabel('Password', { exact: true }).fill('wrong horse battery');
     await page.keyboard.press('Enter');
-    await page.getByText('The e-mail or the password is wrong.').waitFor();
+    await page.getByText('Incorrect email or password.').waitFor();
     await page.getByLabel('Password', { exact: true }).fill(ada.password);
     await page.keyboard.press('Enter');
     await page.waitForURL(`${launched.url}/settings/health`);
@@ -62,7 +62,7 @@ describe('signing in', () => {
   test('ends with signing out', async () => {
     const { page } = await openPage(browser, launched.url);
     await page.goto(`${launched.url}/login`);
-    await page.getByLabel('E-mail').fill(ada.email);
+    await page.getByLabel('Email').fill(ada.email);
     await page.getByLabel('Password', { exact: true }).fill(ada.password);
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Overview' }).waitFor();
@@ -79,7 +79,7 @@ describe('a page', () => {
   test('that does not exist says so within the shell', async () => {
     for (const path of ['/nowhere', '/nodes/aaaaaaaaaaaaaaaaaaaaaaaaaa']) {
       const { page } = await signedIn(path);
-      await page.getByRole('heading', { name: 'There is nothing here' }).waitFor();
+      await page.getByRole('heading', { name: 'Page not found' }).waitFor();
       expect(await page.getByRole('link', { name: 'Overview' }).count()).toBeGreaterThan(0);
       await until(
         () => page.title(),
@@ -151,7 +151,7 @@ describe('exploring', () => {
       await page.goto(`${launched.url}/dashboards/explore?t=*.loadaverage.${metric}&range=15m`);
       await page.locator('figure canvas').waitFor();
       await page.getByRole('button', { name: 'Add to a dashboard' }).click();
-      await page.getByLabel('Title of the panel').fill(metric);
+      await page.getByLabel('Panel title').fill(metric);
       await page.getByRole('dialog').locator('input[name=name]').fill('wall');
       await page.getByRole('button', { name: 'Add', exact: true }).click();
       await page.waitForURL(/dashboards\/wall/);
@@ -177,7 +177,7 @@ describe('exploring', () => {
     await page.getByRole('button', { name: 'load5', exact: true }).press('Enter');
     await page.waitForURL(/loadaverage\.load5/);
     await page.getByRole('figure').locator('canvas').waitFor();
-    await page.getByRole('button', { name: /^More of/ }).press('Enter');
+    await page.getByRole('button', { name: /^Actions for/ }).press('Enter');
     const saved = page.waitForEvent('download');
     await page.getByRole('menuitem', { name: 'Save as CSV' }).press('Enter');
     const csv = readFileSync(await (await saved).path(), 'utf8');
@@ -251,7 +251,7 @@ describe('the list of nodes', () => {
     await page.keyboard.type('no-such-node');
     await page.waitForURL(/q=no-such-node/);
     await page
-      .getByText(/no node|nothing|none/i)
+      .getByText(/no matching nodes/i)
       .first()
       .waitFor();
     await page.reload();
@@ -268,8 +268,8 @@ describe('configuration', () => {
     await page.getByRole('button', { name: 'Edit' }).click();
     await page.getByLabel('Display name').fill('the machine here');
     await page.getByLabel('Groups').fill('web canary');
-    await page.getByRole('button', { name: 'Save and send' }).click();
-    await page.getByText(/The agent runs revision \d+\./).waitFor();
+    await page.getByRole('button', { name: 'Save and apply' }).click();
+    await page.getByText(/The agent is running revision \d+\./).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('heading', { name: 'the machine here' }).waitFor();
     await page.goto(`${launched.url}/nodes?group=canary`);
@@ -304,7 +304,9 @@ describe('when the server does not answer', () => {
     await page.getByRole('row', { name: /GiB/ }).waitFor();
     await page.route('**/api/trpc/**', (route) => route.abort());
     await page.getByRole('columnheader', { name: 'CPU' }).getByRole('button').click();
-    await page.getByText(/The server does not answer\. .* What is shown is the last/).waitFor();
+    await page
+      .getByText(/The server is not responding\. .* Showing the last loaded data/)
+      .waitFor();
     expect(await page.getByText('Failed to fetch').count()).toBe(0);
     expect(await page.getByRole('row', { name: /GiB/ }).count()).toBe(1);
     await page.context().close();
@@ -316,10 +318,10 @@ describe('when the server does not answer', () => {
     await invite.waitFor();
     await page.route('**/*', (route) => route.abort());
     await invite.click();
-    await page.getByText('A part of this page did not arrive').waitFor();
-    const again = page.getByRole('button', { name: 'Load the page again' });
+    await page.getByText('Part of this page failed to load').waitFor();
+    const again = page.getByRole('button', { name: 'Reload page' });
     await again.click();
-    await page.getByText('The server still does not answer.').waitFor();
+    await page.getByText('The server is still not responding.').waitFor();
     await page.unroute('**/*');
     await again.click();
     await invite.waitFor();
@@ -351,7 +353,7 @@ describe('a node that falls silent', () => {
       (text) => /live/i.test(text),
     );
     await timeline
-      .getByText(/reports again/)
+      .getByText(/resumed reporting/)
       .first()
       .waitFor();
     await page.context().close();

@@ -46,7 +46,7 @@ test('a set of groups says while it is typed how many nodes it means, and what i
   await field.fill('!linux');
   await page.getByText('matches 0 of 1 node').waitFor();
   await field.press('Enter');
-  await page.getByText('No node matches').waitFor();
+  await page.getByText('No matching nodes').waitFor();
   await page.waitForURL(/group=!linux/);
   await page.context().close();
 });
@@ -64,7 +64,7 @@ test('the Lab evaluates on the machine, completes what it has, and marks what is
   await field.fill('1 +');
   await field.press('Enter');
   const wrong = page.getByRole('main').getByRole('alert');
-  await wrong.getByText('This is no expression').waitFor(SOON);
+  await wrong.getByText('Invalid expression').waitFor(SOON);
   expect(await wrong.innerText()).toMatch(/\^/);
   expect(faults.filter((fault) => !/status of 400/.test(fault))).toEqual([]);
   await page.context().close();
@@ -85,7 +85,7 @@ test('the node says which packs are in force, with their parameters', async () =
   const { page } = await open('/nodes');
   const path = await page.getByRole('link', { name: hostname() }).first().getAttribute('href');
   await page.goto(`${launched.url}${path}/config`);
-  await page.getByText('Packs in force').waitFor();
+  await page.getByText('Active packs').waitFor();
   await page.locator('summary', { hasText: 'linux' }).first().click(SOON);
   await page.getByRole('columnheader', { name: 'Parameter' }).first().waitFor();
   await page.context().close();

@@ -25,11 +25,11 @@ const open = (path: string) => visit({ browser, launched, session }, path);
 /** Fills the dialog in as asked, and reads the join string off it. */
 async function joinStringOf(page: Page, fill: (dialog: Locator) => Promise<void>): Promise<string> {
   await page.getByRole('button', { name: 'Add a node' }).first().click();
-  await page.getByLabel('How many machines').waitFor();
+  await page.getByLabel('Number of hosts').waitFor();
   await fill(page.getByRole('dialog'));
-  await page.getByRole('button', { name: 'Show the line' }).click();
-  await page.getByText('Waiting for the machine').waitFor();
-  await page.getByText('The agent is installed already').click();
+  await page.getByRole('button', { name: 'Show install command' }).click();
+  await page.getByText('Waiting for the host').waitFor();
+  await page.getByText('Join manually with an installed agent').click();
   return page.locator('code', { hasText: /^ops1\./ }).innerText();
 }
 
@@ -44,7 +44,7 @@ describe('the dialog that adds a node', () => {
     expect(oneLiner).toContain(joinString);
     await agent.join(joinString);
     agent.start();
-    const greeting = page.getByText(/is here\. Welcome!/);
+    const greeting = page.getByText(/has joined\./);
     await greeting.waitFor();
     await page.getByRole('link', { name: /^Open / }).click();
     await page.getByText('web', { exact: true }).first().waitFor();
@@ -60,16 +60,16 @@ describe('the dialog that adds a node', () => {
     await using agent = secondAgent('careful-machine');
     const { page } = await open('/');
     const joinString = await joinStringOf(page, (dialog) =>
-      dialog.getByLabel('Ask me before it is let in').check(),
+      dialog.getByLabel('Require approval').check(),
     );
     await agent.join(joinString);
     agent.start();
-    await page.getByText('waits to be let in').waitFor();
+    await page.getByRole('dialog').getByText('is awaiting approval').waitFor();
     const { page: list } = await open('/settings/enrolment');
     await list.getByRole('button', { name: /^Approve / }).waitFor();
     await page.getByRole('button', { name: 'Approve', exact: true }).click();
-    await page.getByText(/is here\. Welcome!/).waitFor();
-    await list.getByText('Nobody.').waitFor();
+    await page.getByText(/has joined\./).waitFor();
+    await list.getByText('No pending nodes.').waitFor();
     await page.context().close();
     await list.context().close();
   });
@@ -82,7 +82,7 @@ describe('a machine that was copied', () => {
     await agent.join(await joinStringOf(page, async () => {}));
     await using copy = agent.copy();
     agent.start();
-    await page.getByText(/is here\. Welcome!/).waitFor();
+    await page.getByText(/has joined\./).waitFor();
     await page.getByRole('link', { name: /^Open / }).click();
     await until(
       () => page.locator('main').innerText(),
@@ -93,7 +93,7 @@ describe('a machine that was copied', () => {
     const { page: list } = await open('/');
     await list.getByRole('heading', { name: /^Quarantined/ }).waitFor();
     await list.goto(`${launched.url}/settings/enrolment`);
-    const choices = list.getByRole('button', { name: /^This is / });
+    const choices = list.getByRole('button', { name: /^Keep as / });
     await until(
       () => choices.count(),
       (count) => count === 2,
@@ -101,7 +101,7 @@ describe('a machine that was copied', () => {
     await choices.first().click();
     await list
       .getByRole('dialog')
-      .getByRole('button', { name: /^The one at/ })
+      .getByRole('button', { name: /^Keep the host at/ })
       .click();
     await until(
       () => page.locator('main').innerText(),
@@ -125,9 +125,9 @@ describe('a node', () => {
       (text) => text === agent.name,
     );
     await agent.stop();
-    await page.getByRole('button', { name: 'More about this node' }).click();
+    await page.getByRole('button', { name: 'Node actions' }).click();
     await page.getByRole('menuitem', { name: /^Remove/ }).click();
-    const remove = page.getByRole('button', { name: 'Remove it with its history' });
+    const remove = page.getByRole('button', { name: 'Remove node and history' });
     expect(await remove.isDisabled()).toBe(true);
     await page.getByLabel(/to confirm$/).fill(name);
     await remove.click();

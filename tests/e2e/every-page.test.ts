@@ -92,6 +92,7 @@ describe('every page', () => {
     '/nodes/groups',
     '/nodes/groups/linux',
     '/nodes/roles',
+    '/monitors',
     '/dashboards',
     '/dashboards/linux.linux',
     '{node}/dashboards',
@@ -194,7 +195,7 @@ describe('every page', () => {
   test('opens menus that a phone shows whole', async () => {
     const menus = [
       ['/nodes', 'View'],
-      [nodePath, 'More about this node'],
+      [nodePath, 'Node actions'],
       ['/', ada.name],
     ] as const;
     for (const [path, name] of menus) {

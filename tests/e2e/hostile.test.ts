@@ -2,8 +2,8 @@ import { rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { storable } from '@/common/domain/text';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { storable } from '@/common/base/text';
 import { chance, SEED } from '../hostile/support/chance';
 import { PAYLOADS } from '../hostile/support/payloads';
 import { rawRequest } from '../hostile/support/raw-request';
@@ -17,7 +17,7 @@ import { personApi } from './support/person-api';
 const SEARCHED_EACH = Math.max(20, Math.ceil(PAYLOADS.length / 6));
 
 /** Open at once, since a page mostly waits. */
-const WINDOWS = 3;
+const WINDOWS = 2;
 
 /** Stands in what only those may read who have signed in. */
 const CANARY = 'canary-4f1c9e';
@@ -35,6 +35,9 @@ beforeAll(async () => {
   const texts = [`${CANARY} of a machine`, ...PAYLOADS];
   hostile = await openHostileMachines(launched.url, call, texts);
 }, 400_000);
+
+// Pages that a failed test left open would slow down the tests after it.
+afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
 
 afterAll(async () => {
   await browser?.close();
@@ -101,7 +104,7 @@ describe(`${PAYLOADS.length} hostile texts, wherever a machine or a person can p
     }
     await page.context().close();
     expect(missing).toEqual([]);
-  }, 60_000);
+  });
 });
 
 describe('a page of another site, with somebody who is signed in', () => {
@@ -153,25 +156,21 @@ describe('a page of another site, with somebody who is signed in', () => {
     return told;
   })()`;
 
-  test.each(['127.0.0.1', 'localhost'])(
-    'on %s changes nothing and reads nothing',
-    async (name) => {
-      const nodeId = hostile.nodeIds[0] ?? '';
-      const { page } = await openPage(browser, launched.url, { storageState: session });
-      await page.goto(`http://${name}:${evilPort}/`);
-      const told = await page.evaluate<string[]>(attack(launched.url, nodeId));
-      expect(told.join('\n')).not.toContain(CANARY);
-      expect(told.join('\n')).not.toContain('socket is open');
-      await page.goto(`${launched.url}/nodes/${nodeId}`);
-      await page.getByRole('heading', { level: 1 }).first().waitFor();
-      expect(await page.content()).not.toContain('taken over');
-      await page.goto(`${launched.url}/settings/audit`);
-      await page.getByRole('heading', { level: 1 }).first().waitFor();
-      expect(await page.content()).not.toContain('taken over');
-      await page.context().close();
-    },
-    60_000,
-  );
+  test.each(['127.0.0.1', 'localhost'])('on %s changes nothing and reads nothing', async (name) => {
+    const nodeId = hostile.nodeIds[0] ?? '';
+    const { page } = await openPage(browser, launched.url, { storageState: session });
+    await page.goto(`http://${name}:${evilPort}/`);
+    const told = await page.evaluate<string[]>(attack(launched.url, nodeId));
+    expect(told.join('\n')).not.toContain(CANARY);
+    expect(told.join('\n')).not.toContain('socket is open');
+    await page.goto(`${launched.url}/nodes/${nodeId}`);
+    await page.getByRole('heading', { level: 1 }).first().waitFor();
+    expect(await page.content()).not.toContain('taken over');
+    await page.goto(`${launched.url}/settings/audit`);
+    await page.getByRole('heading', { level: 1 }).first().waitFor();
+    expect(await page.content()).not.toContain('taken over');
+    await page.context().close();
+  });
 
   test('cannot put a page of ours into a frame', async () => {
     const { page } = await openPage(browser, launched.url, { storageState: session });

@@ -34,10 +34,10 @@ async function allowToEnforce(): Promise<void> {
 test('a value is written on the page, and whoever was slower sees both', async () => {
   await allowToEnforce();
   const { page, faults } = await open('/packs/kv?key=');
-  const writing = page.getByRole('dialog', { name: 'A new value' });
+  const writing = page.getByRole('dialog', { name: 'New value' });
   await writing.getByLabel('Key').fill('web/weight');
   await writing.getByLabel('Value').fill('10');
-  await writing.getByRole('button', { name: 'Write' }).click();
+  await writing.getByRole('button', { name: 'Save' }).click();
   await page.getByRole('button', { name: 'web/weight' }).click();
   const dialog = page.getByRole('dialog', { name: 'web/weight' });
   await dialog.getByLabel('Value').fill('30');
@@ -45,18 +45,18 @@ test('a value is written on the page, and whoever was slower sees both', async (
   const { page: other } = await open('/packs/kv?key=web%2Fweight');
   const faster = other.getByRole('dialog', { name: 'web/weight' });
   await faster.getByLabel('Value').fill('20');
-  await faster.getByRole('button', { name: 'Write' }).click();
+  await faster.getByRole('button', { name: 'Save' }).click();
   await other.getByRole('cell', { name: '20', exact: true }).waitFor();
   await other.context().close();
 
-  await dialog.getByRole('button', { name: 'Write' }).click();
-  await dialog.getByText(/^Meanwhile .* wrote this/).waitFor();
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await dialog.getByText(/^\S+ changed this value while you were editing/).waitFor();
   expect(await dialog.locator('pre').first().innerText()).toBe('20');
-  expect(await dialog.getByLabel('Yours').inputValue()).toBe('30');
+  expect(await dialog.getByLabel('Your value').inputValue()).toBe('30');
   expect(await seriousFaults(page)).toEqual([]);
   await page.setViewportSize(phone);
   expect(await overflowPx(page)).toBeLessThanOrEqual(0);
-  await dialog.getByRole('button', { name: 'Write mine over it' }).click();
+  await dialog.getByRole('button', { name: 'Overwrite' }).click();
   await page.getByRole('cell', { name: '30', exact: true }).waitFor();
   // The browser tells of the refusal too.
   expect(faults.filter((fault) => !fault.includes('409'))).toEqual([]);

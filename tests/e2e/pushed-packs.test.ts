@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createConsoleClient } from '@/server/console/console-client';
+import { createConsoleClient } from '@/server/api/console/console-client';
 import { openBrowser } from './support/browser';
 import { makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
@@ -25,53 +25,56 @@ const CHECK = 'summary: Ours\ncritical_if: "{{collector.memory.memtotal}} < 0"\n
 
 test('a file is written on the page, runs on the node, is refused when it is wrong, and is had back', async () => {
   const { page, faults } = await visit({ browser, launched, session }, '/packs/revisions');
-  await page.getByText('Nothing is handed out yet').waitFor();
+  await page.getByText('Nothing deployed yet').waitFor();
   await page.getByRole('button', { name: 'New file' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('File').fill('linux/checks/ours.yaml');
-  await dialog.getByLabel('Text').fill(CHECK);
-  await dialog.getByLabel('Why').fill('We want it');
+  await dialog.getByLabel('Content').fill(CHECK);
+  await dialog.getByLabel('Reason').fill('We want it');
   await dialog.getByLabel('Waves').fill('');
-  await dialog.getByRole('button', { name: 'Hand it out' }).click();
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
   await page.getByText('Revision 1', { exact: true }).waitFor();
-  await page.getByText('All run what is handed out.').waitFor();
+  await page.getByText('All nodes run the deployed revision.').waitFor();
 
   await page.getByRole('button', { name: 'Edit' }).click();
-  await dialog.getByLabel('Text').fill(CHECK.replace('< 0', '<'));
+  await dialog.getByLabel('Content').fill(CHECK.replace('< 0', '<'));
   // Said while it is written, and by the node once more.
   await dialog.getByText(/^linux\/checks\/ours\.yaml:2:/).waitFor();
-  await dialog.getByLabel('Why').fill('A slip');
+  await dialog.getByLabel('Reason').fill('A slip');
   await dialog.getByLabel('Waves').fill('');
-  await dialog.getByRole('button', { name: 'Hand it out' }).click();
-  await page.getByText(/It refused revision 2\. linux\/checks\/ours\.yaml:2:/).waitFor();
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  await page.getByText(/Rejected revision 2\. linux\/checks\/ours\.yaml:2:/).waitFor();
 
   await page.getByRole('button', { name: 'Compare' }).nth(1).click();
   await dialog.getByText(/^\+ critical_if: .* < 0"$/).waitFor();
-  await dialog.getByRole('button', { name: 'Hand it out again' }).click();
+  await dialog.getByRole('button', { name: 'Redeploy' }).click();
   await page.getByText('Revision 3', { exact: true }).waitFor();
-  await page.getByText('All run what is handed out.').waitFor();
+  await page.getByText('All nodes run the deployed revision.').waitFor();
 
   await page.getByRole('button', { name: 'Edit' }).click();
-  await dialog.getByLabel('Text').fill(CHECK.replace('Ours', 'Ours, in waves'));
-  await dialog.getByRole('button', { name: 'What would change?' }).click();
-  await dialog.getByText('Nothing would change.').waitFor();
-  await dialog.getByLabel('Text').fill(CHECK.replace('Ours', 'In waves').replace('<', '>'));
-  await dialog.getByRole('button', { name: 'What would change?' }).click();
+  await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'Ours, in waves'));
+  await dialog.getByRole('button', { name: 'Preview changes' }).click();
+  await dialog.getByText('No changes.').waitFor();
+  await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'In waves').replace('<', '>'));
+  await dialog.getByRole('button', { name: 'Preview changes' }).click();
   await dialog.getByText(/Check linux\.ours: ok → critical/).waitFor();
-  const here = dialog.getByRole('region', { name: 'On a node' });
-  await here.getByRole('button', { name: 'What does it come to there?' }).click();
+  const here = dialog.getByRole('region', { name: 'Test on node' });
+  await here.getByRole('button', { name: 'Evaluate' }).click();
   await here.getByText('critical_if').waitFor();
   await here.getByText('{{collector.memory.memtotal}}', { exact: true }).waitFor();
-  await dialog.getByLabel('Text').fill(CHECK.replace('Ours', 'In waves'));
-  await dialog.getByLabel('Why').fill('Step by step');
-  await dialog.getByRole('button', { name: 'Hand it out' }).click();
-  const board = page.getByRole('region', { name: 'Roll-out of revision 4' });
-  await board.getByText('Runs it').waitFor();
+  await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'In waves'));
+  await dialog.getByLabel('Reason').fill('Step by step');
+  // A monitoring change is deployed at once unless waves are requested.
+  expect(await dialog.getByLabel('Waves').inputValue()).toBe('');
+  await dialog.getByLabel('Waves').fill('1, 10%, all');
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  const board = page.getByRole('region', { name: 'Rollout of revision 4' });
+  await board.getByText('Applied', { exact: true }).waitFor();
   await board.getByRole('button', { name: 'Pause' }).click();
   await board.getByText(/^paused by/).waitFor();
-  await board.getByRole('button', { name: 'Take it back' }).click();
-  await dialog.getByLabel('Why').fill('Enough seen');
-  await dialog.getByRole('button', { name: 'Take it back' }).click();
+  await board.getByRole('button', { name: 'Roll back' }).click();
+  await dialog.getByLabel('Reason').fill('Enough seen');
+  await dialog.getByRole('button', { name: 'Roll back' }).click();
   await board.getByText(/^aborted by .*: Enough seen$/).waitFor();
   await page.getByText('Revision 5', { exact: true }).waitFor();
   expect(faults).toEqual([]);
@@ -88,14 +91,14 @@ test('what is edited here is shown against the folder that it was taken from', a
   });
   const { page, faults } = await visit({ browser, launched, session }, '/packs/revisions');
   const card = page.getByRole('region', { name: 'From a1b2c3d4e5f6 of our-packs' });
-  await card.getByText('as it is there').waitFor();
+  await card.getByText('matches the source').waitFor();
   await page.getByRole('row', { name: path }).getByRole('button', { name: 'Edit' }).click();
   const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Text').fill('As we want it.\n');
-  await dialog.getByLabel('Why').fill('It was wrong');
+  await dialog.getByLabel('Content').fill('As we want it.\n');
+  await dialog.getByLabel('Reason').fill('It was wrong');
   await dialog.getByLabel('Waves').fill('');
-  await dialog.getByRole('button', { name: 'Hand it out' }).click();
-  await card.getByText('1 file edited here since').waitFor();
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  await card.getByText('1 file modified on this server').waitFor();
   await card.getByText('− As in git.').waitFor();
   await card.getByText('+ As we want it.').waitFor();
   expect(faults).toEqual([]);
@@ -109,11 +112,11 @@ test('a parameter is set in a form that knows its type, and is in force on the n
   await field.fill('150');
   await dialog.getByText('Expected a number from 0 to 100.').waitFor();
   await field.fill('42');
-  await dialog.getByRole('button', { name: 'Go on' }).click();
+  await dialog.getByRole('button', { name: 'Continue' }).click();
   await dialog.getByText('+ cpu_warning: 42').waitFor();
-  await dialog.getByLabel('Why').fill('We want to know sooner');
+  await dialog.getByLabel('Reason').fill('We want to know sooner');
   await dialog.getByLabel('Waves').fill('');
-  await dialog.getByRole('button', { name: 'Hand it out' }).click();
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
   await page.getByText('linux/parameters.yaml').first().waitFor();
   const rows = async () => {
     await page.reload();
@@ -126,13 +129,13 @@ test('a parameter is set in a form that knows its type, and is in force on the n
 test('values that were tried on the past of a check become those of all nodes', async () => {
   const { page, faults } = await visit({ browser, launched, session }, '/checks/linux.memory');
   await page.getByLabel('memory_warning', { exact: true }).fill('91.5');
-  await page.getByRole('button', { name: 'Try these values' }).click();
+  await page.getByRole('button', { name: 'Run backtest' }).click();
   await page.getByRole('link', { name: 'Use these values' }).click();
   const dialog = page.getByRole('dialog', { name: 'Parameters: linux' });
   await dialog.getByText(/^\+ memory_warning: 91\.5$/).waitFor();
-  await dialog.getByLabel('Why').fill('Tried on a week');
+  await dialog.getByLabel('Reason').fill('Tried on a week');
   await dialog.getByLabel('Waves').fill('');
-  await dialog.getByRole('button', { name: 'Hand it out' }).click();
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
   await dialog.waitFor({ state: 'detached' });
   // The node has them within seconds, and tells them.
   const rows = async () => {

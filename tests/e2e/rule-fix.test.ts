@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createConsoleClient } from '@/server/console/console-client';
+import { createConsoleClient } from '@/server/api/console/console-client';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { allowedByOwner } from '../support/allowed-by-owner';
 import { openBrowser, overflowPx, seriousFaults } from './support/browser';
@@ -46,7 +46,7 @@ async function previewFix(launched: Launched) {
   await link.waitFor({ timeout: 60_000 });
   await page.goto(new URL((await link.getAttribute('href')) ?? '', launched.url).href);
   // Rules of a new file run for the first time within a minute.
-  await page.getByText('What changed just before').click({ timeout: FIRST_RUN_MS });
+  await page.getByText('Changes before the drift').click({ timeout: FIRST_RUN_MS });
   await page.getByRole('button', { name: 'Preview fix' }).click();
   return { page, faults, dialog: page.getByRole('dialog', { name: /^Fix/ }) };
 }
@@ -54,8 +54,8 @@ async function previewFix(launched: Launched) {
 test('what a rule would mend is shown as a diff, with why its machine does not allow it', async () => {
   const { page, faults, dialog } = await previewFix(launched);
   await dialog.getByText('+hello').waitFor();
-  await dialog.getByText(/Not made: this machine does not allow file-line/).waitFor();
-  expect(await dialog.getByRole('button', { name: /Make/ }).count()).toBe(0);
+  await dialog.getByText(/Not applied: file-line is not allowed/).waitFor();
+  expect(await dialog.getByRole('button', { name: /Apply/ }).count()).toBe(0);
   expect(await seriousFaults(page)).toEqual([]);
   await page.setViewportSize(phone);
   expect(await overflowPx(page)).toBeLessThanOrEqual(0);
@@ -66,11 +66,11 @@ test('what a rule would mend is shown as a diff, with why its machine does not a
 test('the fleet is paused from the page, which says who did, why, and who follows', async () => {
   const { page, faults } = await visit({ browser, launched, session }, '/compliance');
   await page.getByRole('button', { name: 'Pause all changes' }).click();
-  await page.getByLabel('Why').fill('a bad push');
+  await page.getByLabel('Reason').fill('a bad push');
   await page.getByRole('button', { name: 'Pause the fleet' }).click();
   const notice = page.getByRole('region', { name: 'Kill switch' });
   await notice.getByText('1 of 1 node confirmed').waitFor();
-  expect(await notice.textContent()).toMatch(/By Ada.*a bad push.*permission to enforce/);
+  expect(await notice.textContent()).toMatch(/By Ada.*a bad push.*enforce permission/);
   expect(await seriousFaults(page)).toEqual([]);
   await createConsoleClient(join(launched.data, 'server'), 'root').api.compliance.resume.mutate();
   await notice.waitFor({ state: 'detached' });
@@ -88,7 +88,9 @@ test.each(VIEWS)(
     const look = { viewport: A4, colorScheme: 'dark' } as const;
     const path = `/compliance?view=${view}`;
     const { page } = await visit({ browser, launched, session }, path, look);
-    await page.getByRole('table', { name: 'Rules' }).waitFor();
+    await page
+      .getByRole('table', { name: view === 'rules' ? 'Rules' : 'Rule results by node' })
+      .waitFor();
     await page.emulateMedia({ media: 'print' });
     for (const role of ['navigation', 'button', 'banner'] as const) {
       expect(await page.getByRole(role).filter({ visible: true }).count()).toBe(0);
@@ -130,7 +132,7 @@ test.runIf(process.getuid?.() === 0)(
     const port = new URL(launched.url).port;
     await using allowed = await launch({ data: launched.data, port, through });
     const { page, dialog } = await previewFix(allowed);
-    const make = dialog.getByRole('button', { name: 'Make 1 change now' });
+    const make = dialog.getByRole('button', { name: 'Apply 1 change' });
     // The agent has just started: it may have yet to connect, and mends by itself in half a minute.
     const isOffered = async () => {
       const isThere = await make.waitFor({ timeout: 3_000 }).then(
@@ -144,7 +146,7 @@ test.runIf(process.getuid?.() === 0)(
     };
     await until(isOffered, Boolean);
     await make.click();
-    const proof = page.getByRole('dialog', { name: 'Confirm that it is you' });
+    const proof = page.getByRole('dialog', { name: 'Confirm your identity' });
     const password = proof.getByLabel('Password', { exact: true });
     await password.fill('not this one');
     await proof.getByRole('button', { name: 'Confirm' }).click();
@@ -155,7 +157,7 @@ test.runIf(process.getuid?.() === 0)(
     await dialog.getByText('fixed').waitFor();
     expect(readFileSync(file, 'utf8')).toBe('good bye\nhello\n');
     await page.keyboard.press('Escape');
-    await page.getByText('What it changed').first().click();
+    await page.getByText('Applied changes').first().click();
     await page.getByRole('region', { name: 'History' }).getByText('+hello').waitFor();
   },
 );

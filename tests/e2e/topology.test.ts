@@ -60,18 +60,25 @@ test('a cut zone is said to have two views, and agents that do not answer are sa
   const { page } = await open('/nodes/topology?view=views');
   const paris = page.getByRole('region', { name: 'Zone paris' });
   await paris.getByText('2 views of this zone').waitFor(SOON);
-  await paris.getByText('did not answer').first().waitFor(SOON);
-  await page.getByRole('region', { name: 'Zone lyon' }).getByText('see the same').waitFor(SOON);
+  await paris.getByText('no response').first().waitFor(SOON);
+  await page
+    .getByRole('region', { name: 'Zone lyon' })
+    .getByText('reporting agents agree')
+    .waitFor(SOON);
   await page.context().close();
 });
 
 test('a node that is down says who found it so, and by which probes', async () => {
   const { page, faults } = await open(`/nodes/${down.id}/cluster`);
   await page.getByText('This node is down').waitFor(SOON);
-  await page.getByText(/\d+ peers hold it for dead. \S+ was the first/).waitFor(SOON);
-  const probes = page.getByRole('region', { name: 'Probes that failed' });
-  await probes.getByText('no answer').first().waitFor(SOON);
-  await page.getByRole('link', { name: /^dead for \d+ peers.* did not reach it/ }).waitFor(SOON);
+  await page
+    .getByText(/\d+ peers consider it dead. The first failed probe was from \S+/)
+    .waitFor(SOON);
+  const probes = page.getByRole('region', { name: 'Failed probes' });
+  await probes.getByText('no response').first().waitFor(SOON);
+  await page
+    .getByRole('link', { name: /^dead according to \d+ peers.* could not reach it/ })
+    .waitFor(SOON);
   expect(await seriousFaults(page)).toEqual([]);
   expect(faults).toEqual([]);
   await page.context().close();
@@ -80,7 +87,7 @@ test('a node that is down says who found it so, and by which probes', async () =
 test('the list of nodes says the same to whoever points at the status', async () => {
   const { page, faults } = await open('/nodes');
   const row = page.getByRole('row').filter({ hasText: down.name });
-  const why = page.getByRole('tooltip').getByText(/^dead for \d+ peers/);
+  const why = page.getByRole('tooltip').getByText(/^dead according to \d+ peers/);
   // A pointer that was there before the page was alive has to come again.
   await until(
     async () => {

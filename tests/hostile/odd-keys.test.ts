@@ -1,7 +1,7 @@
 import { createClient } from 'opsbro/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { addNodes } from '../server/fleet/nodes/fleet';
 import { statusOf } from '../server/ingest/test-agent';
-import { addNodes } from '../server/nodes/fleet';
 import { apiToken } from '../support/api-token';
 import { startTestServer, type TestServer } from '../support/test-server';
 

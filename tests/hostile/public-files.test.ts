@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestServer, type TestServer } from '../support/test-server';
+import { timeLimit } from '../support/time-limit';
 import { chance, mutated, SEED, TIMES } from './support/chance';
 import { type Exchange, exchange } from './support/exchange';
 
@@ -7,7 +8,7 @@ const KIB = 1024;
 const MANY = 40 * TIMES;
 const AT_ONCE = 10;
 /** What nobody has to sign in for must not be a way to keep the server busy. */
-const WAIT_MS_MAX = 10_000;
+const WAIT_MS_MAX = timeLimit(2_000);
 
 let server: TestServer;
 let archive: { readonly name: string; readonly sizeBytes: number };

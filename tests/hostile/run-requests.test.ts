@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { AnswerQuestions } from '@/agent/questions/answer-questions';
-import { ruleAnswerers } from '@/agent/questions/rule-answerers';
-import type { Role } from '@/common/domain/user';
+import { ruleOperations } from '@/agent/api/operations';
+import { RequestDispatcher } from '@/agent/api/requests/request-dispatcher';
+import { ruleHandlers } from '@/agent/api/requests/rule-handlers';
+import type { Role } from '@/common/admin/user';
 import { ComplianceRig } from '../agent/compliance/compliance-rig';
-import { signedIn } from '../server/auth/browser';
+import { signedIn } from '../server/access/auth/browser';
 import { startTestAgent, type TestAgent } from '../server/ingest/test-agent';
 import { apiToken } from '../support/api-token';
 import { startTestServer, type TestServer } from '../support/test-server';
@@ -72,8 +73,8 @@ beforeAll(async () => {
     unguarded: counting('unguarded', 'sh', 'never'),
   });
   const { clock, log } = rig;
-  const answerers = ruleAnswerers(rig.open, rig.open);
-  const questions = new AnswerQuestions({ answerers, answers: 'all', clock, log });
+  const answerers = ruleHandlers(ruleOperations(rig.open));
+  const questions = new RequestDispatcher({ answerers, answers: 'all', clock, log });
   agent.uplink.onQuestion((asked) => {
     heard += 1;
     return questions.answer(asked).finally(afterAnswer);

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createHttpServer, type HttpServer } from '@/server/http/http-server';
-import { listen } from '@/server/http/listen';
-import { createHostRule } from '@/server/http/origin';
-import { openTls } from '@/server/http/tls-keeper';
-import { createTlsPort } from '@/server/http/tls-port';
+import { createHttpServer, type HttpServer } from '@/server/api/http/http-server';
+import { listen } from '@/server/api/http/listen';
+import { createHostRule } from '@/server/api/http/origin';
+import { openTls } from '@/server/api/http/tls-manager';
+import { createTlsPort } from '@/server/api/http/tls-port';
 import { FakeClock } from '../support/fake-clock';
 import { quietLog } from '../support/test-database';
 

@@ -1,6 +1,7 @@
 import { pack } from 'msgpackr';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import WebSocket from 'ws';
+import { timeLimit } from '../support/time-limit';
 import { chance, mutated, SEED, TIMES } from './support/chance';
 import { openSocket, sendAll } from './support/open-socket';
 import { openVictim, type Victim } from './support/open-victim';
@@ -71,7 +72,7 @@ describe(`/agent, seed ${SEED}`, () => {
     const startMs = performance.now();
     const { heard } = await sendAll(await connected('/agent'), [bytes, bytes], 300);
     expect(heard.join()).not.toContain('node_modules');
-    expect(performance.now() - startMs).toBeLessThan(5_000);
+    expect(performance.now() - startMs).toBeLessThan(timeLimit(2_000));
   });
 
   test('text is no frame, and a frame that is too large ends the socket', async () => {

@@ -1,8 +1,8 @@
 import { Writable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
+import { renderTable } from '@/agent/cli/format/table';
 import type { Output } from '@/agent/cli/output';
-import { renderTable } from '@/agent/cli/table';
-import { terminalCell, terminalJson, terminalText } from '@/common/terminal-text';
+import { terminalCell, terminalJson, terminalText } from '@/common/base/terminal-text';
 import { createCliOutput } from '@/server/cli/cli-output';
 import { PAYLOADS } from './support/payloads';
 

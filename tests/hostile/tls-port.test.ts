@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { startTestServer, type TestServer } from '../support/test-server';
+import { timeLimit } from '../support/time-limit';
 import { chance, mutated, SEED, TIMES } from './support/chance';
 import { exchange } from './support/exchange';
 
@@ -11,7 +12,7 @@ const MANY = 40 * TIMES;
 const BYTES_MAX = 4_096;
 /** Ten seconds for a handshake, and a busy machine. */
 const HANDSHAKE_MS_MAX = 20_000;
-const WAIT_MS_MAX = 10_000;
+const WAIT_MS_MAX = timeLimit(2_000);
 
 let server: TestServer;
 let hello: Buffer;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { RuleResult } from '@/common/domain/compliance';
+import type { RuleResult } from '@/common/compliance/compliance';
 import { DRIFTED } from '../agent/compliance/every-rule';
 import { buildRuleKeeper } from './support/build-rule-keeper';
 import { must } from './support/run';

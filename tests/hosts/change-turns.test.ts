@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RuleEvent } from '@/common/domain/compliance';
+import type { RuleEvent } from '@/common/compliance/compliance';
 import { BuiltAgent } from '../agent/cli/built-agent';
 import { allowedByOwner } from '../support/allowed-by-owner';
 

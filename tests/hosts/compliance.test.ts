@@ -111,7 +111,8 @@ describe.skipIf(!canRunHosts).each([
     }
   });
 
-  test.runIf(kind === 'systemd')('a timer is made, started and taken away', async () => {
+  if (kind !== 'systemd') return;
+  test('a timer is created, started and removed', async () => {
     const timer = { name: 'nightly', on_calendar: '02:30', command: '/bin/true' };
     expect(await mend(systemdTimer, timer)).toEqual([]);
     expect((await host.sh('systemctl list-timers --all')).output).toContain('nightly.service');

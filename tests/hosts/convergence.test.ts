@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RULE_TYPE_NAMES } from '@/agent/compliance/rule-types';
-import type { RuleResult } from '@/common/domain/compliance';
+import type { RuleResult } from '@/common/compliance/compliance';
 import { buildRuleKeeper } from './support/build-rule-keeper';
 import { canRunHosts } from './support/can-run-hosts';
 import { makingRules, type Rules, UNMAKING_RULES } from './support/converging-rules';
@@ -43,7 +43,8 @@ sysctl net.ipv4.ip_local_port_range; systemctl show -p InvocationID ssh nightly.
 
 test('no type of rule is left out', () => {
   const rules = makingRules({ key: '', url: '', sha256: '', commit: '', gateway: '' });
-  expect(new Set(rules.map(([type]) => type))).toEqual(new Set(RULE_TYPE_NAMES));
+  const linuxTypes = RULE_TYPE_NAMES.filter((name) => name !== 'registry');
+  expect(new Set(rules.map(([type]) => type))).toEqual(new Set(linuxTypes));
 });
 
 let network: Network;

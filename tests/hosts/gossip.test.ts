@@ -64,7 +64,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     await lab.at(2).start();
     expect(await detect('--auto-join')).toMatchObject({
       code: 2,
-      output: expect.stringContaining('No agent answered'),
+      output: expect.stringContaining('No agent responded'),
     });
     await startAll(2);
     expect(await detect()).toMatchObject({ code: 0, output: expect.stringContaining('host-0') });

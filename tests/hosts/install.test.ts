@@ -62,7 +62,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
       line.replace(/\| sh$/, '| su nobody -s /bin/sh'),
     );
     expect({ code, output }).toMatchObject({ code: 1 });
-    expect(output).toContain('only root can install the agent');
+    expect(output).toContain('installation requires root');
     expect(await traces()).toBe('');
   });
 
@@ -77,8 +77,8 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     await host.sh(old);
     try {
       const { code, output } = await paste();
-      expect(output).toContain('is Node 18.20.4, and 20.19 or newer is needed');
-      expect(output).toContain('the executable with Node inside is used');
+      expect(output).toContain('is Node 18.20.4, but 20.19 or newer is required');
+      expect(output).toContain('using the standalone executable');
       expect({ code, output }).toMatchObject({ code: 0 });
       expect((await host.sh('opsbro agent info')).output).toContain('● connected');
       expect((await host.sh('opsbro collectors run memory')).output).toContain('● ok');
@@ -95,7 +95,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     try {
       const { code, output } = await paste();
       expect(code).toBe(1);
-      expect(output).toContain('there is no Node on this machine');
+      expect(output).toContain('Node is not installed');
       expect(output).toMatch(/has no executable for linux-x64. .*apt-get/);
       expect(await traces()).toBe('');
     } finally {
@@ -107,7 +107,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
   test('a Node that somebody else may change is not run as root', async () => {
     await host.sh(`chown 12345 ${NODE}`);
     try {
-      expect((await paste()).output).toContain('does not belong to root alone');
+      expect((await paste()).output).toContain('is writable by a non-root user');
     } finally {
       await host.sh(`chown 0 ${NODE}`);
     }
@@ -123,7 +123,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     try {
       const { code, output } = await paste();
       expect(code).toBe(1);
-      expect(output).toContain('its checksum differs');
+      expect(output).toContain('checksum mismatch');
       expect((await host.sh('ls -A /usr/local/lib/opsbro /var/lib/opsbro')).output).not.toMatch(
         /new|0\.1/,
       );
@@ -138,7 +138,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     try {
       const { code, output } = await paste();
       expect(code).toBe(1);
-      expect(output).toMatch(/the disk of .* has \d+ MB left, and \d+ MB are needed/);
+      expect(output).toMatch(/\S+ has \d+ MB free, but \d+ MB are required/);
     } finally {
       await host.sh('umount /usr/local/lib');
     }
@@ -148,7 +148,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     await host.sh('echo mine >/usr/local/bin/opsbro');
     const { code, output } = await paste();
     expect(code).toBe(1);
-    expect(output).toContain('is not the agent');
+    expect(output).toContain('does not belong to the agent');
     expect((await host.sh('cat /usr/local/bin/opsbro; rm /usr/local/bin/opsbro')).output).toBe(
       'mine\n',
     );
@@ -175,7 +175,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
       );
     };
     const wrong = script.replace(/^opsbro_pin='.(.*)'$/m, "opsbro_pin='_$1'");
-    expect((await run(wrong)).output).toContain('the server has another key');
+    expect((await run(wrong)).output).toContain('the server key does not match');
     expect((await run(script)).output).toContain('Connected to wss://');
   });
 });

@@ -52,8 +52,8 @@ describe.skipIf(!canRunHosts)('several machines on a network of their own', () =
     const token = await server.issue({ addressRange: '10.231.99.0/24' });
     const { code, output } = await last().sh(pasted(token));
     expect(code).toBe(1);
-    expect(output).toContain('it is good for 10.231.99.0/24 alone');
-    expect(output).toContain('this machine was not let in');
+    expect(output).toContain('it is restricted to 10.231.99.0/24');
+    expect(output).toContain('enrolment failed');
     expect(await server.nodes()).toEqual([]);
     expect((await last().sh('opsbro agent uninstall --yes')).code).toBe(0);
   });
@@ -67,7 +67,7 @@ describe.skipIf(!canRunHosts)('several machines on a network of their own', () =
     }
     const sixth = await last().sh(line);
     expect(sixth.code).toBe(1);
-    expect(sixth.output).toContain('this machine was not let in');
+    expect(sixth.output).toContain('enrolment failed');
     await sleep(11_000);
     const nodes = await server.nodes();
     expect(nodes.map(({ name }) => name).sort()).toEqual(

@@ -66,9 +66,9 @@ describe.skipIf(!canRunHosts)('an agent that systemd runs', () => {
 
   test('changes nothing while nobody allows it, and cannot', async () => {
     await must(`rm -f ${CEILING}`);
-    expect(await install()).toContain('look and change nothing');
-    expect(await keep('greeting')).toContain('does not allow motd');
-    expect(await keep('package')).toContain('does not allow package');
+    expect(await install()).toContain('audit-only');
+    expect(await keep('greeting')).toContain('motd is not allowed');
+    expect(await keep('package')).toContain('package is not allowed');
     put(CEILING, 'enforce: ["*"]\nfiles: [/]\nexec: ["*"]\n');
     for (const name of ['greeting', 'package', 'account'] as const) {
       expect(await keep(name)).toMatch(/^drifted: .*"opsbro agent service-install"/);
@@ -77,7 +77,7 @@ describe.skipIf(!canRunHosts)('an agent that systemd runs', () => {
 
   test('changes files where only those are allowed', async () => {
     put(CEILING, 'enforce: [motd]\nfiles: [/etc/motd]\n');
-    expect(await install()).toContain('files below /etc');
+    expect(await install()).toContain('files under /etc');
     expect(await keep('greeting')).toMatch(MENDED);
     expect(await must('cat /etc/motd')).toContain('Mind the gap.');
     expect((await host.sh('systemctl show -p NoNewPrivileges opsbro-agent')).output).toContain(

@@ -1,6 +1,7 @@
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { timeLimit } from '../support/time-limit';
 import { canRunHosts } from './support/can-run-hosts';
 import type { RootKind } from './support/debian-root';
 import { startHost, type TestHost } from './support/host';
@@ -87,7 +88,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
       `${machine.title}: known after ${appearedS.toFixed(1)} s, first report after ${reportedS.toFixed(1)} s, load ${load?.toFixed(1)}`,
     );
     // Without Node a hundred megabytes are fetched and unpacked.
-    expect(appearedS).toBeLessThan(machine.hasNode ? APPEARS_S_MAX : 3 * APPEARS_S_MAX);
+    expect(appearedS).toBeLessThan(timeLimit(machine.hasNode ? APPEARS_S_MAX : 3 * APPEARS_S_MAX));
   });
 
   test('the join string stood in no list of processes and no file', async () => {
@@ -110,7 +111,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
   test('pasted again it stays the same node', async () => {
     const { nodeId, pid } = await connectedAgent(host);
     const { code, output } = await host.sh(pasted(await server.issue()));
-    expect(output).toContain('is here already');
+    expect(output).toContain('is already installed');
     expect(code).toBe(0);
     const again = await connectedAgent(host, (other) => other !== pid);
     expect(again.nodeId).toBe(nodeId);
@@ -142,7 +143,9 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
   test('the service is taken away alone, and put back', async () => {
     expect((await host.sh('opsbro agent service-remove')).output).toContain('Removed /etc/');
     expect(await infoOf(host)).toBeUndefined();
-    expect((await host.sh('opsbro agent service-remove')).output).toContain('is no service');
+    expect((await host.sh('opsbro agent service-remove')).output).toContain(
+      'is not installed as a',
+    );
     const words = '--data /var/lib/opsbro --config /etc/opsbro/agent.yaml --wait 30s';
     expect((await host.sh(`opsbro agent service-install ${words}`)).code).toBe(0);
     await connectedAgent(host);

@@ -1,6 +1,6 @@
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { alertRoute, channelTerms } from '@/common/domain/alert-route';
+import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
 import { nodeIdOf } from '@/common/node/node-id';
 import { systemClock } from '@/common/node/system-clock';
 import { openDatabase } from '@/server/db/open-database';

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { AgentInfo } from '@/agent/local-api/local-api';
+import type { AgentInfo } from '@/agent/api/agent-info';
 import { BuiltAgent } from '../agent/cli/built-agent';
-import { AlertReceiver } from '../server/alerts/alert-receiver';
+import { AlertReceiver } from '../server/alerting/alert-receiver';
 import { OtherProcess } from '../server/db/other-process';
 
 const NAMES = ['web-1', 'web-2', 'web-3'] as const;
@@ -95,7 +95,7 @@ async function answersWithoutServer(): Promise<void> {
   expect(listed).toMatchObject({
     code: 2,
     stdout: expect.stringContaining('test.backup is critical on web-3'),
-    stderr: expect.stringContaining('The server does not answer'),
+    stderr: expect.stringContaining('The server is unreachable'),
   });
   const [{ id }] = JSON.parse((await alerts('web-3', 'list', '--json')).stdout);
   expect(await alerts('web-3', 'ack', id, 'on it')).toMatchObject({ code: 0, stderr: '' });
@@ -115,7 +115,7 @@ test('with the server killed one agent of three tells the problem, and its end i
     .toEqual(['problem: test.backup is critical on web-3']);
   expect(await tellers()).toEqual(['member', 'member', 'self']);
   expect(receiver.messages[0]?.notes.join()).toMatch(
-    /^web-\d tells this, since the server does not/,
+    /^sent by web-\d because the server is unreachable/,
   );
 
   await answersWithoutServer();
@@ -136,7 +136,7 @@ test('with the server killed one agent of three tells the problem, and its end i
   await expect.poll(() => receiver.messages.length, PATIENCE).toBe(2);
   await sleep(12_000);
   expect(receiver.titles.slice(1)).toEqual([
-    expect.stringMatching(/^recovery: test\.backup is .*well.* on web-3$/),
+    expect.stringMatching(/^recovery: test\.backup is OK again on web-3$/),
   ]);
   expect(receiver.messages[1]?.incidents[0]?.id).toBe(receiver.messages[0]?.incidents[0]?.id);
 }, 300_000);

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { User } from '@/common/domain/user';
+import type { User } from '@/common/admin/user';
 import { until } from '../scripts/launched';
 import { CutCable } from '../support/cut-cable';
 import { openTestDatabase, type TestDatabase } from '../support/test-database';

@@ -1,16 +1,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { availableParallelism, loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Random, seededRandom } from '@/common/base/random';
+import { decodeChunk } from '@/common/metrics/series/chunk-codec';
 import { systemClock } from '@/common/node/system-clock';
-import { type Random, seededRandom } from '@/common/random';
-import { decodeChunk } from '@/common/series/chunk-codec';
 import type { Database } from '@/server/db/database';
 import { openDatabase } from '@/server/db/open-database';
-import { readRow } from '@/server/metrics/journal-row';
+import { readRow } from '@/server/metrics/storage/journal-row';
 import { until } from '../scripts/launched';
 import { quietLog } from '../support/test-database';
+import { timeLimit } from '../support/time-limit';
 import { FleetOfOne } from './fleet-of-one';
 
 const SEED = Number(process.env.OPSBRO_TEST_SEED ?? 20_261_122);
@@ -111,8 +112,7 @@ test(`a steady series has no sample twice, and holes only where the agent was de
   const times = await sampleTimes();
   expect(times.length).toBeGreaterThan(KILLS_OF_EACH * 2);
   expect(new Set(times).size).toBe(times.length);
-  const [load = 0] = loadavg();
-  const limitMs = HOLE_MS_MAX * Math.max(1, load / availableParallelism());
+  const limitMs = timeLimit(HOLE_MS_MAX);
   const holes = times
     .map((time, index) => ({ from: times[index - 1] ?? time, to: time }))
     .filter(({ from, to }) => to - from > limitMs);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { MemberView } from '@/common/domain/member';
-import type { User } from '@/common/domain/user';
+import type { User } from '@/common/admin/user';
+import type { MemberView } from '@/common/fleet/member';
 import { until } from '../scripts/launched';
 import { CutCable } from '../support/cut-cable';
 import { startTestServer, type TestServer, viewer } from '../support/test-server';

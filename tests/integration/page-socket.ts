@@ -1,8 +1,8 @@
 import { createTRPCClient, createWSClient, wsLink } from '@trpc/client';
 import superjson from 'superjson';
 import { WebSocket } from 'ws';
-import type { NodeRow } from '@/common/domain/node';
-import type { appRouter } from '@/server/trpc/app-router';
+import type { NodeRow } from '@/common/fleet/node';
+import type { appRouter } from '@/server/api/app-router';
 import { until } from '../scripts/launched';
 import type { ServerProcess } from './several-servers';
 

@@ -1,18 +1,18 @@
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { packJudges } from '@/agent/packs/pack-judges';
-import { packPlaces, pushedDirectory } from '@/agent/packs/pack-places';
+import { DeferredStream } from '@/agent/cluster/tunnel/deferred-stream';
+import { TunnelEndpoint } from '@/agent/cluster/tunnel/tunnel-endpoint';
+import { packLocations, pushedDirectory } from '@/agent/packs/pack-locations';
 import { PackStore } from '@/agent/packs/pack-store';
-import { PushedPacks } from '@/agent/packs/pushed/pushed-packs';
-import { LateStream } from '@/agent/tunnel/late-stream';
-import { TunnelDoor } from '@/agent/tunnel/tunnel-door';
+import { packValidators } from '@/agent/runtime/pack-validators';
+import { PushedPacks } from '@/agent/uplink/pushed-packs/pushed-packs';
 import type { Relay } from '@/agent/uplink/relays';
 import { readServerFile } from '@/agent/uplink/server-file';
 import { connectServer } from '@/agent/uplink/server-link';
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 import { systemClock } from '@/common/node/system-clock';
-import { Machine } from '../server/enrolment/machine';
+import { Machine } from '../server/ingest/enrolment/machine';
 import { OpenTunnelWire } from '../support/open-tunnel-wire';
 import { QuietLog } from '../support/quiet-log';
 import { admin, startTestServer, type TestServer, viewer } from '../support/test-server';
@@ -47,7 +47,7 @@ class RelayedMachine {
   isCut = false;
   /** Takes what the server hands out. */
   packs: PushedPacks | undefined;
-  #door: TunnelDoor | undefined;
+  #door: TunnelEndpoint | undefined;
 
   constructor(hostname: string, clock: Clock = systemClock) {
     this.machine = new Machine({
@@ -67,7 +67,7 @@ class RelayedMachine {
     return { id: this.machine.nodeId, name: this.machine.hostname };
   }
 
-  get door(): TunnelDoor {
+  get door(): TunnelEndpoint {
     if (this.#door === undefined) throw new Error('it does not run');
     return this.#door;
   }
@@ -89,12 +89,12 @@ class RelayedMachine {
     uplink.setRelays({
       list: () => relays.map(({ relay }) => relay),
       dial: ({ id }, hops) =>
-        new LateStream((signal) => {
+        new DeferredStream((signal) => {
           const to = relays.find(({ relay }) => relay.id === id)?.wire.address ?? '';
           return wire.open(to, { hops }, signal);
         }),
     });
-    this.#door = new TunnelDoor({
+    this.#door = new TunnelEndpoint({
       clock: systemClock,
       log: new QuietLog(),
       isRelay: () => true,
@@ -107,8 +107,8 @@ class RelayedMachine {
 
   async takePacks(): Promise<void> {
     const { directory: dataDirectory, log } = this.machine;
-    const places = packPlaces({ dataDirectory, packsDirectory: join(process.cwd(), 'packs') });
-    const store = new PackStore({ clock: systemClock, log, places, judges: packJudges });
+    const places = packLocations({ dataDirectory, packsDirectory: join(process.cwd(), 'packs') });
+    const store = new PackStore({ clock: systemClock, log, places, judges: packValidators });
     await store.open();
     ends.push(() => store.stop());
     this.packs = new PushedPacks({
@@ -218,7 +218,7 @@ test(
     const agent = new RelayedMachine('far');
     agent.isCut = true;
     await using stranger = await startTestServer({ isEncrypted: true });
-    const door = new TunnelDoor({
+    const door = new TunnelEndpoint({
       clock: systemClock,
       log: new QuietLog(),
       isRelay: () => true,
@@ -232,8 +232,10 @@ test(
     await agent.machine.until('connected');
     expect(agent.through).toBe('relay-1');
     expect(door.counts().passed).toBeGreaterThan(0);
-    const refusals = agent.machine.log.lines.filter(({ message }) => message.startsWith('refused'));
-    expect(String(refusals[0]?.fields.reason)).toMatch(/another key/);
+    const refusals = agent.machine.log.lines.filter(({ message }) =>
+      message.startsWith('rejected'),
+    );
+    expect(String(refusals[0]?.fields.reason)).toMatch(/server key has changed/);
     expect((await stranger.as(viewer).nodes.list({})).total).toBe(0);
   },
   PATIENCE_MS,

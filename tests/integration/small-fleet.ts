@@ -2,23 +2,23 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Agent } from '@/agent/agent';
+import { openIdentity } from '@/agent/cluster/identity';
 import { systemGossip } from '@/agent/cluster/system-gossip';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { resolveConfig } from '@/agent/config/config';
-import { packJudges } from '@/agent/packs/pack-judges';
-import { packPlaces, pushedDirectory } from '@/agent/packs/pack-places';
+import { packLocations, pushedDirectory } from '@/agent/packs/pack-locations';
 import { PackStore } from '@/agent/packs/pack-store';
-import { withDraft } from '@/agent/packs/pushed/draft-revision';
-import { PackPeers } from '@/agent/packs/pushed/pack-peers';
-import { PushedPacks } from '@/agent/packs/pushed/pushed-packs';
-import type { UndoneRevision } from '@/agent/packs/pushed/undone-revision';
-import { processMeter } from '@/agent/process-meter';
+import { processMeter } from '@/agent/platform/process-meter';
+import { packValidators } from '@/agent/runtime/pack-validators';
 import { newEpoch } from '@/agent/uplink/epoch';
-import { openIdentity } from '@/agent/uplink/identity';
+import { withDraft } from '@/agent/uplink/pushed-packs/draft-revision';
+import { PackPeers } from '@/agent/uplink/pushed-packs/pack-peers';
+import { PushedPacks } from '@/agent/uplink/pushed-packs/pushed-packs';
+import type { RolledBackRevision } from '@/agent/uplink/pushed-packs/rolled-back-revision';
 import { createUplink, type Uplink } from '@/agent/uplink/uplink';
-import type { Clock } from '@/common/clock';
-import type { Log } from '@/common/log';
-import { createCourier } from '@/common/node/delivery/courier';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import { createChannelSender } from '@/common/node/delivery/channel-sender';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
 import { QuietLog } from '../support/quiet-log';
@@ -88,7 +88,12 @@ export class SmallFleet implements AsyncDisposable {
       ...usual,
       gossip: { ...usual.gossip, listen: { host: '127.0.0.1', port: null } },
     };
-    const store = new PackStore({ clock, log, places: packPlaces(config), judges: packJudges });
+    const store = new PackStore({
+      clock,
+      log,
+      places: packLocations(config),
+      judges: packValidators,
+    });
     const uplink = createUplink({
       ...{ clock, random, log, identity, hostname, dataDirectory: directory },
       epoch: newEpoch(clock, random),
@@ -105,7 +110,7 @@ export class SmallFleet implements AsyncDisposable {
       packs: await store.open(),
       store: undefined,
       gossip: systemGossip({ clock, log, dataDirectory: directory }),
-      courier: createCourier({ clock }),
+      courier: createChannelSender({ clock }),
       process: processMeter(),
       variables: {},
       ownerDirectory: this.owner,
@@ -114,7 +119,7 @@ export class SmallFleet implements AsyncDisposable {
     const pins = () => [this.#server.fingerprint];
     const pushed = {
       ...{ clock, log, pins, ...drafts },
-      undo: (undone: UndoneRevision) => agent.monitoring.undoRevision(undone),
+      undo: (undone: RolledBackRevision) => agent.monitoring.undoRevision(undone),
     };
     const packs = new PushedPacks(pushed);
     uplink.follow({ packs });

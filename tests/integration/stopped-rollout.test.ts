@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RolloutView } from '@/common/domain/rollout';
-import type { User } from '@/common/domain/user';
+import type { User } from '@/common/admin/user';
+import type { RolloutView } from '@/common/packs/rollout';
 import { until } from '../scripts/launched';
 import { startTestServer, type TestServer, viewer } from '../support/test-server';
 import { SmallFleet } from './small-fleet';
@@ -76,7 +76,10 @@ test(
     const { files } = await api().packs.files({ scope });
     expect(files.map(({ text }) => text)).toEqual([check(2 ** 60)]);
     const [undone] = await api().packs.history({ scope });
-    expect(undone).toMatchObject({ author: 'server', reason: /^Back to revision 1, since 2 was/ });
+    expect(undone).toMatchObject({
+      author: 'server',
+      reason: /^Rolled back to revision 1 because 2 was/,
+    });
   },
   PATIENCE_MS,
 );
@@ -114,7 +117,7 @@ test(
         preview: {
           faults: [],
           checks: [{ check: 'linux.ours', before: 'ok', after: 'critical' }],
-          unknown: ['linux.told: its results are told by others'],
+          unknown: ['linux.told: passive checks cannot be previewed'],
         },
       },
     ]);
@@ -137,7 +140,7 @@ test(
     expect(refused.answers[0]?.preview.faults[0]).toMatch(/^linux\/checks\/a\.yaml/);
     const old = await api().packs.preview({ ...draft, base: base - 1 });
     expect(old.answers).toEqual([]);
-    expect(old.silent[0]?.reason).toMatch(/It runs revision \d+ of global/);
+    expect(old.silent[0]?.reason).toMatch(/The node runs revision \d+ of global/);
   },
   PATIENCE_MS,
 );
@@ -183,7 +186,7 @@ test.each([
       'linux/generators/ours.yaml': 'summary: Ours\npath: /nowhere/ours\ntemplate: ours.tpl\n',
       'linux/generators/templates/ours.tpl': '{% if %}',
     },
-    reason: /refused the revision: .*ours/,
+    reason: /revision rejected: .*ours/,
   },
   {
     what: 'a template that fails while it writes',
@@ -237,7 +240,7 @@ test(
     const last = async () => (await api().rollouts.list({ scope }))[0];
     await until('its change is told', async () => (await last())?.undoings.length === 1);
     expect(await last()).toMatchObject({
-      undoings: [{ rule: 'linux.service: conf', isLeft: false, text: `${file} is as it was` }],
+      undoings: [{ rule: 'linux.service: conf', isLeft: false, text: `restore ${file}` }],
     });
     expect(readFileSync(file, 'utf8')).toBe('good\n');
   },

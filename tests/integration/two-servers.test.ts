@@ -1,18 +1,19 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { availableParallelism, loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '@/common/node/system-clock';
 import { openDatabase } from '@/server/db/open-database';
-import { createSampleStore } from '@/server/metrics/sample-store';
+import { createSampleStore } from '@/server/metrics/storage/sample-store';
 import { until } from '../scripts/launched';
 import { quietLog } from '../support/test-database';
 import { createTestPostgres, onPostgres, type TestPostgres } from '../support/test-postgres';
+import { timeLimit } from '../support/time-limit';
 import { PageSocket, setUpAccount } from './page-socket';
 import { AgentProcess, ServerProcess } from './several-servers';
 
 /** A node that reports each second is on every page within two, on a machine that is not loaded. */
-const LIVE_MS_MAX = 2_000 * Math.max(1, (loadavg()[0] ?? 1) / availableParallelism());
+const LIVE_MS_MAX = timeLimit(2_000);
 
 describe.skipIf(!onPostgres)('two servers on one PostgreSQL', () => {
   const folder = mkdtempSync(join(tmpdir(), 'opsbro-two-'));

@@ -1,15 +1,15 @@
 import { mkdirSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Cluster } from '@/agent/cluster/cluster';
-import { ClusterUplink } from '@/agent/cluster/cluster-uplink';
 import { gossipDirectory } from '@/agent/cluster/create-cluster';
 import { systemGossip } from '@/agent/cluster/system-gossip';
 import { type GossipChoice, resolveGossip } from '@/agent/config/gossip-settings';
+import { ClusterUplink } from '@/agent/uplink/cluster-uplink';
 import { connectServer } from '@/agent/uplink/server-link';
-import { NO_CHECKS } from '@/common/domain/check-counts';
+import { NO_CHECKS } from '@/common/base/check-counts';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
-import { Machine } from '../server/enrolment/machine';
+import { Machine } from '../server/ingest/enrolment/machine';
 import { admin, startTestServer, type TestServer, viewer } from '../support/test-server';
 
 const PATIENCE_MS = 60_000;

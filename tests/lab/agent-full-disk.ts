@@ -12,7 +12,7 @@ const ALARM_MS_MAX = 10_000;
 const RESUME_MS_MAX = 30_000;
 
 /**
- * D4, the agents' half: their disk is filled to the last byte while the server is there, then the
+ * The agents' disk is filled to the last byte while the server is there, then the
  * server goes away as well for half of the time, so that reports have nowhere to go but memory.
  */
 export async function runAgentFullDisk(options: FullDiskOptions): Promise<Finding[]> {

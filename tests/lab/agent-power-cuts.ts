@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openIdentity } from '@/agent/uplink/identity';
+import { openIdentity } from '@/agent/cluster/identity';
 import { epochsIn, segmentsIn } from '@/agent/uplink/outbox/epoch-directory';
 import { scanRecords } from '@/agent/uplink/outbox/record';
 import { atMost, type Finding, type GoalOptions, none, noted, spread } from './goal';
@@ -35,7 +35,7 @@ interface Losses {
 }
 
 /**
- * D2, the agents' half: outboxes of agents without a server lie on a disk whose power is cut. The
+ * Outboxes of agents without a server lie on a disk whose power is cut. The
  * ledger lies on another. Each life of the agents opens what the lives before it have left.
  */
 export async function runAgentPowerCuts(options: AgentPowerCutOptions): Promise<Finding[]> {

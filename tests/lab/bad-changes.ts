@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RolloutView } from '@/common/domain/rollout';
-import { createConsoleClient } from '@/server/console/console-client';
+import type { RolloutView } from '@/common/packs/rollout';
+import { createConsoleClient } from '@/server/api/console/console-client';
 import { until } from '../scripts/launched';
 import { freePort } from '../services/support/service-program';
 import { type Finding, type GoalOptions, none, noted } from './goal';
@@ -73,7 +73,7 @@ function badChanges(reload: readonly string[]): readonly BadChange[] {
         'demo/generators/ours.yaml': generator,
         'demo/generators/templates/ours.tpl': '{% if %}',
       },
-      reason: /refused the revision: .*ours/,
+      reason: /revision rejected: .*ours/,
     },
     {
       what: 'a template that does not render',
@@ -206,7 +206,9 @@ class Pushing {
     const log = readFileSync(join(this.#folder, 'demo', name, 'log/packs.log'), 'utf8');
     return log
       .split('\n')
-      .some((line) => line.includes('in force') && line.includes(`"revision":${revision}`));
+      .some(
+        (line) => line.includes('server packs applied') && line.includes(`"revision":${revision}`),
+      );
   }
 }
 

@@ -51,7 +51,7 @@ class FakeTime {
   }
 }
 
-/** D8: the wall clock of the agents, or of the server, is set to and fro by hours and years. */
+/** The wall clock of the agents, or of the server, is set to and fro by hours and years. */
 export async function runClockJumps(options: ClockJumpOptions): Promise<Finding[]> {
   const time = new FakeTime(options.folder, options.victim);
   const isOfAgents = options.victim === 'agents';

@@ -1,8 +1,8 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
+import { type Random, seededRandom } from '@/common/base/random';
 import { systemClock } from '@/common/node/system-clock';
-import { type Random, seededRandom } from '@/common/random';
 import type { Database } from '@/server/db/database';
 import { openDatabase } from '@/server/db/open-database';
 import {
@@ -14,7 +14,7 @@ import {
   NODE,
   openStore,
   START_MS,
-} from '../server/metrics/store-fixture';
+} from '../server/metrics/storage/store-fixture';
 import { damageOneFile } from '../support/damage';
 import { FakeClock } from '../support/fake-clock';
 import { findTestTemplate, quietLog } from '../support/test-database';
@@ -36,7 +36,7 @@ const OPEN_MINUTES = 20;
 /** Neighbouring seeds begin alike: this takes them apart. */
 const SEED_FACTOR = 2_654_435_761;
 
-/** D6, the database's half: bits of its files flip, and files are cut off, while it is closed. */
+/** Flips bits in the files of a closed database, and truncates them. */
 export async function runDatabaseDamage(options: DatabaseDamageOptions): Promise<Finding[]> {
   const whole = join(options.folder, 'whole');
   const right = await makeDatabase(whole);

@@ -3,10 +3,10 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NO_LOG } from '@/agent/cli/no-log';
 import type { Cluster } from '@/agent/cluster/cluster';
-import { writeKeyFile } from '@/agent/transport/key-file';
-import { DEFAULT_ZONE as zone } from '@/common/domain/member';
+import { writeKeyFile } from '@/agent/cluster/transport/key-file';
+import { NO_LOG } from '@/agent/collectors/no-log';
+import { DEFAULT_ZONE as zone } from '@/common/fleet/member';
 import { SmallFleet } from '../integration/small-fleet';
 
 export interface EnforcingPlan {
@@ -68,8 +68,8 @@ for (const { name, url, cluster } of agents) {
     part: () => log,
     info(message: string, { id, to }: Record<string, unknown> = {}) {
       // The number of a change begins with when it was begun.
-      if (message === 'the machine was changed') tell('changed', Number.parseInt(String(id), 36));
-      if (message.startsWith('the kill switch of')) tell(to === 'resumed' ? to : 'paused');
+      if (message === 'change applied') tell('changed', Number.parseInt(String(id), 36));
+      if (message.startsWith('fleet kill switch changed')) tell(to === 'resumed' ? to : 'paused');
     },
   };
   writePack(directory);

@@ -1,19 +1,23 @@
-import { decodePacket, encodePacket } from '@/agent/gossip/codec/packet-codec';
+import { decodePacket, encodePacket } from '@/agent/cluster/gossip/codec/packet-codec';
 import {
-  decodeAnswer,
   decodeRequest,
-  encodeAnswer,
+  decodeResponse,
   encodeRequest,
-} from '@/agent/gossip/codec/stream-codec';
-import { decodeDiscovery, encodeDiscovery, NONCE_BYTES } from '@/agent/transport/discovery-message';
-import type { FrameHead, Purpose } from '@/agent/transport/frame';
-import { openSealing } from '@/agent/transport/open-sealing';
-import { QuestionReader } from '@/agent/transport/question-reader';
-import { RecordReader, recordBytes } from '@/agent/transport/record-reader';
-import { ReplayGuard } from '@/agent/transport/replay-guard';
-import type { Opened, Sealing } from '@/agent/transport/sealing';
-import { decodeBody, encodeBody } from '@/agent/transport/stream-body';
-import { STREAM_LIMITS } from '@/agent/transport/stream-limits';
+  encodeResponse,
+} from '@/agent/cluster/gossip/codec/stream-codec';
+import {
+  decodeDiscovery,
+  encodeDiscovery,
+  NONCE_BYTES,
+} from '@/agent/cluster/transport/discovery-message';
+import type { FrameHead, Purpose } from '@/agent/cluster/transport/frame';
+import type { Decrypted, FrameCipher } from '@/agent/cluster/transport/frame-cipher';
+import { nullCipher } from '@/agent/cluster/transport/null-cipher';
+import { RecordReader, recordBytes } from '@/agent/cluster/transport/record-reader';
+import { ReplayGuard } from '@/agent/cluster/transport/replay-guard';
+import { RequestReader } from '@/agent/cluster/transport/request-reader';
+import { decodeBody, encodeBody } from '@/agent/cluster/transport/stream-body';
+import { STREAM_LIMITS } from '@/agent/cluster/transport/stream-limits';
 import type { GossipSamples } from '../support/gossip-samples';
 import { sealed, sealingOf, ZONE, zoneRing } from './support/zone-sealing';
 
@@ -41,7 +45,7 @@ export function fuzzTargets(some: GossipSamples): FuzzTarget[] {
     plain('decodeBody', decodeBody, () => bodyOf(some)),
     plain('decodePacket', decodePacket, () => encodePacket(some.packet())),
     plain('decodeRequest', decodeRequest, () => encodeRequest(some.request())),
-    plain('decodeAnswer', decodeAnswer, () => encodeAnswer(some.answer())),
+    plain('decodeAnswer', decodeResponse, () => encodeResponse(some.answer())),
     plain('decodeDiscovery', decodeDiscovery, () => discoveryOf(some)),
   ];
 }
@@ -55,7 +59,7 @@ function plain(name: string, read: (bytes: Buffer) => unknown, make: () => Uint8
 function datagrams(some: GossipSamples): FuzzTarget {
   const { sender, receiver, guard } = twoEnds();
   const corpus = Array.from({ length: CORPUS_SIZE }, (_, place) => {
-    const sealing = place % 4 === 0 ? openSealing : sender;
+    const sealing = place % 4 === 0 ? nullCipher : sender;
     return sealed(sealing.sealDatagram(encodePacket(some.packet()), ZONE));
   });
   guard.hear(corpus, (frame) => receiver.openDatagram(frame));
@@ -63,7 +67,7 @@ function datagrams(some: GossipSamples): FuzzTarget {
   const decode = (bytes: Buffer) => {
     const opened = receiver.openDatagram(bytes);
     if (typeof opened !== 'string') return vouch(bytes);
-    return typeof openSealing.openDatagram(bytes) === 'string' ? opened : READ;
+    return typeof nullCipher.openDatagram(bytes) === 'string' ? opened : READ;
   };
   return { name: 'UDP frames', corpus, decode };
 }
@@ -76,7 +80,7 @@ function records(some: GossipSamples): FuzzTarget {
   if (typeof heard === 'string') throw new Error(`a good question was dropped as ${heard}`);
   const frames = Array.from({ length: CORPUS_SIZE }, (_, place) => {
     if (place % 4 === 1) return sealed(heard.answer(bodyOf(some)));
-    return sealed((place % 4 === 0 ? openSealing : sender).sealQuestion(bodyOf(some), ZONE)).frame;
+    return sealed((place % 4 === 0 ? nullCipher : sender).sealQuestion(bodyOf(some), ZONE)).frame;
   });
   guard.hear(frames, (frame) => receiver.openQuestion(frame));
   const vouch = voucherOf(frames);
@@ -84,7 +88,7 @@ function records(some: GossipSamples): FuzzTarget {
     const pieces = piecesOf(bytes, some);
     // Mostly to the reader that it was meant for, by the first byte of its key and of its sender.
     const isAstray = some.below(8) === 0;
-    if ((bytes[KEY_AT] === 0) !== isAstray) return readQuestion(openSealing, pieces);
+    if ((bytes[KEY_AT] === 0) !== isAstray) return readQuestion(nullCipher, pieces);
     const isAnswer = bytes[SENDER_AT] === RECEIVER_SEAL[0] && some.below(8) > 0;
     const outcome = isAnswer ? readAnswer(asked.open, pieces) : readQuestion(receiver, pieces);
     return outcome === READ ? vouch(bytes.subarray(4, 4 + bytes.readUInt32BE())) : outcome;
@@ -100,8 +104,8 @@ function piecesOf(bytes: Buffer, some: GossipSamples): Buffer[] {
   return pieces.filter(({ length }) => length > 0);
 }
 
-function readQuestion(sealing: Sealing, pieces: readonly Buffer[]): string {
-  const reader = new QuestionReader(sealing, STREAM_LIMITS.questionBytes);
+function readQuestion(sealing: FrameCipher, pieces: readonly Buffer[]): string {
+  const reader = new RequestReader(sealing, STREAM_LIMITS.questionBytes);
   let outcome = 'unfinished';
   for (const piece of pieces) {
     const read = reader.push(piece);
@@ -113,7 +117,10 @@ function readQuestion(sealing: Sealing, pieces: readonly Buffer[]): string {
   return outcome;
 }
 
-function readAnswer(open: (frame: Buffer) => Opened | string, pieces: readonly Buffer[]): string {
+function readAnswer(
+  open: (frame: Buffer) => Decrypted | string,
+  pieces: readonly Buffer[],
+): string {
   const reader = new RecordReader(STREAM_LIMITS.answerBytes);
   for (const piece of pieces) {
     reader.push(piece);

@@ -10,7 +10,7 @@ const THREW = 'threw';
 
 type Outcomes = Map<string, number>;
 
-/** The first half of goal G7: so many damaged inputs to each decoder. */
+/** Feeds mutated inputs to each decoder. */
 export async function fuzzDecoders(options: GoalOptions, inputs: number): Promise<Finding[]> {
   const findings: Finding[] = [];
   const all: Outcomes[] = [];

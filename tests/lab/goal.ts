@@ -1,5 +1,5 @@
-import { availableParallelism, loadavg } from 'node:os';
-import { type Random, seededRandom } from '@/common/random';
+import { type Random, seededRandom } from '@/common/base/random';
+import { timeLimit } from '../support/time-limit';
 
 /** What a run of a goal is asked for. */
 export interface GoalOptions {
@@ -40,12 +40,9 @@ export function none(what: string, count: number): Finding {
   return { what, figure: String(count), threshold: '0', met: count === 0 };
 }
 
-/** As `atMost`, for a time that the machine's load stretches: it is allowed to, and told. */
+/** As `atMost`, for a duration. See `timeLimit`. */
 export function within(what: string, valueMs: number, maxMs: number): Finding {
-  const factor = Math.max(1, (loadavg()[0] ?? 0) / availableParallelism());
-  const { figure, threshold } = atMost(what, valueMs / 1_000, maxMs / 1_000, 's');
-  const allowed = factor === 1 ? threshold : `${threshold}, × ${factor.toFixed(1)} for the load`;
-  return { what, figure, threshold: allowed, met: valueMs <= maxMs * factor };
+  return atMost(what, valueMs / 1_000, timeLimit(maxMs) / 1_000, 's');
 }
 
 export function atMost(what: string, value: number, max: number, unit: string): Finding {

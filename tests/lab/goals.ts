@@ -38,9 +38,34 @@ export interface Goal {
   ): Promise<Finding[]>;
 }
 
-/** By the names of RELIABILITY.md. */
+/** Former scenario names, which remain valid. */
+export const ALIASES: Readonly<Record<string, string>> = {
+  c3: 'kill-switch',
+  c6: 'interrupted-edits',
+  c7: 'link-races',
+  d1: 'process-kills',
+  'd2-server': 'server-power-loss',
+  'd2-agent': 'agent-power-loss',
+  'd4-server': 'server-disk-full',
+  'd4-agent': 'agent-disk-full',
+  'd6-database': 'database-corruption',
+  d7: 'server-pause',
+  'd7-storm': 'reconnect-storm',
+  'd8-agents': 'agent-clock-jumps',
+  'd8-server': 'server-clock-jumps',
+  'd10-live': 'two-servers',
+  g7: 'gossip-fuzzing',
+  g9: 'gossip-replay',
+  gossip: 'gossip-packet-loss',
+  truth: 'node-status',
+  push: 'rollback',
+  s5: 'password-guessing',
+  s7: 'expression-fuzzing',
+};
+
+/** The scenarios of docs/reliability.md. */
 export const GOALS: Readonly<Record<string, Goal>> = {
-  c3: {
+  'kill-switch': {
     summary: 'a fleet is paused while it enforces, a tenth of it cut off from the server',
     lacks: () => undefined,
     run: (options, numberOf) =>
@@ -51,7 +76,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         rounds: numberOf('rounds', 5),
       }),
   },
-  d1: {
+  'process-kills': {
     summary: 'kill -9 of the server and of agents under load',
     lacks: () => undefined,
     run: (options, numberOf) =>
@@ -63,7 +88,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         series: numberOf('series', 100),
       }),
   },
-  'd2-server': {
+  'server-power-loss': {
     summary: "power cuts under the server's database; with --postgres 1 under a PostgreSQL",
     own: 'mounts',
     lacks: lacksLoopDisk,
@@ -79,7 +104,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         series: numberOf('series', 50),
       }),
   },
-  'd2-agent': {
+  'agent-power-loss': {
     summary: 'power cuts under the outbox of agents whose server is away',
     own: 'mounts',
     lacks: lacksLoopDisk,
@@ -92,7 +117,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         agents: numberOf('agents', 5),
       }),
   },
-  'd4-server': {
+  'server-disk-full': {
     summary: 'a full disk under the database',
     own: 'mounts',
     lacks: lacksTmpfs,
@@ -105,7 +130,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         series: numberOf('series', 50),
       }),
   },
-  'd4-agent': {
+  'agent-disk-full': {
     summary: 'a full disk under the outbox, then without a server too',
     own: 'mounts',
     lacks: lacksTmpfs,
@@ -118,14 +143,14 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         series: numberOf('series', 50),
       }),
   },
-  'd6-database': {
+  'database-corruption': {
     summary: 'bits of the files of a database flip, and files are cut off',
     lacks: () => undefined,
     run: (options, numberOf) => {
       return runDatabaseDamage({ ...options, damages: numberOf('rounds', 200) });
     },
   },
-  d7: {
+  'server-pause': {
     summary: 'a server that is stopped under load and goes on',
     lacks: () => undefined,
     run: (options, numberOf) =>
@@ -138,7 +163,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         series: numberOf('series', 100),
       }),
   },
-  'd7-storm': {
+  'reconnect-storm': {
     summary: 'a fleet that loses its server and comes back',
     lacks: () => undefined,
     run: (options, numberOf) =>
@@ -149,14 +174,14 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         awayMs: numberOf('hold', 30) * 1_000,
       }),
   },
-  'd8-agents': clocks('agents'),
-  'd8-server': clocks('server'),
-  'd10-live': {
+  'agent-clock-jumps': clocks('agents'),
+  'server-clock-jumps': clocks('server'),
+  'two-servers': {
     summary: 'pages of two servers on one PostgreSQL, and a machine that is there twice',
     lacks: () => undefined,
     run: (options, numberOf) => runLiveUpdates({ ...options, rounds: numberOf('rounds', 100) }),
   },
-  g7: {
+  'gossip-fuzzing': {
     summary: 'hostile bytes to the decoders and the ports of gossip',
     lacks: () => undefined,
     run: (options, numberOf) =>
@@ -168,7 +193,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         holdMs: numberOf('hold', 50) * 1_000,
       }),
   },
-  g9: {
+  'gossip-replay': {
     summary: 'all that members said to one another is sent again',
     lacks: () => undefined,
     run: (options, numberOf) =>
@@ -179,7 +204,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         members: numberOf('agents', 6),
       }),
   },
-  gossip: {
+  'gossip-packet-loss': {
     summary: 'agents on a bad network, some of them stopped and killed',
     lacks: lacksSwitch,
     run: (options, numberOf) =>
@@ -190,7 +215,7 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         weather: { loss: 0.3, delayMs: 50, jitterMs: 50, duplicate: 0.05 },
       }),
   },
-  truth: {
+  'node-status': {
     summary: 'the page of a fleet whose agents are killed, stopped and cut off',
     own: 'network',
     lacks: lacksCuts,
@@ -201,13 +226,13 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         troubleMs: numberOf('hold', 600) * 1_000,
       }),
   },
-  push: {
+  rollback: {
     summary: 'bad changes to packs, pushed to the demo fleet',
     own: 'mounts',
     lacks: lacksSites,
     run: (options, numberOf) => runBadChanges({ ...options, agents: numberOf('agents', 25) }),
   },
-  s5: {
+  'password-guessing': {
     summary: 'passwords are guessed from one address and from many',
     lacks: () => undefined,
     run: (options, numberOf) =>
@@ -217,18 +242,18 @@ export const GOALS: Readonly<Record<string, Goal>> = {
         addresses: numberOf('addresses', 500),
       }),
   },
-  c6: {
+  'interrupted-edits': {
     summary: 'a kill and a power cut at each system call of an edit',
     own: 'mounts',
     lacks: lacksCutEdits,
     run: (options, numberOf) => runCutEdits({ ...options, kills: numberOf('kills', 10_000) }),
   },
-  c7: {
+  'link-races': {
     summary: 'a user swaps directories, links and pipes under the hands of root',
     lacks: () => (process.getuid?.() === 0 ? undefined : 'needs root to be two users'),
     run: (options, numberOf) => runLinkRaces({ ...options, holdMs: numberOf('hold', 60) * 1_000 }),
   },
-  s7: {
+  'expression-fuzzing': {
     summary: 'expressions that want out, or want a machine busy',
     lacks: () => undefined,
     run: (options, numberOf) =>

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { seededRandom } from '@/common/random';
+import { seededRandom } from '@/common/base/random';
 import { JunkFrames } from './junk-frames';
 import { sayByStream } from './support/one-stream';
 

@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MemberState } from '@/common/domain/member';
-import { messageOf } from '@/common/errors';
-import type { Random } from '@/common/random';
+import { messageOf } from '@/common/base/errors';
+import type { Random } from '@/common/base/random';
+import type { MemberState } from '@/common/fleet/member';
 import { runSeconds } from '../bench/process-meter';
 import {
   atMost,
@@ -67,10 +67,7 @@ export async function runGossipStorm(options: GossipStormOptions): Promise<Findi
   return [
     noted('agents; until all knew each other', `${agents}; ${Math.round(metMs / 1_000)} s`),
     noted('kills; stops', `${storm.kills}; ${storm.stops}`),
-    // A hundred are the load themselves: allowing for it, four minutes would pass.
-    agents >= 100
-      ? atMost(agreed, again / 1_000, REST_MS / 1_000, 's')
-      : within(agreed, again, REST_MS),
+    within(agreed, again, REST_MS),
     none('agents that ended by themselves', storm.endedCount),
     atMost('processor that an agent took at rest, of one core', storm.idlePercent, 1, '%'),
     noted('memory that agents had more as soon as all agreed', distribution(grownAtOnceMb, 'MB')),

@@ -1,8 +1,8 @@
 import { getHeapStatistics } from 'node:v8';
-import { LAN } from '@/agent/gossip/config';
-import { Post } from '@/agent/gossip/post';
-import type { Sender } from '@/agent/gossip/transport';
-import { trimHeap } from '@/agent/heap-trimmer';
+import { LAN } from '@/agent/cluster/gossip/config';
+import { PacketReceiver } from '@/agent/cluster/gossip/packet-receiver';
+import type { Sender } from '@/agent/cluster/gossip/transport';
+import { trimHeap } from '@/agent/platform/heap-trimmer';
 import { systemClock } from '@/common/node/system-clock';
 import { openRealGossip } from '../support/real-gossip';
 
@@ -27,12 +27,12 @@ let others = 0;
 let changes = 0;
 
 // The protocol counts what reaches it, but not of whom.
-const { packet, request } = Post.prototype;
-Post.prototype.packet = function (from, said) {
+const { packet, request } = PacketReceiver.prototype;
+PacketReceiver.prototype.packet = function (from, said) {
   note(from);
   packet.call(this, from, said);
 };
-Post.prototype.request = function (from, said) {
+PacketReceiver.prototype.request = function (from, said) {
   note(from);
   return request.call(this, from, said);
 };

@@ -42,7 +42,7 @@ class Guesses {
   }
 }
 
-/** S5: passwords are guessed over HTTP, at an account that is there and at others that are not. */
+/** Passwords are guessed over HTTP, at an account that is there and at others that are not. */
 export async function runGuessing(options: GuessingOptions): Promise<Finding[]> {
   const { addresses, say } = options;
   const folder = join(options.folder, 'server');

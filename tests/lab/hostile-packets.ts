@@ -36,7 +36,7 @@ const REST_MS_MAX = 35_000;
 const STREAMS_MS_MAX = 900_000;
 const MIB = 1024 * 1024;
 
-/** Goals G7 and G8: nothing that strangers or insiders send does more than raise a counter. */
+/** Nothing that strangers or insiders send does more than raise a counter. */
 export async function runHostilePackets(options: HostilePacketsOptions): Promise<Finding[]> {
   return [...(await fuzzDecoders(options, options.inputs)), ...(await floodMember(options))];
 }

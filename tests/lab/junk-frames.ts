@@ -1,11 +1,11 @@
 import { deflateRawSync } from 'node:zlib';
-import { encodePacket } from '@/agent/gossip/codec/packet-codec';
-import { decodeRequest, encodeRequest } from '@/agent/gossip/codec/stream-codec';
-import { HEAD_BYTES } from '@/agent/transport/frame';
-import type { KeySealing } from '@/agent/transport/key-sealing';
-import { recordBytes } from '@/agent/transport/record-reader';
-import { encodeBody } from '@/agent/transport/stream-body';
-import type { Random } from '@/common/random';
+import { encodePacket } from '@/agent/cluster/gossip/codec/packet-codec';
+import { decodeRequest, encodeRequest } from '@/agent/cluster/gossip/codec/stream-codec';
+import { HEAD_BYTES } from '@/agent/cluster/transport/frame';
+import type { KeyCipher } from '@/agent/cluster/transport/key-cipher';
+import { recordBytes } from '@/agent/cluster/transport/record-reader';
+import { encodeBody } from '@/agent/cluster/transport/stream-body';
+import type { Random } from '@/common/base/random';
 import { GossipSamples } from '../support/gossip-samples';
 import { mutated } from '../support/mutate';
 import { sealed, sealingOf, ZONE, zoneRing } from './support/zone-sealing';
@@ -21,8 +21,8 @@ const KINDS = 200;
 export class JunkFrames {
   readonly #random: Random;
   readonly #samples: GossipSamples;
-  readonly #insider: KeySealing;
-  readonly #stranger: KeySealing;
+  readonly #insider: KeyCipher;
+  readonly #stranger: KeyCipher;
   readonly #recorded: Uint8Array[];
   readonly #asked: Uint8Array[];
   readonly #requests: Uint8Array[];
@@ -114,13 +114,13 @@ export class JunkFrames {
     return sealed(this.#insider.sealDatagram(Buffer.concat([Buffer.from(start), packet]), ZONE));
   }
 
-  #genuine(sealing: KeySealing): Buffer {
+  #genuine(sealing: KeyCipher): Buffer {
     const ack = { kind: 'ack', sequence: 1, news: [this.#samples.news()] } as const;
     return sealed(sealing.sealDatagram(encodePacket(ack).subarray(0, 1_300), ZONE));
   }
 }
 
-function frameOf(sealing: KeySealing, body: Uint8Array): Buffer {
+function frameOf(sealing: KeyCipher, body: Uint8Array): Buffer {
   return sealed(sealing.sealQuestion(body, ZONE)).frame;
 }
 

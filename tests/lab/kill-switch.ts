@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openIdentity } from '@/agent/uplink/identity';
+import { openIdentity } from '@/agent/cluster/identity';
 import { PROJECT, until } from '../scripts/launched';
 import { CutCable } from '../support/cut-cable';
 import { admin, startTestServer, type TestServer } from '../support/test-server';
@@ -31,7 +31,7 @@ const PATIENCE_MS = 600_000;
 const SETTLE_MS = 20_000;
 
 /**
- * C3: a fleet that is changing its files is paused. A tenth of it has no way to the server, and no
+ * A fleet that is changing its files is paused. A tenth of it has no way to the server, and no
  * relay either, since the link is plain. In the first round those still believe that they are connected.
  */
 export async function runKillSwitch(options: KillSwitchOptions): Promise<Finding[]> {

@@ -25,7 +25,7 @@ const PAUSE_MS_MAX = 2_000;
 const BACK_MS_MAX = 5_000;
 
 /**
- * D1: server and agents are killed as the kernel would, at random moments under load, the agents
+ * Server and agents are killed as the kernel would, at random moments under load, the agents
  * also while the server starts. The server is ready again when it says so to its parent.
  */
 export async function runKills(options: KillOptions): Promise<Finding[]> {

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { openIdentity } from '@/agent/uplink/identity';
+import { openIdentity } from '@/agent/cluster/identity';
 import { until } from '../scripts/launched';
 import { type AuditedAgent, type AuditResult, auditLedgers } from './audit';
 import { LabServer } from './lab-server';

@@ -27,7 +27,7 @@ const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 2_000;
 
 /**
- * D10, live pages, and D9, a machine that is there twice: two servers on one PostgreSQL, a page on
+ * Two servers on one PostgreSQL, a page on
  * each, and an agent whose folder is copied at the end, the copy reporting to the other server.
  */
 export async function runLiveUpdates(options: LiveUpdateOptions): Promise<Finding[]> {

@@ -1,8 +1,8 @@
 /**
- * What survives: kills, power cuts, full disks, a stopped server, a jumping clock.
+ * Runs a fault injection scenario. See docs/reliability.md.
  *
- *     npm run lab -- d1 --kills 1000
- *     npm run lab -- d1 --kills 20 --seed 7 --port 21150 --folder /tmp/lab
+ *     npm run lab -- process-kills --kills 1000
+ *     npm run lab -- process-kills --kills 20 --seed 7 --port 21150 --folder /tmp/lab
  *
  * `--seconds`, or Ctrl-C once, brings a run to its end: what was done by then is looked at.
  */
@@ -12,9 +12,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { messageOf } from '@/common/errors';
+import { messageOf } from '@/common/base/errors';
 import { type Finding, goalOptions } from './goal';
-import { GOALS } from './goals';
+import { ALIASES, GOALS } from './goals';
 import { isUnshared, type Namespace, unshared } from './own-namespace';
 
 const NUMBERS = [
@@ -37,7 +37,7 @@ const NUMBERS = [
   'port',
 ];
 
-const USAGE = `npm run lab -- <goal> [--seconds N ...], one of: ${Object.keys(GOALS).join(', ')}.`;
+const USAGE = `npm run lab -- <scenario> [--seconds N ...], one of: ${Object.keys(GOALS).join(', ')}.`;
 
 const { values, positionals } = readWords();
 
@@ -91,7 +91,8 @@ async function runUnshared(namespace: Namespace): Promise<number> {
 }
 
 async function main(): Promise<number> {
-  const name = positionals[0] ?? '';
+  const [given = ''] = positionals;
+  const name = ALIASES[given] ?? given;
   const goal = GOALS[name];
   if (goal === undefined) {
     say(USAGE);

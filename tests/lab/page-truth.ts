@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MembershipEvidence } from '@/common/domain/membership-view';
+import type { MembershipEvidence } from '@/common/fleet/membership-view';
 import { distribution, type Finding, type GoalOptions, none, noted, within } from './goal';
 import { Onlookers, type Seen } from './support/onlookers';
 import { PlayedFleet } from './support/played-fleet';

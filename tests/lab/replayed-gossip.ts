@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
-import { WAN } from '@/agent/gossip/config';
-import type { GossipStore, Snapshot } from '@/agent/gossip/gossip-deps';
-import { HEAD_BYTES, TAG_BYTES } from '@/agent/transport/frame';
-import type { Clock } from '@/common/clock';
+import { WAN } from '@/agent/cluster/gossip/config';
+import type { GossipStore, Snapshot } from '@/agent/cluster/gossip/gossip-deps';
+import { HEAD_BYTES, TAG_BYTES } from '@/agent/cluster/transport/frame';
+import type { Clock } from '@/common/base/clock';
+import type { Random } from '@/common/base/random';
 import { systemClock } from '@/common/node/system-clock';
-import type { Random } from '@/common/random';
 import { openRealGossip, type RealGossip } from '../support/real-gossip';
 import { type Finding, type GoalOptions, none, noted } from './goal';
 import { sayByStream } from './support/one-stream';
@@ -28,7 +28,7 @@ const DAY_MS = 86_400_000;
 /** A record whose frame says nothing; every answer is longer. */
 const CHALLENGE_BYTES = 4 + HEAD_BYTES + TAG_BYTES;
 
-/** Goal G9: whoever wrote down what members said to one another can do nothing with it. */
+/** Whoever wrote down what members said to one another can do nothing with it. */
 export async function runReplayedGossip(options: ReplayedGossipOptions): Promise<Finding[]> {
   const zone = new RecordedZone(options);
   try {

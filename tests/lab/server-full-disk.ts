@@ -21,7 +21,7 @@ const ALARM_MS_MAX = 10_000;
 const RESUME_MS_MAX = 30_000;
 const POLL_MS = 100;
 
-/** D4, the server's half: somebody fills its disk to the last byte, and frees it later. */
+/** Fills the server's disk, then frees it. */
 export async function runServerFullDisk(options: FullDiskOptions): Promise<Finding[]> {
   const disk = new SmallDisk(options.folder, DISK_BYTES);
   const serverFolder = `${disk.mountPoint}/server`;

@@ -1,6 +1,6 @@
 import { chmodSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '@/common/errors';
+import { messageOf } from '@/common/base/errors';
 import { startBenchPostgres } from '../bench/bench-postgres';
 import { auditFindings } from './audit-findings';
 import { distribution, type Finding, type GoalOptions, noted, spread } from './goal';
@@ -21,7 +21,7 @@ export interface ServerPowerCutOptions extends GoalOptions {
 const DISK_BYTES = 4 * 2 ** 30;
 
 /**
- * D2, the server's half: its data directory lies on a disk whose power is cut under load. Agents
+ * The server's data is on a disk whose power is cut under load. Agents
  * and their ledgers lie on another disk and live on, so whatever was acknowledged and is not there
  * afterwards is gone for good: nobody sends it again.
  */

@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { createLocalClient, type LocalClient } from '@/agent/local-api/local-client';
-import { socketPath } from '@/agent/local-api/socket-path';
-import { openIdentity } from '@/agent/uplink/identity';
+import { createLocalClient, type LocalClient } from '@/agent/api/local/local-client';
+import { socketPath } from '@/agent/api/local/socket-path';
+import { openIdentity } from '@/agent/cluster/identity';
 import { bareEnvironment, PROJECT, until } from '../scripts/launched';
 import { endProcess } from './end-process';
 import type { LabServer } from './lab-server';

@@ -15,7 +15,7 @@ const MIB = 1024 * 1024;
 const GROWTH_MIB_MAX = 32;
 
 /**
- * D7: the server is stopped in its tracks, sockets and all, and goes on later. Agents wait as they
+ * The server is stopped in its tracks, sockets and all, and goes on later. Agents wait as they
  * really do, so that what is measured of their coming back is true.
  */
 export async function runStoppedServer(options: StoppedServerOptions): Promise<Finding[]> {

@@ -1,7 +1,7 @@
-import { GROUP } from '@/common/series/group-codec';
+import { GROUP } from '@/common/metrics/series/group-codec';
 import type { Database } from '@/server/db/database';
-import { readRow } from '@/server/metrics/journal-row';
-import { readSealed } from '@/server/metrics/sealed-samples';
+import { readRow } from '@/server/metrics/storage/journal-row';
+import { readSealed } from '@/server/metrics/storage/sealed-samples';
 import { agentOf, metricOf, slotOf, tickOf } from './load-values';
 
 interface Agent {

@@ -15,7 +15,7 @@ export interface StormOptions extends GoalOptions {
 const PER_SECOND_MAX = 250;
 const BACK_MS_MAX = 60_000;
 
-/** D7, the way back: a whole fleet loses its server, and finds it again. */
+/** A whole fleet loses its server, and finds it again. */
 export async function runStorm(options: StormOptions): Promise<Finding[]> {
   const load = { series: 1, intervalMs: 10_000, eventEvery: 20, isHasty: false };
   const fleet = new LabFleet({ ...options, ...load });

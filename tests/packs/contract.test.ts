@@ -9,7 +9,7 @@ import { flatten } from '@/agent/collectors/flatten';
 import type { Host } from '@/agent/collectors/host';
 import type { Spec } from '@/agent/collectors/shape';
 import { createSystemHost } from '@/agent/collectors/system-host';
-import { seriesKey } from '@/common/domain/metric';
+import { seriesKey } from '@/common/base/metric';
 import { systemClock } from '@/common/node/system-clock';
 import { packParameters } from '../support/pack-parameters';
 import { collectWith, recordedHost, recordedHostNames } from '../support/recorded-host';

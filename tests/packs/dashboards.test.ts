@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import type { Collector } from '@/agent/collectors/define-collector';
 import type { Spec } from '@/agent/collectors/shape';
-import { dashboardCardOf } from '@/agent/dashboards/dashboard-card';
 import { loadCollectors } from '@/agent/packs/collector-loader';
+import { dashboardDescriptorOf } from '@/agent/packs/dashboard-descriptor';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
-import { dashboardCard } from '@/common/domain/dashboard';
-import { seriesKey } from '@/common/domain/metric';
+import { seriesKey } from '@/common/base/metric';
+import { dashboardDescriptor } from '@/common/metrics/dashboard';
 
 const tree = loadPackTree({
   places: [{ level: 'core', path: 'packs' }],
-  memory: new PackMemory(),
+  memory: new LastGoodCache(),
   judges: {},
 });
 const collectors = new Map<string, Collector>(
@@ -57,10 +57,10 @@ test('the machine and each service that is watched have a dashboard', () => {
 });
 
 describe.each(files)('$pack/dashboards/$name', (file) => {
-  const card = dashboardCardOf(file);
+  const card = dashboardDescriptorOf(file);
 
   test('can be told by a node', () => {
-    expect(dashboardCard.parse(card)).toEqual(card);
+    expect(dashboardDescriptor.parse(card)).toEqual(card);
     expect(card.leftOut).toEqual([]);
   });
 

@@ -1,22 +1,22 @@
 import { describe, expect, test } from 'vitest';
-import { compileDetector, judgeDetector } from '@/agent/detection/compiled-detector';
-import { evaluateDetector } from '@/agent/detection/evaluate-detector';
-import { createLanguage } from '@/agent/expression/evaluator';
-import { createMachineFacts } from '@/agent/expression/machine-facts';
+import { compileDetector, validateDetector } from '@/agent/monitoring/detection/compiled-detector';
+import { evaluateDetector } from '@/agent/monitoring/detection/evaluate-detector';
+import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
-import type { Json } from '@/common/json';
+import type { Json } from '@/common/base/json';
+import { createLanguage } from '@/common/expression/function-table';
 import hypervisor from '@/packs/linux/collectors/hypervisor';
 import dmidecode from '@/packs/system/collectors/dmidecode';
 import system from '@/packs/system/collectors/system';
-import { surroundings } from '../agent/checks/check-file';
+import { surroundings } from '../agent/monitoring/checks/check-file';
 import { collectFrom, hostWith, recordedHost } from '../support/recorded-host';
 
 const language = createLanguage();
 const tree = loadPackTree({
   places: [{ level: 'core', path: 'packs' }],
-  memory: new PackMemory(),
-  judges: { detectors: judgeDetector(language) },
+  memory: new LastGoodCache(),
+  judges: { detectors: validateDetector(language) },
 });
 const SHIPPED = ['system', 'linux'];
 const detectors = tree.packs
@@ -29,6 +29,7 @@ const noCluster = {
   zone: () => '',
   countNodes: () => 0,
   hasEvent: () => false,
+  isLeader: () => false,
   complianceState: () => '',
   driftedRules: () => [],
   failedHandlers: () => [],

@@ -1,6 +1,6 @@
-import type { ParameterValue } from '@/common/domain/parameter';
-import type { Json } from '@/common/json';
-import { surroundings } from '../agent/checks/check-file';
+import type { Json } from '@/common/base/json';
+import type { ParameterValue } from '@/common/base/parameter';
+import { surroundings } from '../agent/monitoring/checks/check-file';
 import { shippedPack } from '../support/pack-parameters';
 import { packVerdicts } from '../support/pack-verdicts';
 

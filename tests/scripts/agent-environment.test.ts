@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { agentEnvironment } from '../../scripts/lib/agent-environment.mjs';
 
-test('the agent of npm start is told nothing of what is the server’s alone', () => {
+test('the local agent does not inherit server-only variables', () => {
   const secrets = {
     DATABASE_URL: 'postgresql://ops:secret@db/opsbro',
     PGPASSWORD: 'secret',

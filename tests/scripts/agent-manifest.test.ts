@@ -18,7 +18,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const manifestOf = () => JSON.parse(readFileSync(join(directory, 'manifest.json'), 'utf8'));
 
-test('the archive is one that tar takes, with the files as they are, and root as their owner', async () => {
+test('tar extracts the files unchanged and owned by root', async () => {
   await packAgent(directory, '1.2.3');
   const { archive, files } = manifestOf();
   const packed = join(directory, archive.name);
@@ -33,7 +33,7 @@ test('the archive is one that tar takes, with the files as they are, and root as
   expect(archive.name).toContain(archive.sha256.slice(0, 12));
 });
 
-test('the same files make the same archive, whenever they were written', async () => {
+test('the archive is reproducible', async () => {
   await packAgent(directory, '1.2.3');
   const first = manifestOf().archive;
   rmSync(join(directory, first.name));
@@ -43,7 +43,7 @@ test('the same files make the same archive, whenever they were written', async (
   expect(manifestOf().archive).toEqual(first);
 });
 
-test('an executable is named beside the archive that it was built with', async () => {
+test('the manifest lists an executable with its archive', async () => {
   await packAgent(directory, '1.2.3');
   const { archive } = manifestOf();
   writeFileSync(join(directory, 'opsbro-linux-x64'), 'z'.repeat(2_000));

@@ -31,7 +31,7 @@ function agentsOf(count: number) {
 function play(count: number) {
   const after = (delayMs: number, act: () => void) => clock.after(delayMs, act);
   return new DemoPlay(agentsOf(count), {
-    tell: () => undefined,
+    log: () => undefined,
     after,
     show: (told: Shown) => void shown.push(told),
   });
@@ -40,7 +40,7 @@ function play(count: number) {
 const whom = (said: readonly string[]) => said.map((one) => one.split(' ')[0]);
 const what = (said: readonly string[]) => said.map((one) => one.split(' ')[1]);
 
-test('every agent of a fleet has a name of its own, and a zone with others', () => {
+test('demo agents have unique names and shared zones', () => {
   for (const count of [2, 25, 100]) {
     expect(new Set(demoNames(count).map(({ name }) => name)).size).toBe(count);
   }
@@ -51,7 +51,7 @@ test('every agent of a fleet has a name of its own, and a zone with others', () 
   }
 });
 
-test('one thing happens a minute, is over before the next, and each agent has its turn', async () => {
+test('incidents occur once a minute, do not overlap and rotate through the agents', async () => {
   play(25);
   const rounds = 25 * INCIDENTS.length;
   await clock.advance(INCIDENT_MS / 2 + rounds * INCIDENT_MS - 1);
@@ -66,7 +66,7 @@ test('one thing happens a minute, is over before the next, and each agent has it
   expect(INCIDENTS.every(({ endsMs }) => endsMs < INCIDENT_MS)).toBe(true);
 });
 
-test('what happens is shown for as long as it does, with whom it happens to', async () => {
+test('an active incident is reported with its agent', async () => {
   play(3);
   await clock.advance(INCIDENT_MS / 2);
   const [victim] = whom(happened);
@@ -75,7 +75,7 @@ test('what happens is shown for as long as it does, with whom it happens to', as
   expect(shown.at(-1)?.happening).toEqual([]);
 });
 
-test('whoever asks for an incident gets it at once, each time of another agent', async () => {
+test('a requested incident starts immediately on an unaffected agent', async () => {
   const demo = play(3);
   for (const _ of [1, 2, 3, 4]) demo.cause('kill');
   expect(what(happened)).toEqual(['kill', 'kill', 'kill']);
@@ -84,7 +84,7 @@ test('whoever asks for an incident gets it at once, each time of another agent',
   expect(what(happened.slice(3))).toEqual(['start', 'start', 'start']);
 });
 
-test('whoever wants quiet has what is under way come to its end, and nothing else begin', async () => {
+test('pausing lets active incidents finish and starts no new ones', async () => {
   const demo = play(3);
   await clock.advance(INCIDENT_MS / 2);
   demo.play(false);
@@ -96,7 +96,7 @@ test('whoever wants quiet has what is under way come to its end, and nothing els
   expect(happened.length).toBeGreaterThan(2);
 });
 
-test('nothing happens any more once it was ended', async () => {
+test('stopping cancels all scheduled incidents', async () => {
   const demo = play(3);
   await clock.advance(2 * INCIDENT_MS);
   const before = happened.length;

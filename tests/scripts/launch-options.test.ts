@@ -3,7 +3,7 @@ import { launchOptions } from '../../scripts/lib/launch-options.mjs';
 
 afterEach(() => vi.unstubAllEnvs());
 
-test('the name of this machine is the flag’s, else the variable’s, else left to the host', () => {
+test('--name overrides OPSBRO_NAME, which overrides the hostname', () => {
   vi.stubEnv('OPSBRO_NAME', '');
   expect(launchOptions([]).name).toBe('');
   vi.stubEnv('OPSBRO_NAME', 'front door');
@@ -11,7 +11,7 @@ test('the name of this machine is the flag’s, else the variable’s, else left
   expect(launchOptions(['--name', 'back door']).name).toBe('back door');
 });
 
-test('a demonstration has from 2 to 100 agents, and none unless it is asked for', () => {
+test('--demo accepts 2 to 100 agents and is off by default', () => {
   expect(launchOptions([]).demo).toBe(0);
   expect(launchOptions(['--demo', '25']).demo).toBe(25);
   for (const wrong of ['1', '101', 'many', '-3', '2.5', '']) {

@@ -15,7 +15,6 @@ export interface Ended {
 /** `npm start` as a process of its own, without anything of this test's environment. */
 export class Launched implements AsyncDisposable {
   readonly child: ChildProcess;
-  readonly startedMs = performance.now();
   stdout = '';
   stderr = '';
 
@@ -39,10 +38,6 @@ export class Launched implements AsyncDisposable {
 
   get pid(): number {
     return this.child.pid ?? 0;
-  }
-
-  get secondsSinceStart(): number {
-    return (performance.now() - this.startedMs) / 1_000;
   }
 
   get url(): string | undefined {

@@ -14,7 +14,7 @@ test.each([
   [['--port'], "Option '-p, --port <value>' argument missing"],
   [['--port', 'http'], '--port: expected a port from 0 to 65535, found "http".'],
   [['--port', '65536'], '--port: expected a port from 0 to 65535, found "65536".'],
-])('the words %j are refused in a sentence, followed by the usage', async (words, sentence) => {
+])('rejects the arguments %j and prints the usage', async (words, sentence) => {
   const { code, stdout, stderr } = await new Launched(words).ended();
   expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
   expect(stderr.trimStart().startsWith(sentence)).toBe(true);
@@ -22,7 +22,7 @@ test.each([
   expect(stderr).not.toMatch(/^\s+at /m);
 });
 
-test('a variable that makes no sense is refused by its name', async () => {
+test('names an invalid variable', async () => {
   const { code, stderr } = await new Launched([], { OPSBRO_PORT: 'http' }).ended();
   expect(code).toBe(1);
   expect(stderr).toContain('OPSBRO_PORT: expected a port from 0 to 65535, found "http".');
@@ -34,13 +34,13 @@ test('help is the usage, and nothing is started', async () => {
   expect(stdout).toMatch(/^Usage: npm start -- \[options\]/);
 });
 
-test.each(['18.20.1', '20.18.3'])('Node %s is told to be too old, and by what', async (version) => {
+test.each(['18.20.1', '20.18.3'])('Node %s is rejected as too old', async (version) => {
   const versions = `{value:{...process.versions,node:'${version}'}}`;
   const disguise = `data:text/javascript,Object.defineProperty(process,'versions',${versions})`;
   const { code, stderr } = await new Launched([], {}, ['--import', disguise]).ended();
   expect(code).toBe(1);
   expect(stderr).toBe(
-    `\nOpsBro needs Node 20.19 or newer; this is ${version} (${process.execPath}). Install a newer one from https://nodejs.org.\n`,
+    `\nOpsBro requires Node.js 20.19 or newer, but found ${version} (${process.execPath}). Install a newer version from https://nodejs.org.\n`,
   );
 });
 
@@ -50,7 +50,7 @@ test('a data directory that is a file is refused in one sentence', async () => {
   const { code, stderr } = await new Launched(['--port', '0', '--data', file]).ended();
   expect(code).toBe(1);
   expect(stderr).toBe(
-    `\n${file} is no directory. Move it away, or choose another data directory with --data.\n`,
+    `\n${file} is not a directory. Move it, or choose another data directory with --data.\n`,
   );
 });
 
@@ -59,7 +59,7 @@ test('an address of another machine is refused in one sentence', async () => {
   const { code, stderr } = await new Launched(words).ended();
   expect(code).toBe(1);
   expect(stderr).toBe(
-    '\n192.0.2.1 is no address of this machine. Choose one with --host, such as 127.0.0.1.\n',
+    '\n192.0.2.1 is not an address of this host. Choose one with --host, such as 127.0.0.1.\n',
   );
 });
 
@@ -75,7 +75,7 @@ function mountSmallDisk(): string | undefined {
   }
 }
 
-test('a full disk is told in one sentence, with the way out', async ({ skip }) => {
+test('a full disk is reported with a remedy', async ({ skip }) => {
   const disk = mountSmallDisk();
   if (disk === undefined) return skip('only root may mount a small disk');
   try {
@@ -83,7 +83,7 @@ test('a full disk is told in one sentence, with the way out', async ({ skip }) =
     const { code, stderr } = await new Launched(['--port', '0', '--data', data]).ended();
     expect(code).toBe(1);
     expect(stderr).toBe(
-      `\nThe disk of ${data} is full. Free some space, or choose another data directory with --data.\n`,
+      `\nThe disk containing ${data} is full. Free some space, or choose another data directory with --data.\n`,
     );
   } finally {
     execFileSync('umount', [disk]);

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { agentAlertRequest } from '@/common/protocol/node-alerts';
 import { agentRouter } from '@/server/ingest/agent-router';
 import type { AgentContext } from '@/server/ingest/agent-trpc';
-import { createCallerFactory } from '@/server/trpc/init';
+import { createCallerFactory } from '@/server/platform/trpc/init';
 import { outcomeOf, proceduresOf, tripwire } from './roles-rig';
 
 /** `stranger`: leads to a proof and no further. */

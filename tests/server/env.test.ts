@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { serverConfig } from '@/server/env';
-import { parseAddressRange } from '@/server/http/address-range';
-import { DEFAULT_RETENTION } from '@/server/metrics/retention';
+import { DEFAULT_RETENTION } from '@/server/metrics/storage/retention';
+import { parseAddressRange } from '@/server/platform/address-range';
 
 const DAY_MS = 86_400_000;
 const NOTHING = {} as NodeJS.ProcessEnv;
@@ -112,14 +112,14 @@ test.each([
   ['OPSBRO_PORT', '1e3', 'a port from 0 to 65535, such as 7788'],
   ['OPSBRO_NAMES', 'https://ops.example.org', 'host names separated by commas'],
   ['OPSBRO_NAMES', 'ops.example.org:443', 'host names separated by commas'],
-  ['OPSBRO_ORIGIN', 'ops.example.org', 'an address of http or https'],
-  ['OPSBRO_ORIGIN', 'ftp://ops.example.org', 'an address of http or https'],
+  ['OPSBRO_ORIGIN', 'ops.example.org', 'an http or https URL'],
+  ['OPSBRO_ORIGIN', 'ftp://ops.example.org', 'an http or https URL'],
   ['OPSBRO_LOG_LEVEL', 'loud', 'debug, info, warn or error'],
   ['OPSBRO_OIDC_ASK_AGAIN', 'false', 'yes or no'],
-  ['OPSBRO_ALERTS_PROGRAMS', 'tell-ops', 'whole paths of programs separated by commas'],
-  ['OPSBRO_KEEP_SAMPLES', '20GB', 'how long, and at most in how much space'],
-  ['OPSBRO_KEEP_SAMPLES', '2h', 'how long, .* and no less than 3h'],
-  ['OPSBRO_FORWARD_GRAPHITE', 'carbon', 'a host and its port'],
+  ['OPSBRO_ALERTS_PROGRAMS', 'tell-ops', 'absolute paths of programs separated by commas'],
+  ['OPSBRO_KEEP_SAMPLES', '20GB', 'a retention .*with an optional size limit'],
+  ['OPSBRO_KEEP_SAMPLES', '2h', 'a retention of at least 3h'],
+  ['OPSBRO_FORWARD_GRAPHITE', 'carbon', 'a host and port'],
   ['OPSBRO_TRUSTED_PROXY', 'proxy', 'addresses or ranges separated by commas'],
   ['OPSBRO_TRUSTED_PROXY', '10/8', 'addresses or ranges separated by commas'],
 ])('%s=%j is refused in one sentence that names it and the form expected', (name, value, form) => {

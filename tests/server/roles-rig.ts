@@ -1,4 +1,4 @@
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 
 /** What a test reads of a procedure. */
 export interface Procedure {

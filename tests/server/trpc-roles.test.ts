@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ROLES, type Role } from '@/common/domain/user';
+import { ROLES, type Role } from '@/common/admin/user';
 import { systemClock } from '@/common/node/system-clock';
-import { policyOf, scopesOf } from '@/server/tokens/token-scopes';
-import { appRouter, createCaller } from '@/server/trpc/app-router';
-import type { Context } from '@/server/trpc/context';
+import { policyOf, scopesOf } from '@/server/access/tokens/token-scopes';
+import { appRouter, createCaller } from '@/server/api/app-router';
+import type { Context } from '@/server/platform/trpc/context';
 import { actorFor, startTestServer, type TestServer } from '../support/test-server';
-import { addUser, Browser } from './auth/browser';
+import { addUser, Browser } from './access/auth/browser';
 import { outcomeOf, proceduresOf, tripwire } from './roles-rig';
 
 /** `proven` is for what is dangerous: the password within five minutes, and no token. */
@@ -63,6 +63,10 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'checks.run': 'operator',
   'checks.spans': 'viewer',
   'checks.tell': 'operator',
+  'checks.submit': 'operator',
+  'checks.custom': 'viewer',
+  'checks.thresholds': 'viewer',
+  'checks.vitals': 'viewer',
   'checks.watch': 'viewer',
   'collectors.list': 'viewer',
   'collectors.watch': 'viewer',
@@ -98,6 +102,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'demonstration.wish': 'operator',
   'enrolment.approve': 'admin',
   'enrolment.askNewKey': 'proven admin',
+  'enrolment.rotateNodeKey': 'proven admin',
   'enrolment.create': 'admin',
   'enrolment.keys': 'viewer',
   'enrolment.refuse': 'admin',
@@ -106,15 +111,34 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'enrolment.revokeToken': 'admin',
   'enrolment.rotateServerKey': 'proven admin',
   'enrolment.settle': 'proven admin',
+  'enrolment.resolveConflict': 'proven admin',
   'enrolment.tokens': 'operator',
   'enrolment.waiting': 'viewer',
   'enrolment.watch': 'viewer',
+  'exec.cancel': 'operator',
+  'exec.get': 'operator',
+  'exec.list': 'operator',
+  'exec.logs': 'operator',
+  'exec.modules': 'viewer',
+  'exec.start': 'proven operator',
+  'exec.targets': 'viewer',
   'groups.count': 'viewer',
   'groups.explain': 'viewer',
   'groups.get': 'viewer',
   'groups.list': 'viewer',
   'groups.names': 'viewer',
   'groups.watch': 'viewer',
+  'inventory.list': 'viewer',
+  'monitors.list': 'viewer',
+  'monitors.remove': 'operator',
+  'monitors.save': 'operator',
+  'monitors.test': 'operator',
+  'packs.createCheck': 'operator',
+  'packs.removeCheck': 'operator',
+  'packs.setThresholds': 'operator',
+  'past.processes': 'viewer',
+  'statusPage.save': 'admin',
+  'statusPage.settings': 'viewer',
   'health.server': 'viewer',
   'kv.delete': 'proven operator',
   'kv.get': 'viewer',
@@ -133,7 +157,9 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'metrics.chart': 'viewer',
   'metrics.detail': 'viewer',
   'metrics.functions': 'viewer',
+  'metrics.previewRules': 'viewer',
   'metrics.range': 'viewer',
+  'metrics.rules': 'viewer',
   'metrics.rows': 'viewer',
   'metrics.watch': 'viewer',
   'metrics.write': 'operator',

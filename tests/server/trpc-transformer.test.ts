@@ -1,6 +1,6 @@
 import superjson from 'superjson';
 import { expect, test } from 'vitest';
-import { transformer } from '@/server/trpc/transformer';
+import { transformer } from '@/server/platform/trpc/transformer';
 
 test.each([
   [1.5],

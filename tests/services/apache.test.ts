@@ -68,13 +68,13 @@ describe.runIf(hasPrograms(SERVER))('apache', () => {
       mpm: 'event',
     });
     expect(await pack.verdicts.groups()).toEqual(['apache']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^ok: Apache answers in \d/);
-    expect(await pack.verdicts.check('workers')).toMatch(/^ok: \d+ workers wait/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^ok: Apache responded in \d/);
+    expect(await pack.verdicts.check('workers')).toMatch(/^ok: \d+ idle workers/);
 
     await apache.kill();
     await pack.run();
     expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: .*(nothing listens there|it broke the connection off)$/,
+      /^critical: .*(connection refused|connection reset)$/,
     );
   });
 

@@ -73,7 +73,7 @@ describe.runIf(hasEngine && isRoot)('docker', () => {
       expect(pack.value('containers.busy.cpu_percent')).toBeGreaterThan(10);
       expect(pack.value('containers.web.cpu_percent')).toBeLessThan(50);
       expect(await pack.verdicts.groups()).toEqual(['docker']);
-      expect(await pack.verdicts.check('answers')).toMatch(/^ok: the engine answers/);
+      expect(await pack.verdicts.check('answers')).toMatch(/^ok: the engine is up/);
 
       docker('rm', '-f', 'sick', 'looping');
       await pack.run();
@@ -83,7 +83,9 @@ describe.runIf(hasEngine && isRoot)('docker', () => {
       docker('rm', '-f', 'web', 'busy');
       await engine.kill();
       await pack.run();
-      expect(await pack.verdicts.check('answers')).toMatch(/^critical: the Docker engine does not/);
+      expect(await pack.verdicts.check('answers')).toMatch(
+        /^critical: the Docker engine is not responding/,
+      );
     } finally {
       removeAll(engine.socket);
     }

@@ -25,6 +25,8 @@ backend shop
   option httpchk GET /
   server web-1 127.0.0.1:${ports.good} check inter 100ms fall 1 rise 1
   server web-2 127.0.0.1:${ports.bad} check inter 100ms fall 1 rise 1
+  server web-3 unresolved.invalid:80 init-addr none
+  server web-4 127.0.0.1:${ports.bad} disabled
 `;
 
 describe.runIf(hasPrograms(SERVER))('haproxy', () => {
@@ -46,7 +48,7 @@ describe.runIf(hasPrograms(SERVER))('haproxy', () => {
       await pack.run();
       return pack.verdicts.check('servers');
     };
-    await expect.poll(servers, { timeout: 10_000 }).toBe('warning: down: shop/web-2');
+    await expect.poll(servers, { timeout: 10_000 }).toBe('warning: down: shop/web-2, shop/web-3');
     for (let count = 0; count < 20; count += 1) await answers(ports.front);
     expect(await pack.run()).toMatchObject({ state: 'ok', reason: '' });
     expect(pack.value('frontends.shop-in.requests_per_second')).toBeGreaterThan(1);
@@ -55,18 +57,20 @@ describe.runIf(hasPrograms(SERVER))('haproxy', () => {
     expect(pack.value('connections_max')).toBe(100);
     expect(pack.facts).toMatchObject({ version: expect.stringMatching(/^\d\.\d+/) });
     expect(await pack.verdicts.groups()).toEqual(['haproxy']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^ok: HAProxy answers/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^ok: HAProxy is up/);
     expect(await pack.verdicts.check('connections')).toMatch(/^ok: \d/);
 
     site.close();
     site.closeAllConnections();
     await expect
       .poll(servers, { timeout: 10_000 })
-      .toBe('critical: nobody answers for the backend shop; down: shop/web-1, shop/web-2');
+      .toBe(
+        'critical: no server available for backend shop; down: shop/web-1, shop/web-2, shop/web-3',
+      );
 
     await haproxy.kill();
     await pack.run();
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: HAProxy does not answer/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: HAProxy is not responding/);
   });
 });
 

@@ -3,6 +3,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { holdConnections } from './support/hold-connections';
 import { packOnMachine } from './support/pack-on-machine';
 import { freePort, hasPrograms, startService } from './support/service-program';
 
@@ -55,7 +56,18 @@ describe.runIf(hasPrograms(SERVER))('memcached', () => {
 
     await server.kill();
     await pack.run();
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*nothing listens there$/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*connection refused$/);
+  });
+
+  test('reaching the connection limit is critical', async () => {
+    const port = await freePort();
+    await using _server = await startMemcached(port, () => ['-c', '40', '-t', '1']);
+    using pack = await packOnMachine('memcached', { port });
+    using _clients = await holdConnections(port, 45);
+    await pack.run();
+    expect(await pack.verdicts.check('answers')).toMatch(
+      /^critical: .*(Too many open|connection reset)/,
+    );
   });
 
   test('a user and a password let the agent in, and are told to nobody', async () => {

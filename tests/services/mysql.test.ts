@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtAgentPrints } from './support/built-agent';
+import { holdConnections } from './support/hold-connections';
 import { packOnMachine } from './support/pack-on-machine';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';
 import { makeTlsFiles } from './support/tls-files';
@@ -80,16 +81,17 @@ describe.runIf(isReady)('mysql', () => {
     expect(pack.value('com_insert/s')).toBeGreaterThan(0);
     expect(pack.value('com_select/s')).toBeGreaterThan(0);
     expect(await pack.verdicts.groups()).toEqual(['mysql']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^ok: MariaDB \d+\.\d+\.\d+ answers in/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^ok: MariaDB \d+\.\d+\.\d+ responded in/);
     expect(await pack.verdicts.check('connections')).toMatch(/^ok: \d of 20 connections/);
     expect(await pack.verdicts.check('replication')).toBe('not for this machine');
     expect(await pack.verdicts.check('galera')).toBe('not for this machine');
+    expect(sql("SHOW GLOBAL STATUS LIKE 'Aborted_clients'")).toBe('Aborted_clients\t0\n');
     expect(builtAgentPrints('mysql', { socket })).toContain('collector.mysql.available = 1');
 
     await server.kill();
     await pack.run();
     expect(statSync(socket).isSocket()).toBe(true);
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*nothing listens there$/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*connection refused$/);
   });
 
   test('a user with a password sees all it needs by one grant, and a wrong one is told how to be mended', async () => {
@@ -101,6 +103,10 @@ describe.runIf(isReady)('mysql', () => {
     const login = { socket: '', port, user: 'opsbro', password: 'correct horse' };
     using right = await packOnMachine('mysql', login);
     expect(await right.run()).toMatchObject({ state: 'ok' });
+    expect(await right.verdicts.check('permissions')).toMatch(/^warning: .*REPLICA MONITOR/);
+    sql("GRANT REPLICA MONITOR ON *.* TO opsbro@'127.0.0.1', opsbro@localhost");
+    await right.run();
+    expect(await right.verdicts.check('permissions')).toMatch(/^ok/);
     expect(right.everything()).not.toContain('correct horse');
     using wrong = await packOnMachine('mysql', { ...login, password: 'tr0ub4dor' });
     expect(await wrong.run()).toMatchObject({
@@ -126,10 +132,14 @@ describe.runIf(isReady)('mysql', () => {
     expect(await pack.verdicts.check('answers')).toMatch(/^ok/);
     server.signal('SIGSTOP');
     await pack.run();
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .* did not answer in time$/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .* timed out$/);
     server.signal('SIGCONT');
     await pack.run();
     expect(await pack.verdicts.check('answers')).toMatch(/^ok/);
+    sql('SET GLOBAL max_connections = 10');
+    using _clients = await holdConnections(port, 12);
+    await pack.run();
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*(Too many connections)/);
   });
 
   test('a replica tells how far it is behind, and that it stands still with the reason', async () => {
@@ -143,7 +153,12 @@ describe.runIf(isReady)('mysql', () => {
     );
     replica.sql(`CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_PORT=${port}, MASTER_USER='repl',
       MASTER_PASSWORD='x', MASTER_LOG_FILE='log.000001', MASTER_LOG_POS=4, MASTER_CONNECT_RETRY=1; START SLAVE`);
-    using pack = await packOnMachine('mysql', { socket: replica.socket });
+    replica.sql("GRANT REPLICA MONITOR ON *.* TO opsbro@localhost IDENTIFIED BY 'x'");
+    using pack = await packOnMachine('mysql', {
+      socket: replica.socket,
+      user: 'opsbro',
+      password: 'x',
+    });
     const running = async () => {
       await pack.run();
       return pack.value('replica_running');
@@ -165,7 +180,7 @@ describe.runIf(isReady)('mysql', () => {
     source.sql('INSERT INTO shop.goods VALUES (1)');
     await expect.poll(running, { timeout: 20_000 }).toBe(0);
     expect(await pack.verdicts.check('replication')).toMatch(
-      /^critical: replication stands still or is far behind: .*Duplicate entry/,
+      /^critical: replication is stopped or lagging: .*Duplicate entry/,
     );
   });
 
@@ -188,12 +203,11 @@ describe.runIf(isReady)('mysql', () => {
       return [state, reason, fix, pack.facts.problem ?? ''].join(' | ');
     };
     expect(await answerWith({ tls_ca: ca })).toBe('ok |  |  | ');
-    const nobody =
-      /^missing-configuration . .*: nobody whom the agent trusts vouches .* tls_ca names/;
+    const nobody = /^missing-configuration . .*: its certificate is not trusted.* tls_ca parameter/;
     expect(await answerWith({})).toMatch(nobody);
     expect(await answerWith({ tls_ca: otherCa })).toMatch(nobody);
     expect(await answerWith({ tls_ca: ca, host: '127.0.0.1' })).toMatch(
-      /^missing-configuration . over TLS a server is known by the name in its certificate/,
+      /^missing-configuration . TLS requires a host name that matches the certificate/,
     );
     expect(await answerWith({ tls_ca: ca, port: plain })).toMatch(
       /Server does not support secure connection$/,

@@ -60,12 +60,12 @@ describe.runIf(hasPrograms(SERVER))('nginx', () => {
     expect(pack.facts).toMatchObject({ version: expect.stringMatching(/^1\.\d+/) });
 
     expect(await pack.verdicts.groups()).toEqual(['nginx']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^ok: nginx answers in \d/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^ok: nginx responded in \d/);
     expect(await pack.verdicts.check('dropped')).toMatch(/^ok/);
 
     await nginx.kill();
     await pack.run();
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*nothing listens there$/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*connection refused$/);
     expect(await pack.verdicts.groups()).toEqual(['nginx']);
   });
 

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import pg from 'pg';
+import { describe, expect, test, vi } from 'vitest';
 import { builtAgentPrints } from './support/built-agent';
 import { packOnMachine } from './support/pack-on-machine';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';
@@ -101,9 +102,11 @@ describe.runIf(isReady)('postgresql', () => {
     expect(allowed.value('archive_failing')).toBeUndefined();
 
     expect(await allowed.verdicts.groups()).toEqual(['postgresql']);
-    expect(await allowed.verdicts.check('answers')).toMatch(/^ok: PostgreSQL \d+\.\d+ answers in/);
+    expect(await allowed.verdicts.check('answers')).toMatch(
+      /^ok: PostgreSQL \d+\.\d+ responded in/,
+    );
     expect(await allowed.verdicts.check('connections')).toMatch(/^ok: 1 of 30 connections/);
-    expect(await allowed.verdicts.check('wraparound')).toMatch(/^ok: 0\.0 % of all/);
+    expect(await allowed.verdicts.check('wraparound')).toMatch(/^ok: 0\.0 % of transaction IDs/);
     expect(await allowed.verdicts.check('transactions')).toMatch(/^ok: .* for 0 min/);
     for (const other of ['replication', 'slots', 'archiving']) {
       expect(await allowed.verdicts.check(other)).toBe('not for this machine');
@@ -120,7 +123,7 @@ describe.runIf(isReady)('postgresql', () => {
     await server.kill();
     await allowed.run();
     expect(await allowed.verdicts.check('answers')).toMatch(
-      /^critical: PostgreSQL does not answer: /,
+      /^critical: PostgreSQL is not responding: /,
     );
     expect(await allowed.runOf('postgresql_databases')).toMatchObject({ state: 'not-eligible' });
   });
@@ -149,10 +152,25 @@ describe.runIf(isReady)('postgresql', () => {
 
     server.signal('SIGSTOP');
     await right.run();
-    expect(await right.verdicts.check('answers')).toMatch(/^critical: .* did not answer in time$/);
+    expect(await right.verdicts.check('answers')).toMatch(/^critical: .* timed out$/);
     server.signal('SIGCONT');
     await right.run();
     expect(await right.verdicts.check('answers')).toMatch(/^ok/);
+    expect(await right.verdicts.check('permissions')).toMatch(/^ok/);
+
+    sql("CREATE ROLE shop LOGIN PASSWORD 'x'; REVOKE pg_monitor FROM opsbro");
+    const shop = { host: '127.0.0.1', port, user: 'shop', password: 'x', database: 'postgres' };
+    // These sessions end with the server.
+    const connect = () =>
+      vi.waitFor(() => new pg.Client(shop).on('error', () => undefined).connect(), 10_000);
+    for (let count = 0; count < 4; count += 1) await connect();
+    const connections = () => right.run().then(() => right.verdicts.check('connections'));
+    await expect.poll(connections, { timeout: 10_000 }).toMatch(/^warning: 5 of 6/);
+    expect(right.value('oldest_transaction_seconds')).toBeUndefined();
+    expect(await right.verdicts.check('permissions')).toMatch(/^warning: .*GRANT pg_monitor/);
+    await connect();
+    await right.run();
+    expect(await right.verdicts.check('answers')).toMatch(/^critical: .*not accepting connections/);
   });
 
   test('a standby, its slot and archiving that fails are seen from both sides', async () => {
@@ -189,7 +207,7 @@ describe.runIf(isReady)('postgresql', () => {
     expect(pack.value('replicas')).toBe(1);
     expect(pack.value('slots_inactive')).toBe(1);
     expect(pack.value('slot_retained_bytes')).toBeGreaterThan(1_000_000);
-    expect(await pack.verdicts.check('archiving')).toMatch(/^critical: archive_command fails/);
+    expect(await pack.verdicts.check('archiving')).toMatch(/^critical: archive_command is failing/);
     expect(await pack.verdicts.check('slots')).toMatch(/^ok: 0\.0 GB/);
 
     await primary.server.kill();
@@ -214,12 +232,11 @@ describe.runIf(isReady)('postgresql', () => {
       return [state, reason, fix, pack.facts.problem ?? ''].join(' | ');
     };
     expect(await answerWith({ tls_ca: ca })).toBe('ok |  |  | ');
-    const nobody =
-      /^missing-configuration . .*: nobody whom the agent trusts vouches .* tls_ca names/;
+    const nobody = /^missing-configuration . .*: its certificate is not trusted.* tls_ca parameter/;
     expect(await answerWith({})).toMatch(nobody);
     expect(await answerWith({ tls_ca: otherCa })).toMatch(nobody);
     expect(await answerWith({ tls_ca: ca, host: '127.0.0.1' })).toMatch(
-      /^missing-configuration . cannot talk to 127\.0\.0\.1:\d+: its certificate is for another name/,
+      /^missing-configuration . cannot connect to 127\.0\.0\.1:\d+: its certificate does not match the host name/,
     );
     expect(await answerWith({ tls_ca: ca, port: plain })).toMatch(
       /The server does not support SSL connections$/,

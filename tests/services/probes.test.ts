@@ -60,7 +60,7 @@ server:
     });
     expect(await pack.run()).toMatchObject({ state: 'ok' });
     expect(pack.facts.down).toEqual([
-      expect.stringMatching(/^none \(A of none\.example .*there is no such name\)$/),
+      expect.stringMatching(/^none \(A of none\.example .*name not found\)$/),
       'moved (no 192.0.2.3 among the answers: 192.0.2.1, 192.0.2.2)',
     ]);
     expect(await pack.verdicts.groups()).toEqual(['dns-probe']);
@@ -98,7 +98,9 @@ describe.runIf(hasPrograms(SSHD) && isRoot)('the probe of ports', () => {
     expect(await pack.verdicts.check('answers')).toBe('ok: all targets accept connections');
     await sshd.kill();
     await pack.run();
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: down: ssh .*nothing listens/);
+    expect(await pack.verdicts.check('answers')).toMatch(
+      /^critical: down: ssh .*connection refused/,
+    );
   });
 });
 
@@ -150,14 +152,16 @@ describe.runIf(hasPrograms(NGINX, OPENSSL))('the probes of the web', () => {
     expect(tls.facts).toMatchObject({
       down: [],
       bad: [
-        'other is for somebody else: its certificate is not for localhost',
-        'unknown is not trusted: it signed itself',
+        'other has a host name mismatch: its certificate is not valid for localhost',
+        'unknown is not trusted: self-signed certificate',
       ],
       expiring: [expect.stringMatching(/^soon expires in [78] days$/)],
     });
     expect(tls.value('targets.good.trusted')).toBe(1);
     expect(tls.value('targets.good.days_left')).toBeCloseTo(90, 0);
-    expect(await tls.verdicts.check('certificates')).toMatch(/^critical: other is .*; unknown is /);
+    expect(await tls.verdicts.check('certificates')).toMatch(
+      /^critical: other has .*; unknown is /,
+    );
 
     using http = await packOnMachine('http', {
       targets: [
@@ -169,7 +173,7 @@ describe.runIf(hasPrograms(NGINX, OPENSSL))('the probes of the web', () => {
     expect(http.value('targets.well.up')).toBe(1);
     expect(http.value('targets.well.tls_ms')).toBeGreaterThan(0);
     expect(http.facts.down).toEqual([
-      expect.stringMatching(/^strict \(.*nobody whom the agent trusts vouches for its certificate/),
+      expect.stringMatching(/^strict \(.*its certificate is not trusted/),
     ]);
   });
 });

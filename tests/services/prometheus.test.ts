@@ -22,6 +22,8 @@ describe.runIf(hasPrograms(EXPORTER))('node_exporter', () => {
       expect(await pack.verdicts.check('answers')).toMatch(/^ok/);
     }
     await pack.run();
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: down: node .*nothing listens/);
+    expect(await pack.verdicts.check('answers')).toMatch(
+      /^critical: down: node .*connection refused/,
+    );
   });
 });

@@ -118,7 +118,7 @@ describe.runIf(isReady)('rabbitmq', () => {
       return pack.verdicts.check('alarms');
     };
     await expect.poll(alarms, { timeout: 30_000 }).toMatch(/^ok: \d/);
-    expect(await pack.verdicts.check('cluster')).toBe('ok: no member is cut off');
+    expect(await pack.verdicts.check('cluster')).toBe('ok: no network partitions');
     expect(await pack.verdicts.check('files')).toMatch(/^ok/);
     expect(await pack.verdicts.check('queues')).toBe(
       'ok: the longest queue, orders, has 7 messages',
@@ -130,12 +130,12 @@ describe.runIf(isReady)('rabbitmq', () => {
       return pack.value('memory_alarm');
     };
     await expect.poll(alarm, { timeout: 30_000 }).toBe(1);
-    expect(await pack.verdicts.check('alarms')).toMatch(/^critical: publishers are held up/);
+    expect(await pack.verdicts.check('alarms')).toMatch(/^critical: publishers are blocked/);
 
     using wrong = await packOnMachine('rabbitmq', { port, password: 'tr0ub4dor' });
     expect(await wrong.run()).toMatchObject({
       state: 'missing-configuration',
-      reason: 'RabbitMQ refuses the user guest: Login failed',
+      reason: 'RabbitMQ denied access to user guest: Login failed',
       fix: expect.stringContaining('opsbro packs parameters set rabbitmq password -'),
     });
     expect(wrong.everything()).not.toContain('tr0ub4dor');
@@ -148,7 +148,7 @@ describe.runIf(isReady)('rabbitmq', () => {
     });
     expect(await plain.run()).toMatchObject({
       state: 'missing-configuration',
-      fix: expect.stringContaining('tag monitoring'),
+      fix: expect.stringContaining('monitoring tag'),
     });
     ctl('set_user_tags', 'plain', 'monitoring');
     using allowed = await packOnMachine('rabbitmq', {
@@ -157,6 +157,12 @@ describe.runIf(isReady)('rabbitmq', () => {
       password: 'correct horse',
     });
     expect(await allowed.run()).toMatchObject({ state: 'ok' });
+    expect(await allowed.verdicts.check('permissions')).toMatch(/^warning: 2 queues/);
+    await api(port, 'permissions/%2f/plain', 'PUT', { configure: '^$', write: '^$', read: '^$' });
+    await allowed.run();
+    expect(await allowed.verdicts.check('permissions')).toMatch(/^ok/);
+    expect(await allowed.verdicts.check('queues')).toContain('orders, has 7 messages');
+    expect(await allowed.verdicts.check('alarms')).toMatch(/^critical/);
     expect(allowed.everything()).not.toContain('correct horse');
 
     await rabbit.kill();
@@ -165,7 +171,7 @@ describe.runIf(isReady)('rabbitmq', () => {
       return await pack.verdicts.check('answers');
     };
     // The kernel takes a moment to end a process with so much memory.
-    await expect.poll(answer, { timeout: 10_000 }).toMatch(/^critical: .*nothing listens there$/);
+    await expect.poll(answer, { timeout: 10_000 }).toMatch(/^critical: .*connection refused$/);
   });
 
   test('without the management plugin the state says how to switch it on', async () => {

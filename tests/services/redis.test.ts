@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { holdConnections } from './support/hold-connections';
 import { packOnMachine } from './support/pack-on-machine';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';
 import { makeTlsFiles } from './support/tls-files';
@@ -49,11 +51,27 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     expect(pack.value('hit_percent')).toBeCloseTo(50, 0);
 
     expect(await pack.verdicts.groups()).toEqual(['redis']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^ok: redis 7\.\S+ answers in \d/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^ok: redis 7\.\S+ responded in \d/);
     expect(await pack.verdicts.check('memory')).toMatch(/^ok: 1\.\d % of maxmemory/);
     expect(await pack.verdicts.check('clients')).toMatch(/^ok: 1 of \d+ clients/);
     expect(await pack.verdicts.check('persistence')).toMatch(/^ok/);
     expect(await pack.verdicts.check('replication')).toBe('not for this machine');
+  });
+
+  test('an INFO-only user detects a failed save and maxclients', async () => {
+    const port = await freePort();
+    await using redis = await startRedis(port, '--maxclients', '5');
+    redisCli(port, 'acl', 'setuser', 'opsbro', 'on', '>secret', '+info');
+    using pack = await packOnMachine('redis', { port, user: 'opsbro', password: 'secret' });
+    mkdirSync(`${redis.directory}/dump.rdb`);
+    redisCli(port, 'bgsave');
+    const persistence = () => pack.run().then(() => pack.verdicts.check('persistence'));
+    await expect.poll(persistence, { timeout: 20_000 }).toMatch(/^critical/);
+    using _clients = await holdConnections(port, 8);
+    await pack.run();
+    expect(await pack.verdicts.check('answers')).toMatch(
+      /^critical: .*(max number of clients|connection reset)/,
+    );
   });
 
   test('full memory is critical, and only where it makes Redis refuse', async () => {
@@ -77,13 +95,13 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     using without = await packOnMachine('redis', { port });
     expect(await without.run()).toMatchObject({
       state: 'missing-configuration',
-      reason: expect.stringContaining('it wants a password'),
+      reason: expect.stringContaining('password required'),
       fix: expect.stringContaining('opsbro packs parameters set redis password -'),
     });
     using wrong = await packOnMachine('redis', { port, password: 'tr0ub4dor' });
     expect(await wrong.run()).toMatchObject({
       state: 'missing-configuration',
-      reason: expect.stringContaining('the password is wrong'),
+      reason: expect.stringContaining('incorrect password'),
     });
     expect(wrong.everything()).not.toContain('tr0ub4dor');
     using right = await packOnMachine('redis', { port, password: PASSWORD });
@@ -101,7 +119,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     redis.signal('SIGSTOP');
     expect(await pack.run()).toMatchObject({ state: 'ok' });
     expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: redis does not answer: 127\.0\.0\.1:\d+ did not answer in time$/,
+      /^critical: redis is not responding: 127\.0\.0\.1:\d+ timed out$/,
     );
     redis.signal('SIGCONT');
     await pack.run();
@@ -109,7 +127,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
 
     await redis.kill();
     await pack.run();
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*nothing listens there$/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*connection refused$/);
     expect(await pack.verdicts.check('clients')).toBe('not for this machine');
     expect(await pack.verdicts.groups()).toEqual(['redis']);
   });
@@ -148,13 +166,12 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
       return [state, reason, fix, pack.facts.problem ?? ''].join(' | ');
     };
     expect(await answerWith({ tls_ca: ca })).toBe('ok |  |  | ');
-    const nobody =
-      /^missing-configuration . .*: nobody whom the agent trusts vouches .* tls_ca names/;
+    const nobody = /^missing-configuration . .*: its certificate is not trusted.* tls_ca parameter/;
     expect(await answerWith({})).toMatch(nobody);
     expect(await answerWith({ tls_ca: otherCa })).toMatch(nobody);
     expect(await answerWith({ tls_ca: ca, host: '127.0.0.1' })).toMatch(
-      /^missing-configuration . cannot talk to 127\.0\.0\.1:\d+: its certificate is for another name/,
+      /^missing-configuration . cannot connect to 127\.0\.0\.1:\d+: its certificate does not match the host name/,
     );
-    expect(await answerWith({ tls_ca: ca, port: plain })).toMatch(/did not answer in time$/);
+    expect(await answerWith({ tls_ca: ca, port: plain })).toMatch(/timed out$/);
   });
 });

@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { until } from '../scripts/launched';
-import { gauge } from '../server/graphite/fleet';
 import { startTestAgent } from '../server/ingest/test-agent';
+import { gauge } from '../server/metrics/graphite/fleet';
 import { apiToken } from '../support/api-token';
 import { startTestServer } from '../support/test-server';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';
@@ -70,8 +70,7 @@ describe.runIf(hasPrograms(PROMETHEUS))('a real Prometheus', () => {
     const ours = `${server.url}/api/prometheus`;
     await until('samples have come', async () => (await ask(ours, 'up')).length > 0);
     expect(await ask(ours, 'up{job="self"}')).toEqual(['1']);
-    // Quantiles of nothing are NaN, which only Prometheus keeps.
-    const count = 'count({__name__=~"prometheus_.+_(total|bucket)"})';
+    const count = 'count({__name__=~"prometheus_.+"})';
     await until('all series are here', async () => {
       return (await ask(ours, count))[0] === (await ask(own, count))[0];
     });

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { parseSshdLine } from '@/agent/collectors/service/sshd-config';
 import { accessOf } from '@/packs/sshd/access';
-import { parseServerConfig } from '@/packs/sshd/server-config';
 import { packOnMachine } from './support/pack-on-machine';
 import { hasPrograms } from './support/service-program';
 
@@ -16,7 +16,9 @@ describe.runIf(hasPrograms(SSHD) && isRoot)('sshd', () => {
     const said = execFileSync(SSHD, ['-T'], { encoding: 'utf8' });
     using pack = await packOnMachine('sshd', {});
     expect(await pack.run()).toMatchObject({ state: 'ok', reason: '' });
-    expect(pack.facts).toMatchObject(accessOf(parseServerConfig(said)));
+    expect(pack.facts).toMatchObject(
+      accessOf(said.split('\n').flatMap((line) => parseSshdLine(line) ?? [])),
+    );
     expect(pack.facts.version).toMatch(/^1:\d/);
     expect(await pack.verdicts.groups()).toEqual(['sshd']);
   });

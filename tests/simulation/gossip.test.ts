@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LAN } from '@/agent/gossip/config';
+import { LAN } from '@/agent/cluster/gossip/config';
 import { tellScaleStory } from './scale-story';
 import { failureText, tellStory } from './story';
 import { SMALL } from './support/schedule';

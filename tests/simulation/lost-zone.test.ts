@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { LAN } from '@/agent/gossip/config';
-import { ZoneTree } from '@/common/domain/zone-tree';
+import { LAN } from '@/agent/cluster/gossip/config';
+import { ZoneTree } from '@/common/fleet/zone-tree';
 import { RunningRules } from './support/running-rules';
 import { SimCluster } from './support/sim-cluster';
 import { FAIR } from './support/weather';
@@ -111,4 +111,18 @@ test.each([
     const views = others.map(({ gossip }) => gossip?.find(card.id));
     expect(views).toMatchObject(others.map(() => ({ state: 'alive', card })));
   }
+});
+
+test('a relay reports whether the relays of its parent zone respond', { timeout: 60_000 }, () => {
+  const cluster = stacked(1);
+  const of = (name: string) => cluster.members.filter(({ zone }) => zone === name);
+  const reaches = () => new Set(of('low').flatMap(({ gossip }) => gossip?.reaches('top') ?? []));
+  cluster.run(MINUTE_MS);
+  expect(reaches()).toEqual(new Set([true]));
+  for (const member of of('top')) member.crash();
+  cluster.run(MINUTE_MS);
+  expect(reaches()).toEqual(new Set([false]));
+  for (const member of of('top')) member.start(true);
+  cluster.run(MINUTE_MS);
+  expect(reaches()).toEqual(new Set([true]));
 });

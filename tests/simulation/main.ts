@@ -21,7 +21,7 @@ import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { messageOf } from '@/common/errors';
+import { messageOf } from '@/common/base/errors';
 import { percentile } from '../lab/goal';
 import type { Outcome, Task } from './task';
 import { findingsOf } from './verdict';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LAN } from '@/agent/gossip/config';
+import { LAN } from '@/agent/cluster/gossip/config';
 import { RunningRules } from './support/running-rules';
 import { SimCluster } from './support/sim-cluster';
 import type { SimMember } from './support/sim-member';

@@ -1,4 +1,4 @@
-import { LAN } from '@/agent/gossip/config';
+import { LAN } from '@/agent/cluster/gossip/config';
 import type { Agenda } from './support/agenda';
 import { chance, wholeBetween } from './support/chance';
 import { SimCluster } from './support/sim-cluster';

@@ -1,4 +1,4 @@
-import { type GossipConfig, LAN } from '@/agent/gossip/config';
+import { type GossipConfig, LAN } from '@/agent/cluster/gossip/config';
 
 /** LAN without what Lifeguard adds to SWIM, and without what we add to that. */
 export const PLAIN_SWIM: GossipConfig = {

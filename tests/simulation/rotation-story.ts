@@ -1,5 +1,5 @@
-import { LAN } from '@/agent/gossip/config';
-import type { MemberChange } from '@/common/domain/member';
+import { LAN } from '@/agent/cluster/gossip/config';
+import type { MemberChange } from '@/common/fleet/member';
 import { between, chance, oneOf } from './support/chance';
 import { KeyServer } from './support/key-server';
 import { type Breach, RunningRules } from './support/running-rules';

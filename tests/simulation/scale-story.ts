@@ -1,4 +1,4 @@
-import { type GossipConfig, LAN } from '@/agent/gossip/config';
+import { type GossipConfig, LAN } from '@/agent/cluster/gossip/config';
 import { between, chance, wholeBetween } from './support/chance';
 import { SimCluster } from './support/sim-cluster';
 import type { SimMember } from './support/sim-member';

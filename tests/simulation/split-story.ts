@@ -1,5 +1,5 @@
-import { LAN } from '@/agent/gossip/config';
-import type { Random } from '@/common/random';
+import { LAN } from '@/agent/cluster/gossip/config';
+import type { Random } from '@/common/base/random';
 import { between, chance, oneOf, wholeBetween } from './support/chance';
 import { REST_RULES } from './support/rest-rules';
 import { type Breach, RunningRules } from './support/running-rules';

@@ -1,5 +1,5 @@
-import { LAN } from '@/agent/gossip/config';
-import type { ClusterEvent } from '@/common/domain/member';
+import { LAN } from '@/agent/cluster/gossip/config';
+import type { ClusterEvent } from '@/common/fleet/member';
 import { chance, oneOf } from './support/chance';
 import { faultLines } from './support/fault';
 import { Liar } from './support/liar';

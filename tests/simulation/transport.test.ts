@@ -1,12 +1,12 @@
 import { describe } from 'vitest';
-import { seededRandom } from '@/common/random';
+import { seededRandom } from '@/common/base/random';
 import { type TransportPair, transportContract } from '../support/transport-contract';
 import { Agenda } from './support/agenda';
 import { MachineTime, SimClock } from './support/sim-clock';
 import { SimNetwork } from './support/sim-network';
 import { Trace } from './support/trace';
 
-/** The contract that sockets keep to: tests/agent/transport/transport.test.ts. */
+/** The contract that sockets keep to: tests/agent/cluster/transport/transport.test.ts. */
 describe('the simulated network', () => {
   transportContract(async (): Promise<TransportPair> => {
     const agenda = new Agenda();

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Packet, StreamAnswer } from '@/agent/gossip/message';
-import type { StreamFailure } from '@/agent/gossip/stream-failure';
-import type { Transport } from '@/agent/gossip/transport';
-import { STREAM_LIMITS } from '@/agent/transport/stream-limits';
+import type { Packet, StreamResponse } from '@/agent/cluster/gossip/message';
+import type { StreamFailure } from '@/agent/cluster/gossip/stream-failure';
+import type { Transport } from '@/agent/cluster/gossip/transport';
+import { STREAM_LIMITS } from '@/agent/cluster/transport/stream-limits';
 import { Agenda } from './support/agenda';
 import { chance } from './support/chance';
 import { SMALL, scheduleOf } from './support/schedule';
@@ -104,8 +104,8 @@ describe('the network', () => {
     return { agenda, network, ports, transports, clocks, received };
   }
 
-  function asked(world: Pair, timeoutMs: number): (StreamAnswer | StreamFailure)[] {
-    const answers: (StreamAnswer | StreamFailure)[] = [];
+  function asked(world: Pair, timeoutMs: number): (StreamResponse | StreamFailure)[] {
+    const answers: (StreamResponse | StreamFailure)[] = [];
     const request = { kind: 'ping', target: 'b' } as const;
     world.transports[0].request('10.0.0.2:1', request, timeoutMs, (answer) => {
       answers.push(answer);

@@ -1,4 +1,4 @@
-import { LAN } from '@/agent/gossip/config';
+import { LAN } from '@/agent/cluster/gossip/config';
 import { chance, oneOf } from './support/chance';
 import { KeyThief } from './support/key-thief';
 import { type Breach, RunningRules } from './support/running-rules';

@@ -4,15 +4,15 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { applyWSSHandler } from '@trpc/server/adapters/ws';
 import { type WebSocket, WebSocketServer } from 'ws';
-import type { SavedAlerts } from '@/common/alerting/alert-effects';
-import { type DesiredState, NO_DESIRED_STATE } from '@/common/domain/desired-state';
-import type { AgentEvent } from '@/common/domain/timeline';
-import { AppError } from '@/common/errors';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import { AppError } from '@/common/base/errors';
+import { type DesiredState, NO_DESIRED_STATE } from '@/common/fleet/desired-state';
+import type { AgentEvent } from '@/common/fleet/timeline';
 import { fingerprintOf, isSignedBy, signerOfSeed } from '@/common/node/ed25519';
 import { nodeIdOf } from '@/common/node/node-id';
 import { systemClock } from '@/common/node/system-clock';
-import type { AlertOrders } from '@/common/protocol/alert-orders';
-import type { PackOrders, PacksTaken } from '@/common/protocol/pack-orders';
+import type { FallbackConfig } from '@/common/protocol/fallback-config';
+import type { PackDeployments, PacksApplied } from '@/common/protocol/pack-deployments';
 import type { Announcement, Report } from '@/common/protocol/report';
 import { eachSample } from '@/common/protocol/sample-frame';
 import {
@@ -25,11 +25,11 @@ import { makeTicket } from '@/common/protocol/ticket';
 import type { SessionNonces } from '@/common/protocol/transcript';
 import { PROTOCOL } from '@/common/protocol/version';
 import { wire } from '@/common/protocol/wire';
-import type { ZoneOrders, ZonesTaken } from '@/common/protocol/zone-orders';
+import type { ZoneConfig, ZonesApplied } from '@/common/protocol/zone-config';
 import type { AgentConnection } from '@/server/ingest/agent-connection';
 import { agentRouter } from '@/server/ingest/agent-router';
 import { createAgentContext } from '@/server/ingest/agent-trpc';
-import { QuestionDesk } from '@/server/questions/question-desk';
+import { PendingRequests } from '@/server/platform/requests/pending-requests';
 
 export interface ReceivedSample {
   readonly epoch: string;
@@ -61,18 +61,18 @@ export class AgentServer {
   /** Runs between commit and acknowledgement. */
   beforeAcknowledgement: (report: Report) => Promise<void> | void = () => undefined;
   /** Questions to whoever listens; there is one node only. */
-  readonly desk = new QuestionDesk(systemClock);
+  readonly desk = new PendingRequests(systemClock);
   /** What each session is told of zones. */
-  zoneOrders: ZoneOrders | undefined;
+  zoneOrders: ZoneConfig | undefined;
   /** What agents confirmed of them. */
-  readonly zonesTaken: ZonesTaken[] = [];
+  readonly zonesTaken: ZonesApplied[] = [];
   /** What agents are told of alerts; nothing until it is set. */
-  alertOrders: AlertOrders | undefined;
+  alertOrders: FallbackConfig | undefined;
   readonly alertsTold: SavedAlerts[] = [];
   /** What agents are told of packs; nothing until it is set. */
-  packOrders: PackOrders | undefined;
+  packOrders: PackDeployments | undefined;
   packTexts: (hashes: readonly string[]) => readonly string[] = () => [];
-  readonly packsTaken: PacksTaken[] = [];
+  readonly packsTaken: PacksApplied[] = [];
   /** What `open` tells of received reports; by default the truth. */
   tellReceived = true;
   readonly #signer = signerOfSeed(new Uint8Array(randomBytes(32)));
@@ -155,17 +155,17 @@ export class AgentServer {
     return received;
   }
 
-  async *#tellZones(signal: AbortSignal): AsyncGenerator<ZoneOrders> {
+  async *#tellZones(signal: AbortSignal): AsyncGenerator<ZoneConfig> {
     if (this.zoneOrders !== undefined) yield this.zoneOrders;
     if (!signal.aborted) await once(signal, 'abort');
   }
 
-  async *#tellPacks(signal: AbortSignal): AsyncGenerator<PackOrders> {
+  async *#tellPacks(signal: AbortSignal): AsyncGenerator<PackDeployments> {
     if (this.packOrders !== undefined) yield this.packOrders;
     if (!signal.aborted) await once(signal, 'abort');
   }
 
-  async *#tellAlerts(signal: AbortSignal): AsyncGenerator<AlertOrders> {
+  async *#tellAlerts(signal: AbortSignal): AsyncGenerator<FallbackConfig> {
     if (this.alertOrders !== undefined) yield this.alertOrders;
     if (!signal.aborted) await once(signal, 'abort');
   }

@@ -1,6 +1,6 @@
 import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import { collectorParameters } from '@/agent/packs/collector-parameters';
-import { definitionOf, type ParameterValue } from '@/common/domain/parameter';
+import { definitionOf, type ParameterValue } from '@/common/base/parameter';
 
 /** Parameters of a pack with these values; whole numbers are of the type int. */
 export function parametersOf(

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
 
 /** Truncations among the damages; the others are single bits. */
 const TRUNCATED = 0.3;

@@ -1,12 +1,18 @@
-import type { KeyLineage, News, Packet, StreamAnswer, StreamRequest } from '@/agent/gossip/message';
-import { CHECK_STATES } from '@/common/domain/check-state';
+import type {
+  Broadcast,
+  KeyLineage,
+  Packet,
+  StreamRequest,
+  StreamResponse,
+} from '@/agent/cluster/gossip/message';
+import { CHECK_STATES } from '@/common/base/check-state';
+import type { Random } from '@/common/base/random';
 import {
   MEMBER_STATES,
-  type MemberCard,
+  type MemberMetadata,
+  NOTIFIER_STATES,
   PROBE_FAILURES,
-  TELLER_STATES,
-} from '@/common/domain/member';
-import type { Random } from '@/common/random';
+} from '@/common/fleet/member';
 
 /** Messages of every kind and size, by chance: well-formed, with signatures that nobody made. */
 export class GossipSamples {
@@ -30,7 +36,7 @@ export class GossipSamples {
     return Array.from({ length: 26 }, () => letters[this.below(32)]).join('');
   }
 
-  card(): MemberCard {
+  card(): MemberMetadata {
     return {
       id: this.id(),
       incarnation: this.#count(),
@@ -44,17 +50,17 @@ export class GossipSamples {
       isRelay: this.below(2) === 0,
       canRelay: this.below(2) === 0,
       reachesServer: this.below(2) === 0,
-      teller: this.#oneOf(TELLER_STATES),
+      teller: this.#oneOf(NOTIFIER_STATES),
       roles: this.#some(0, 5, () => this.#word(1, 30)),
       checks: Object.fromEntries(
         CHECK_STATES.map((state) => [state, this.below(1_000)]),
-      ) as MemberCard['checks'],
+      ) as MemberMetadata['checks'],
       agentVersion: '1.2.3',
       protocol: [1, 1 + this.below(255)],
     };
   }
 
-  news(): News {
+  news(): Broadcast {
     const signature = this.bytes(64);
     switch (this.below(4)) {
       case 0:
@@ -110,7 +116,7 @@ export class GossipSamples {
     }
   }
 
-  answer(): StreamAnswer {
+  answer(): StreamResponse {
     switch (this.below(4)) {
       case 0:
         return { kind: 'pong' };

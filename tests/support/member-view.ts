@@ -1,5 +1,5 @@
-import { NO_CHECKS } from '@/common/domain/check-counts';
-import type { MemberCard, MemberView } from '@/common/domain/member';
+import { NO_CHECKS } from '@/common/base/check-counts';
+import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567';
 
@@ -11,7 +11,7 @@ export function memberIdOf(number: number): string {
   return text;
 }
 
-function cardOf(number: number, own: Partial<MemberCard> = {}): MemberCard {
+function cardOf(number: number, own: Partial<MemberMetadata> = {}): MemberMetadata {
   return {
     id: memberIdOf(number),
     incarnation: 3,
@@ -37,7 +37,7 @@ function cardOf(number: number, own: Partial<MemberCard> = {}): MemberCard {
 /** What somebody may know of a member: alive for an hour, at two milliseconds. */
 export function viewOf(
   number: number,
-  own: Partial<Omit<MemberView, 'card'>> & { readonly card?: Partial<MemberCard> } = {},
+  own: Partial<Omit<MemberView, 'card'>> & { readonly card?: Partial<MemberMetadata> } = {},
 ): MemberView {
   const { card, ...rest } = own;
   return {

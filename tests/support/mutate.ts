@@ -1,4 +1,4 @@
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
 
 /**
  * The same bytes with some harm done: bits flipped, bytes set to what lengths are made of, cut,

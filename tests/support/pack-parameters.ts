@@ -1,14 +1,14 @@
 import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import { collectorParameters } from '@/agent/packs/collector-parameters';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
 import type { Pack } from '@/agent/packs/pack-tree';
-import type { ParameterValue } from '@/common/domain/parameter';
+import type { ParameterValue } from '@/common/base/parameter';
 
 /** The packs of this project as the agent reads them. */
 export function shippedPacks(): readonly Pack[] {
   const places = [{ level: 'core' as const, path: 'packs' }];
-  return loadPackTree({ places, memory: new PackMemory(), judges: {} }).packs;
+  return loadPackTree({ places, memory: new LastGoodCache(), judges: {} }).packs;
 }
 
 export function shippedPack(name: string): Pack {

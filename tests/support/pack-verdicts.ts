@@ -1,16 +1,16 @@
 import { z } from 'zod';
-import { applicability } from '@/agent/checks/applicability';
-import { compileCheck } from '@/agent/checks/compiled-check';
-import { createLanguage } from '@/agent/expression/evaluator';
+import { applicability } from '@/agent/monitoring/checks/applicability';
+import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import type { Pack } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
-import { resolveCheck } from '@/common/checks/evaluate-check';
-import type { Surroundings } from '@/common/expression/frame';
+import type { EvaluationContext } from '@/common/expression/frame';
+import { createLanguage } from '@/common/expression/function-table';
 import { createProgram } from '@/common/expression/program';
 import type { RootScope } from '@/common/expression/scope';
 import { isTrue, Missing } from '@/common/expression/values';
+import { resolveCheck } from '@/common/monitoring/evaluate-check';
 
-type SurroundingsWith = (roots?: Readonly<Record<string, RootScope>>) => Surroundings;
+type SurroundingsWith = (roots?: Readonly<Record<string, RootScope>>) => EvaluationContext;
 
 const language = createLanguage();
 const detectorForm = z.strictObject({

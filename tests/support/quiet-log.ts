@@ -1,4 +1,4 @@
-import type { Log } from '@/common/log';
+import type { Log } from '@/common/base/log';
 
 /** A log that keeps its lines for a test to look at. */
 export class QuietLog implements Log {

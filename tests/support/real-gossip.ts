@@ -1,14 +1,14 @@
-import type { GossipConfig } from '@/agent/gossip/config';
-import { Gossip } from '@/agent/gossip/gossip';
-import type { GossipStore } from '@/agent/gossip/gossip-deps';
-import { lineageOf } from '@/agent/gossip/key-lineage';
-import { MemberSignatures } from '@/agent/gossip/member-signature';
-import { BootEpoch } from '@/agent/transport/boot-epoch';
-import { Keyring } from '@/agent/transport/keyring';
-import { type OpenTransport, openTransport } from '@/agent/transport/open-transport';
-import { type SocketAddress, socketAddressText } from '@/agent/transport/socket-address';
-import type { Clock } from '@/common/clock';
-import type { Log } from '@/common/log';
+import type { GossipConfig } from '@/agent/cluster/gossip/config';
+import { Gossip } from '@/agent/cluster/gossip/gossip';
+import type { GossipStore } from '@/agent/cluster/gossip/gossip-deps';
+import { lineageOf } from '@/agent/cluster/gossip/key-lineage';
+import { MemberSignatures } from '@/agent/cluster/gossip/member-signature';
+import { BootEpoch } from '@/agent/cluster/transport/boot-epoch';
+import { Keyring } from '@/agent/cluster/transport/keyring';
+import { type OpenTransport, openTransport } from '@/agent/cluster/transport/open-transport';
+import { type SocketAddress, socketAddressText } from '@/agent/cluster/transport/socket-address';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
 import { signerOfSeed } from '@/common/node/ed25519';
 import { systemClock } from '@/common/node/system-clock';
 

@@ -50,7 +50,7 @@ describe('a machine made of words', () => {
 
   test('what may not be read is there and says why', () => {
     expect(host.exists('/etc/shadow')).toBe(true);
-    expect(() => host.readText('/etc/shadow')).toThrow('the agent has no permission');
+    expect(() => host.readText('/etc/shadow')).toThrow('permission denied');
     expect(() => host.readText('/etc/passwd')).toThrow('it does not exist');
   });
 

@@ -9,8 +9,9 @@ import {
   type InterfaceAddress,
   type PortableMachine,
 } from '@/agent/collectors/host';
-import { Kept } from '@/agent/collectors/kept';
+import { OpenResources } from '@/agent/collectors/open-resources';
 import { createRates } from '@/agent/collectors/rate';
+import { fixturePath } from '@/scripts/record-host/fixture-path.mjs';
 import { parametersOf } from './collector-parameters';
 
 const MACHINES = fileURLToPath(new URL('../fixtures/hosts/', import.meta.url));
@@ -108,7 +109,7 @@ export async function collectWith(
   ...hosts: Host[]
 ): Promise<Outcome<unknown>> {
   const rates = createRates();
-  const kept = new Kept();
+  const kept = new OpenResources();
   const signal = new AbortController().signal;
   let outcome: Outcome<unknown> | undefined;
   for (const host of hosts) {
@@ -219,7 +220,7 @@ class RecordedTree {
     }
     try {
       if (this.#removed(path, real) || this.#root === undefined) throw systemError('ENOENT');
-      return readFileSync(posix.join(this.#root, real));
+      return readFileSync(posix.join(this.#root, fixturePath(real)));
     } catch (cause) {
       throw new HostFileError(path, { cause });
     }
@@ -276,15 +277,15 @@ class RecordedTree {
 
   #isRecorded(real: string): boolean {
     if (this.#root === undefined) return false;
-    return existsSync(posix.join(this.#root, real));
+    return existsSync(posix.join(this.#root, fixturePath(real)));
   }
 
   #recordedNames(real: string): readonly string[] {
     if (this.#root === undefined) return [];
     try {
-      return readdirSync(posix.join(this.#root, real)).filter(
-        (name) => real !== '/' || name !== 'host.json',
-      );
+      return readdirSync(posix.join(this.#root, fixturePath(real)))
+        .map(decodeURIComponent)
+        .filter((name) => real !== '/' || name !== 'host.json');
     } catch {
       return [];
     }

@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { stringify } from 'yaml';
-import type { Happening } from '@/agent/handlers/define-handler';
-import type { HandlerReport } from '@/agent/handlers/handler-lane';
-import { HandlerRunner } from '@/agent/handlers/handler-runner';
+import type { HandlerReport } from '@/agent/alerting/handlers/handler-queue';
+import { HandlerRunner } from '@/agent/alerting/handlers/handler-runner';
+import type { HandlerEvent } from '@/agent/packs/define-handler';
 import { loadHandlers } from '@/agent/packs/handler-loader';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
-import type { CheckState } from '@/common/domain/check';
-import type { CheckReport } from '@/common/domain/check-report';
-import type { ComplianceReport, ComplianceState } from '@/common/domain/compliance';
-import type { ParameterValue } from '@/common/domain/parameter';
+import type { CheckState } from '@/common/base/check-state';
+import type { ParameterValue } from '@/common/base/parameter';
+import type { ComplianceReport, ComplianceState } from '@/common/compliance/compliance';
+import type { CheckReport } from '@/common/monitoring/check-report';
 import { systemClock } from '@/common/node/system-clock';
 import { QuietLog } from './quiet-log';
 
@@ -39,7 +39,7 @@ export class ShippedHandlers implements Disposable {
       { level: 'core', path: 'packs' },
       { level: 'local', path: this.#local },
     ] as const;
-    const { packs, faults } = loadPackTree({ places, memory: new PackMemory(), judges: {} });
+    const { packs, faults } = loadPackTree({ places, memory: new LastGoodCache(), judges: {} });
     expect(faults).toEqual([]);
     const own = packs.filter(({ name }) => name === this.#pack);
     this.#runner.use(await loadHandlers({ packs: own }));
@@ -49,7 +49,7 @@ export class ShippedHandlers implements Disposable {
     this.#write(`templates/${name}`, text);
   }
 
-  tell(happening: Happening): void {
+  tell(happening: HandlerEvent): void {
     this.#runner.tell(happening);
   }
 
@@ -81,7 +81,7 @@ export function checkRan(
   before: CheckState,
   state: CheckState,
   output: string,
-): Happening<'check'> {
+): HandlerEvent<'check'> {
   const check: CheckReport = {
     ...{ id: 'linux.disks', name: 'disks', pack: 'linux', level: 'core', path: '', reason: '' },
     ...{ summary: 'How full disks are.', way: 'evaluated', state, sinceMs: Date.UTC(2026, 0, 1) },
@@ -92,7 +92,7 @@ export function checkRan(
 }
 
 /** A file of one rule, about SSH. */
-export function rulesRan(before: ComplianceState, state: ComplianceState): Happening {
+export function rulesRan(before: ComplianceState, state: ComplianceState): HandlerEvent {
   const rule = {
     name: 'no root over SSH',
     type: 'line',
@@ -108,12 +108,12 @@ export function rulesRan(before: ComplianceState, state: ComplianceState): Happe
   return { on: 'compliance', rules, before };
 }
 
-export function groupAdded(group: string): Happening {
+export function groupAdded(group: string): HandlerEvent {
   const change = { atMs: 1, change: 'added', group, source: 'detected', detector: 'x.y' } as const;
   return { on: 'group', change };
 }
 
-export function memberDied(name: string): Happening {
+export function memberDied(name: string): HandlerEvent {
   const change = { atMs: 1, id: name, name, zone: 'paris', change: 'died', detail: '' } as const;
   return { on: 'node', change: { ...change, incarnation: 1, accusations: [] } };
 }

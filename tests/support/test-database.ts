@@ -11,8 +11,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AppError } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { AppError } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { systemClock } from '@/common/node/system-clock';
 import type { Database } from '@/server/db/database';
 import { lockDirectory } from '@/server/db/directory-lock';

@@ -2,31 +2,31 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Clock } from '@/common/clock';
-import type { User } from '@/common/domain/user';
-import type { Log } from '@/common/log';
+import type { User } from '@/common/admin/user';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
 import { systemClock } from '@/common/node/system-clock';
-import type { Actor } from '@/server/auth/actor';
-import type { OidcConfig } from '@/server/auth/oidc';
-import type { PasswordCost } from '@/server/auth/password-hash';
+import type { OidcConfig } from '@/server/access/auth/oidc';
+import type { PasswordCost } from '@/server/access/auth/password-hash';
+import { createCaller } from '@/server/api/app-router';
+import { createAgentApi } from '@/server/api/http/agent-api';
+import { createHandlers } from '@/server/api/http/handlers';
+import { createHttpServer } from '@/server/api/http/http-server';
+import { listen } from '@/server/api/http/listen';
+import { createHostRule } from '@/server/api/http/origin';
+import { createPlaintextPolicy } from '@/server/api/http/plaintext-policy';
+import { sendText } from '@/server/api/http/responses';
+import { openTls, type TlsFiles } from '@/server/api/http/tls-manager';
+import { createTlsPort } from '@/server/api/http/tls-port';
+import { acceptUpgrades } from '@/server/api/http/upgrades';
+import { createUserApi } from '@/server/api/http/user-api';
+import { createAgentFiles } from '@/server/api/install/agent-files';
+import { createInstallHandler } from '@/server/api/install/install-handler';
 import type { Database } from '@/server/db/database';
-import type { ForwardConfig } from '@/server/forwarding/forwarding';
-import type { AddressRange } from '@/server/http/address-range';
-import { createAgentApi } from '@/server/http/agent-api';
-import { sendText } from '@/server/http/answers';
-import { createClientAddress } from '@/server/http/client-address';
-import { createHandlers } from '@/server/http/handlers';
-import { createHttpServer } from '@/server/http/http-server';
-import { listen } from '@/server/http/listen';
-import { createHostRule } from '@/server/http/origin';
-import { createPeopleApi } from '@/server/http/people-api';
-import { createPrivacyRule } from '@/server/http/privacy-rule';
-import { openTls, type TlsFiles } from '@/server/http/tls-keeper';
-import { createTlsPort } from '@/server/http/tls-port';
-import { acceptUpgrades } from '@/server/http/upgrades';
-import { createAgentFiles } from '@/server/install/agent-files';
-import { createInstallHandler } from '@/server/install/install-handler';
-import { createCaller } from '@/server/trpc/app-router';
+import type { ForwardConfig } from '@/server/metrics/forwarding/forwarding';
+import type { Actor } from '@/server/platform/actor';
+import type { AddressRange } from '@/server/platform/address-range';
+import { createClientAddress } from '@/server/platform/client-address';
 import { type WiredServices, wireServices } from '@/server/wire-services';
 import { openTestDatabase, quietLog } from './test-database';
 
@@ -129,7 +129,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     version: '0.0.0-test',
     connections: () => ({ agents: agents.sockets.clients.size, pages: 0 }),
   });
-  const people = createPeopleApi(wired.services, log);
+  const people = createUserApi(wired.services, log);
   const agents = createAgentApi(wired.sessions, log, {
     addressOf,
     hasOwnCertificate: tls?.view().mode === 'own',
@@ -137,7 +137,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   const stopWatching = acceptUpgrades(http.server, {
     hosts,
     addressOf,
-    isPrivate: createPrivacyRule(options.trustedProxies ?? []),
+    isPrivate: createPlaintextPolicy(options.trustedProxies ?? []),
     people: people.sockets,
     agents: agents.sockets,
     development: undefined,

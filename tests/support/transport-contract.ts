@@ -1,8 +1,13 @@
 import { expect, test } from 'vitest';
-import type { News, Packet, StreamAnswer, StreamRequest } from '@/agent/gossip/message';
-import type { StreamFailure } from '@/agent/gossip/stream-failure';
-import type { Receiver, Sender, Transport } from '@/agent/gossip/transport';
-import { seededRandom } from '@/common/random';
+import type {
+  Broadcast,
+  Packet,
+  StreamRequest,
+  StreamResponse,
+} from '@/agent/cluster/gossip/message';
+import type { StreamFailure } from '@/agent/cluster/gossip/stream-failure';
+import type { Receiver, Sender, Transport } from '@/agent/cluster/gossip/transport';
+import { seededRandom } from '@/common/base/random';
 import { GossipSamples } from './gossip-samples';
 
 /** Two members that reach one another, however that is done. */
@@ -87,13 +92,13 @@ export function transportContract(open: () => Promise<TransportPair>): void {
 class Heard implements Receiver {
   readonly packets: { readonly from: Sender; readonly packet: Packet }[] = [];
   readonly requests: { readonly from: Sender; readonly request: StreamRequest }[] = [];
-  answer: StreamAnswer = { kind: 'pong' };
+  answer: StreamResponse = { kind: 'pong' };
 
   packet(from: Sender, packet: Packet): void {
     this.packets.push({ from, packet });
   }
 
-  request(from: Sender, request: StreamRequest): StreamAnswer {
+  request(from: Sender, request: StreamRequest): StreamResponse {
     this.requests.push({ from, request });
     return this.answer;
   }
@@ -102,23 +107,23 @@ class Heard implements Receiver {
 const some = () => new GossipSamples(seededRandom(21));
 
 function ask({ one }: TransportPair, to: string, request: StreamRequest) {
-  const answers: (StreamAnswer | StreamFailure)[] = [];
+  const answers: (StreamResponse | StreamFailure)[] = [];
   one.request(to, request, 2_000, (answer) => answers.push(answer));
   return answers;
 }
 
 /** Events, the last of them with as many letters as there is room for. */
-function newsThatFits(transport: Transport): News[] {
+function newsThatFits(transport: Transport): Broadcast[] {
   const samples = some();
   const [from, signature] = [samples.id(), samples.bytes(64)];
   const lineage = { firstKey: samples.bytes(32), successions: [] };
-  const eventOf = (length: number): News => ({
+  const eventOf = (length: number): Broadcast => ({
     kind: 'event',
     event: { id: 'a'.repeat(32), type: 'x', payload: 'y'.repeat(length), from, atMs: 1 },
     lineage,
     signature,
   });
-  const fits = (news: readonly News[]) =>
+  const fits = (news: readonly Broadcast[]) =>
     news.reduce((sum, one) => sum + transport.sizeOf(one), 0) <= transport.newsBytesMax;
   const first = [eventOf(512), eventOf(200)];
   const lengths = Array.from({ length: 513 }, (_, length) => length);

@@ -6,9 +6,11 @@ import { COMMON_OPTIONS } from '../parse-command';
 
 export default defineCommand({
   path: 'completion',
-  summary: 'Print the completion script of a shell: bash, zsh or fish.',
+  summary: 'Print a shell completion script for bash, zsh or fish.',
   options: {},
-  arguments: { shell: z.enum(SHELLS, `expected one of ${SHELLS.join(', ')}`).describe('A shell.') },
+  arguments: {
+    shell: z.enum(SHELLS, `expected one of ${SHELLS.join(', ')}`).describe('Shell name.'),
+  },
   async run({ arguments: { shell }, commands, out }) {
     const completed = (await commands()).map(({ path, summary, options }) => ({
       path,

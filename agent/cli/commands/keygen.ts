@@ -3,11 +3,11 @@ import { jsonOption } from '../json-option';
 
 export default defineCommand({
   path: 'keygen',
-  summary: 'Print a new key for a zone, to import on each of its nodes.',
+  summary: 'Generate a zone key to import on each node.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, out }) {
-    const { makeZoneKeyText } = await import('../../transport/zone-key');
+    const { makeZoneKeyText } = await import('@/agent/cluster/transport/zone-key');
     const key = makeZoneKeyText();
     if (options.json) out.json({ key });
     else out.line(key);

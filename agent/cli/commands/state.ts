@@ -1,13 +1,12 @@
-import { isProblem } from '@/common/domain/check-state';
-import { byUrgency, checkCountsText, checkNote, checkStateText } from '../check-text';
+import { isProblem } from '@/common/base/check-state';
 import { defineCommand } from '../define-command';
+import { byUrgency, checkCountsText, checkNote, checkStateText } from '../format/check-text';
+import { healthText } from '../format/role-text';
 import { jsonOption } from '../json-option';
-import { healthText } from '../role-text';
 
 export default defineCommand({
   path: 'state',
-  summary:
-    'Say whether this machine is well; exit code 1 when a check has a problem or a role fails.',
+  summary: 'Show host health. Exits 1 if a check or role is failing.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {

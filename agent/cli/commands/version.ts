@@ -1,10 +1,10 @@
-import { version } from '../../version';
+import { version } from '@/agent/platform/version';
 import { defineCommand } from '../define-command';
 import { jsonOption } from '../json-option';
 
 export default defineCommand({
   path: 'version',
-  summary: 'Say which version this is.',
+  summary: 'Print the version.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, out }) {

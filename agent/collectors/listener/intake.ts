@@ -2,13 +2,13 @@ import type { Host } from '../host';
 import { REFUSALS, type Refusal } from './refusal';
 
 /** Takes a line in, or says why not. Never throws, whatever the line is. */
-export type TakeLine = (line: string, source: string) => Refusal | undefined;
+export type LineHandler = (line: string, source: string) => Refusal | undefined;
 
 export interface IntakeOptions {
   readonly clock: Pick<Host, 'nowMs'>;
   /** Lines that one sender may send within a second; what is beyond is counted and not read. */
   readonly linesPerSecondMax: number;
-  readonly take: TakeLine;
+  readonly take: LineHandler;
 }
 
 /** What came of all lines since the listener was opened. */

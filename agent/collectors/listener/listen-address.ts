@@ -13,7 +13,7 @@ export function checkAddress(address: string, parameter: string): void {
   if (isIP(address) !== 0) return;
   const found = JSON.stringify(address.slice(0, 80));
   throw new Error(
-    `${parameter}: expected an IP address of this machine, such as 127.0.0.1, found ${found}.`,
+    `${parameter}: expected an IP address of this host, such as 127.0.0.1, found ${found}.`,
   );
 }
 

@@ -11,5 +11,5 @@ export function whyNotListening(
   const group = parameters.text('enabled_if_group');
   if (parameters.flag('enabled') || groups.has(group)) return undefined;
   const why = `the parameter ${pack}.enabled is false`;
-  return group === '' ? why : `${why}, and this machine is not in the group ${group}`;
+  return group === '' ? why : `${why}, and this host is not in the group ${group}`;
 }

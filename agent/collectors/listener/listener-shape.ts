@@ -6,15 +6,15 @@ import { lostPackets } from './lost-packets';
 
 /** What every listener tells of itself, beside what it received. */
 export const LISTENER_SHAPE = {
-  listens_on: fact('Where it is reached.'),
-  senders: gauge('count', 'Addresses that sent something since the run before.'),
-  taken: counter('count', 'Lines that were taken in.'),
-  'taken/s': optional(gauge('per-second', 'Lines that were taken in, a second.')),
-  refused: each('reason', counter('count', 'Lines that were refused for this reason.')),
-  'refused/s': optional(gauge('per-second', 'Lines that were refused for any reason, a second.')),
-  last_refused: optional(fact('The latest line that was refused, why, and who sent it.')),
+  listens_on: fact('Listen address.'),
+  senders: gauge('count', 'Addresses that sent data since the last run.'),
+  taken: counter('count', 'Lines accepted.'),
+  'taken/s': optional(gauge('per-second', 'Lines accepted per second.')),
+  refused: each('reason', counter('count', 'Lines rejected for this reason.')),
+  'refused/s': optional(gauge('per-second', 'Lines rejected per second.')),
+  last_refused: optional(fact('Last rejected line, with reason and sender.')),
   lost: optional(
-    counter('count', 'Packets that came faster than they were read, as the kernel counts them.'),
+    counter('count', 'Packets dropped by the kernel because the receive buffer was full.'),
   ),
 } as const;
 

@@ -1,4 +1,4 @@
-import type { Labels, SeriesDescription } from '@/common/domain/metric';
+import type { Labels, SeriesDescription } from '@/common/base/metric';
 import type { Refusal } from './refusal';
 
 /** What a sender calls a series, in the characters that a path and an expression can hold. */

@@ -2,7 +2,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Host } from '../host';
 import { type Intake, LINE_BYTES_MAX } from './intake';
 import { type ListenAddress, listenText } from './listen-address';
-import { portFault } from './port-fault';
+import { portError } from './port-error';
 import type { OpenPort } from './udp-port';
 
 export interface TcpPortOptions {
@@ -69,7 +69,7 @@ async function listening(server: Server, { address, port }: ListenAddress): Prom
       server.listen({ host: address, port, exclusive: true }, resolve);
     });
   } catch (error) {
-    throw portFault(`TCP ${listenText({ address, port })}`, error);
+    throw portError(`TCP ${listenText({ address, port })}`, error);
   }
   server.removeAllListeners('error');
 }

@@ -1,9 +1,9 @@
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
-import type { Closable } from '../kept';
+import type { Closable } from '../open-resources';
 import type { Intake } from './intake';
 import { type ListenAddress, listenText } from './listen-address';
-import { portFault } from './port-fault';
+import { portError } from './port-error';
 
 export interface OpenPort extends Closable {
   /** As the system says it, with the port that was taken. */
@@ -23,7 +23,7 @@ export async function openUdpPort(wanted: ListenAddress, intake: Intake): Promis
     });
   } catch (error) {
     socket.close();
-    throw portFault(`UDP ${listenText(wanted)}`, error);
+    throw portError(`UDP ${listenText(wanted)}`, error);
   }
   socket.removeAllListeners('error');
   // Such as an answer that a packet of ours never asked for; the socket lives on.

@@ -1,6 +1,6 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { addressText, type ServiceAddress } from './service-address';
-import { ServiceFault, serviceFault } from './service-fault';
+import { ServiceError, serviceError } from './service-error';
 
 export interface Exchange {
   readonly to: ServiceAddress;
@@ -17,20 +17,20 @@ const BYTES_MAX = 1_048_576;
 
 /**
  * Asks a service one thing over TCP, TLS or a socket of this machine, on a connection of its own.
- * @throws {ServiceFault}
+ * @throws {ServiceError}
  */
 export async function exchange(wanted: Exchange): Promise<Buffer> {
   const { to, signal } = wanted;
   const where = addressText(to);
-  if (signal.aborted) throw serviceFault(where, signal.reason, signal);
+  if (signal.aborted) throw serviceError(where, signal.reason, signal);
   const socket = await open(to);
-  const giveUp = () => socket.destroy(new Error('time is up'));
+  const giveUp = () => socket.destroy(new Error('timed out'));
   signal.addEventListener('abort', giveUp);
   if (signal.aborted) giveUp();
   try {
     return await answerOn(socket, wanted);
   } catch (cause) {
-    throw serviceFault(where, cause, signal);
+    throw serviceError(where, cause, signal);
   } finally {
     signal.removeEventListener('abort', giveUp);
     socket.destroy();
@@ -58,14 +58,14 @@ function answerOn(
       pieces.push(piece);
       sizeBytes += piece.length;
       if (sizeBytes > bytesMax) {
-        const message = `${where} answered more than ${bytesMax} bytes`;
-        reject(new ServiceFault('broken', message));
+        const message = `${where} returned more than ${bytesMax} bytes`;
+        reject(new ServiceError('broken', message));
       } else if (isWhole?.(Buffer.concat(pieces))) resolve(Buffer.concat(pieces));
     });
     socket.on('close', () => {
-      const message = `${where} closed the connection before it had answered`;
+      const message = `${where} closed the connection before responding`;
       if (isWhole === undefined && sizeBytes > 0) resolve(Buffer.concat(pieces));
-      else reject(new ServiceFault('broken', message));
+      else reject(new ServiceError('broken', message));
     });
     if (request !== '') socket.write(request);
   });

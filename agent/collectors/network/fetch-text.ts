@@ -1,6 +1,6 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
 import type { TlsTrust } from './service-address';
-import { ServiceFault, serviceFault } from './service-fault';
+import { ServiceError, serviceError } from './service-error';
 
 export interface TextRequest {
   /** `http:` or `https:`, without a name or a password in it. */
@@ -29,21 +29,21 @@ const BYTES_MAX = 1_048_576;
  * Asks for a text, on a connection of its own. A redirection is an answer like any other and is not
  * followed: what is sent along is for this place only. Node's `fetch` would cost the agent some
  * megabytes, and knows no sockets.
- * @throws {ServiceFault}
+ * @throws {ServiceError}
  */
 export async function fetchText(wanted: TextRequest): Promise<TextResponse> {
   const { signal } = wanted;
   const url = new URL(wanted.url);
   const where = wanted.socketPath ?? `${url.origin}${url.pathname}`;
   if (url.username !== '' || url.password !== '') {
-    throw new ServiceFault('broken', `the address of ${where} must not have a password in it`);
+    throw new ServiceError('broken', `the URL of ${where} must not contain a password`);
   }
   try {
     const response = await respond(url, wanted);
     const text = await bodyOf(response, where, wanted.bytesMax ?? BYTES_MAX);
     return { status: response.statusCode ?? 0, headers: response.headers, text };
   } catch (cause) {
-    throw serviceFault(where, cause, signal);
+    throw serviceError(where, cause, signal);
   }
 }
 
@@ -73,7 +73,7 @@ async function bodyOf(response: IncomingMessage, where: string, bytesMax: number
     sizeBytes += piece.length;
     if (sizeBytes > bytesMax) {
       response.destroy();
-      throw new ServiceFault('broken', `${where} answered more than ${bytesMax} bytes`);
+      throw new ServiceError('broken', `${where} returned more than ${bytesMax} bytes`);
     }
   }
   return Buffer.concat(pieces).toString('utf8');

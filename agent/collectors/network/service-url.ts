@@ -1,3 +1,4 @@
+import { redactCredentials } from '@/common/base/redact';
 import type { ServiceAddress } from './service-address';
 
 /** Where a service answers over HTTP. */
@@ -15,11 +16,11 @@ export function readServiceUrl(text: string, parameter: string): ServiceUrl {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.hostname === '') {
     throw new Error(
-      `The parameter ${parameter} is ${JSON.stringify(text)}: expected an address such as http://127.0.0.1/status.`,
+      `The parameter ${parameter} is ${JSON.stringify(redactCredentials(text))}: expected an address such as http://127.0.0.1/status.`,
     );
   }
   if (url.username !== '' || url.password !== '') {
-    throw new Error(`The parameter ${parameter} must have no name and no password in it.`);
+    throw new Error(`The parameter ${parameter} must not contain a user name or password.`);
   }
   const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
   return {

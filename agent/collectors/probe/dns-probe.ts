@@ -1,6 +1,6 @@
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { ServiceFault } from '../network/service-fault';
+import { ServiceError } from '../network/service-error';
 import { downFor, type ProbeFinding, type ProbeRun } from './run-probes';
 
 export const RECORD_TYPES = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'] as const;
@@ -29,7 +29,7 @@ const ANSWER_LENGTH_MAX = 80;
 
 /**
  * Asks a server of names, past the caches and files of this machine.
- * @throws {ServiceFault} when there is no answer
+ * @throws {ServiceError} when there is no answer
  */
 export async function probeDns(probe: DnsProbe, { nowMs, signal }: ProbeRun): Promise<DnsFinding> {
   const resolver = new Resolver({ timeout: probe.timeoutMs, tries: 1 });
@@ -70,17 +70,17 @@ function recordText(record: unknown): string {
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  ENOTFOUND: 'there is no such name',
-  ENODATA: 'the name has no record of this type',
-  ESERVFAIL: 'the server failed',
-  EREFUSED: 'the server refused',
-  ECONNREFUSED: 'no server listens there',
-  ETIMEOUT: 'no answer came in time',
-  ECANCELLED: 'no answer came in time',
+  ENOTFOUND: 'name not found',
+  ENODATA: 'no record of this type',
+  ESERVFAIL: 'server failure',
+  EREFUSED: 'query refused',
+  ECONNREFUSED: 'connection refused',
+  ETIMEOUT: 'request timed out',
+  ECANCELLED: 'request timed out',
 };
 
 function dnsFault({ name, type, server }: DnsProbe, cause: unknown, signal: AbortSignal) {
   const code = signal.aborted ? 'ETIMEOUT' : String(Object(cause).code);
-  const by = server === undefined ? '' : ` asked of ${server}`;
-  return new ServiceFault('broken', `${type} of ${name}${by}: ${REASONS[code] ?? code}`, { cause });
+  const by = server === undefined ? '' : ` via ${server}`;
+  return new ServiceError('broken', `${type} of ${name}${by}: ${REASONS[code] ?? code}`, { cause });
 }

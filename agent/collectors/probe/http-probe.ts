@@ -1,17 +1,16 @@
-import { type IncomingMessage, request as requestHttp } from 'node:http';
-import { serviceFault } from '../network/service-fault';
+import { serviceError } from '../network/service-error';
+import { describeRequest, type HttpRequest, sendRequest, type TimedResponse } from './http-request';
+import { type JsonAssertion, jsonProblem } from './json-assertion';
 import { downFor, type ProbeFinding, type ProbeRun } from './run-probes';
-import { type SocketTimes, watchSocket } from './socket-times';
+import type { SocketTimes } from './socket-times';
 
-export interface HttpProbe {
-  readonly url: string;
+export interface HttpProbe extends HttpRequest {
   readonly isExpected: (status: number) => boolean;
   /** Text that the body has to have in its first megabyte. */
   readonly contains?: string | undefined;
   /** How many redirections may be followed, to wherever they lead. */
   readonly follow: number;
-  /** Whether a certificate has to be trusted and of this name. */
-  readonly verify: boolean;
+  readonly json: readonly JsonAssertion[];
 }
 
 export interface HttpFinding extends ProbeFinding {
@@ -24,69 +23,53 @@ export interface HttpFinding extends ProbeFinding {
 
 const BODY_BYTES_MAX = 1_048_576;
 
-/** GETs an address as a visitor would, without cookies, and tells how long each step took. */
+const REDIRECTS = [301, 302, 303, 307, 308];
+
+/** Requests a URL as curl does, without cookies, and times each phase. */
 export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFinding> {
   const beganMs = run.nowMs();
-  let url = new URL(probe.url);
+  let request: HttpRequest = probe;
   for (let hops = 0; ; hops += 1) {
-    const answer = await ask(url, probe, run);
-    const next = hops < probe.follow ? redirection(answer.response, url) : undefined;
-    if (next === undefined) {
-      const body = await bodyOf(answer, url, run);
-      const totalMs = run.nowMs() - beganMs;
-      return judge(probe, answer, { ...body, totalMs });
+    const answer = await sendRequest(request, run);
+    const {
+      statusCode: status = 0,
+      headers: { location },
+    } = answer.response;
+    if (probe.follow === 0 || !REDIRECTS.includes(status) || !location) {
+      const body = await bodyOf(answer, request, run);
+      return judge(probe, answer, { ...body, totalMs: run.nowMs() - beganMs });
     }
     answer.response.destroy();
-    url = next;
+    if (hops === probe.follow) return { status, ...downFor(`too many redirects (follow=${hops})`) };
+    const next = redirected(request, status, Buffer.from(location, 'latin1').toString());
+    if (next === undefined)
+      return { status, ...downFor('redirected to an invalid or non-HTTP URL') };
+    request = next;
   }
 }
 
-interface Answer {
-  readonly response: IncomingMessage;
-  readonly times: SocketTimes;
-  readonly firstByteMs: number;
-}
-
-async function ask(url: URL, { verify }: HttpProbe, { nowMs, signal }: ProbeRun): Promise<Answer> {
-  const request = url.protocol === 'https:' ? (await import('node:https')).request : requestHttp;
-  const options = {
-    ...{ agent: false as const, signal, rejectUnauthorized: verify },
-    headers: { 'user-agent': 'opsbro', accept: '*/*' },
-  };
-  let times: SocketTimes = {};
-  let sentMs = nowMs();
-  try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(url, options, resolve)
-        .on('socket', (socket) => {
-          times = watchSocket(socket, nowMs);
-        })
-        .on('finish', () => {
-          sentMs = nowMs();
-        })
-        .on('error', reject)
-        .end();
-    });
-    return { response, times, firstByteMs: nowMs() - sentMs };
-  } catch (cause) {
-    throw serviceFault(placeOf(url), cause, signal);
-  }
-}
-
-/** Without what may be secret in a query. */
-function placeOf({ origin, pathname }: URL): string {
-  return `${origin}${pathname}`;
-}
-
-function redirection({ statusCode = 0, headers }: IncomingMessage, from: URL): URL | undefined {
-  const { location } = headers;
-  if (![301, 302, 303, 307, 308].includes(statusCode) || location === undefined) return undefined;
+function redirected(
+  request: HttpRequest,
+  status: number,
+  location: string,
+): HttpRequest | undefined {
+  const from = new URL(request.url);
   const to = URL.canParse(location, from) ? new URL(location, from) : undefined;
-  return to !== undefined && /^https?:$/.test(to.protocol) ? to : undefined;
+  if (to === undefined || !/^https?:$/.test(to.protocol)) return undefined;
+  const becomesGet =
+    status === 303 ? request.method !== 'HEAD' : status < 303 && request.method === 'POST';
+  // Any configured header may be a credential, so none is sent to another origin.
+  const headers = to.origin === from.origin ? request.headers : {};
+  return {
+    ...request,
+    url: to.href,
+    headers,
+    ...(becomesGet && { method: 'GET', body: undefined }),
+  };
 }
 
-/** Of a longer body the beginning. */
-async function bodyOf({ response }: Answer, url: URL, { signal }: ProbeRun) {
+/** Reads at most the first megabyte. */
+async function bodyOf({ response }: TimedResponse, request: HttpRequest, { signal }: ProbeRun) {
   const pieces: Buffer[] = [];
   let sizeBytes = 0;
   try {
@@ -95,25 +78,28 @@ async function bodyOf({ response }: Answer, url: URL, { signal }: ProbeRun) {
       sizeBytes += piece.length;
       if (sizeBytes >= BODY_BYTES_MAX) break;
     }
+    // A timeout also ends a body that has no declared length.
+    signal.throwIfAborted();
   } catch (cause) {
-    throw serviceFault(placeOf(url), cause, signal);
+    throw serviceError(describeRequest(request), cause, signal);
   }
   return { sizeBytes, text: Buffer.concat(pieces).toString('utf8') };
 }
 
 function judge(
-  { isExpected, contains }: HttpProbe,
-  { response, times, firstByteMs }: Answer,
+  { isExpected, contains, json }: HttpProbe,
+  { response, times, firstByteMs }: TimedResponse,
   { sizeBytes, text, totalMs }: { sizeBytes: number; text: string; totalMs: number },
 ): HttpFinding {
   const { statusCode: status = 0 } = response;
   const finding = { status, sizeBytes, firstByteMs, totalMs, times };
-  if (!isExpected(status)) return { ...finding, ...downFor(`it answered with ${status}`) };
+  if (!isExpected(status)) return { ...finding, ...downFor(`returned HTTP ${status}`) };
   if (contains !== undefined && !text.includes(contains)) {
-    const problem = `its answer of ${sizeBytes} bytes has no ${JSON.stringify(contains)}`;
+    const problem = `the response (${sizeBytes} bytes) does not contain ${JSON.stringify(contains)}`;
     return { ...finding, ...downFor(problem) };
   }
-  return { up: 1, ...finding };
+  const problem = jsonProblem(text, json);
+  return { ...finding, ...(problem === undefined ? { up: 1 } : downFor(problem)) };
 }
 
 /**

@@ -1,4 +1,7 @@
-import { DURATION_FORM, parseDuration } from '@/common/duration';
+import { DURATION_FORM, parseDuration } from '@/common/base/duration';
+import { redactCredentials } from '@/common/base/redact';
+import { splitTarget, unknownOption } from '@/common/base/target-line';
+import type { Host } from '../host';
 
 /** One line of a list of targets, such as `https://shop/health expect=200 contains="all is well"`. */
 export interface ProbeTarget {
@@ -7,6 +10,8 @@ export interface ProbeTarget {
   /** The first word. */
   readonly target: string;
   option(name: string): string | undefined;
+  /** All values of a repeatable option. */
+  values(name: string): readonly string[];
   /** @throws {Error} when it is no duration from `min` to `max` */
   durationMs(name: string, bounds: DurationBounds): number;
   /** What is wrong with it, where: for whoever wrote the list. */
@@ -23,6 +28,7 @@ export interface TargetForm {
   readonly parameter: string;
   /** Beside `name`, which each target may have. */
   readonly options: readonly string[];
+  readonly repeatable?: readonly string[];
   /** What a target is called that has no name of its own. */
   readonly nameOf: (target: string) => string;
 }
@@ -40,48 +46,59 @@ export function readTargets(texts: readonly string[], form: TargetForm): ProbeTa
   return texts.map((text, index) => {
     const target = readTarget(text, index, form);
     if (names.has(target.name)) {
-      throw target.fault(`another target is called ${target.name}: give one of them name=…`);
+      throw target.fault(
+        `duplicate target name ${redactCredentials(target.name)}: set name=… on one of them`,
+      );
     }
     names.add(target.name);
     return target;
   });
 }
 
+export class TargetError extends Error {
+  /** The message without the location. */
+  readonly problem: string;
+
+  constructor(location: string, problem: string) {
+    super(`${location}: ${problem}.`);
+    this.problem = problem;
+  }
+}
+
 function readTarget(text: string, index: number, form: TargetForm): ProbeTarget {
-  const fault = (sentence: string) =>
-    new Error(`The parameter ${form.parameter}, target ${index + 1} (${text}): ${sentence}.`);
-  const [target, ...words] = wordsOf(text);
-  if (target === undefined) throw fault('it is empty');
-  const options = optionsOf(words, ['name', ...form.options], fault);
-  const option = (name: string) => options.get(name);
+  const [target = '', ...words] = splitTarget(text);
+  // Options and the query string may contain credentials.
+  const shown = redactCredentials(target).replace(/\?.*/s, '');
+  const fault = (problem: string) =>
+    new TargetError(`The parameter ${form.parameter}, target ${index + 1} (${shown})`, problem);
+  if (target === '') throw fault('it is empty');
+  const options = optionsOf(words, form, fault);
+  const values = (name: string) => options.get(name) ?? [];
+  const option = (name: string) => values(name)[0];
   return {
     name: (option('name') ?? form.nameOf(target)).slice(0, NAME_LENGTH_MAX),
-    ...{ target, option, fault },
+    target,
+    option,
+    values,
+    fault,
     durationMs: (name, bounds) => durationIn(name, option(name), bounds, fault),
   };
 }
 
-/** Quotes keep spaces together: `contains="all is well"`. */
-function wordsOf(text: string): string[] {
-  const words = text.match(/(?:[^\s"]|"[^"]*"?)+/g) ?? [];
-  return words.map((word) => word.replaceAll('"', ''));
-}
-
 function optionsOf(
   words: readonly string[],
-  known: readonly string[],
+  form: TargetForm,
   fault: ProbeTarget['fault'],
-): Map<string, string> {
-  const options = new Map<string, string>();
+): Map<string, string[]> {
+  const unknown = unknownOption(words, ['name', ...form.options]);
+  if (unknown !== undefined) throw fault(unknown);
+  const options = new Map<string, string[]>();
   for (const word of words) {
-    const [, name = '', value = ''] = /^([a-z]+)=(.*)$/s.exec(word) ?? [];
-    if (!known.includes(name)) {
-      const list = known.map((each) => `${each}=`).join(', ');
-      throw fault(`${JSON.stringify(word)} is no option; there are ${list}`);
-    }
-    if (options.has(name)) throw fault(`it has ${name}= twice`);
+    const [, name = '', value = ''] = /^(\w+)=(.*)$/s.exec(word) ?? [];
+    if (options.has(name) && !form.repeatable?.includes(name))
+      throw fault(`duplicate option ${name}=`);
     if (value === '') throw fault(`${name}= needs a value`);
-    options.set(name, value);
+    options.set(name, [...(options.get(name) ?? []), value]);
   }
   return options;
 }
@@ -112,7 +129,16 @@ export function hostAndPort(
   const port = digits === undefined ? portDefault : Number(digits);
   if (host === undefined || port === undefined || port < 1 || port > 65_535) {
     const example = portDefault === undefined ? 'db.example:5432' : `shop.example:${portDefault}`;
-    throw fault(`expected a host and its port, such as ${example}`);
+    throw fault(`expected a host and port, such as ${example}`);
   }
   return { host, port };
+}
+
+/** The contents of the file named by `ca=`. */
+export function certificatesOf({ option, fault }: ProbeTarget, host: Host): string | undefined {
+  const path = option('ca');
+  if (path === undefined) return undefined;
+  const text = path.startsWith('/') ? host.tryText(path) : undefined;
+  if (text?.includes('-----BEGIN CERTIFICATE-----')) return text;
+  throw fault(`ca=${path}: expected the absolute path of a PEM certificate file`);
 }

@@ -1,6 +1,5 @@
 import type { CollectContext } from '../define-collector';
-import { atMost } from '../network/at-most';
-import { ServiceFault } from '../network/service-fault';
+import { mapConcurrently } from '../network/map-concurrently';
 import { timeLimit } from '../network/time-limit';
 
 /** What every probe can tell of what it was sent to. */
@@ -40,12 +39,11 @@ export async function runProbes<Target extends Probed, Finding extends ProbeFind
   probe: (target: Target, run: ProbeRun) => Promise<Finding>,
 ): Promise<Map<Target, Finding | ProbeFinding>> {
   const nowMs = () => host.nowMs();
-  const findings = await atMost(AT_ONCE, targets, async (target) => {
+  const findings = await mapConcurrently(AT_ONCE, targets, async (target) => {
     try {
       return await probe(target, { nowMs, signal: timeLimit(signal, target.timeoutMs) });
     } catch (error) {
-      if (error instanceof ServiceFault) return downFor(error.message);
-      throw error;
+      return downFor(error instanceof Error ? error.message : String(error));
     }
   });
   return new Map(targets.map((target, index) => [target, findings[index] ?? { up: 0 }]));
@@ -63,5 +61,5 @@ export function downFor(problem: string): { readonly up: number; readonly proble
 export function downTargets(findings: ReadonlyMap<Pick<Probed, 'name'>, ProbeFinding>): string[] {
   return [...findings]
     .filter(([, { up }]) => up === 0)
-    .map(([{ name }, { problem }]) => `${name} (${problem ?? 'no reason is known'})`);
+    .map(([{ name }, { problem }]) => `${name} (${problem ?? 'unknown error'})`);
 }

@@ -1,4 +1,4 @@
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
 import type { ProbeFinding } from './run-probes';
 
 interface Timed {

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { addressText } from '../network/service-address';
-import { ServiceFault, serviceFault } from '../network/service-fault';
+import { ServiceError, serviceError } from '../network/service-error';
 import type { ProbeFinding, ProbeRun } from './run-probes';
 import { type SocketTimes, watchSocket } from './socket-times';
 
@@ -19,7 +19,7 @@ const GREETING_BYTES_MAX = 65_536;
 
 /**
  * Connects, waits for the greeting where one is expected, and hangs up.
- * @throws {ServiceFault}
+ * @throws {ServiceError}
  */
 export async function probeTcp(probe: TcpProbe, run: ProbeRun): Promise<TcpFinding> {
   const { host, port, contains } = probe;
@@ -27,30 +27,33 @@ export async function probeTcp(probe: TcpProbe, run: ProbeRun): Promise<TcpFindi
   const where = addressText({ host, port });
   const socket = connect({ host, port });
   const times = watchSocket(socket, run.nowMs);
-  const giveUp = () => socket.destroy(new Error('time is up'));
+  const giveUp = () => socket.destroy(new Error('timed out'));
   signal.addEventListener('abort', giveUp);
   try {
     return await new Promise<TcpFinding>((resolve, reject) => {
-      let greeting = '';
+      let greeting = Buffer.alloc(0);
       socket.on('error', reject);
       socket.on('connect', () => {
         if (contains === undefined) resolve({ up: 1, times });
       });
       socket.on('data', (piece: Buffer) => {
-        greeting += piece.toString('latin1');
+        greeting = Buffer.concat([greeting, piece]);
         if (contains !== undefined && greeting.includes(contains)) resolve({ up: 1, times });
         else if (greeting.length > GREETING_BYTES_MAX) reject(unexpected(where, contains));
       });
       socket.on('close', () => reject(unexpected(where, contains)));
     });
   } catch (cause) {
-    throw serviceFault(where, cause, signal);
+    throw serviceError(where, cause, signal);
   } finally {
     signal.removeEventListener('abort', giveUp);
     socket.destroy();
   }
 }
 
-function unexpected(where: string, contains: string | undefined): ServiceFault {
-  return new ServiceFault('broken', `${where} did not say ${JSON.stringify(contains)}`);
+function unexpected(where: string, contains: string | undefined): ServiceError {
+  return new ServiceError(
+    'broken',
+    `the response from ${where} does not contain ${JSON.stringify(contains)}`,
+  );
 }

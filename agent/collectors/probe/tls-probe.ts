@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { addressText } from '../network/service-address';
-import { serviceFault } from '../network/service-fault';
+import { serviceError } from '../network/service-error';
 import type { ProbeFinding, ProbeRun } from './run-probes';
 
 export interface TlsProbe {
@@ -44,16 +44,16 @@ export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFindi
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });
-  const giveUp = () => socket.destroy(new Error('time is up'));
+  const giveUp = () => socket.destroy(new Error('timed out'));
   signal.addEventListener('abort', giveUp);
   try {
     await new Promise<void>((resolve, reject) => {
       socket.once('secureConnect', resolve).on('error', reject);
-      socket.once('close', () => reject(new Error('it hung up during the handshake')));
+      socket.once('close', () => reject(new Error('connection closed during the handshake')));
     });
     const certificate = socket.getPeerCertificate();
     if (!Number.isFinite(Date.parse(certificate.valid_to))) {
-      throw new Error('it showed no certificate');
+      throw new Error('no certificate presented');
     }
     return {
       ...{ up: 1, handshakeMs: nowMs() - beganMs },
@@ -63,7 +63,7 @@ export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFindi
       protocol: socket.getProtocol() ?? '',
     };
   } catch (cause) {
-    throw serviceFault(addressText({ host, port }), cause, signal);
+    throw serviceError(addressText({ host, port }), cause, signal);
   } finally {
     signal.removeEventListener('abort', giveUp);
     socket.destroy();
@@ -71,13 +71,13 @@ export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFindi
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  CERT_HAS_EXPIRED: 'it has expired, or one that it was signed with',
-  CERT_NOT_YET_VALID: 'it is not valid yet',
-  DEPTH_ZERO_SELF_SIGNED_CERT: 'it signed itself',
-  SELF_SIGNED_CERT_IN_CHAIN: 'it was signed by somebody who is not trusted',
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: 'it was signed by somebody who is not trusted',
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: 'the server does not send the certificates in between',
-  CERT_REVOKED: 'it was revoked',
+  CERT_HAS_EXPIRED: 'certificate or issuer has expired',
+  CERT_NOT_YET_VALID: 'certificate is not valid yet',
+  DEPTH_ZERO_SELF_SIGNED_CERT: 'self-signed certificate',
+  SELF_SIGNED_CERT_IN_CHAIN: 'untrusted issuer',
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: 'untrusted issuer',
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: 'missing intermediate certificates',
+  CERT_REVOKED: 'certificate was revoked',
 };
 
 function distrustOf({ authorized, authorizationError }: TLSSocket): string | undefined {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import type { DownloadChange, FileHash } from '../change';
 
 const DOWNLOAD_MS_MAX = 600_000;
@@ -18,7 +18,7 @@ export async function download({ url, hash }: DownloadChange, file: FileHandle):
   const algorithm = hash?.algorithm ?? 'sha256';
   const digits = await fetchInto(file, url, algorithm);
   if (hash === undefined || digits === hash.digits) return { algorithm, digits };
-  const message = `${url} has the ${algorithm} ${digits} in place of ${hash.digits}, and is thrown away`;
+  const message = `discarded ${url}: its ${algorithm} is ${digits}, expected ${hash.digits}`;
   throw new AppError('INVALID', message);
 }
 
@@ -28,7 +28,7 @@ export async function writePieces(file: FileHandle, pieces: Pieces, algorithm: s
   let sizeBytes = 0;
   for await (const piece of pieces) {
     sizeBytes += piece.length;
-    if (sizeBytes > FILE_BYTES_MAX) throw new Error('it is larger than 4 GiB');
+    if (sizeBytes > FILE_BYTES_MAX) throw new Error('the file is larger than 4 GiB');
     hash.update(piece);
     await file.writeFile(piece);
   }
@@ -42,15 +42,15 @@ async function fetchInto(file: FileHandle, url: string, algorithm: string): Prom
     return await writePieces(file, pieces, algorithm);
   } catch (cause) {
     const why = cause instanceof Error && cause.cause !== undefined ? cause.cause : cause;
-    throw new AppError('INVALID', `${url} cannot be fetched: ${messageOf(why)}`, { cause });
+    throw new AppError('INVALID', `failed to download ${url}: ${messageOf(why)}`, { cause });
   }
 }
 
 async function piecesOf(url: string): Promise<Pieces> {
   const response = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_MS_MAX) });
-  if (!response.ok) throw new Error(`the server answers ${response.status}`);
+  if (!response.ok) throw new Error(`HTTP status ${response.status}`);
   if (url.startsWith('https:') && !response.url.startsWith('https:')) {
-    throw new Error('it leads to a place without TLS');
+    throw new Error('redirected to a URL without TLS');
   }
   return response.body ?? [];
 }

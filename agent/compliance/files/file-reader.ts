@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, lstat, open, readdir, readlink } from 'node:fs/promises';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
+import { isWindows } from '@/common/node/is-windows';
 import type { FileHash } from '../change';
-import { type HeldName, holdName } from './held-folder';
+import { type HeldName, holdName } from './directory-handle';
 
 /** What stands at a path, the last name of which is not followed either. */
 export interface FileFacts {
@@ -42,6 +43,7 @@ export function createFileReader(
   hold: (path: string) => Promise<HeldName | undefined> = (path) => holdName(root, path),
 ): FileReader {
   const at = async <Found>(path: string, read: (held: HeldName) => Promise<Found>) => {
+    if (isWindows) throw new AppError('INVALID', 'managing files is not supported on Windows');
     await using held = await hold(path);
     return held === undefined ? undefined : await orNothing(path, () => read(held));
   };
@@ -98,7 +100,7 @@ export async function hashWhole(
   path: string,
   algorithm: FileHash['algorithm'],
 ): Promise<string> {
-  if (!(await file.stat()).isFile()) throw new AppError('INVALID', `${path} is no regular file`);
+  if (!(await file.stat()).isFile()) throw new AppError('INVALID', `${path} is not a regular file`);
   const hash = createHash(algorithm);
   for await (const piece of file.createReadStream({ autoClose: false })) hash.update(piece);
   return hash.digest('hex');
@@ -110,13 +112,13 @@ export async function hashWhole(
  */
 export async function readWhole(file: FileHandle, path: string): Promise<string> {
   const stats = await file.stat();
-  if (!stats.isFile()) throw new AppError('INVALID', `${path} is no regular file`);
+  if (!stats.isFile()) throw new AppError('INVALID', `${path} is not a regular file`);
   if (stats.size > TEXT_BYTES_MAX) throw new AppError('INVALID', `${path} is larger than 4 MiB`);
   const bytes = await file.readFile();
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch (cause) {
-    throw new AppError('INVALID', `${path} is no text in UTF-8`, { cause });
+    throw new AppError('INVALID', `${path} is not valid UTF-8`, { cause });
   }
 }
 
@@ -126,7 +128,7 @@ async function orNothing<Found>(path: string, read: () => Promise<Found>) {
   } catch (cause) {
     if (hasErrno(cause, 'ENOENT')) return undefined;
     if (AppError.is(cause)) throw cause;
-    const why = hasErrno(cause, 'ELOOP') ? 'it is a link, and none is followed' : messageOf(cause);
+    const why = hasErrno(cause, 'ELOOP') ? 'symlinks are not followed' : messageOf(cause);
     throw new AppError('INVALID', `${path} cannot be read: ${why}`, { cause });
   }
 }

@@ -11,9 +11,10 @@ import {
   unlink,
 } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { AppError, messageOf } from '@/common/errors';
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import { missingBytes, type ReadSpace, readSpace } from '@/agent/uplink/outbox/disk-floor';
+import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
-import type { PluginEnd } from '../../checks/plugin-process';
 import type {
   DownloadChange,
   FileChange,
@@ -24,11 +25,10 @@ import type {
   Rights,
   RightsChange,
 } from '../change';
-import { download } from './download';
+import { type HeldName, holdName } from './directory-handle';
+import { download, writePieces } from './download';
 import { openFile } from './file-reader';
-import { giveRights } from './fresh-file';
-import { type HeldName, holdName } from './held-folder';
-import { keepCopy } from './keep-copy';
+import { requireContent, requireHash, requireOneName, requireRights } from './preconditions';
 import {
   changed,
   clearFresh,
@@ -37,13 +37,13 @@ import {
   replaceFile,
   unlessMissing,
 } from './replace-file';
-import { requireContent, requireHash, requireOneName, requireRights } from './require-seen';
+import { giveRights, TEMP_FILE } from './temp-file';
 
 export interface FileWriterDeps {
   /** Where the file system of the machine begins; a directory of its own in tests. */
   readonly root: string;
   /** Runs a program to its end, without a shell. */
-  readonly run: (words: readonly string[]) => Promise<PluginEnd>;
+  readonly run: (words: readonly string[]) => Promise<PluginExit>;
   /** Why nothing may be changed any more; asked just before a file takes its place. */
   readonly refusal?: () => string | undefined;
 }
@@ -83,7 +83,7 @@ export class FileWriter {
       return made;
     } catch (cause) {
       if (AppError.is(cause)) throw cause;
-      const why = hasErrno(cause, 'ELOOP') ? 'it is a link' : messageOf(cause);
+      const why = hasErrno(cause, 'ELOOP') ? 'it is a symlink' : messageOf(cause);
       throw new AppError('INVALID', `${path} cannot be changed: ${why}`, { cause });
     }
   }
@@ -101,7 +101,7 @@ export class FileWriter {
    * @throws {AppError} NOT_FOUND; INVALID where its disk would be full after it
    */
   keep(path: string, copy: string): Promise<FileHash> {
-    return keepCopy(this.#deps.root, path, copy);
+    return backupCopy(this.#deps.root, path, copy);
   }
 
   /** Takes away what a run left that was cut off. */
@@ -184,7 +184,7 @@ export class FileWriter {
     const end = await this.#deps.run(words);
     if (end.is === 'ended' && end.code === 0) return;
     const said = end.is === 'failed' ? end.reason : `${end.stderr}${end.stdout}`.trim();
-    const message = `${path} stays as it is, since ${check[0]} refuses the new text: ${said.slice(0, SAID_LENGTH)}`;
+    const message = `${path} was not changed because ${check[0]} rejected the new content: ${said.slice(0, SAID_LENGTH)}`;
     throw new AppError('INVALID', message);
   }
 }
@@ -226,4 +226,31 @@ async function remove(held: HeldName, { was }: RemoveChange): Promise<void> {
     else await requireHash(held, file, was.hash);
   }
   await unlink(folder.at(name));
+}
+
+/** See `FileWriter.keep`. */
+async function backupCopy(root: string, path: string, copy: string): Promise<FileHash> {
+  await using held = await holdName(root, path);
+  await using file = held && (await unlessMissing(openFile(held)));
+  if (file === undefined) throw new AppError('NOT_FOUND', `${path} does not exist`);
+  const stats = await file.stat();
+  if (!stats.isFile()) throw new AppError('INVALID', `${path} is not a regular file`);
+  const folder = posix.dirname(copy);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  requireRoom(folder, stats.size, path);
+  await using kept = await open(copy, TEMP_FILE, 0o600);
+  const pieces = file.createReadStream({ autoClose: false });
+  const digits = await writePieces(kept, pieces, 'sha256');
+  await kept.sync();
+  return { algorithm: 'sha256', digits };
+}
+
+function requireRoom(folder: string, sizeBytes: number, path: string): void {
+  const read: ReadSpace = (at) => {
+    const space = readSpace(at);
+    return { ...space, freeBytes: space.freeBytes - sizeBytes };
+  };
+  if (missingBytes(read, folder) === 0) return;
+  const message = `${path} was not changed: ${folder} has no space for a backup of ${sizeBytes} bytes`;
+  throw new AppError('INVALID', message);
 }

@@ -1,11 +1,11 @@
 import type { Stats } from 'node:fs';
 import { type FileHandle, lstat, mkdir, open, rename, rm, rmdir } from 'node:fs/promises';
-import { AppError } from '@/common/errors';
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
-import type { PluginEnd } from '../../checks/plugin-process';
 import type { Rights } from '../change';
-import { FRESH_FILE, giveRights } from './fresh-file';
-import { type HeldName, holdBelow } from './held-folder';
+import { type HeldName, holdBelow } from './directory-handle';
+import { giveRights, TEMP_FILE } from './temp-file';
 
 /** What a file gets that is made by a rule that does not say. */
 const FILE_MODE = 0o644;
@@ -23,7 +23,7 @@ export interface Replacement {
 }
 
 /** Runs a program to its end, without a shell. */
-type Run = (words: readonly string[]) => Promise<PluginEnd>;
+type Run = (words: readonly string[]) => Promise<PluginExit>;
 
 /**
  * Puts a new file in the place of an old one, whose attributes it keeps. It is made in a directory of
@@ -39,7 +39,7 @@ export async function replaceFile(held: HeldName, replacement: Replacement, run:
     await using place = await holdBelow(folder, fresh);
     if (place === undefined) throw changed(path);
     // Under the same rare name inside: whatever directory this is by now, no file of others is hit.
-    const file = await open(place.at(fresh), FRESH_FILE, 0o600);
+    const file = await open(place.at(fresh), TEMP_FILE, 0o600);
     try {
       try {
         if (!isPrivate(await lstat(place.at('.')), await file.stat())) throw changed(path);
@@ -107,7 +107,7 @@ async function copyAttributes({ source, target, path }: Copying, run: Run): Prom
     return giveRights(target, { mode: mode & 0o7777, uid, gid });
   }
   const said = end.is === 'failed' ? end.reason : end.stderr.trim();
-  const message = `the attributes of ${path} cannot be kept, so it stays as it is; cp of GNU coreutils is needed: ${said}`;
+  const message = `${path} was not changed: failed to preserve its attributes (requires cp from GNU coreutils): ${said}`;
   throw new AppError('INVALID', message);
 }
 
@@ -117,7 +117,7 @@ export function pathOfOpen({ fd }: Pick<FileHandle, 'fd'>): string {
 }
 
 export function changed(path: string): AppError {
-  return new AppError('CONFLICT', `${path} was changed by somebody else meanwhile`);
+  return new AppError('CONFLICT', `${path} was modified by another process`);
 }
 
 export async function unlessMissing<Found>(found: Promise<Found>): Promise<Found | undefined> {

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
-import { FLEET_IS_PAUSED } from '@/common/domain/compliance';
-import type { Log } from '@/common/log';
+import type { Log } from '@/common/base/log';
+import { FLEET_IS_PAUSED } from '@/common/compliance/compliance';
 import { switchKeyId, verifiedSwitch } from '@/common/node/switch-signature';
 import {
-  heldSwitch,
   type SignedSwitch,
-  type SwitchOrder,
-} from '@/common/protocol/enforcement-orders';
+  type SwitchPosition,
+  storedSwitch,
+} from '@/common/protocol/enforcement-config';
 import { StoredState } from '../stored-state';
 
 export interface FleetSwitchDeps {
@@ -18,7 +18,7 @@ export interface FleetSwitchDeps {
 
 interface Held {
   readonly signed: SignedSwitch;
-  readonly order: SwitchOrder;
+  readonly order: SwitchPosition;
 }
 
 /** The kill switch of the fleet as this node knows it: the latest position that its server signed. */
@@ -31,7 +31,7 @@ export class FleetSwitch {
 
   constructor(deps: FleetSwitchDeps) {
     this.#deps = deps;
-    this.#stored = new StoredState({ ...deps, form: heldSwitch });
+    this.#stored = new StoredState({ ...deps, form: storedSwitch });
     const signed = this.#stored.read()?.held;
     // Its key was believed when it was stored; a pause does not end with the key.
     const order = signed && verifiedSwitch(signed, [switchKeyId(signed)]);
@@ -46,7 +46,7 @@ export class FleetSwitch {
   /** Why nothing is changed, as a sentence; `undefined` while changes may be made. */
   reason(): string | undefined {
     if (this.#isDamaged) {
-      return `nothing is changed until the server is heard, since ${this.#deps.path} is damaged`;
+      return `changes are paused until the server is reachable, because ${this.#deps.path} is corrupt`;
     }
     const pause = this.#held?.order.pause;
     return pause ? `${FLEET_IS_PAUSED} by ${pause.by}: ${pause.reason}` : undefined;
@@ -85,6 +85,6 @@ export class FleetSwitch {
     this.#held = held;
     this.#isDamaged = false;
     this.#stored.write({ held: this.held });
-    this.#deps.log.info('the kill switch of the fleet moved', { to: this.reason() ?? 'resumed' });
+    this.#deps.log.info('fleet kill switch changed', { to: this.reason() ?? 'resumed' });
   }
 }

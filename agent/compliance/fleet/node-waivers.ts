@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { Clock } from '@/common/clock';
-import { IS_WAIVED } from '@/common/domain/compliance';
-import type { Log } from '@/common/log';
-import { type NodeWaiver, nodeWaiver } from '@/common/protocol/enforcement-orders';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import { IS_WAIVED } from '@/common/compliance/compliance';
+import { type NodeWaiver, nodeWaiver } from '@/common/protocol/enforcement-config';
 import { StoredState } from '../stored-state';
 
 export interface NodeWaiversDeps {

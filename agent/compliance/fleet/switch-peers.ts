@@ -1,12 +1,12 @@
-import type { Cancel, Clock } from '@/common/clock';
-import type { MemberCard } from '@/common/domain/member';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import { heldSwitch, type SignedSwitch } from '@/common/protocol/enforcement-orders';
-import type { Random } from '@/common/random';
-import type { LetterWire } from '../../cluster/letter-wire';
-import type { Membership } from '../../gossip/membership';
-import { isPresent } from '../../gossip/news';
+import { isPresent } from '@/agent/cluster/gossip/broadcast';
+import type { Membership } from '@/agent/cluster/gossip/membership';
+import type { PeerRpc } from '@/agent/cluster/peer-rpc';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { MemberMetadata } from '@/common/fleet/member';
+import { type SignedSwitch, storedSwitch } from '@/common/protocol/enforcement-config';
 
 export interface SwitchPeersDeps {
   readonly clock: Clock;
@@ -15,7 +15,7 @@ export interface SwitchPeersDeps {
   /** Gossip and its wire, while there are some. */
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members'> | undefined;
-    readonly wire: { readonly letters: LetterWire } | undefined;
+    readonly wire: { readonly letters: PeerRpc } | undefined;
   };
   readonly isConnected: () => boolean;
   readonly held: () => SignedSwitch | null;
@@ -38,7 +38,7 @@ const ASK_MS = 4_000;
  */
 export class SwitchPeers {
   readonly #deps: SwitchPeersDeps;
-  #served: LetterWire | undefined;
+  #served: PeerRpc | undefined;
   #roundsLeft = 0;
   #fanout = 1;
   #askMs = 0;
@@ -90,21 +90,21 @@ export class SwitchPeers {
   }
 
   /** Never rejects. */
-  async #compare(other: MemberCard): Promise<void> {
+  async #compare(other: MemberMetadata): Promise<void> {
     const { held, log } = this.#deps;
     try {
       this.#hear(await this.#served?.send(other, TOPIC, { held: held() }));
     } catch (error) {
-      log.debug('the kill switch was not compared', { with: other.name, reason: messageOf(error) });
+      log.debug('kill switch sync failed', { with: other.name, reason: messageOf(error) });
     }
   }
 
   #hear(said: unknown): void {
-    this.#deps.offer(heldSwitch.safeParse(said).data?.held ?? null);
+    this.#deps.offer(storedSwitch.safeParse(said).data?.held ?? null);
   }
 
   /** Those of the zone that may answer, in a ring that begins after this agent. */
-  #others(): readonly MemberCard[] {
+  #others(): readonly MemberMetadata[] {
     const { membership } = this.#deps.cluster;
     if (membership === undefined) return [];
     const { id, zone } = membership.self.card;

@@ -1,24 +1,24 @@
 import { z } from 'zod';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path } from '../parameter-forms';
+import { path } from '../parameter-schemas';
 
 export const archive = defineRuleType({
   name: 'archive',
-  summary: 'What an archive holds is unpacked in a directory.',
+  summary: 'Extracts an archive into a directory.',
   parameters: z.strictObject({
     file: path
       .regex(/\.(?:tar|tar\.\w+|tgz|txz|tbz2|zip)$/, 'expected a .tar, .tar.gz or .zip')
-      .describe('The archive on this machine; get-url brings one and vouches for it.'),
-    directory: path.describe('Where it is unpacked.'),
+      .describe('Local archive. Use get-url to download and verify it.'),
+    directory: path.describe('Destination directory.'),
     creates: path.describe(
-      'A file that is there once it was: best one with the version in its name.',
+      'File that exists after extraction, ideally with the version in its name.',
     ),
   }),
   async inspect({ file, directory, creates }, { files }) {
     if ((await files.facts(creates)) !== undefined) return COMPLIANT;
-    const differences = [{ what: creates, expected: `a part of ${file}`, found: 'nothing' }];
+    const differences = [{ what: creates, expected: `extracted from ${file}`, found: 'nothing' }];
     if ((await files.facts(file)) === undefined) {
-      return { differences, changes: [], remark: `${file} is not there` };
+      return { differences, changes: [], remark: `${file} does not exist` };
     }
     return { differences, changes: [{ is: 'unpack', path: directory, archive: file }] };
   },

@@ -1,31 +1,39 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
-import { defineRuleType, joinFindings } from '../define-rule-type';
-import { accountName, oneLine, yesOrNo } from '../parameter-forms';
+import { AppError } from '@/common/base/errors';
+import type { Difference } from '@/common/compliance/compliance';
+import type { UserAccount } from '../accounts';
+import { defineRuleType, joinFindings, manualFinding } from '../define-rule-type';
+import type { FileReader } from '../files/file-reader';
+import { isKeyLine, parseAuthorizedKey } from '../formats/authorized-key';
+import { readSshdSettings } from '../formats/sshd-settings';
+import { accountName, oneLine, yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 import { directory } from './directory';
 
-/** Its kind and the key itself, wherever in a line they stand; options come before, a comment behind. */
-const KEY = /(?:^|\s)((?:ssh|ecdsa|sk-ssh|sk-ecdsa)-[\w@.-]+\s+[A-Za-z0-9+/]{32,}={0,3})(?=\s|$)/;
+const DEFAULT_FILES = ['.ssh/authorized_keys', '.ssh/authorized_keys2'];
 
-const authorizedKey = oneLine.regex(KEY, 'expected a public key such as ssh-ed25519 AAAA… ada');
+const authorizedKey = oneLine.refine(
+  (line) => parseAuthorizedKey(line) !== undefined,
+  'expected a public key such as ssh-ed25519 AAAA… ada',
+);
 
 export const authorizedKeys = defineRuleType({
   name: 'authorized-keys',
-  summary: 'These keys may log in by SSH as a user of this machine.',
+  summary: "Manages a user's authorised SSH keys.",
   parameters: z.strictObject({
-    user: accountName.describe('Whom they log in as.'),
+    user: accountName.describe('User name.'),
     keys: z
       .array(authorizedKey)
       .max(1_000)
-      .describe('Public keys, each with its options before it.'),
+      .describe('Public keys in authorized_keys format, including any options.'),
     exclusive: yesOrNo.default(false).describe('Whether other keys are removed.'),
   }),
   async inspect({ user, keys, exclusive }, machine) {
     const { users } = await machine.accounts();
     const account = users.find(({ name }) => name === user);
-    if (account === undefined) throw new AppError('NOT_FOUND', `this machine has no user ${user}`);
+    if (account === undefined)
+      throw new AppError('NOT_FOUND', `user ${user} does not exist on this host`);
     const owned = { owner: String(account.uid), group: String(account.gid) };
     const folder = posix.join(account.home, '.ssh');
     const file = posix.join(folder, 'authorized_keys');
@@ -35,26 +43,94 @@ export const authorizedKeys = defineRuleType({
       await textFinding({ file, ...owned, permissions: 0o600 }, machine, (text) =>
         withKeys(text, keys, exclusive),
       ),
+      manualFinding(
+        await otherFileDifferences(account, file, exclusive ? keys : undefined, machine.files),
+      ),
     ]);
   },
 });
 
-function withKeys(text: string, keys: readonly string[], exclusive: boolean): string {
-  const lines = linesOf(text);
-  const wanted = new Map(keys.map((line) => [keyOf(line), line]));
-  const kept = lines.flatMap((line) => {
-    const key = line.startsWith('#') ? undefined : keyOf(line);
-    if (key === undefined) return [line];
-    const own = wanted.get(key);
-    wanted.delete(key);
-    if (own !== undefined) return [own];
-    return exclusive || keys.some((each) => keyOf(each) === key) ? [] : [line];
-  });
-  const all = [...kept, ...wanted.values()];
-  const isSame = all.length === lines.length && all.every((line, at) => line === lines[at]);
-  return isSame ? text : joinLines(all);
+/** Checks that sshd reads `file` and, if `allowed` is given, finds no other key in its other files. */
+async function otherFileDifferences(
+  account: UserAccount,
+  file: string,
+  allowed: readonly string[] | undefined,
+  files: FileReader,
+): Promise<Difference[]> {
+  const settings = (await readSshdSettings(files)).filter(
+    ({ keyword }) => keyword === 'authorizedkeysfile',
+  );
+  const global = settings.find(({ scope }) => scope !== 'conditional')?.values ?? DEFAULT_FILES;
+  const possible = [...global, ...settings.flatMap(({ values }) => values)];
+  if (!possible.some((pattern) => expandPath(pattern, account) === file)) {
+    return [{ what: 'AuthorizedKeysFile of sshd', expected: file, found: global.join(' ') }];
+  }
+  if (allowed === undefined) return [];
+  const grants = new Set(allowed.map(grantOf));
+  const differences: Difference[] = [];
+  for (const path of global.map((pattern) => expandPath(pattern, account))) {
+    if (path === file) continue;
+    const lines = linesOf((await files.text(path)) ?? '').filter(isKeyLine);
+    if (lines.some((line) => !grants.has(grantOf(line)))) {
+      differences.push({ what: path, expected: 'only listed keys', found: 'other keys' });
+    }
+  }
+  return differences;
 }
 
-function keyOf(line: string): string | undefined {
-  return KEY.exec(line)?.[1]?.replace(/\s+/, ' ');
+function expandPath(pattern: string, { name, uid, home }: UserAccount): string {
+  const tokens: Record<string, string> = {
+    '%h': home,
+    '~': home,
+    '%u': name,
+    '%U': String(uid),
+    '%%': '%',
+  };
+  return posix.resolve(
+    '/',
+    home,
+    pattern.replace(/%.|^~/g, (token) => tokens[token] ?? token),
+  );
+}
+
+/** A key may have several lines with different options. sshd uses the first that matches. */
+function withKeys(text: string, keys: readonly string[], exclusive: boolean): string {
+  const lines = linesOf(text);
+  const [wanted, found] = [linesByKey(keys), linesByKey(lines)];
+  const drifted = new Map(
+    [...wanted].filter(([blob, own]) => grantsOf(own) !== grantsOf(found.get(blob))),
+  );
+  const pending = new Map(drifted);
+  const edited = lines.flatMap((line) => {
+    const blob = blobOf(line);
+    if (!wanted.has(blob)) return exclusive && isKeyLine(line) ? [] : [line];
+    const replacement = pending.get(blob) ?? [];
+    pending.delete(blob);
+    return drifted.has(blob) ? replacement : [line];
+  });
+  const content = joinLines([...edited, ...pending.values()].flat());
+  return content === joinLines(lines) ? text : content;
+}
+
+function linesByKey(lines: readonly string[]): Map<string | undefined, string[]> {
+  const groups = new Map<string | undefined, string[]>();
+  for (const line of new Set(lines)) {
+    const blob = blobOf(line);
+    const group = groups.get(blob) ?? [];
+    group.push(line);
+    groups.set(blob, group);
+  }
+  return groups;
+}
+
+function blobOf(line: string): string | undefined {
+  return parseAuthorizedKey(line)?.blob;
+}
+
+function grantOf(line: string): string | undefined {
+  return parseAuthorizedKey(line)?.grant;
+}
+
+function grantsOf(lines: readonly string[] = []): string {
+  return [...new Set(lines.map(grantOf))].join('\n');
 }

@@ -1,15 +1,29 @@
 import { z } from 'zod';
-import { duration } from '@/common/domain/definition-form';
+import { duration } from '@/common/base/definition-schema';
 import { defineRuleType } from '../define-rule-type';
+import { registryFinding } from '../registry-finding';
 import { textFinding } from '../text-finding';
 
 const FILE = '/etc/profile.d/opsbro-logout.sh';
+/** The policy "Interactive logon: Machine inactivity limit". */
+const POLICY = {
+  key: 'SOFTWARE\\Microsoft\\Windows\\CurrentVersion\\Policies\\System',
+  name: 'InactivityTimeoutSecs',
+};
 
 export const autoLogout = defineRuleType({
   name: 'auto-logout',
-  summary: 'A shell ends when nobody has typed anything for this long.',
-  parameters: z.strictObject({ after: duration(10_000).describe('How long: 15m.') }),
+  summary: 'Logs out idle shells. On Windows, locks idle sessions.',
+  supportsWindows: true,
+  parameters: z.strictObject({ after: duration(10_000).describe('Idle timeout, such as 15m.') }),
   inspect({ after }, machine) {
+    if (machine.windows !== undefined) {
+      return registryFinding(
+        POLICY,
+        { type: 'dword', data: String(Math.round(after / 1_000)) },
+        machine,
+      );
+    }
     // Read twice it would fail on what it made read-only itself.
     const text = `[ -n "$TMOUT" ] || { TMOUT=${Math.round(after / 1_000)}; readonly TMOUT; export TMOUT; }\n`;
     return textFinding({ file: FILE, permissions: 0o644 }, machine, () => text);

@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { splitWords } from '@/common/domain/plugin-words';
+import { splitArguments } from '@/common/monitoring/plugin-arguments';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path, yesOrNo } from '../parameter-forms';
+import { path, yesOrNo } from '../parameter-schemas';
 
 const COMMAND_MS = 600_000;
 
 const words = z
   .union([z.array(z.string().min(1)).min(1).max(256), z.string().min(1).max(4_096)])
   .transform((value, context) => {
-    const split = typeof value === 'string' ? splitWords(value) : value;
+    const split = typeof value === 'string' ? splitArguments(value) : value;
     if (typeof split !== 'string') return split;
     context.addIssue({ code: 'custom', message: split });
     return z.NEVER;
@@ -16,12 +16,11 @@ const words = z
 
 export const command = defineRuleType({
   name: 'command',
-  summary:
-    'A command has run, which a file tells; an audit runs nothing, and the machine’s owner has to allow the command itself.',
+  summary: 'Runs an allowlisted command, guarded by a file. Audits never run it.',
   parameters: z.strictObject({
-    run: words.describe('The command, as a list of words or one line; no shell reads it.'),
-    creates: path.describe('What its run leaves behind.'),
-    present: yesOrNo.default(true).describe('false for a command that takes that file away.'),
+    run: words.describe('Command as a list or a string. No shell is used.'),
+    creates: path.describe('File that the command creates.'),
+    present: yesOrNo.default(true).describe('Set to false if the command removes the file.'),
   }),
   async inspect({ run, creates, present }, { files }) {
     const isThere = (await files.facts(creates)) !== undefined;

@@ -1,26 +1,27 @@
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
-import { accountName, entryName, oneLine, present } from '../parameter-forms';
+import { canonicalCrontab, portableSchedule, scheduleError } from '../formats/crontab';
+import { accountName, entryName, oneLine, present } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
-
-const FIELD = '[0-9A-Za-z*,/-]+';
-const SCHEDULE = new RegExp(
-  `^(?:@(?:reboot|hourly|daily|midnight|weekly|monthly|yearly|annually)|${FIELD}(?: ${FIELD}){4})$`,
-);
 
 export const cronJob = defineRuleType({
   name: 'cron-job',
-  summary: 'Cron runs a command at these times.',
+  summary: 'Manages a cron job.',
   parameters: z
     .strictObject({
-      name: entryName.describe('Of its file in /etc/cron.d.'),
+      name: entryName.describe('File name in /etc/cron.d.'),
       schedule: z
         .string()
-        .regex(SCHEDULE, 'expected five fields such as "30 2 * * *", or @daily')
+        .superRefine((schedule, context) => {
+          const message = scheduleError(portableSchedule(schedule));
+          if (message !== undefined) context.addIssue({ code: 'custom', message });
+        })
         .optional()
         .describe('Minute, hour, day of month, month and day of week; or @daily.'),
-      command: oneLine.optional().describe('What runs, in a shell as cron has it.'),
-      user: accountName.default('root').describe('Whose rights it has.'),
+      command: oneLine
+        .optional()
+        .describe('Shell command. A % is escaped for cron unless it already is.'),
+      user: accountName.default('root').describe('User to run as.'),
       present,
     })
     .refine(
@@ -28,11 +29,14 @@ export const cronJob = defineRuleType({
         !present || (schedule !== undefined && command !== undefined),
       { error: 'expected a schedule and a command' },
     ),
-  inspect({ name, schedule, command = '', user, present }, machine) {
+  inspect({ name, schedule = '', command = '', user, present }, machine) {
     const file = `/etc/cron.d/${name}`;
     if (!present) return absentFinding(file, machine);
-    // To cron a % is the end of a line.
-    const text = `${schedule} ${user} ${command.replaceAll('%', '\\%')}\n`;
-    return textFinding({ file, owner: '0', group: '0', permissions: 0o644 }, machine, () => text);
+    // cron ends the command at an unescaped %.
+    const escaped = command.replace(/\\.|%/g, (match) => (match === '%' ? '\\%' : match));
+    const wanted = `${portableSchedule(schedule)} ${user} ${escaped}\n`;
+    return textFinding({ file, owner: '0', group: '0', permissions: 0o644 }, machine, (text) =>
+      canonicalCrontab(text) === canonicalCrontab(wanted) ? text : wanted,
+    );
   },
 });

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path, rightsForm } from '../parameter-forms';
+import { path, rightsSchema } from '../parameter-schemas';
 import { rightsDifferences, rightsOf } from '../rights';
 
 export const directory = defineRuleType({
   name: 'directory',
-  summary: 'A directory is there, with these rights; the one above it has to be there.',
-  parameters: z.strictObject({ directory: path.describe('The directory.'), ...rightsForm }),
+  summary: 'Manages a directory and its permissions. The parent must exist.',
+  parameters: z.strictObject({ directory: path.describe('Directory path.'), ...rightsSchema }),
   async inspect({ directory: wanted, ...wantedRights }, machine) {
     const accounts = await machine.accounts();
     const rights = rightsOf(wantedRights, accounts);
@@ -17,7 +17,7 @@ export const directory = defineRuleType({
       if (facts === undefined) {
         return { differences, changes: [{ is: 'directory', path: wanted, rights }] };
       }
-      return { differences, changes: [], remark: `a ${facts.kind} is in its place` };
+      return { differences, changes: [], remark: `a ${facts.kind} exists at this path` };
     }
     const differences = rightsDifferences(wanted, rights, facts, accounts);
     if (differences.length === 0) return COMPLIANT;

@@ -1,25 +1,25 @@
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { defineRuleType } from '../define-rule-type';
-import { path, rightsForm } from '../parameter-forms';
+import { path, rightsSchema } from '../parameter-schemas';
 import { joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
 
 export const fileBlock = defineRuleType({
   name: 'file-block',
-  summary: 'Between two lines that mark it a file has this text; all else is left to others.',
+  summary: 'Manages the text between two marker lines.',
   parameters: z.strictObject({
-    file: path.describe('The file; it is made where it is missing.'),
-    block: z.string().max(1_048_576).describe('What stands between the marks.'),
-    start: z.string().min(1).max(1_024).describe('The whole line before it: ### start ###.'),
-    end: z.string().min(1).max(1_024).describe('The whole line behind it: ### end ###.'),
-    ...rightsForm,
+    file: path.describe('File path. Created if missing.'),
+    block: z.string().max(1_048_576).describe('Text between the markers.'),
+    start: z.string().min(1).max(1_024).describe('Start marker line.'),
+    end: z.string().min(1).max(1_024).describe('End marker line.'),
+    ...rightsSchema,
   }),
   inspect: ({ block, start, end, ...file }, machine) => {
     const marked = [requireOneLine(start, 'start'), ...linesOf(block), requireOneLine(end, 'end')];
-    if (start === end) throw new AppError('INVALID', 'expected two marks that differ');
+    if (start === end) throw new AppError('INVALID', 'start and end markers must differ');
     const mark = marked.slice(1, -1).find((line) => line === start || line === end);
     if (mark !== undefined) {
-      const message = `expected a text without its own marks, found the line ${JSON.stringify(mark)}: where the block ends could not be told`;
+      const message = `the text must not contain its marker line ${JSON.stringify(mark)}`;
       throw new AppError('INVALID', message);
     }
     return textFinding(file, machine, (text) => withBlock(text, marked, file.file));
@@ -35,7 +35,7 @@ function withBlock(text: string, marked: readonly string[], file: string): strin
   if (from === -1 && !lines.includes(end)) return joinLines([...lines, ...marked]);
   if (from === -1 || to === -1) {
     const missing = from === -1 ? start : end;
-    const message = `${file} has one mark of the block and not the other, ${JSON.stringify(missing)}: where the block ends cannot be told`;
+    const message = `${file} has only one block marker; missing: ${JSON.stringify(missing)}`;
     throw new AppError('CONFLICT', message);
   }
   const found = lines.slice(from, to + 1);

@@ -1,26 +1,26 @@
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
 import { linePattern } from '../line-pattern';
-import { path, rightsForm, yesOrNo } from '../parameter-forms';
+import { path, rightsSchema, yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
 
 export const fileLine = defineRuleType({
   name: 'file-line',
-  summary: 'A file has this line once, in place of those that match; or none that matches.',
+  summary: 'Adds, replaces or removes a line in a file.',
   parameters: z
     .strictObject({
-      file: path.describe('The file; it is made where it is missing.'),
-      line: z.string().max(65_536).optional().describe('The whole line, without its end.'),
+      file: path.describe('File path. Created if missing.'),
+      line: z.string().max(65_536).optional().describe('Line without the trailing newline.'),
       match: z
         .string()
         .max(256)
         .optional()
-        .describe('Which lines it stands for, as a regular expression (RE2); those that equal it.'),
-      present: yesOrNo.default(true).describe('Whether it shall be there; false removes it.'),
-      ...rightsForm,
+        .describe('RE2 pattern of lines to replace. Default: the exact line.'),
+      present: yesOrNo.default(true).describe('Set to false to remove it.'),
+      ...rightsSchema,
     })
     .refine(({ line, match, present }) => line !== undefined || (!present && match !== undefined), {
-      error: 'expected a line; only lines that shall not be there are told by match alone',
+      error: 'expected a line; match alone requires present: false',
     }),
   inspect: ({ line, match, present, ...file }, machine) => {
     const isMeant = meaning(line, match);

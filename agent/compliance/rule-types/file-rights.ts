@@ -1,17 +1,20 @@
 import { z } from 'zod';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path, rightsForm } from '../parameter-forms';
+import { path, rightsSchema } from '../parameter-schemas';
 import { rightsDifferences, rightsOf } from '../rights';
 
 export const fileRights = defineRuleType({
   name: 'file-rights',
-  summary: 'A file or a directory belongs to this user and group, and has these permissions.',
-  parameters: z.strictObject({ file: path.describe('The file or the directory.'), ...rightsForm }),
+  summary: 'Manages the owner, group and mode of a file or directory.',
+  parameters: z.strictObject({
+    file: path.describe('File or directory path.'),
+    ...rightsSchema,
+  }),
   async inspect({ file, ...wanted }, machine) {
     const facts = await machine.files.facts(file);
     if (facts === undefined) {
       const differences = [{ what: file, expected: 'a file', found: 'nothing' }];
-      return { differences, changes: [], remark: 'this rule makes no file' };
+      return { differences, changes: [], remark: 'this rule does not create files' };
     }
     const accounts = await machine.accounts();
     const rights = rightsOf(wanted, accounts);

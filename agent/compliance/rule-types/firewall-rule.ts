@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type { Change } from '../change';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { present } from '../parameter-forms';
+import { present } from '../parameter-schemas';
 import { linesOf } from '../text-finding';
 
 const COMMAND_MS = 10_000;
@@ -11,33 +11,32 @@ const word = z.string().regex(/^[A-Za-z_][\w-]{0,63}$/, 'expected a name such as
 
 export const firewallRule = defineRuleType({
   name: 'firewall-rule',
-  summary:
-    'A chain of nftables has this rule. The kernel forgets it at a start of the machine, and the next run sets it again.',
+  summary: 'Manages an nftables rule. Reapplied on the first run after a reboot.',
   parameters: z.strictObject({
     family: z
       .enum(['inet', 'ip', 'ip6', 'arp', 'bridge', 'netdev'])
       .default('inet')
-      .describe('Of its table.'),
-    table: word.default('filter').describe('The table.'),
-    chain: word.default('input').describe('The chain, which has to be there.'),
+      .describe('Table family.'),
+    table: word.default('filter').describe('Table name.'),
+    chain: word.default('input').describe('Name of an existing chain.'),
     rule: z
       .string()
-      .regex(/^(?!.*\bcomment\b)[^;\n\0#]{1,1024}$/, 'expected one rule without ; and comment')
-      .describe('As nft(8) has it: tcp dport 22 accept.'),
-    first: z
-      .boolean()
-      .default(false)
-      .describe('Whether it comes before all others, not behind them.'),
+      .regex(
+        /^(?!.*\bcomment\b)[^;\n\0#]{1,1024}$/,
+        'expected one rule without a semicolon or comment',
+      )
+      .describe('In nft(8) format, such as tcp dport 22 accept.'),
+    first: z.boolean().default(false).describe('Insert first instead of appending.'),
     present,
   }),
   async inspect({ family, table, chain, rule, first, present }, machine) {
     const place = [family, table, chain];
     const text = await machine.firewallChain(place);
-    const what = `rule of the chain ${place.join(' ')}`;
+    const what = `rule in chain ${place.join(' ')}`;
     if (text === undefined) {
       if (!present) return COMPLIANT;
       const differences = [{ what, expected: rule, found: 'no such chain' }];
-      return { differences, changes: [], remark: 'this rule makes no chain' };
+      return { differences, changes: [], remark: 'this rule does not create chains' };
     }
     // nft says the same in other words, as `dport ssh`: what was added here is known by its mark.
     const mark = `opsbro-${createHash('sha256').update(rule).digest('hex').slice(0, MARK_LENGTH)}`;

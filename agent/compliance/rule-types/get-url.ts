@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { FileHash } from '../change';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
 import { hashNow } from '../files/file-reader';
-import { column, path, rightsForm } from '../parameter-forms';
+import { column, path, rightsSchema } from '../parameter-schemas';
 import { rightsDifferences, rightsOf } from '../rights';
 
 const digits = (length: number) =>
@@ -15,24 +15,22 @@ const digits = (length: number) =>
 
 export const getUrl = defineRuleType({
   name: 'get-url',
-  summary: 'A file is there as it was fetched; one with another hash is fetched again.',
+  summary: 'Downloads a file if it is missing or its hash differs.',
   parameters: z
     .strictObject({
-      url: column.regex(/^https?:\/\//, 'expected a URL').describe('Where it is.'),
-      file: path.optional().describe('What it becomes.'),
-      dest_directory: path
-        .optional()
-        .describe('In place of file: where it lies under its own name.'),
-      sha256: digits(64).describe('Its hash; without any only https will do.'),
-      sha1: digits(40).describe('An older hash, for files of the original.'),
-      md5: digits(32).describe('An older hash still.'),
-      ...rightsForm,
+      url: column.regex(/^https?:\/\//, 'expected a URL').describe('Source URL.'),
+      file: path.optional().describe('Destination file.'),
+      dest_directory: path.optional().describe('Destination directory, instead of file.'),
+      sha256: digits(64).describe('SHA-256. Without a hash, HTTPS is required.'),
+      sha1: digits(40).describe('Legacy hash.'),
+      md5: digits(32).describe('Legacy hash.'),
+      ...rightsSchema,
     })
     .refine(({ file, dest_directory }) => (file === undefined) !== (dest_directory === undefined), {
       error: 'expected either file or dest_directory',
     })
     .refine((wanted) => wanted.url.startsWith('https:') || hashOf(wanted) !== undefined, {
-      error: 'expected a sha256, since anybody on the way may change what comes without TLS',
+      error: 'expected a sha256 for a download without TLS',
     }),
   async inspect({ url, file, dest_directory = '/', ...wanted }, machine) {
     const target = file ?? posix.join(dest_directory, posix.basename(new URL(url).pathname));

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Change, TARGET } from '../change';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
 import type { FileReader } from '../files/file-reader';
-import { column, path } from '../parameter-forms';
+import { column, path } from '../parameter-schemas';
 
 const COMMAND_MS = 600_000;
 /** Programs that lie in the directory itself are not to run as root. */
@@ -12,16 +12,16 @@ const COMMIT = /^[0-9a-f]{40}$/;
 
 export const gitCheckout = defineRuleType({
   name: 'git-checkout',
-  summary: 'A directory holds this commit of a repository of git.',
+  summary: 'Checks out a Git commit.',
   parameters: z.strictObject({
-    directory: path.describe('Where it is checked out; the one above it has to be there.'),
+    directory: path.describe('Checkout directory. The parent must exist.'),
     url: column
       .regex(/^(?:https:\/\/|ssh:\/\/|file:\/\/|git@|\/)/, 'expected https, ssh, git@… or a path')
-      .describe('Where it comes from.'),
+      .describe('Source URL.'),
     commit: z
       .string()
-      .regex(COMMIT, 'expected the 40 digits of a commit; a branch is another one tomorrow')
-      .describe('Its whole hash, which vouches for every file in it.'),
+      .regex(COMMIT, 'expected a 40-digit commit hash, not a branch')
+      .describe('Full commit hash.'),
   }),
   async inspect({ directory, url, commit }, { files }) {
     const head = await headOf(files, directory);
@@ -32,7 +32,7 @@ export const gitCheckout = defineRuleType({
       { what: `commit in ${directory}`, expected: commit, found: found ?? 'no repository' },
     ];
     if (isThere && found === undefined && (await files.names(directory)).length > 0) {
-      return { differences, changes: [], remark: 'something else is in its place' };
+      return { differences, changes: [], remark: 'the path exists and is not a repository' };
     }
     const git = (words: readonly string[]) => ['git', '-C', TARGET, ...NO_HOOKS, ...words];
     const where = { is: 'command', object: directory, target: directory } as const;

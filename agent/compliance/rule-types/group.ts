@@ -1,15 +1,15 @@
 import { z } from 'zod';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { accountId, accountName } from '../parameter-forms';
+import { accountId, accountName } from '../parameter-schemas';
 
 const COMMAND_MS = 30_000;
 
 export const group = defineRuleType({
   name: 'group',
-  summary: 'The machine has this group of users.',
+  summary: 'Manages a user group.',
   parameters: z.strictObject({
-    name: accountName.describe('Its name.'),
-    gid: accountId.optional().describe('Its number; any where it is left out.'),
+    name: accountName.describe('Group name.'),
+    gid: accountId.optional().describe('GID. Default: any.'),
   }),
   async inspect({ name, gid }, machine) {
     const { groups } = await machine.accounts();
@@ -20,7 +20,7 @@ export const group = defineRuleType({
     const differences = [
       found === undefined
         ? { what: `group ${name}`, expected: 'a group', found: 'nothing' }
-        : { what: `gid of the group ${name}`, expected: String(gid), found: String(found.gid) },
+        : { what: `gid of group ${name}`, expected: String(gid), found: String(found.gid) },
     ];
     const object = `group ${name}`;
     return { differences, changes: [{ is: 'command', object, words, timeoutMs: COMMAND_MS }] };

@@ -1,21 +1,22 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
-import { column, path, present } from '../parameter-forms';
+import { canonicalAddress } from '../formats/ip-address';
+import { column, path, present } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 
 export const hostsEntry = defineRuleType({
   name: 'hosts-entry',
-  summary: 'Names lead to this address, and to no other of its kind.',
+  summary: 'Manages a hosts file entry.',
   parameters: z.strictObject({
-    address: z.union([z.ipv4(), z.ipv6()]).describe('The address, v4 or v6.'),
-    names: z.array(column).min(1).max(64).describe('The names, the main one first.'),
-    file: path.default('/etc/hosts').describe('Where they are written.'),
+    address: z.union([z.ipv4(), z.ipv6()]).describe('IPv4 or IPv6 address.'),
+    names: z.array(column).min(1).max(64).describe('Host names, canonical name first.'),
+    file: path.default('/etc/hosts').describe('Hosts file path.'),
     present,
   }),
   inspect: ({ address, names, file, present }, machine) =>
     textFinding({ file }, machine, (text) =>
-      withEntry(text, { address, names: present ? names : [] }, new Set(names)),
+      withEntry(text, { address: canonicalAddress(address), names }, present),
     ),
 });
 
@@ -24,30 +25,31 @@ interface Entry {
   readonly names: readonly string[];
 }
 
-/** @param moved names that no other address of this kind keeps; with no names wanted, that this one loses */
-function withEntry(text: string, wanted: Entry, moved: ReadonlySet<string>): string {
-  const { address, names } = wanted;
+/** Names are case-insensitive and may be spread over several lines. IPv4 and IPv6 are independent. */
+function withEntry(text: string, { address, names }: Entry, present: boolean): string {
   const lines = linesOf(text);
-  const isDone = (line: string) => {
-    const entry = entryOf(line);
-    return entry?.address === address && names.every((name) => entry.names.includes(name));
-  };
-  const done = names.length === 0 ? -1 : lines.findIndex(isDone);
+  const managed = names.map((name) => name.toLowerCase());
+  const mapped = lines
+    .map(entryOf)
+    .flatMap((entry) => (entry?.address === address ? entry.names : []))
+    .map((name) => name.toLowerCase());
+  const isComplete = present && managed.every((name) => mapped.includes(name));
   const losesNames = (other: string) =>
-    names.length === 0 ? other === address : isIP(other) === isIP(address);
-  const kept = lines.flatMap((line, at) => {
+    other === address ? !isComplete : present && isIP(other) === isIP(address);
+  const edited = lines.flatMap((line) => {
     const entry = entryOf(line);
-    if (at === done || entry === undefined || !losesNames(entry.address)) return [line];
-    const rest = entry.names.filter((name) => !moved.has(name));
+    if (entry === undefined || !losesNames(entry.address)) return [line];
+    const rest = entry.names.filter((name) => !managed.includes(name.toLowerCase()));
     if (rest.length === entry.names.length) return [line];
-    return rest.length === 0 ? [] : [`${entry.address} ${rest.join(' ')}`];
+    return rest.length === 0
+      ? []
+      : [[entry.address, ...rest, ...(/#.*/.exec(line) ?? [])].join(' ')];
   });
-  const all = done === -1 && names.length > 0 ? [...kept, `${address} ${names.join(' ')}`] : kept;
-  const isSame = all.length === lines.length && all.every((line, at) => line === lines[at]);
-  return isSame ? text : joinLines(all);
+  if (present && !isComplete) edited.push(`${address} ${names.join(' ')}`);
+  return joinLines(edited) === joinLines(lines) ? text : joinLines(edited);
 }
 
 function entryOf(line: string): Entry | undefined {
   const [address = '', ...names] = (line.split('#', 1)[0] ?? '').trim().split(/\s+/);
-  return isIP(address) === 0 ? undefined : { address, names };
+  return isIP(address) === 0 ? undefined : { address: canonicalAddress(address), names };
 }

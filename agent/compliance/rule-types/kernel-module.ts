@@ -1,20 +1,20 @@
 import { z } from 'zod';
 import type { Change } from '../change';
 import { defineRuleType, joinFindings } from '../define-rule-type';
-import { yesOrNo } from '../parameter-forms';
+import { yesOrNo } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
 
 const COMMAND_MS = 30_000;
 
 export const kernelModule = defineRuleType({
   name: 'kernel-module',
-  summary: 'A module of the kernel is loaded, now and after the next start; or cannot be.',
+  summary: 'Loads or blocks a kernel module, now and at boot.',
   parameters: z.strictObject({
     module: z
       .string()
       .regex(/^[A-Za-z0-9][\w-]{0,63}$/, 'expected the name of a module, such as br_netfilter')
-      .describe('As modprobe names it.'),
-    loaded: yesOrNo.default(true).describe('false for one that nobody shall load.'),
+      .describe('Module name.'),
+    loaded: yesOrNo.default(true).describe('Set to false to block it.'),
   }),
   async inspect({ module: name, loaded }, machine) {
     const id = name.replaceAll('-', '_');

@@ -4,10 +4,9 @@ import { textFinding } from '../text-finding';
 
 export const loginBanner = defineRuleType({
   name: 'login-banner',
-  summary:
-    'People read this text before they log in, at the machine and, with sshd’s Banner /etc/issue.net, over the network.',
+  summary: 'Sets the pre-login banner. SSH needs Banner /etc/issue.net.',
   parameters: z.strictObject({
-    text: z.string().max(65_536).describe('The whole text; {{…}} in it is filled in.'),
+    text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.'),
   }),
   async inspect({ text }, machine) {
     const content = `${text.trimEnd()}\n`;

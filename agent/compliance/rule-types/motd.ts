@@ -4,9 +4,9 @@ import { textFinding } from '../text-finding';
 
 export const motd = defineRuleType({
   name: 'motd',
-  summary: 'People read this text once they have logged in.',
+  summary: 'Sets the message of the day.',
   parameters: z.strictObject({
-    text: z.string().max(65_536).describe('The whole text; {{…}} in it is filled in.'),
+    text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.'),
   }),
   inspect: ({ text }, machine) =>
     textFinding({ file: '/etc/motd', permissions: 0o644 }, machine, () => `${text.trimEnd()}\n`),

@@ -1,17 +1,17 @@
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
 import { mountFinding } from '../mount-finding';
-import { column, mountPoint, present } from '../parameter-forms';
+import { column, mountPoint, present } from '../parameter-schemas';
 
 export const mount = defineRuleType({
   name: 'mount',
-  summary: 'A file system is mounted there, now and after the next start, or nothing is.',
+  summary: 'Manages a mount, now and at boot.',
   parameters: z
     .strictObject({
       mount_point: mountPoint,
-      device: column.optional().describe('What is mounted: /dev/sdb1, UUID=…, tmpfs.'),
-      type: column.optional().describe('The kind of its file system: ext4.'),
-      options: column.default('defaults').describe('As mount(8) has them: noexec,nodev.'),
+      device: column.optional().describe('Device, such as /dev/sdb1, UUID=… or tmpfs.'),
+      type: column.optional().describe('File system type, such as ext4.'),
+      options: column.default('defaults').describe('In mount(8) format, such as noexec,nodev.'),
       present,
     })
     .refine(

@@ -1,60 +1,116 @@
 import { z } from 'zod';
+import type { Difference } from '@/common/compliance/compliance';
 import type { Change } from '../change';
-import { defineRuleType } from '../define-rule-type';
-import { column, present } from '../parameter-forms';
-import { joinLines, linesOf, textFinding } from '../text-finding';
+import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
+import { readLinked } from '../files/read-linked';
+import {
+  canonicalClients,
+  type ExportClient,
+  isClientGroup,
+  parseExports,
+} from '../formats/exports';
+import { canonicalPath, unescapeOctal } from '../formats/fstab';
+import type { MachineView } from '../machine-view';
+import { column, present } from '../parameter-schemas';
+import { joinLines, textFinding } from '../text-finding';
 
+const FILE = '/etc/exports';
+const ACCESS_OPTIONS = ['rw', 'no_root_squash', 'all_squash', 'insecure', 'async'];
 const COMMAND_MS = 30_000;
 
 export const nfsExport = defineRuleType({
   name: 'nfs-export',
-  summary: 'Other machines may mount a directory of this one by NFS, or may not.',
+  summary: 'Manages an NFS export.',
   parameters: z
     .strictObject({
-      directory: column.regex(/^\//, 'expected a whole path').describe('What they mount.'),
+      directory: column.regex(/^\//, 'expected an absolute path').describe('Exported directory.'),
       clients: z
         .array(column)
         .max(64)
         .default([])
-        .describe('Who may, as exports(5) has them: 10.0.0.0/8(rw,root_squash).'),
+        .describe('Allowed clients in exports(5) format, such as 10.0.0.0/8(rw,root_squash).'),
       present,
     })
     .refine(({ clients, present }) => !present || clients.length > 0, {
       error: 'expected clients',
     }),
-  async inspect({ directory, clients, present }, machine) {
-    const own = present ? [`${directory} ${clients.join(' ')}`] : [];
-    const kept = await textFinding({ file: '/etc/exports' }, machine, (text) =>
-      withExport(text, directory, own),
-    );
-    // What the server goes by; the file is read only when it is told to.
-    const exported = linesOf((await machine.files.text('/var/lib/nfs/etab')) ?? '');
-    const isExported = exported.some((line) => isOf(line, directory));
-    if (isExported === present && kept.changes.length === 0) return kept;
-    const is = (yes: boolean) => (yes ? 'exported' : 'not exported');
-    const state = { what: directory, expected: is(present), found: is(isExported) };
+  async inspect({ directory: path, clients, present }, machine) {
+    const directory = canonicalPath(unescapeOctal(path));
+    const own = present ? [`${path} ${clients.join(' ')}`] : [];
+    const configured = await configFinding(directory, own, machine);
+    if (configured.remark !== undefined) return configured;
+    // The server uses this table, which only exportfs updates.
+    const active = clientsIn((await machine.files.text('/var/lib/nfs/etab')) ?? '', directory);
+    const live = liveDifferences(directory, clientsIn(joinLines(own), directory), active);
+    if (live.length === 0 && configured.changes.length === 0) return configured;
     const words = ['exportfs', '-r', '-a'];
     const change: Change = {
       is: 'command',
-      object: 'exports of NFS',
+      object: 'NFS exports',
       words,
       timeoutMs: COMMAND_MS,
       isFollowUp: true,
     };
     return {
-      differences: [...(isExported === present ? [] : [state]), ...kept.differences],
-      changes: [...kept.changes, change],
+      differences: [...live, ...configured.differences],
+      changes: [...configured.changes, change],
     };
   },
 });
 
-function isOf(line: string, directory: string): boolean {
-  return line.trim().split(/\s+/, 1)[0] === directory;
+function clientsIn(text: string, directory: string): ExportClient[] {
+  return parseExports(text).flatMap((entry) =>
+    entry.directory === directory ? entry.clients : [],
+  );
 }
 
-function withExport(text: string, directory: string, own: readonly string[]): string {
-  const lines = linesOf(text);
-  const found = lines.filter((line) => isOf(line, directory));
-  if (found.join('\n') === own.join('\n')) return text;
-  return joinLines([...lines.filter((line) => !isOf(line, directory)), ...own]);
+async function configFinding(
+  directory: string,
+  own: readonly string[],
+  machine: MachineView,
+): Promise<Finding> {
+  const { files } = machine;
+  const names = (await files.names(`${FILE}.d`)).filter((name) => /^[^.].*\.exports$/.test(name));
+  const paths = [FILE, ...names.sort().map((name) => `${FILE}.d/${name}`)];
+  const configs = await Promise.all(paths.map((path) => readLinked(path, files)));
+  const expected = canonicalClients(clientsIn(joinLines(own), directory));
+  if (canonicalClients(configs.flatMap(({ text }) => clientsIn(text, directory))) === expected)
+    return COMPLIANT;
+  const dropIn = configs.slice(1).find(({ text }) => clientsIn(text, directory).length > 0);
+  if (dropIn !== undefined) {
+    const what = `${directory} in ${dropIn.path}`;
+    return manualFinding([
+      { what, expected: expected || 'not exported', found: 'other clients or options' },
+    ]);
+  }
+  return textFinding({ file: FILE }, machine, (text) => {
+    const others = parseExports(text).filter((entry) => entry.directory !== directory);
+    return joinLines([...others.map(({ source }) => source), ...own]);
+  });
+}
+
+function liveDifferences(
+  what: string,
+  wanted: readonly ExportClient[],
+  active: readonly ExportClient[],
+): Difference[] {
+  const stateOf = ({ length }: readonly ExportClient[]) =>
+    length > 0 ? 'exported' : 'not exported';
+  if (stateOf(wanted) !== stateOf(active))
+    return [{ what, expected: stateOf(wanted), found: stateOf(active) }];
+  // exportfs may resolve a single host to another name, so only matching names are comparable.
+  const isComparable = (client: ExportClient) =>
+    isClientGroup(client) ||
+    [wanted, active].every((list) => list.some(({ name }) => name === client.name));
+  const accessOf = (clients: readonly ExportClient[]) =>
+    clients
+      .filter(isComparable)
+      .map(
+        ({ name, options }) =>
+          `${name}(${options.filter((each) => ACCESS_OPTIONS.includes(each)).join() || 'ro'})`,
+      )
+      .sort()
+      .join(' ');
+  const [expected, found] = [accessOf(wanted), accessOf(active)];
+  return expected === found ? [] : [{ what: `active export of ${what}`, expected, found }];
 }

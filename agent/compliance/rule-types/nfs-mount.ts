@@ -1,19 +1,21 @@
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
 import { mountFinding } from '../mount-finding';
-import { column, mountPoint, present } from '../parameter-forms';
+import { column, mountPoint, present } from '../parameter-schemas';
 
 export const nfsMount = defineRuleType({
   name: 'nfs-mount',
-  summary: 'A directory of another machine is mounted there by NFS, or is not.',
+  summary: 'Manages an NFS mount.',
   parameters: z
     .strictObject({
       mount_point: mountPoint,
-      server: column.optional().describe('The name or address of the other machine.'),
-      directory: column.optional().describe('What it exports: /srv/data.'),
+      server: column.optional().describe('NFS server name or address.'),
+      directory: column.optional().describe('Exported directory, such as /srv/data.'),
       options: column
         .default('defaults,_netdev,nofail')
-        .describe('As nfs(5) has them; with nofail the machine starts without the other one.'),
+        .describe(
+          'Options in nfs(5) format. With nofail, the host boots even if the server is down.',
+        ),
       present,
     })
     .refine(

@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import type { Difference } from '@/common/domain/compliance';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
+import type { Difference } from '@/common/compliance/compliance';
 import { Missing } from '@/common/expression/values';
-import type { Change } from '../change';
-import { compareVersions } from '../compare-versions';
+import type { CommandChange } from '../change';
+import { compareApkVersions, compareVersions } from '../compare-versions';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
 import { findPackageManager } from '../package-managers';
-import { yesOrNo } from '../parameter-forms';
+import { yesOrNo } from '../parameter-schemas';
 
 const COMMAND_MS = 600_000;
 const packageName = z
@@ -16,53 +16,55 @@ const packageName = z
 export const packageInstalled = defineRuleType({
   name: 'package',
   originalName: 'package-install',
-  summary:
-    'Packages are installed, or are not: by apt, dnf, yum, zypper, apk or pacman, whichever the machine has.',
+  summary: 'Installs or removes packages with apt, dnf, yum, zypper, apk or pacman.',
   parameters: z.strictObject({
-    packages: z.array(packageName).min(1).max(256).describe('Their names.'),
-    installed: yesOrNo.default(true).describe('false for packages that shall not be there.'),
+    packages: z.array(packageName).min(1).max(256).describe('Package names.'),
+    installed: yesOrNo.default(true).describe('Set to false to remove the packages.'),
     at_least: z
       .union([z.string(), z.number()])
       .refine((version) => typeof version === 'string' || Number.isInteger(version), {
-        error: 'expected the version in quotes, since 1.20 without them is 1.2',
+        error: 'expected the version in quotes: YAML reads an unquoted 1.20 as 1.2',
       })
       .transform(String)
       .pipe(z.string().regex(/^[0-9A-Za-z][\w.+~:-]{0,127}$/, 'expected a version, such as "1.22"'))
       .optional()
-      .describe(
-        'The oldest version that will do; the newest there is comes in place of an older one.',
-      ),
+      .describe('Minimum version. Older versions are upgraded to the latest.'),
   }),
   async inspect({ packages, installed, at_least: oldest }, machine) {
     const versionOf = await machine.packages();
+    const manager = await findPackageManager(machine.files);
     const wrong: (readonly [name: string, need: Need, difference: Difference])[] = [];
     for (const name of packages) {
       const found = await versionOf(name);
       if (found instanceof Missing) throw new AppError('INVALID', found.reason);
       const state = { installed, oldest, found };
-      const need = needOf(state);
+      const need = needOf(state, manager?.name);
       if (need !== undefined) wrong.push([name, need, differenceOf(name, state)]);
     }
     if (wrong.length === 0) return COMPLIANT;
     const differences = wrong.map(([, , difference]) => difference);
-    const manager = await findPackageManager(machine.files);
     if (manager === undefined) {
-      return { differences, changes: [], remark: 'nothing that is known here installs packages' };
+      return { differences, changes: [], remark: 'no supported package manager' };
     }
     const changes = wrong.map(([name, need]) =>
-      commandOf(`package ${name}`, [...manager[need], name]),
+      commandOf(`package ${name}`, [...manager[need], name], manager.okCodes),
     );
     // A list that is older than the package, or was never fetched, would not have it.
     const isFetched = wrong.some(([, need]) => need !== 'remove');
-    const fetch = isFetched ? [commandOf('lists of packages', manager.refresh)] : [];
+    // One unreachable repository fails the refresh, but the package may come from another.
+    const fetch = isFetched ? [commandOf('package index', manager.refresh, 'any')] : [];
     return { differences, changes: [...fetch, ...changes] };
   },
 });
 
 type Need = 'install' | 'upgrade' | 'remove';
 
-function commandOf(object: string, words: readonly string[]): Change {
-  return { is: 'command', object, words, timeoutMs: COMMAND_MS };
+function commandOf(
+  object: string,
+  words: readonly string[],
+  okCodes: CommandChange['okCodes'] = [],
+): CommandChange {
+  return { is: 'command', object, words, okCodes, timeoutMs: COMMAND_MS };
 }
 
 interface PackageState {
@@ -72,10 +74,11 @@ interface PackageState {
 }
 
 /** What has to be done with it; `undefined` where it is as it shall be. */
-function needOf({ installed, oldest, found }: PackageState): Need | undefined {
+function needOf({ installed, oldest, found }: PackageState, manager?: string): Need | undefined {
+  const compare = manager === 'apk' ? compareApkVersions : compareVersions;
   if (!installed) return found === undefined ? undefined : 'remove';
   if (found === undefined) return 'install';
-  return oldest !== undefined && compareVersions(found, oldest) < 0 ? 'upgrade' : undefined;
+  return oldest !== undefined && compare(found, oldest) < 0 ? 'upgrade' : undefined;
 }
 
 function differenceOf(name: string, { installed, oldest, found }: PackageState): Difference {

@@ -1,23 +1,24 @@
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
-import { column } from '../parameter-forms';
+import { canonicalAddress } from '../formats/ip-address';
+import { column } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 
 const FILE = '/etc/resolv.conf';
+const SERVERS_MAX = 3;
 const words = z.array(column).max(16).optional();
 
 export const resolver = defineRuleType({
   name: 'resolver',
-  summary:
-    'Names are looked up at these servers. Where a program of its own writes /etc/resolv.conf, as systemd-resolved does, that is left alone.',
+  summary: 'Sets DNS servers, unless another program manages /etc/resolv.conf.',
   parameters: z.strictObject({
     servers: z
       .array(z.union([z.ipv4(), z.ipv6()]))
       .min(1)
-      .max(3)
-      .describe('Their addresses in order; more than three are not asked.'),
-    search: words.describe('Domains in which short names are looked up; left as they are.'),
-    options: words.describe('As resolv.conf(5) has them: timeout:2; left as they are.'),
+      .max(SERVERS_MAX)
+      .describe('Name server addresses in order. At most three are used.'),
+    search: words.describe('Search domains. Default: unchanged.'),
+    options: words.describe('In resolv.conf(5) format, such as timeout:2. Default: unchanged.'),
   }),
   inspect: ({ servers, search, options }, machine) =>
     textFinding({ file: FILE }, machine, (text) => {
@@ -37,12 +38,31 @@ function lineOf(word: string, values: readonly string[]): readonly string[] {
 /** @param wanted the lines that begin with a word, in place of those that do */
 function withWords(text: string, wanted: Readonly<Record<string, readonly string[]>>): string {
   const lines = linesOf(text);
-  const wordOf = (line: string) => line.trim().split(/\s+/, 1)[0] ?? '';
-  const isRight = Object.entries(wanted).every(([word, own]) => {
-    const found = lines.filter((line) => wordOf(line) === word);
-    return found.map((line) => line.trim().split(/\s+/).join(' ')).join('\n') === own.join('\n');
-  });
-  if (isRight) return text;
-  const others = lines.filter((line) => !Object.hasOwn(wanted, wordOf(line)));
-  return joinLines([...others, ...Object.values(wanted).flat()]);
+  const others = lines.filter(
+    (line) => !Object.hasOwn(wanted, line.trim().split(/\s/, 1)[0] ?? ''),
+  );
+  const edited = [...others, ...Object.values(wanted).flat()];
+  return effectiveConfig(edited) === effectiveConfig(lines) ? text : joinLines(edited);
+}
+
+/** What glibc reads: it ignores indented lines, and a carriage return is part of the value. */
+function effectiveConfig(lines: readonly string[]): string {
+  const rows = lines
+    .map((line) => line.replace(/[ \t]+$/, '').split(/[ \t]+/))
+    .filter(({ length }) => length > 1);
+  const rowsOf = (...keywords: string[]) =>
+    rows.filter(([keyword = '']) => keywords.includes(keyword));
+  const servers = rowsOf('nameserver').map(([, address = '']) => canonicalAddress(address));
+  const [keyword, ...domains] = rowsOf('domain', 'search').at(-1) ?? [];
+  const search = keyword === 'domain' ? domains.slice(0, 1) : domains;
+  const options = new Map(
+    rowsOf('options')
+      .flatMap((row) => row.slice(1))
+      .map((option) => [option.replace(/:.*/, ''), option]),
+  );
+  return JSON.stringify([
+    servers.slice(0, SERVERS_MAX),
+    search.join(' ').toLowerCase(),
+    [...options.values()].sort(),
+  ]);
 }

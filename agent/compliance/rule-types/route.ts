@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import { z } from 'zod';
 import type { Change } from '../change';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { present } from '../parameter-forms';
+import { present } from '../parameter-schemas';
 import { type Route, readRoutes, shortAddress } from '../routes';
 
 const COMMAND_MS = 10_000;
@@ -10,19 +10,18 @@ const address = z.union([z.ipv4(), z.ipv6()]);
 
 export const route = defineRuleType({
   name: 'route',
-  summary:
-    'Packets to these addresses go this way, v4 or v6. The kernel forgets it at a start of the machine, and the next run sets it again.',
+  summary: 'Manages an IP route. Reapplied on the first run after a reboot.',
   parameters: z
     .strictObject({
       to: z
         .union([z.cidrv4(), z.cidrv6()])
-        .describe('The addresses: 10.1.0.0/16; 0.0.0.0/0 or ::/0 for all others.'),
-      via: address.optional().describe('The next machine.'),
+        .describe('Destination, such as 10.1.0.0/16. Use 0.0.0.0/0 or ::/0 for the default route.'),
+      via: address.optional().describe('Gateway.'),
       device: z
         .string()
         .regex(/^[A-Za-z0-9][\w.@:-]{0,14}$/, 'expected an interface such as eth0')
         .optional()
-        .describe('The interface they leave by.'),
+        .describe('Outgoing interface.'),
       present,
     })
     .refine(({ via, device, present }) => !present || via !== undefined || device !== undefined, {

@@ -1,38 +1,55 @@
 import { z } from 'zod';
-import type { Difference } from '@/common/domain/compliance';
+import type { Difference } from '@/common/compliance/compliance';
 import type { Change } from '../change';
-import { defineRuleType } from '../define-rule-type';
-import { yesOrNo } from '../parameter-forms';
+import { defineRuleType, joinFindings, manualFinding } from '../define-rule-type';
+import { yesOrNo } from '../parameter-schemas';
 import type { ServiceFacts, ServiceVerb } from '../service-managers';
 
 const COMMAND_MS = 90_000;
 
 export const service = defineRuleType({
   name: 'service',
-  summary:
-    'A service runs or does not, and starts with the machine or does not: of systemd, OpenRC or System V init.',
+  summary: 'Manages a systemd, OpenRC, System V or Windows service.',
+  supportsWindows: true,
   parameters: z.strictObject({
     service: z
       .string()
-      .regex(/^[A-Za-z0-9][\w.@:\\-]{0,250}$/, 'expected the name of a service, such as ssh')
-      .describe('As its manager names it; for systemd with or without .service.'),
-    running: yesOrNo.optional().describe('Whether it shall run now.'),
-    enabled: yesOrNo.optional().describe('Whether it shall start with the machine.'),
+      .regex(/^[A-Za-z0-9][\w.@:$\\-]{0,250}$/, 'expected the name of a service, such as ssh')
+      .describe('Service name. The .service suffix is optional.'),
+    running: yesOrNo.optional().describe('Whether it should run now.'),
+    enabled: yesOrNo.optional().describe('Whether it should start at boot.'),
   }),
   async inspect({ service: name, running, enabled }, machine) {
     const facts = await machine.service(name);
     if (facts?.isThere !== true) {
-      const found = facts === undefined ? 'nothing that runs services' : 'no such service';
+      const found = facts === undefined ? 'no supported service manager' : 'no such service';
       // What is not there neither runs nor starts.
       const isWanted = running === true || enabled === true;
       const differences = isWanted
         ? [{ what: `service ${name}`, expected: 'a service', found }]
         : [];
-      return { differences, changes: [], remark: 'a rule for its package would bring it' };
+      return { differences, changes: [], remark: 'add a package rule to install it' };
     }
-    return findingOf(name, { running, enabled }, facts);
+    if (facts.startedBy === undefined) return findingOf(name, { running, enabled }, facts);
+    return joinFindings([
+      findingOf(name, { running, enabled: undefined }, facts),
+      staticFinding(name, enabled, facts.startedBy),
+    ]);
   },
 });
+
+/** A static unit counts as disabled unless another unit starts it. */
+function staticFinding(name: string, enabled: boolean | undefined, startedBy: string) {
+  const difference = {
+    what: `startup mode of service ${name}`,
+    expected: 'disabled',
+    found: `started by ${startedBy}`,
+  };
+  return manualFinding(
+    enabled === false && startedBy !== '' ? [difference] : [],
+    'a static unit cannot be disabled; use systemctl mask',
+  );
+}
 
 function findingOf(
   name: string,
@@ -49,14 +66,14 @@ function findingOf(
       changes.push({ is: 'command', object, words, timeoutMs: COMMAND_MS, interrupts });
     }
   };
-  if (enabled !== undefined && enabled !== facts.isEnabled) {
+  if (enabled === !facts.isEnabled) {
     const expected = enabled ? 'enabled' : 'disabled';
-    const what = `start of the service ${name}`;
+    const what = `startup mode of service ${name}`;
     change(enabled ? 'enable' : 'disable', { what, expected, found: facts.starts });
   }
-  if (running !== undefined && running !== facts.isRunning) {
+  if (running !== undefined && (running !== facts.isRunning || facts.isRestarting)) {
     const expected = running ? 'active' : 'inactive';
-    const what = `state of the service ${name}`;
+    const what = `state of service ${name}`;
     change(running ? 'start' : 'stop', { what, expected, found: facts.runs });
   }
   return { differences, changes };

@@ -1,16 +1,33 @@
 import { z } from 'zod';
-import { COMPLIANT, defineRuleType, type Finding, joinFindings } from '../define-rule-type';
-import type { FileReader } from '../files/file-reader';
+import {
+  CUMULATIVE,
+  optionOf,
+  parseSshdLine,
+  SSHD_CONFIG,
+  type SshdDirective,
+  type SshdSetting,
+} from '@/agent/collectors/service/sshd-config';
+import type { Difference } from '@/common/compliance/compliance';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  OVERRIDDEN,
+} from '../define-rule-type';
+import { readLinked } from '../files/read-linked';
+import {
+  canonicalValue,
+  readSshdSettings,
+  SSHD_DEFAULTS,
+  spellingsOf,
+} from '../formats/sshd-settings';
 import { linePattern } from '../line-pattern';
-import { oneLine } from '../parameter-forms';
-import { readSshdSettings } from '../sshd-settings';
+import { oneLine } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 
-const MAIN = '/etc/ssh/sshd_config';
 /** Read before the rest of the main file, where that begins with its directory. */
 const FIRST = '/etc/ssh/sshd_config.d/00-opsbro.conf';
-
-type Settings = Readonly<Record<string, string>>;
 
 const keyword = z
   .string()
@@ -18,104 +35,134 @@ const keyword = z
 
 export const sshd = defineRuleType({
   name: 'sshd',
-  summary:
-    'The SSH server has these settings; sshd has to approve before they count, and a reload among post_commands makes it read them.',
+  summary: 'Manages sshd settings, validated by sshd. Add a reload to post_commands.',
   parameters: z.strictObject({
     settings: z
       .record(keyword, z.union([oneLine, z.number().transform(String)]))
       .default({})
-      .describe('As sshd_config(5) has them: {PermitRootLogin: "no", MaxAuthTries: 4}.'),
+      .describe('In sshd_config(5) format, such as {PermitRootLogin: "no", MaxAuthTries: 4}.'),
     refused: z
       .record(keyword, z.string().min(1).max(256))
       .default({})
       .describe(
-        'Values that no file it reads may give them, as regular expressions (RE2): {PermitRootLogin: "^yes$"}.',
+        'Forbidden values in any included file, as RE2 patterns: {PermitRootLogin: "^yes$"}.',
       ),
   }),
   async inspect({ settings, refused }, machine) {
-    const ofRefused = await refusedFinding(refused, machine.files);
+    const main = await readLinked(SSHD_CONFIG, machine.files);
+    const found = await readSshdSettings(machine.files);
+    // Without this file, sshd is either not installed or configured elsewhere.
+    const hasConfig = (await machine.files.facts(main.path)) !== undefined;
+    const config = { found, hasConfig };
+    const ofRefused = refusedFinding(refused, config);
     if (Object.keys(settings).length === 0) return ofRefused;
-    const main = (await machine.files.text(MAIN)) ?? '';
-    const file = includesFirst(main) ? FIRST : MAIN;
+
+    const drifted = Object.entries(settings).flatMap(([name, value]) => {
+      const difference = differenceOf(name, value, config);
+      return difference === undefined ? [] : [{ line: `${name} ${value}`, difference }];
+    });
+    const file = includesFirst(main.text) ? FIRST : SSHD_CONFIG;
+    if (drifted.length === 0 && !found.some(({ path }) => path === FIRST)) return ofRefused;
     const check = ['sshd', '-t', '-f', '{file}'];
     const permissions = file === FIRST ? { permissions: 0o600 } : {};
-    const outranked = await outrankedIn(file, settings, machine.files);
-    // Its own file includes nothing: there is no place before that.
-    const moved = new Set(file === MAIN ? outranked.map((each) => each.keyword) : []);
-    const ofSettings = await textFinding({ file, ...permissions, check }, machine, (text) =>
-      withSettings(text, settings, moved),
+    const edit = await textFinding({ file, ...permissions, check }, machine, (text) =>
+      drifted.map(({ line }) => line).reduce(withSetting, text),
     );
-    const differences = outranked.map(({ difference }) => difference);
-    return joinFindings([ofSettings, { differences, changes: [] }, ofRefused]);
+    if (drifted.length === 0) return joinFindings([edit, ofRefused]);
+    const differences = drifted.map(({ difference }) => difference);
+    const remark = edit.changes.length === 0 ? { remark: OVERRIDDEN } : {};
+    return joinFindings([{ ...edit, differences, ...remark }, ofRefused]);
   },
 });
 
-/** Settings for which another file than theirs gives all connections another value. */
-async function outrankedIn(file: string, settings: Settings, files: FileReader) {
-  const others = (await readSshdSettings(MAIN, files)).filter(
-    ({ path, isForSome }) => path !== file && !isForSome,
-  );
-  return Object.entries(settings).flatMap(([name, value]) => {
-    const other = others.find((each) => each.keyword === name.toLowerCase());
-    if (other === undefined || other.value === value.replaceAll('"', '').trim()) return [];
-    const what = `${name} in ${other.path}`;
-    return [{ ...other, difference: { what, expected: value, found: 'another value' } }];
-  });
+interface Config {
+  readonly found: readonly SshdSetting[];
+  readonly hasConfig: boolean;
 }
 
-async function refusedFinding(
-  refused: Readonly<Record<string, string>>,
-  files: FileReader,
-): Promise<Finding> {
-  const tests = Object.entries(refused).map(
-    ([name, pattern]) => [name, linePattern(pattern, name, true)] as const,
+function directiveOf(line: string): SshdDirective {
+  return parseSshdLine(line) ?? { name: '', keyword: '', values: [] };
+}
+
+/** Compares a setting with the value for connections that no conditional Match block selects. */
+function differenceOf(
+  name: string,
+  expected: string,
+  { found, hasConfig }: Config,
+): Difference | undefined {
+  const wanted = directiveOf(`${name} ${expected}`);
+  const value = canonicalValue(wanted);
+  const lines = found.filter(
+    (each) => each.scope !== 'conditional' && optionOf(each) === optionOf(wanted),
   );
-  if (tests.length === 0) return COMPLIANT;
-  const found = await readSshdSettings(MAIN, files);
-  const differences = tests.flatMap(([name, isRefused]) =>
-    found
-      .filter((each) => each.keyword === name.toLowerCase() && isRefused(each.value))
-      .map(({ path, value }) => {
-        return { what: `${name} in ${path}`, expected: 'another value', found: value };
-      }),
-  );
+  const unset = { what: `${name} in ${SSHD_CONFIG}`, expected, found: 'not set' };
+  const [first] = lines;
+  if (first === undefined)
+    return hasConfig && SSHD_DEFAULTS.get(wanted.keyword) === value ? undefined : unset;
+  const values = CUMULATIVE.test(wanted.keyword)
+    ? lines.flatMap((each) => each.values)
+    : first.values;
+  if (canonicalValue({ ...wanted, values }) !== value) {
+    const { path } = lines.find((each) => canonicalValue(each) !== value) ?? first;
+    // The file may be private, so its value is not reported.
+    return { what: `${name} in ${path}`, expected, found: 'another value' };
+  }
+  // Before OpenSSH 8.7, KbdInteractiveAuthentication did not disable this option.
+  const needsOwnLine = wanted.name === 'challengeresponseauthentication';
+  return needsOwnLine && !lines.some((each) => each.name === wanted.name) ? unset : undefined;
+}
+
+function refusedFinding(refused: Readonly<Record<string, string>>, config: Config): Finding {
+  const differences = Object.entries(refused).flatMap(([name, pattern]) => {
+    const isRefused = linePattern(pattern, name, true);
+    const { keyword } = directiveOf(`${name}=`);
+    return possibleValues(keyword, config)
+      .filter(({ values }) => spellingsOf({ keyword, values }).some(isRefused))
+      .map(({ path, values }) => ({
+        what: `${name} in ${path}`,
+        expected: 'another value',
+        found: values.join(' '),
+      }));
+  });
   if (differences.length === 0) return COMPLIANT;
-  return { differences, changes: [], remark: 'settings would say which value it shall have' };
+  return { differences, changes: [], remark: 'set a value in settings to remediate this' };
 }
 
-/** Of two values the first one counts: what is included before all else outranks it. */
+/** Every value that some connection gets, including the default. */
+function possibleValues(
+  keyword: string,
+  { found, hasConfig }: Config,
+): readonly Pick<SshdSetting, 'path' | 'values'>[] {
+  const lines = found.filter((each) => each.keyword === keyword);
+  if (!hasConfig || lines.some(({ scope }) => scope !== 'conditional')) return lines;
+  // This default varies, but every build allows root to log in with a key.
+  const value = keyword === 'permitrootlogin' ? 'prohibit-password' : SSHD_DEFAULTS.get(keyword);
+  return value === undefined ? lines : [...lines, { path: 'the sshd defaults', values: [value] }];
+}
+
+/** Whether the drop-in directory is read before everything else. */
 function includesFirst(text: string): boolean {
-  const first = linesOf(text).find((line) => /^\s*[^\s#]/.test(line)) ?? '';
-  return /^\s*Include\s+\/etc\/ssh\/sshd_config\.d\/\*\.conf\s*$/i.test(first);
-}
-
-function keywordOf(line: string): string | undefined {
-  return /^\s*([A-Za-z][A-Za-z0-9]*)/.exec(line)?.[1]?.toLowerCase();
-}
-
-/**
- * Each stands once, where it first stood, and none among what is meant for some connections alone.
- * @param moved those that come before all that is included, as new ones do
- */
-function withSettings(text: string, settings: Settings, moved: ReadonlySet<string>): string {
-  const lines = linesOf(text);
-  const match = lines.findIndex((line) => keywordOf(line) === 'match');
-  const end = match === -1 ? lines.length : match;
-  const wanted = new Map(
-    Object.entries(settings).map(([name, value]) => [name.toLowerCase(), `${name} ${value}`]),
+  const [first] = linesOf(text).flatMap((line) => parseSshdLine(line) ?? []);
+  return (
+    first?.keyword === 'include' &&
+    /^(?:\/etc\/ssh\/)?sshd_config\.d\/\*\.conf$/.test(first.values[0] ?? '')
   );
-  const names = new Set(wanted.keys());
-  const general = lines.slice(0, end).flatMap((line) => {
-    const name = keywordOf(line);
-    if (name === undefined || !names.has(name)) return [line];
-    if (moved.has(name)) return [];
-    const own = wanted.get(name);
-    wanted.delete(name);
-    return own === undefined ? [] : [own];
-  });
-  const include = general.findIndex((line) => keywordOf(line) === 'include');
-  general.splice(include === -1 ? general.length : include, 0, ...wanted.values());
-  const all = [...general, ...lines.slice(end)];
-  const isSame = all.length === lines.length && all.every((line, at) => line === lines[at]);
-  return isSame ? text : joinLines(all);
+}
+
+/** Replaces the global lines of a setting with one line, placed before anything that could win. */
+function withSetting(text: string, line: string): string {
+  const wanted = directiveOf(line);
+  const lines = linesOf(text).map((source) => ({ source, ...directiveOf(source) }));
+  const indexOf = (...options: string[]) => {
+    const index = lines.findIndex((each) => options.includes(optionOf(each)));
+    return index === -1 ? lines.length : index;
+  };
+  const end = indexOf('match');
+  const others = lines
+    .filter(
+      (each, index) =>
+        index >= end || each.name !== wanted.name || optionOf(each) !== optionOf(wanted),
+    )
+    .map(({ source }) => source);
+  return joinLines(others.toSpliced(indexOf('match', 'include', optionOf(wanted)), 0, line));
 }

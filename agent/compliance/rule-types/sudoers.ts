@@ -1,35 +1,88 @@
+import { posix } from 'node:path';
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
-import { entryName, present } from '../parameter-forms';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../define-rule-type';
+import type { FileReader } from '../files/file-reader';
+import { readLinked } from '../files/read-linked';
+import { entryName, present } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
+
+const MAIN = '/etc/sudoers';
 
 export const sudoers = defineRuleType({
   name: 'sudoers',
-  summary: 'Who may do what by sudo; visudo has to approve before it counts.',
+  summary: 'Manages a sudoers entry, validated by visudo.',
   parameters: z
     .strictObject({
-      name: entryName.describe('Of its file in /etc/sudoers.d.'),
+      name: entryName.describe('File name in /etc/sudoers.d.'),
       entry: z
         .string()
         .min(1)
         .max(65_536)
         .optional()
-        .describe('As sudoers(5) has it: deploy ALL=(root) NOPASSWD: /usr/bin/systemctl.'),
+        .describe('In sudoers(5) format, such as deploy ALL=(root) NOPASSWD: /usr/bin/systemctl.'),
       present,
     })
     .refine(({ entry, present }) => !present || entry !== undefined, {
       error: 'expected an entry',
     }),
-  inspect({ name, entry = '', present }, machine) {
+  async inspect({ name, entry = '', present }, machine) {
     const file = `/etc/sudoers.d/${name}`;
     if (!present) return absentFinding(file, machine);
     const check = ['visudo', '-c', '-q', '-f', '{file}'];
     // Without an end to its last line older sudos pass over it.
-    const text = `${entry.trimEnd()}\n`;
-    return textFinding(
-      { file, owner: '0', group: '0', permissions: 0o440, check },
-      machine,
-      () => text,
-    );
+    const wanted = `${entry.trimEnd()}\n`;
+    const edit = (text: string) =>
+      text.endsWith('\n') && canonicalSudoers(text) === canonicalSudoers(wanted) ? text : wanted;
+    return joinFindings([
+      await textFinding({ file, owner: '0', group: '0', permissions: 0o440, check }, machine, edit),
+      await includeFinding(file, machine.files),
+    ]);
   },
 });
+
+/** An entry has no effect unless the main file includes it, directly or through other files. */
+async function includeFinding(file: string, files: FileReader): Promise<Finding> {
+  // Some distributions keep the main file under /usr.
+  if ((await files.facts(MAIN)) === undefined) return COMPLIANT;
+  const included = new Set([MAIN]);
+  for (const path of included) {
+    const { text } = await readLinked(path, files);
+    for (const [, isDirectory, name = ''] of text.matchAll(
+      /^(?:#|[ \t]*@)include(dir)?[ \t]+"?([^\s"]+)/gm,
+    )) {
+      const target = posix.resolve(posix.dirname(path), name);
+      if ([file, posix.dirname(file)].includes(target)) return COMPLIANT;
+      if (isDirectory === undefined) included.add(target);
+    }
+  }
+  const difference = { what: file, expected: `included by ${MAIN}`, found: 'not included' };
+  return manualFinding([difference], 'add "@includedir /etc/sudoers.d" with visudo');
+}
+
+/** Removes comments, line continuations and optional spaces. `#include` and `#1000` are not comments. */
+function canonicalSudoers(text: string): string {
+  return text
+    .replace(/^([^"\\#\n]*)(?<!\S)#(?!include|-?\d)[^\n]*/gm, '$1')
+    .replace(/^([^#"\n]*[^#\\\n])\\\n/gm, '$1 ')
+    .split('\n')
+    .map(canonicalLine)
+    .filter((line) => line !== '')
+    .join('\n');
+}
+
+function canonicalLine(line: string): string {
+  if (/["\\]|#include/.test(line)) return line;
+  const spaced = line
+    .replace(/[ \t]+/g, ' ')
+    .replace(/^ | $/g, '')
+    .replace(/ ?, ?/g, ',');
+  if (spaced.startsWith('Defaults')) return spaced.replace(/ ?= ?/, '=');
+  // Spaces are significant in command arguments.
+  return spaced.replace(/^[^/]*/, (head) => head.replace(/ ?([=():]) ?/g, '$1'));
+}

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path } from '../parameter-forms';
+import { path } from '../parameter-schemas';
 
 export const symlink = defineRuleType({
   name: 'symlink',
-  summary: 'A symbolic link points to this target, whether or not that is there.',
+  summary: 'Manages a symlink. The target does not have to exist.',
   parameters: z.strictObject({
-    link: path.describe('The link itself.'),
-    target: z.string().min(1).max(4_095).describe('Where it points, as it is written in the link.'),
+    link: path.describe('Symlink path.'),
+    target: z.string().min(1).max(4_095).describe('Target path, absolute or relative.'),
   }),
   async inspect({ link, target }, { files }) {
     const facts = await files.facts(link);
@@ -22,7 +22,7 @@ export const symlink = defineRuleType({
       },
     ];
     if (facts !== undefined && was === null) {
-      return { differences, changes: [], remark: `a ${facts.kind} is in its place` };
+      return { differences, changes: [], remark: `a ${facts.kind} exists at this path` };
     }
     return { differences, changes: [{ is: 'link', path: link, target, was }] };
   },

@@ -1,8 +1,16 @@
 import { z } from 'zod';
-import type { Difference } from '@/common/domain/compliance';
+import type { Difference } from '@/common/compliance/compliance';
 import type { Change } from '../change';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { yesOrNo } from '../parameter-forms';
+import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
+import {
+  assignedValue,
+  bootSetting,
+  canonicalSysctlValue,
+  settingIn,
+  sysctlPath,
+} from '../formats/sysctl-config';
+import type { MachineView } from '../machine-view';
+import { yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 
 /** Read last of all, also after `99-sysctl.conf`, so that it outranks what others bring along; see sysctl.d(5). */
@@ -11,33 +19,37 @@ const SET_MS = 10_000;
 
 export const sysctl = defineRuleType({
   name: 'sysctl',
-  summary: 'A setting of the kernel has this value, now and after the next start.',
+  summary: 'Sets a kernel parameter, now and at boot.',
   parameters: z.strictObject({
     key: z
       .string()
       .regex(/^[a-z0-9_]+(?:[./][A-Za-z0-9_-]+)+$/, 'expected a key such as net.ipv4.ip_forward')
-      .describe('As sysctl names it: net.ipv4.ip_forward.'),
+      .describe('Parameter name, such as net.ipv4.ip_forward.'),
     value: z
       .union([z.string(), z.number()])
       .transform((value) => words(String(value)))
       .pipe(z.string().regex(/^[^\0\n]{1,1024}$/, 'expected one line'))
-      .describe('The value; several numbers with blanks between.'),
+      .describe('Value. Separate multiple numbers with spaces.'),
     kept: yesOrNo
       .default(true)
-      .describe(`Whether ${FILE} shall set it, too; false looks at the running kernel alone.`),
+      .describe(
+        `Persist the value in ${FILE}, unless sysctl.d already sets it. If false, only the running kernel is checked.`,
+      ),
   }),
   async inspect({ key, value, kept: isKept }, machine) {
-    const running = await machine.files.text(`/proc/sys/${key.replaceAll('.', '/')}`);
+    const running = await machine.files.text(`/proc/sys/${sysctlPath(key)}`);
     if (running === undefined) {
       const differences = [{ what: key, expected: value, found: 'no such setting' }];
-      return { differences, changes: [], remark: 'the kernel that runs does not have it' };
+      return {
+        differences,
+        changes: [],
+        remark: 'the running kernel does not support this parameter',
+      };
     }
-    const kept = isKept
-      ? await textFinding({ file: FILE }, machine, (text) => withSetting(text, key, value))
-      : COMPLIANT;
+    const kept = isKept ? await persistenceFinding(key, value, machine) : COMPLIANT;
     const differences: Difference[] = [];
     const changes: Change[] = [...kept.changes];
-    if (words(running) !== value) {
+    if (canonicalSysctlValue(running) !== canonicalSysctlValue(value)) {
       differences.push({
         what: `${key} of the running kernel`,
         expected: value,
@@ -46,9 +58,29 @@ export const sysctl = defineRuleType({
       const set = ['sysctl', '-w', `${key}=${value}`];
       changes.push({ is: 'command', object: `sysctl ${key}`, words: set, timeoutMs: SET_MS });
     }
-    return { differences: [...differences, ...kept.differences], changes };
+    return { ...kept, differences: [...differences, ...kept.differences], changes };
   },
 });
+
+async function persistenceFinding(
+  key: string,
+  value: string,
+  machine: MachineView,
+): Promise<Finding> {
+  const expected = canonicalSysctlValue(value);
+  const atBoot = await bootSetting(key, machine.files);
+  if (atBoot?.value !== expected) {
+    const edit = await textFinding({ file: FILE }, machine, (text) =>
+      withSetting(text, key, value),
+    );
+    if (edit.changes.length > 0) return edit;
+  }
+  // systemd does not read this file, but `sysctl --system` applies it last.
+  const atReload = await settingIn('/etc/sysctl.conf', key, machine.files);
+  const override = [atBoot, atReload].find((each) => each !== undefined && each.value !== expected);
+  if (override === undefined) return COMPLIANT;
+  return manualFinding([{ what: `${key} in ${override.path}`, expected, found: override.value }]);
+}
 
 /** The kernel puts tabs between numbers. */
 function words(value: string): string {
@@ -57,7 +89,7 @@ function words(value: string): string {
 
 function withSetting(text: string, key: string, value: string): string {
   const lines = linesOf(text);
-  const isKey = (line: string) => line.split('=', 1)[0]?.trim() === key;
+  const isKey = (line: string) => assignedValue(line, key) !== undefined;
   const wanted = `${key} = ${value}`;
   if (lines.filter(isKey).join('\n') === wanted) return text;
   return joinLines([...lines.filter((line) => !isKey(line)), wanted]);

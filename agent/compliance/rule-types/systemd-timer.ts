@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Change } from '../change';
 import { defineRuleType, joinFindings } from '../define-rule-type';
-import { accountName, entryName, oneLine, present } from '../parameter-forms';
+import { accountName, entryName, oneLine, present } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
 import { service } from './service';
 
@@ -9,16 +9,18 @@ const COMMAND_MS = 30_000;
 
 export const systemdTimer = defineRuleType({
   name: 'systemd-timer',
-  summary: 'A timer of systemd runs a command at these times, later where the machine was off.',
+  summary: 'Manages a systemd timer. Missed runs are caught up.',
   parameters: z
     .strictObject({
-      name: entryName.describe('Of its units in /etc/systemd/system.'),
-      on_calendar: oneLine.optional().describe('As systemd.time(7) has it: Mon..Fri 02:30.'),
-      command: oneLine
-        .regex(/^\//, 'expected a command with the whole path of its program')
+      name: entryName.describe('Unit name in /etc/systemd/system.'),
+      on_calendar: oneLine
         .optional()
-        .describe('What runs, without a shell: /usr/local/bin/backup --all.'),
-      user: accountName.default('root').describe('Whose rights it has.'),
+        .describe('In systemd.time(7) format, such as Mon..Fri 02:30.'),
+      command: oneLine
+        .regex(/^\//, 'expected a command with the absolute path of its program')
+        .optional()
+        .describe('Command, such as /usr/local/bin/backup --all. No shell is used.'),
+      user: accountName.default('root').describe('User to run as.'),
       present,
     })
     .refine(

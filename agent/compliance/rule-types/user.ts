@@ -1,32 +1,36 @@
 import { z } from 'zod';
-import type { Difference } from '@/common/domain/compliance';
+import type { Difference } from '@/common/compliance/compliance';
 import { defineRuleType } from '../define-rule-type';
-import { accountId, accountName, path } from '../parameter-forms';
+import { accountId, accountName, path } from '../parameter-schemas';
 
 const COMMAND_MS = 30_000;
 
 export const user = defineRuleType({
   name: 'user',
   originalName: 'system-user',
-  summary: 'The machine has this user; what is left out is as the machine has it.',
+  summary: 'Manages a user. Omitted attributes are unchanged.',
   parameters: z.strictObject({
-    name: accountName.describe('The name to log in with.'),
-    uid: accountId.optional().describe('Its number.'),
-    gid: accountId.optional().describe('The number of its first group.'),
+    name: accountName.describe('User name.'),
+    uid: accountId.optional().describe('UID.'),
+    gid: z
+      .union([accountId, accountName], 'expected a GID or a group name')
+      .optional()
+      .describe('Primary group, by GID or name.'),
     display_name: z
       .string()
       .regex(/^[^:,\n\0]{0,256}$/, 'expected a name without : and ,')
       .optional()
-      .describe('The name of the person.'),
-    home_dir: path.optional().describe('Its home; what is in another one is not moved.'),
-    shell: path.optional().describe('What a login runs.'),
+      .describe('Full name.'),
+    home_dir: path.optional().describe('Home directory. Existing files are not moved.'),
+    shell: path.optional().describe('Login shell.'),
   }),
   async inspect({ name, ...wanted }, machine) {
-    const { users } = await machine.accounts();
+    const { users, groups } = await machine.accounts();
+    const gid = groups.find((group) => group.name === wanted.gid)?.gid ?? wanted.gid;
     const found = users.find((each) => each.name === name);
     const settings = [
       ['--uid', 'uid', wanted.uid, found?.uid],
-      ['--gid', 'gid', wanted.gid, found?.gid],
+      ['--gid', 'gid', gid, found?.gid],
       ['--comment', 'display name', wanted.display_name, found?.displayName],
       ['--home-dir', 'home', wanted.home_dir, found?.home],
       ['--shell', 'shell', wanted.shell, found?.shell],
@@ -43,7 +47,7 @@ export const user = defineRuleType({
         ? [{ what: `user ${name}`, expected: 'a user', found: 'nothing' }]
         : wrong.map(([, what, wants, has]) => {
             return {
-              what: `${what} of the user ${name}`,
+              what: `${what} of user ${name}`,
               expected: String(wants),
               found: String(has),
             };

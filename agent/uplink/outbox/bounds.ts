@@ -1,5 +1,5 @@
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import type { Loss } from './loss';
 import type { OutboxLimits } from './outbox-limits';
 import type { Segment } from './segment';
@@ -69,7 +69,7 @@ function giveUpSamples(segment: Segment, context: BoundsContext): boolean {
     if (records.length === 0) segment.pending.clear();
     else segment.replace(records);
   } catch (error) {
-    context.log.warn('samples not given up', { reason: messageOf(error) });
+    context.log.warn('failed to drop samples', { reason: messageOf(error) });
     return false;
   }
   if (segment.pending.size === 0) context.settle(segment);

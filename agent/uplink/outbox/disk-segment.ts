@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
-import type { Clock } from '@/common/clock';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
 import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import { DurableFile } from './durable-file';
 import type { Loss } from './loss';

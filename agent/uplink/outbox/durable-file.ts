@@ -1,11 +1,11 @@
-import { close, constants, fdatasync, ftruncateSync, openSync } from 'node:fs';
+import { close, constants, fdatasync, openSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import type { Cancel, Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
-import { writeWhole } from '@/common/node/atomic-file';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { truncateAppended, writeWhole } from '@/common/node/atomic-file';
 
 /** With the sync itself, less than a second. */
 const SYNC_DELAY_MS = 750;
@@ -51,7 +51,7 @@ export class DurableFile {
     try {
       writeWhole(this.#fd, bytes);
     } catch (error) {
-      ftruncateSync(this.#fd, this.#length);
+      truncateAppended(this.#fd, this.#path, this.#length);
       throw error;
     }
     this.#length += bytes.length;
@@ -62,7 +62,7 @@ export class DurableFile {
 
   /** Empties the file. What was never synced costs the disk nothing. */
   truncate(): void {
-    ftruncateSync(this.#fd, 0);
+    truncateAppended(this.#fd, this.#path, 0);
     this.#length = 0;
     this.#settledBytes = this.#appendedBytes;
     this.#disarm();
@@ -111,7 +111,7 @@ export class DurableFile {
       this.#settledBytes = Math.max(this.#settledBytes, appendedBytes);
       return true;
     } catch (error) {
-      this.#log.warn('outbox not synced', { path: this.#path, reason: messageOf(error) });
+      this.#log.warn('failed to sync the outbox', { path: this.#path, reason: messageOf(error) });
       return false;
     }
   }

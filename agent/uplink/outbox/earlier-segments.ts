@@ -1,5 +1,5 @@
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { DiskSegment } from './disk-segment';
 import { epochsIn, removeEpochDirectory, segmentsIn } from './epoch-directory';
 import type { Loss } from './loss';
@@ -25,7 +25,7 @@ export function openEarlierSegments(
     }
   } catch (error) {
     const reason = messageOf(error);
-    log.error('the outbox of earlier runs cannot be read', { directory, reason });
+    log.error('failed to read the outbox of earlier runs', { directory, reason });
   }
   return segments;
 }

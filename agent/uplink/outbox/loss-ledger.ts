@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import { addLoss, type Loss } from './loss';
 

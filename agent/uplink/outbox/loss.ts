@@ -29,5 +29,5 @@ export function describeLoss({ samples, reports, fromMs, toMs }: Loss): string {
 /** Of what the server had acknowledged. */
 export function describeMissing(reports: number): string {
   const many = reports === 1 ? 'a report' : `${reports} reports`;
-  return `had delivered ${many} that the server has no more: it was put back to an earlier backup`;
+  return `had delivered ${many} that the server lost when it was restored from an earlier backup`;
 }

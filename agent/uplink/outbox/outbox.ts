@@ -1,10 +1,11 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { hasErrno } from '@/common/node/atomic-file';
 import type { Announcement, Report } from '@/common/protocol/report';
+import { EVENT_SECTIONS } from '@/common/protocol/report-sections';
 import { enforceBounds } from './bounds';
 import { missingBytes, type ReadSpace, readSpace } from './disk-floor';
 import { openEarlierSegments } from './earlier-segments';
@@ -80,8 +81,7 @@ export class Outbox {
   /** @param series those that first appear in this report */
   append(report: Report, series: readonly AnnouncedSeries[]): void {
     this.#lookAtSpace();
-    const { events, checkEvents, groupChanges } = report;
-    const isUrgent = events.length + checkEvents.length + groupChanges.length > 0;
+    const isUrgent = EVENT_SECTIONS.some((name) => report[name].length > 0);
     this.#writer.append(recordOf(report), series, { isUrgent, isShort: this.#isShort });
     this.#enforce();
   }
@@ -218,11 +218,11 @@ export class Outbox {
     this.#isShort = isShort;
     const { log, directory } = this.#options;
     if (isShort) {
-      log.warn('disk nearly full, the oldest samples are given up', {
+      log.warn('disk nearly full, dropping the oldest samples', {
         directory,
         missingBytes: bytes,
       });
-    } else log.info('disk has space again', { directory });
+    } else log.info('disk space recovered', { directory });
   }
 
   #enforce(): void {
@@ -255,7 +255,7 @@ export class Outbox {
 
   #removeBeside(segment: Segment): void {
     segment.remove().catch((error: unknown) => {
-      this.#options.log.warn('segment not removed', { reason: messageOf(error) });
+      this.#options.log.warn('failed to remove segment', { reason: messageOf(error) });
     });
   }
 
@@ -265,7 +265,7 @@ export class Outbox {
     try {
       removeEpochDirectory(this.#options.directory, epoch);
     } catch (error) {
-      this.#options.log.warn('epoch not removed', { epoch, reason: messageOf(error) });
+      this.#options.log.warn('failed to remove epoch', { epoch, reason: messageOf(error) });
     }
   }
 }

@@ -1,6 +1,6 @@
-import type { Clock } from '@/common/clock';
-import { messageOf } from '@/common/errors';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
 import { DiskSegment } from './disk-segment';
 import { makeEpochDirectory, segmentPath, seriesPath } from './epoch-directory';
 import { MemorySegment } from './memory-segment';
@@ -59,12 +59,12 @@ export class SegmentWriter {
       this.#writeSeries();
       if (!how.isShort) this.#spill();
       this.#room().append(record, how.isUrgent);
-      if (this.#failing) this.#options.log.info('the disk takes reports again');
+      if (this.#failing) this.#options.log.info('outbox writes recovered');
       this.#failing = false;
     } catch (error) {
       if (!this.#failing) {
         const reason = messageOf(error);
-        this.#options.log.error('the disk takes no reports, keeping them in memory', { reason });
+        this.#options.log.error('outbox write failed, keeping reports in memory', { reason });
       }
       this.#failing = true;
       this.#memoryRoom().append(record);
@@ -102,7 +102,7 @@ export class SegmentWriter {
   #closeBeside(closing: Promise<void>): void {
     const quiet = closing
       .catch((error: unknown) =>
-        this.#options.log.warn('outbox file not closed', { reason: messageOf(error) }),
+        this.#options.log.warn('failed to close outbox file', { reason: messageOf(error) }),
       )
       .finally(() => this.#closing.delete(quiet));
     this.#closing.add(quiet);
@@ -151,7 +151,7 @@ export class SegmentWriter {
     } catch (error) {
       const reports = this.#memorySegments().reduce((sum, { pending }) => sum + pending.size, 0);
       const reason = messageOf(error);
-      this.#options.log.error('the disk takes no reports, those in memory are lost', {
+      this.#options.log.error('outbox write failed, reports in memory are lost', {
         reports,
         reason,
       });

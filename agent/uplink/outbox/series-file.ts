@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { Clock } from '@/common/clock';
-import type { Log } from '@/common/log';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
 import { type Announcement, announcement, REPORT_LIMITS } from '@/common/protocol/report';
 import { wire } from '@/common/protocol/wire';
 import { DurableFile } from './durable-file';

@@ -2,7 +2,7 @@ import Link from 'next/link';
 import type { ReactNode } from 'react';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
-import { formatCount } from '@/common/format';
+import { formatCount } from '@/common/base/format';
 
 /** Of one cause; the rest of a long list is one click away. */
 const SHOWN_MAX = 5;

@@ -32,7 +32,7 @@ import {
   UserRound,
   Users,
 } from 'lucide-react';
-import type { TimelineKind } from '@/common/domain/timeline';
+import type { TimelineKind } from '@/common/fleet/timeline';
 
 const ICONS: Readonly<Partial<Record<TimelineKind, LucideIcon>>> = {
   'agent-started': Play,

@@ -1,13 +1,16 @@
 'use client';
 import Link from 'next/link';
 import { type FocusEvent, memo, type PointerEvent, useRef, useState } from 'react';
-import { nodeStatusWord } from '@/app/_components/ui/node-status';
+import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
+import { NodeStatus, nodeStatusWord } from '@/app/_components/ui/node-status';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
+import { Tip } from '@/app/_components/ui/tip';
 import { cx } from '@/app/_lib/cx';
-import type { NodeRow } from '@/common/domain/node';
-import { FleetTip } from './fleet-tip';
-import { checksInWords, nodeKind, vitalsInWords } from './fleet-view';
+import { formatPlural } from '@/common/base/format';
+import type { NodeRow } from '@/common/fleet/node';
+import { checksText, nodeKind, vitalsText } from './fleet-view';
 import { useGridKeys } from './use-grid-keys';
+import { Vitals } from './vitals';
 
 interface FleetCellsProps {
   readonly nodes: readonly NodeRow[];
@@ -41,7 +44,7 @@ export function FleetCells({ nodes, nowMs }: FleetCellsProps) {
             id={node.id}
             kind={nodeKind(node, nowMs)}
             level={Math.round((node.vitals.cpuPercent ?? 0) / 5) * 5}
-            label={`${node.name}, ${nodeStatusWord(node, nowMs)}, ${vitalsInWords(node)}${spoken(node)}`}
+            label={`${node.name}, ${nodeStatusWord(node, nowMs)}, ${vitalsText(node)}${spoken(node)}`}
             first={index === 0}
           />
         ))}
@@ -54,7 +57,7 @@ export function FleetCells({ nodes, nowMs }: FleetCellsProps) {
 }
 
 function spoken(node: NodeRow): string {
-  const words = checksInWords(node);
+  const words = checksText(node);
   return words === '' ? '' : `, checks: ${words}`;
 }
 
@@ -107,3 +110,33 @@ const CELL_CLASSES: Readonly<Record<StatusKind, string>> = {
   pending: 'bg-pending-tint',
   revoked: 'bg-stale-tint',
 };
+
+interface FleetTipProps {
+  readonly node: NodeRow;
+  /** The cell that it is about. */
+  readonly anchor: HTMLElement;
+}
+
+/** What the cell's name says, for the eye. Nothing in it can be pressed. */
+function FleetTip({ node, anchor }: FleetTipProps) {
+  return (
+    <Tip anchor={anchor}>
+      <p className="truncate font-medium">{node.name}</p>
+      <p className="mb-2 text-small">
+        <NodeStatus signs={node} /> <MaintenanceMark maintenance={node.maintenance} />
+      </p>
+      <Vitals vitals={node.vitals} />
+      <p className="mt-2 truncate text-small text-ink-3">
+        {[node.os, ...node.groups].filter(Boolean).join(' · ')}
+      </p>
+      {checksText(node) !== '' && (
+        <p className="mt-1 text-small text-ink-2">Checks: {checksText(node)}</p>
+      )}
+      {node.collectorsFailing > 0 && (
+        <p className="mt-1 text-small text-warning">
+          {formatPlural(node.collectorsFailing, 'failing collector', 'failing collectors')}
+        </p>
+      )}
+    </Tip>
+  );
+}

@@ -1,49 +1,58 @@
 'use client';
+
 import Link from 'next/link';
 import type { ReactNode } from 'react';
-import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
+import type { StatusKind } from '@/app/_components/ui/status';
+import { STATUS_TEXT, StatusIcon } from '@/app/_components/ui/status';
+import { cx } from '@/app/_lib/cx';
 import { useLost } from '@/app/_lib/use-lost';
-import { formatCount } from '@/common/format';
-import type { FleetTotals } from './fleet-view';
+import { formatCount, NOT_KNOWN } from '@/common/base/format';
+import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
+import type { NodeCounts } from '@/common/fleet/node';
+import type { FleetHealth } from './use-fleet-health';
 
-/** The fleet in four numbers; each leads to the nodes that it counts. */
-export function FleetNumbers({ counts, collectorsFailing: failing }: FleetTotals) {
+/** The fleet's health in five numbers; each links to what it counts. */
+export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: FleetHealth }) {
   const { live, stale, pending, down, unreporting } = counts;
-  const silent = stale + down + unreporting;
-  const admitted = live + silent + pending;
-  const liveKind = useLiveKind(live === admitted, silent > 0);
+  const { critical, warning } = health.checks.counts;
+  const silent = down + stale + unreporting;
+  const { total: incidents, rows } = health.incidents;
+  const score = scorePercent(scoreOf(health.compliance.counts));
+  // A page without live updates does not know that a zero is current.
+  const zero = useLost() ? 'unknown' : 'ok';
+  const worst = rows[0]?.severity ?? 'ok';
   return (
-    <dl className="grid grid-cols-2 gap-px overflow-hidden rounded-lg border border-line bg-line lg:grid-cols-4">
-      <NumberCell href="/nodes?state=live" kind={liveKind} label="Live nodes">
-        {formatCount(live)}
-        <span className="text-ink-3"> / {formatCount(admitted)}</span>
-      </NumberCell>
-      <NumberCell href="/nodes?state=stale" kind={stale > 0 ? 'stale' : undefined} label="No data">
-        {formatCount(stale)}
+    <dl className="grid grid-cols-2 gap-px overflow-hidden rounded-lg border border-line bg-line lg:grid-cols-5 max-lg:*:last:col-span-2">
+      <NumberCell
+        href="/checks?state=critical"
+        kind={critical > 0 ? 'critical' : zero}
+        label="Critical checks"
+      >
+        {formatCount(critical)}
       </NumberCell>
       <NumberCell
-        href="/nodes?state=pending"
-        kind={pending > 0 ? 'pending' : undefined}
-        label="Not reported yet"
+        href="/checks?state=warning"
+        kind={warning > 0 ? 'warning' : zero}
+        label="Warnings"
       >
-        {formatCount(pending)}
+        {formatCount(warning)}
       </NumberCell>
       <NumberCell
-        href="/nodes"
-        kind={failing > 0 ? 'warning' : undefined}
-        label="Failing collectors"
+        href="/nodes?sort=state&dir=desc"
+        kind={silent > 0 ? 'critical' : zero}
+        label="Nodes down or not reporting"
       >
-        {formatCount(failing)}
+        {formatCount(silent)}
+        <span className="text-ink-3"> / {formatCount(live + silent + pending)}</span>
+      </NumberCell>
+      <NumberCell href="/alerts" kind={worst === 'ok' ? zero : worst} label="Open incidents">
+        {formatCount(incidents)}
+      </NumberCell>
+      <NumberCell href="/compliance" kind={undefined} label="Compliance">
+        {score === null ? NOT_KNOWN : `${Math.floor(score)}%`}
       </NumberCell>
     </dl>
   );
-}
-
-/** A page that hears nothing does not know that all is well. */
-function useLiveKind(allLive: boolean, anyStale: boolean): StatusKind {
-  const lost = useLost();
-  if (allLive) return lost ? 'unknown' : 'ok';
-  return anyStale ? 'stale' : 'pending';
 }
 
 interface NumberCellProps {
@@ -56,7 +65,12 @@ interface NumberCellProps {
 
 function NumberCell({ href, label, kind, children }: NumberCellProps) {
   return (
-    <div className="relative bg-surface px-4 py-3 transition-colors has-[a:hover]:bg-hover">
+    <div
+      className={cx(
+        'relative flex flex-col justify-between bg-surface px-4 py-3 transition-colors has-[a:hover]:bg-hover',
+        kind !== 'ok' && kind !== undefined && STATUS_TEXT[kind],
+      )}
+    >
       <dt className="text-small text-ink-3">
         <Link href={href} prefetch={false} className="after:absolute after:inset-0">
           {label}

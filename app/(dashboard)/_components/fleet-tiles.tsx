@@ -1,10 +1,12 @@
 'use client';
 import Link from 'next/link';
+import type { ComponentProps } from 'react';
 import { useRef } from 'react';
-import { Meter } from '@/app/_components/ui/meter';
 import { nodeStatusWord } from '@/app/_components/ui/node-status';
 import { STATUS_TEXT, StatusIcon } from '@/app/_components/ui/status';
-import type { NodeRow, NodeVitals } from '@/common/domain/node';
+import { VitalMeter } from '@/app/_components/vital-meter';
+import type { NodeRow } from '@/common/fleet/node';
+import { nodeStatus } from '@/common/fleet/node';
 import { nodeKind, percentOrUnknown } from './fleet-view';
 import { useGridKeys } from './use-grid-keys';
 
@@ -41,6 +43,7 @@ interface TileProps {
 function Tile({ node, nowMs, first }: TileProps) {
   const kind = nodeKind(node, nowMs);
   const word = nodeStatusWord(node, nowMs);
+  const isLive = nodeStatus(node, nowMs) === 'live';
   return (
     <Link
       href={`/nodes/${node.id}`}
@@ -49,11 +52,11 @@ function Tile({ node, nowMs, first }: TileProps) {
       className="flex h-full flex-col gap-2 rounded-md border border-line px-3 py-2.5 transition-colors hover:border-line-strong hover:bg-hover"
     >
       <span className="flex items-center gap-2">
-        <StatusIcon kind={kind} label={word} />
+        <StatusIcon kind={kind} label={isLive && kind !== 'ok' ? kind : word} />
         <span className="truncate font-medium">{node.name}</span>
       </span>
-      {kind === 'ok' || kind === 'warning' ? (
-        <TileBars vitals={node.vitals} />
+      {isLive ? (
+        <TileBars node={node} />
       ) : (
         <span className={`text-small ${STATUS_TEXT[kind]}`}>{word}</span>
       )}
@@ -61,20 +64,20 @@ function Tile({ node, nowMs, first }: TileProps) {
   );
 }
 
-function TileBars({ vitals }: { vitals: NodeVitals }) {
+function TileBars({ node: { id, vitals } }: { node: NodeRow }) {
   return (
     <span className="grid grid-cols-3 gap-3">
-      <Bar label="CPU" percent={vitals.cpuPercent} />
-      <Bar label="Mem" percent={vitals.memoryPercent} />
-      <Bar label="Disk" percent={vitals.diskPercent} />
+      <Bar nodeId={id} vital="cpu" label="CPU" percent={vitals.cpuPercent} />
+      <Bar nodeId={id} vital="memory" label="Mem" percent={vitals.memoryPercent} />
+      <Bar nodeId={id} vital="disk" label="Disk" percent={vitals.diskPercent} />
     </span>
   );
 }
 
-function Bar({ label, percent }: { label: string; percent: number | null }) {
+function Bar({ label, percent, ...meter }: ComponentProps<typeof VitalMeter> & { label: string }) {
   return (
     <span className="flex min-w-0 flex-col gap-1 text-small text-ink-3">
-      <Meter percent={percent} className="h-1" />
+      <VitalMeter {...meter} percent={percent} className="h-1" />
       <span className="flex justify-between">
         {label} <span className="text-ink-2">{percentOrUnknown(percent)}</span>
       </span>

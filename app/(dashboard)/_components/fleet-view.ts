@@ -1,17 +1,17 @@
 import { CHECK_STATUS } from '@/app/_components/ui/check-status';
 import { nodeStatusKind } from '@/app/_components/ui/node-status';
 import type { StatusKind } from '@/app/_components/ui/status';
-import { CHECK_STATES_BY_RANK, worstOf } from '@/common/domain/check-counts';
-import { isProblem } from '@/common/domain/check-state';
+import { CHECK_STATES_BY_RANK, worstOf } from '@/common/base/check-counts';
+import { isProblem } from '@/common/base/check-state';
+import { formatBytes, formatPercent, NOT_KNOWN } from '@/common/base/format';
 import {
-  NODE_STANDINGS,
+  NODE_STATUSES,
   type NodeCounts,
   type NodeRow,
   type NodeVitals,
-  nodeStanding,
+  nodeStatus,
   type Overview,
-} from '@/common/domain/node';
-import { formatBytes, formatPercent, NOT_KNOWN } from '@/common/format';
+} from '@/common/fleet/node';
 
 /** How much of each node there is room for. */
 export type FleetDensity = 'cards' | 'tiles' | 'cells';
@@ -33,6 +33,21 @@ export function nodeKind(node: NodeRow, nowMs: number): StatusKind {
   return node.collectorsFailing > 0 ? 'warning' : kind;
 }
 
+const WORST_FIRST: readonly StatusKind[] = [
+  'critical',
+  'stale',
+  'warning',
+  'unknown',
+  'pending',
+  'ok',
+  'revoked',
+];
+
+/** For sorting: lower is worse. */
+export function healthRank(node: NodeRow, nowMs: number): number {
+  return WORST_FIRST.indexOf(nodeKind(node, nowMs));
+}
+
 export interface FleetGroup {
   readonly name: string;
   readonly nodes: readonly NodeRow[];
@@ -52,13 +67,13 @@ export function byGroup(nodes: readonly NodeRow[]): FleetGroup[] {
   }
   const named = [...groups].map(([name, members]) => ({ name, nodes: members }));
   named.sort((a, b) => a.name.localeCompare(b.name));
-  return alone.length === 0 ? named : [...named, { name: 'in no group', nodes: alone }];
+  return alone.length === 0 ? named : [...named, { name: 'ungrouped', nodes: alone }];
 }
 
 /** Each node once, as it stands: one that is not let in is neither up nor silent. */
-export function countStandings(nodes: readonly NodeRow[], nowMs: number): NodeCounts {
-  const standings = nodes.map((node) => nodeStanding(node, nowMs));
-  const counts = NODE_STANDINGS.map((one) => [one, standings.filter((of) => of === one).length]);
+export function countStatuses(nodes: readonly NodeRow[], nowMs: number): NodeCounts {
+  const standings = nodes.map((node) => nodeStatus(node, nowMs));
+  const counts = NODE_STATUSES.map((one) => [one, standings.filter((of) => of === one).length]);
   return Object.fromEntries(counts) as NodeCounts;
 }
 
@@ -69,13 +84,13 @@ export function fleetTotals(overview: Overview, nowMs: number): FleetTotals {
   if (overview.leftOut > 0) return overview;
   const { nodes } = overview;
   return {
-    counts: countStandings(nodes, nowMs),
+    counts: countStatuses(nodes, nowMs),
     collectorsFailing: nodes.reduce((sum, node) => sum + node.collectorsFailing, 0),
   };
 }
 
 /** The vitals in words, for those who do not see the bars: `CPU 12%, memory 45%, disk 71%`. */
-export function vitalsInWords({ vitals }: NodeRow): string {
+export function vitalsText({ vitals }: NodeRow): string {
   const said = [
     ['CPU', vitals.cpuPercent],
     ['memory', vitals.memoryPercent],
@@ -88,13 +103,13 @@ export function vitalsInWords({ vitals }: NodeRow): string {
  * What stands beside the share of a disk: `29.7 GiB used`. Not "of the size": the share is of what
  * programs may use, as df counts it, and the file system keeps a part for itself.
  */
-export function diskInWords({ diskUsedBytes, diskTotalBytes }: NodeVitals): string {
+export function diskText({ diskUsedBytes, diskTotalBytes }: NodeVitals): string {
   if (diskUsedBytes !== null) return `${formatBytes(diskUsedBytes)} used`;
   return diskTotalBytes === null ? '' : `of ${formatBytes(diskTotalBytes)}`;
 }
 
 /** `1 critical, 2 warning, 17 OK`; empty where there is no check. */
-export function checksInWords({ checks }: Pick<NodeRow, 'checks'>): string {
+export function checksText({ checks }: Pick<NodeRow, 'checks'>): string {
   return CHECK_STATES_BY_RANK.filter((state) => checks[state] > 0)
     .map(
       (state) => `${checks[state]} ${CHECK_STATUS[state].word.replace(/^[A-Z](?=[a-z])/, lower)}`,

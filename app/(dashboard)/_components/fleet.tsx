@@ -4,9 +4,10 @@ import { parseAsStringLiteral, useQueryState } from 'nuqs';
 import { Card } from '@/app/_components/ui/card';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
-import type { NodeRow } from '@/common/domain/node';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { NodeRow } from '@/common/fleet/node';
 import { FleetCells } from './fleet-cells';
+import { FleetTable } from './fleet-table';
 import { FleetTiles } from './fleet-tiles';
 import { byGroup, type FleetGroup, fleetDensity, nodeKind } from './fleet-view';
 import { NodeCard } from './node-card';
@@ -18,11 +19,18 @@ interface FleetProps {
   readonly nowMs: number;
 }
 
-const BY = ['name', 'group'] as const;
+const VIEWS = [
+  { value: 'table', label: 'Table' },
+  { value: 'name', label: 'Grid' },
+  { value: 'group', label: 'By group' },
+] as const;
 
 /** Every node at once: a few as cards, some as tiles, hundreds as cells. */
 export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
-  const [by, setBy] = useQueryState('by', parseAsStringLiteral(BY).withDefault('name'));
+  const [by, setBy] = useQueryState(
+    'by',
+    parseAsStringLiteral(VIEWS.map(({ value }) => value)).withDefault('table'),
+  );
   const density = fleetDensity(nodes.length);
   if (density === 'cards') {
     return (
@@ -37,55 +45,57 @@ export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
   const Shown = density === 'tiles' ? FleetTiles : FleetCells;
   return (
     <Card
+      flush={by === 'table'}
       title="Fleet"
       note={formatPlural(nodes.length + leftOut, 'node')}
       actions={
         <Segmented
-          label="Order the fleet by"
+          label="Fleet view"
           value={by}
           onChange={(value) => void setBy(value)}
-          options={[
-            { value: 'name', label: 'By name' },
-            { value: 'group', label: 'By group' },
-          ]}
+          options={VIEWS}
         />
       }
     >
-      <div className="flex flex-col gap-4">
-        {leftOut > 0 && (
-          <p className="text-small text-ink-3">
-            The {nodes.length} that need a look most.{' '}
-            <Link href="/nodes" prefetch={false} className="text-ink underline">
-              All nodes
-            </Link>
-          </p>
-        )}
-        {groups.map((group) => (
-          <section key={group.name} aria-label={group.name || 'All nodes'}>
-            {group.name !== '' && (
-              <h3 className="mb-2 flex items-baseline gap-2">
-                {group.name}
-                <span className="text-small text-ink-3">{group.nodes.length}</span>
-              </h3>
-            )}
-            <Shown nodes={group.nodes} nowMs={nowMs} />
-          </section>
-        ))}
-        <Legend
-          cells={density === 'cells'}
-          kinds={new Set(nodes.map((node) => nodeKind(node, nowMs)))}
-        />
-      </div>
+      {by === 'table' ? (
+        <FleetTable nodes={nodes} total={nodes.length + leftOut} nowMs={nowMs} />
+      ) : (
+        <div className="flex flex-col gap-4">
+          {leftOut > 0 && (
+            <p className="text-small text-ink-3">
+              Showing the {nodes.length} nodes that most need attention.{' '}
+              <Link href="/nodes" prefetch={false} className="text-ink underline">
+                All nodes
+              </Link>
+            </p>
+          )}
+          {groups.map((group) => (
+            <section key={group.name} aria-label={group.name || 'All nodes'}>
+              {group.name !== '' && (
+                <h3 className="mb-2 flex items-baseline gap-2">
+                  {group.name}
+                  <span className="text-small text-ink-3">{group.nodes.length}</span>
+                </h3>
+              )}
+              <Shown nodes={group.nodes} nowMs={nowMs} />
+            </section>
+          ))}
+          <Legend
+            cells={density === 'cells'}
+            kinds={new Set(nodes.map((node) => nodeKind(node, nowMs)))}
+          />
+        </div>
+      )}
     </Card>
   );
 }
 
 /** What each shape means; of those that stand above. */
 const LEGEND = [
-  ['critical', 'A check is critical, or quarantined'],
-  ['warning', 'A check warns, or a collector fails'],
-  ['unknown', 'A check cannot tell'],
-  ['stale', 'No data, of the node or of a check'],
+  ['critical', 'Critical check or quarantined'],
+  ['warning', 'Check warning or failing collector'],
+  ['unknown', 'Check in unknown state'],
+  ['stale', 'No data from the node or a check'],
   ['pending', 'Not reported yet, or awaiting approval'],
   ['revoked', 'Revoked'],
 ] as const satisfies readonly (readonly [StatusKind, string])[];
@@ -107,7 +117,7 @@ function Legend({ cells, kinds }: LegendProps) {
         ) : (
           <StatusIcon kind="ok" />
         )}
-        {cells ? 'Live, filled to its CPU' : 'Live'}
+        {cells ? 'Healthy (fill shows CPU usage)' : 'Healthy'}
       </li>
       {LEGEND.filter(([kind]) => kinds.has(kind)).map(([kind, words]) => (
         <li key={kind} className="flex items-center gap-1.5">

@@ -3,8 +3,8 @@ import { useQuery } from '@tanstack/react-query';
 import { BellOff, UserCheck } from 'lucide-react';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import type { IncidentRow } from '@/common/domain/incident';
-import type { Attention } from '@/common/domain/node';
+import type { IncidentRow } from '@/common/alerting/incident';
+import type { Attention } from '@/common/fleet/node';
 import { handledBy } from './prepare-handled';
 
 const REFRESH_MS = 30_000;
@@ -42,7 +42,7 @@ export function HandledMark({ incident }: { readonly incident: IncidentRow }) {
   const { standing, ack, held } = incident;
   if (standing === 'needs-you') return null;
   const Icon = standing === 'acknowledged' ? UserCheck : BellOff;
-  const word = ack === null ? 'held back' : `acknowledged by ${ack.by}`;
+  const word = ack === null ? 'suppressed' : `acknowledged by ${ack.by}`;
   return (
     <span title={held} className="inline-flex max-w-full items-center gap-1 text-small text-ink-3">
       <Icon aria-hidden className="size-3 shrink-0" />

@@ -7,7 +7,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { cx } from '@/app/_lib/cx';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
-import type { TimelineEntry } from '@/common/domain/timeline';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 import { EventIcon } from './event-icon';
 
 const SHOWN_MAX = 20;
@@ -31,8 +31,7 @@ export function LatestEvents({ first }: { first: readonly TimelineEntry[] }) {
     <Card flush title="Latest events">
       {entries.length === 0 ? (
         <p className="px-4 py-3 text-ink-2">
-          Nothing has happened yet. Agents that connect, collectors that fail and what people change
-          will be listed here.
+          No events yet. Agent connections, collector failures and user changes appear here.
         </p>
       ) : (
         <ol>

@@ -1,4 +1,4 @@
-import type { NodeRow } from '@/common/domain/node';
+import type { NodeRow } from '@/common/fleet/node';
 
 /**
  * The fleet with rows that came in: each in its place, new ones by name. A row that is older than

@@ -1,15 +1,46 @@
 'use client';
+import { useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
+import { NodeHealth } from '@/app/_components/ui/node-health';
 import { NodeStatus } from '@/app/_components/ui/node-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { useNow } from '@/app/_lib/now';
-import { sumOfCounts } from '@/common/domain/check-counts';
-import { type NodeRow, nodeState } from '@/common/domain/node';
-import { formatDuration, formatPlural, NOT_KNOWN } from '@/common/format';
+import { usePausedAtMs } from '@/app/_lib/live-store';
+import { shownNowMs, useNow } from '@/app/_lib/now';
+import { useTRPCClient } from '@/app/_lib/trpc';
+import { sumOfCounts } from '@/common/base/check-counts';
+import { formatDuration, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import { type NodeRow, nodeState, REPORT_INTERVAL_MS } from '@/common/fleet/node';
 import { NodePanels } from './node-panels';
-import { useVitalsHistory } from './use-vitals-history';
+import { VITALS_SERIES, type VitalsHistory, vitalsHistory } from './vitals-history';
+
+const HISTORY_MS = 15 * 60_000;
+
+/** The last quarter of an hour of a node, a bucket a report; undefined until it is here. */
+function useVitalsHistory(nodeId: string): VitalsHistory | undefined {
+  const api = useTRPCClient();
+  const paused = usePausedAtMs() !== null;
+  const { data } = useQuery({
+    queryKey: ['vitals-history', nodeId],
+    queryFn: async ({ signal }) => {
+      const toMs = shownNowMs();
+      const range = await api.metrics.range.query(
+        {
+          nodeId,
+          fromMs: toMs - HISTORY_MS,
+          toMs,
+          points: HISTORY_MS / REPORT_INTERVAL_MS,
+          select: [...VITALS_SERIES],
+        },
+        { signal },
+      );
+      return vitalsHistory(range);
+    },
+    refetchInterval: paused ? false : REPORT_INTERVAL_MS,
+  });
+  return data;
+}
 
 /** A node of a small fleet, with what it does now and did in the last minutes. */
 export function NodeCard({ node }: { node: NodeRow }) {
@@ -25,7 +56,10 @@ export function NodeCard({ node }: { node: NodeRow }) {
           <p className="truncate text-small text-ink-3">{describe(node)}</p>
         </div>
         <div className="flex flex-col items-end">
-          <NodeStatus signs={node} />
+          <span className="flex flex-wrap justify-end gap-x-3">
+            <NodeHealth node={node} />
+            <NodeStatus signs={node} />
+          </span>
           <MaintenanceMark maintenance={node.maintenance} />
           {node.lastReportMs !== null && (
             <RelativeTime atMs={node.lastReportMs} className="relative z-1 text-small text-ink-3" />
@@ -43,7 +77,7 @@ function Activity({ node }: { node: NodeRow }) {
   const old = useNow((nowMs) => nodeState(node, nowMs) !== 'live');
   return (
     <>
-      <NodePanels vitals={node.vitals} history={history} old={old} />
+      <NodePanels nodeId={node.id} vitals={node.vitals} history={history} old={old} />
       <footer className="flex flex-wrap gap-x-5 gap-y-1 border-t border-line px-4 py-2.5 text-small text-ink-3">
         <span>
           up{' '}
@@ -63,7 +97,7 @@ function Activity({ node }: { node: NodeRow }) {
         )}
         {node.collectorsFailing > 0 && (
           <span className="text-warning">
-            {formatPlural(node.collectorsFailing, 'collector fails', 'collectors fail')}
+            {formatPlural(node.collectorsFailing, 'failing collector', 'failing collectors')}
           </span>
         )}
         {history !== undefined && (

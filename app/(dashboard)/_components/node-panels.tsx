@@ -1,15 +1,22 @@
 import type { ReactNode } from 'react';
-import { Meter } from '@/app/_components/ui/meter';
 import { Sparkline } from '@/app/_components/ui/sparkline';
+import { VitalMeter } from '@/app/_components/vital-meter';
 import { cx } from '@/app/_lib/cx';
-import type { NodeVitals } from '@/common/domain/node';
-import { formatByteRate, formatBytes, formatLoad, formatPlural, NOT_KNOWN } from '@/common/format';
-import { diskInWords, percentOrUnknown } from './fleet-view';
+import {
+  formatByteRate,
+  formatBytes,
+  formatLoad,
+  formatPlural,
+  NOT_KNOWN,
+} from '@/common/base/format';
+import type { NodeVitals } from '@/common/fleet/node';
+import { diskText, percentOrUnknown } from './fleet-view';
 import { latestOf, type VitalsHistory } from './vitals-history';
 
 const NONE: readonly null[] = [];
 
 interface NodePanelsProps {
+  readonly nodeId: string;
   readonly vitals: NodeVitals;
   /** Undefined until it is here. */
   readonly history: VitalsHistory | undefined;
@@ -18,7 +25,7 @@ interface NodePanelsProps {
 }
 
 /** Six things that a machine is asked first, as number and line. */
-export function NodePanels({ vitals, history, old }: NodePanelsProps) {
+export function NodePanels({ nodeId, vitals, history, old }: NodePanelsProps) {
   return (
     <dl
       className={cx(
@@ -29,7 +36,7 @@ export function NodePanels({ vitals, history, old }: NodePanelsProps) {
       <Panel
         label="CPU"
         value={percentOrUnknown(vitals.cpuPercent)}
-        note={vitals.cpuCount !== null && formatPlural(vitals.cpuCount, 'processor')}
+        note={vitals.cpuCount !== null && formatPlural(vitals.cpuCount, 'CPU')}
       >
         <History label="CPU" values={history?.cpu} valueMax={100} />
       </Panel>
@@ -43,10 +50,10 @@ export function NodePanels({ vitals, history, old }: NodePanelsProps) {
       <Panel
         label={vitals.diskMount === null ? 'Disk' : `Disk ${vitals.diskMount}`}
         value={percentOrUnknown(vitals.diskPercent)}
-        note={diskInWords(vitals)}
+        note={diskText(vitals)}
       >
         <div className="flex h-10 items-end">
-          <Meter percent={vitals.diskPercent} className="h-2" />
+          <VitalMeter nodeId={nodeId} vital="disk" percent={vitals.diskPercent} className="h-2" />
         </div>
       </Panel>
       <Panel label="Load" value={formatLoad(vitals.load1)} note="1 min">
@@ -93,7 +100,7 @@ interface HistoryProps {
 }
 
 function History({ label, values = NONE, ...rest }: HistoryProps) {
-  return <Sparkline {...rest} values={values} label={`${label}, the last minutes`} />;
+  return <Sparkline {...rest} values={values} label={`${label}, last few minutes`} />;
 }
 
 function rate(values: readonly (number | null)[] | undefined): string {

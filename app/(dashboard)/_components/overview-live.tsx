@@ -1,71 +1,142 @@
 'use client';
+import { useQuery } from '@tanstack/react-query';
+import { Activity } from 'lucide-react';
+import { parseAsStringLiteral, useQueryState } from 'nuqs';
+import { ButtonLink } from '@/app/_components/ui/button';
 import { PageHeader } from '@/app/_components/ui/page-header';
+import { Segmented } from '@/app/_components/ui/segmented';
+import { VitalStates } from '@/app/_components/vital-meter';
 import { useCopyCall } from '@/app/_lib/copy-calls';
-import { cx } from '@/app/_lib/cx';
+import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useNow } from '@/app/_lib/now';
-import type { Overview } from '@/common/domain/node';
-import type { TimelineEntry } from '@/common/domain/timeline';
+import { useMayEdit } from '@/app/_lib/role';
+import { useTRPC } from '@/app/_lib/trpc';
+import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import type { CheckProblem } from '@/common/base/check-counts';
+import type { Overview } from '@/common/fleet/node';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 import { AddNodeButton } from './add-node/add-node-button';
+import { BroWall } from './bro/bro-wall';
 import { Fleet } from './fleet';
 import { FleetNumbers } from './fleet-numbers';
-import { fleetDensity, fleetTotals } from './fleet-view';
+import { fleetTotals } from './fleet-view';
 import { LatestEvents } from './latest-events';
-import { NeedsYou } from './needs-you';
+import { NeedsAttention } from './needs-attention';
+import type { SetUpProgress } from './start-here';
 import { StartHere } from './start-here';
+import { TopFixes } from './top-fixes';
 import { useFleet } from './use-fleet';
-import { useProblems } from './use-problems';
+import type { FleetHealth } from './use-fleet-health';
+import { useFleetHealth } from './use-fleet-health';
 import { WaitingForAgent } from './waiting-for-agent';
+
+/** A node that goes silent takes its problems along, and says nothing of it. */
+const REFRESH_MS = 10_000;
+
+/** What is wrong by checks, as the page was rendered with it, kept current over the socket. */
+function useProblems(first: readonly CheckProblem[]): readonly CheckProblem[] {
+  const trpc = useTRPC();
+  const paused = usePausedAtMs() !== null;
+  const { data, refetch } = useQuery(
+    trpc.checks.problems.queryOptions(undefined, {
+      initialData: [...first],
+      staleTime: REFRESH_MS,
+      gcTime: 0,
+      refetchInterval: paused ? false : REFRESH_MS,
+      refetchOnWindowFocus: !paused,
+    }),
+  );
+  useCheckPulse(undefined, () => void refetch());
+  return data;
+}
+
+const DISPLAYS = [
+  { value: 'clean', label: 'Clean' },
+  { value: 'bro', label: 'Bro' },
+] as const;
 
 interface OverviewLiveProps {
   readonly first: Overview;
+  readonly firstHealth: FleetHealth;
+  readonly progress: SetUpProgress;
   readonly firstEvents: readonly TimelineEntry[];
   /** Whether this person lets machines in. */
   readonly mayAdd: boolean;
 }
 
 /** What a person who is woken up looks at: what needs them, then everything, then what happened. */
-export function OverviewLive({ first, firstEvents, mayAdd }: OverviewLiveProps) {
+export function OverviewLive({
+  first,
+  firstEvents,
+  firstHealth,
+  progress,
+  mayAdd,
+}: OverviewLiveProps) {
   const fleet = useFleet(first);
   const { nodes, leftOut } = fleet;
   const problems = useProblems(first.problems);
-  useCopyCall({ title: 'The whole fleet', path: 'nodes.overview', type: 'query' });
+  useCopyCall({ title: 'Fleet overview', path: 'nodes.overview', type: 'query' });
   useCopyCall({
-    title: 'What happened',
+    title: 'Events',
     path: 'timeline.list',
     type: 'query',
     input: { limit: 50 },
   });
   const nowMs = useNow((ms) => ms);
-  const { counts, collectorsFailing } = fleetTotals(fleet, nowMs);
-  const [only] = nodes;
-  // Cards are high; under tiles and cells there is room for what happened.
-  const isLow = fleetDensity(nodes.length) !== 'cards';
+  const { counts } = fleetTotals(fleet, nowMs);
+  const health = useFleetHealth(firstHealth);
+  const mayEdit = useMayEdit();
+  const [display, setDisplay] = useQueryState(
+    'display',
+    parseAsStringLiteral(['clean', 'bro']).withDefault('clean'),
+  );
   return (
-    <>
-      <PageHeader title="Overview" actions={mayAdd && <AddNodeButton />} />
-      {only !== undefined && (
+    <VitalStates>
+      <div className="contents kiosk:hidden">
+        <PageHeader
+          title="Overview"
+          actions={
+            <div className="flex flex-wrap items-center gap-2">
+              <Segmented
+                label="Display mode"
+                options={DISPLAYS}
+                value={display}
+                onChange={(next) => void setDisplay(next)}
+              />
+              {mayEdit && (
+                <ButtonLink href="/monitors?add=http" prefetch={false} icon={Activity}>
+                  Add monitor
+                </ButtonLink>
+              )}
+              {mayAdd && <AddNodeButton />}
+            </div>
+          }
+        />
+      </div>
+      {display === 'bro' ? (
+        <BroWall {...{ nodes, counts, health, nowMs }} />
+      ) : (
         <>
-          <FleetNumbers counts={counts} collectorsFailing={collectorsFailing} />
-          {nodes.length === 1 && <StartHere node={only} mayAdd={mayAdd} />}
+          {nodes.length > 0 && <FleetNumbers counts={counts} health={health} />}
+          {mayAdd && <StartHere nodes={nodes.length + leftOut} {...progress} />}
+          <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
+            <div className="flex min-w-0 flex-col gap-5 xl:col-start-2">
+              {nodes.length > 0 && (
+                <NeedsAttention {...{ nodes, leftOut, counts, problems }} nowMs={nowMs} />
+              )}
+              <TopFixes compliance={health.compliance} />
+            </div>
+            <div className="flex min-w-0 flex-col gap-5 xl:col-start-1 xl:row-start-1">
+              {nodes.length === 0 ? (
+                <WaitingForAgent />
+              ) : (
+                <Fleet nodes={nodes} leftOut={leftOut} nowMs={nowMs} />
+              )}
+              <LatestEvents first={firstEvents} />
+            </div>
+          </div>
         </>
       )}
-      <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,1fr)_23rem] xl:grid-rows-[auto_1fr]">
-        {only === undefined ? (
-          <WaitingForAgent />
-        ) : (
-          <>
-            <div className={cx('xl:col-start-2', isLow && 'xl:row-span-2 xl:row-start-1')}>
-              <NeedsYou {...{ nodes, leftOut, counts, problems }} nowMs={nowMs} />
-            </div>
-            <div className={cx('min-w-0 xl:col-start-1 xl:row-start-1', !isLow && 'xl:row-span-2')}>
-              <Fleet nodes={nodes} leftOut={leftOut} nowMs={nowMs} />
-            </div>
-          </>
-        )}
-        <div className={cx('min-w-0', isLow ? 'xl:col-start-1' : 'xl:col-start-2')}>
-          <LatestEvents first={firstEvents} />
-        </div>
-      </div>
-    </>
+    </VitalStates>
   );
 }

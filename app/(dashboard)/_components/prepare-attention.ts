@@ -1,10 +1,10 @@
-import type { NodeCounts } from '@/common/domain/node';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { NodeCounts } from '@/common/fleet/node';
 
 /** What there is to say when nothing asks for a person. */
-export function calmWords({ pending }: NodeCounts): string {
+export function calmText({ pending }: NodeCounts): string {
   if (pending === 0)
-    return 'Nothing. Every node reports, every check is well, every collector works.';
+    return 'No problems. All nodes are reporting, and no checks or collectors are failing.';
   const those = formatPlural(pending, 'node has', 'nodes have');
-  return `Nothing so far. ${those} not reported yet.`;
+  return `No problems so far. ${those} not reported yet.`;
 }

@@ -1,5 +1,5 @@
-import type { IncidentRow } from '@/common/domain/incident';
-import type { Attention } from '@/common/domain/node';
+import type { IncidentRow } from '@/common/alerting/incident';
+import type { Attention } from '@/common/fleet/node';
 
 type Item = Pick<Attention, 'check' | 'nodeId' | 'nodes'>;
 

@@ -1,77 +1,83 @@
 'use client';
+
 import { X } from 'lucide-react';
 import Link from 'next/link';
-import { useSyncExternalStore } from 'react';
+import { useState } from 'react';
 import { IconButton } from '@/app/_components/ui/button';
-import { CodeLine } from '@/app/_components/ui/code-line';
-import { Kbd } from '@/app/_components/ui/kbd';
+import { Card } from '@/app/_components/ui/card';
 import { StatusIcon } from '@/app/_components/ui/status';
-import { useNow } from '@/app/_lib/now';
-import type { NodeRow } from '@/common/domain/node';
-import { nodeKind } from './fleet-view';
+import { formatPlural } from '@/common/base/format';
+import { CHECKLIST_COOKIE } from './checklist-cookie';
 
-const DISMISSED_KEY = 'opsbro-start-here-dismissed';
-const COMMAND = 'npm run opsbro -- collectors list';
+export interface SetUpProgress {
+  readonly hasChannel: boolean;
+  readonly hasMonitor: boolean;
+  readonly isDismissed: boolean;
+}
 
-/** What to do with the first node; gone for good once it is dismissed. */
-export function StartHere({ node, mayAdd }: { node: NodeRow; mayAdd: boolean }) {
-  const dismissed = useSyncExternalStore(
-    subscribe,
-    () => localStorage.getItem(DISMISSED_KEY) !== null,
-    () => true,
-  );
-  const kind = useNow((nowMs) => nodeKind(node, nowMs));
-  if (dismissed) return null;
+/** The first-run checklist, until it is complete or dismissed. */
+export function StartHere({
+  nodes,
+  hasChannel,
+  hasMonitor,
+  isDismissed,
+}: SetUpProgress & { nodes: number }) {
+  const [dismissed, setDismissed] = useState(isDismissed);
+  function dismiss(): void {
+    // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API needs HTTPS
+    document.cookie = `${CHECKLIST_COOKIE}=1; path=/; max-age=31536000; samesite=lax`;
+    setDismissed(true);
+  }
+  const steps = [
+    {
+      isDone: nodes > 0,
+      href: '/?add=true',
+      label: nodes > 0 ? 'Connect more nodes' : 'Connect a node',
+      text:
+        nodes > 0 ? `${formatPlural(nodes, 'node')} connected.` : 'One command installs the agent.',
+    },
+    {
+      isDone: hasChannel,
+      href: '/settings/channels',
+      label: 'Set up a notification channel',
+      text: 'Get alerts by mail, chat or webhook.',
+    },
+    {
+      isDone: hasMonitor,
+      href: '/monitors?add=http',
+      label: 'Create a monitor',
+      text: 'Watch a website, port or cron job.',
+    },
+  ];
+  const done = steps.filter(({ isDone }) => isDone).length;
+  if (dismissed || done === steps.length) return null;
   return (
-    <section aria-labelledby="start-here" className="rounded-lg border border-line bg-surface">
-      <header className="flex items-center gap-2 py-1.5 pr-2 pl-4">
-        <StatusIcon kind={kind} />
-        <h2 id="start-here" className="font-medium">
-          {node.name} is here
-        </h2>
-        <IconButton label="Dismiss" icon={X} onClick={dismiss} className="ml-auto" />
-      </header>
-      <ul className="grid gap-x-6 gap-y-3 px-4 pb-4 text-ink-2 lg:grid-cols-3">
-        <li>
-          <Link href={`/nodes/${node.id}`} className="font-medium text-accent hover:underline">
-            Open its page
-          </Link>
-          : everything that is measured on it, as charts, facts and events.
-        </li>
-        <li>
-          Ask it from a terminal:
-          <CodeLine text={COMMAND} copyLabel="Copy the command" className="mt-1" />
-        </li>
-        <li>
-          {mayAdd ? (
-            <>
-              <Link href="/?add=true" className="font-medium text-accent hover:underline">
-                Add the next machine
+    <Card
+      title="Get started"
+      note={`${done} of ${steps.length} done`}
+      actions={<IconButton label="Dismiss" icon={X} onClick={dismiss} />}
+    >
+      <ol className="grid gap-x-6 gap-y-3 lg:grid-cols-3">
+        {steps.map(({ isDone, href, label, text }) => (
+          <li key={href} className="flex gap-2.5">
+            <StatusIcon
+              kind={isDone ? 'ok' : 'pending'}
+              label={isDone ? 'Done' : 'To do'}
+              className="mt-0.5"
+            />
+            <div>
+              <Link
+                href={href}
+                prefetch={false}
+                className="touch-target font-medium text-accent hover:underline"
+              >
+                {label}
               </Link>
-              : one line to paste there, and this page greets it.
-              <span className="max-md:hidden">
-                {' '}
-                Then <Kbd>Ctrl</Kbd> <Kbd>K</Kbd> finds any of them.
-              </span>
-            </>
-          ) : (
-            <>
-              <Kbd>Ctrl</Kbd> <Kbd>K</Kbd> finds any node, page and action; <Kbd>?</Kbd> lists the
-              other keys.
-            </>
-          )}
-        </li>
-      </ul>
-    </section>
+              <p className="text-ink-2">{text}</p>
+            </div>
+          </li>
+        ))}
+      </ol>
+    </Card>
   );
-}
-
-function dismiss(): void {
-  localStorage.setItem(DISMISSED_KEY, '1');
-  dispatchEvent(new Event('storage'));
-}
-
-function subscribe(listener: () => void): () => void {
-  addEventListener('storage', listener);
-  return () => removeEventListener('storage', listener);
 }

@@ -6,7 +6,7 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
 import { useRefetch } from '@/app/_lib/use-refetch';
-import type { NodeRow, Overview } from '@/common/domain/node';
+import type { NodeRow, Overview } from '@/common/fleet/node';
 import { mergeRows } from './merge-rows';
 
 /** Rows come over the socket; what they cannot tell, as a node that was removed, is asked for. */

@@ -1,4 +1,4 @@
-import type { Range, SeriesSelector } from '@/common/domain/range';
+import type { Range, SeriesSelector } from '@/common/metrics/range';
 
 type Values = readonly (number | null)[];
 

@@ -2,9 +2,9 @@
 import { useEffect, useState } from 'react';
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { useRunningNow } from '@/app/_lib/now';
-import { formatDuration } from '@/common/format';
+import { formatDuration } from '@/common/base/format';
 
-const COMMAND = 'npm start';
+const COMMAND = 'opsbro start';
 
 /** Before the first node: what is awaited, for how long, and what would bring it. */
 export function WaitingForAgent() {
@@ -26,15 +26,16 @@ export function WaitingForAgent() {
         </h2>
       </div>
       <p className="max-w-prose text-ink-2">
-        The agent of this machine connects by itself a few seconds after the server has started. It
-        appears here as soon as it reports: no need to load the page again.
+        The local agent connects a few seconds after the server starts. This page updates
+        automatically when it reports.
       </p>
       <div className="max-w-prose text-ink-2">
-        If nothing comes, look at the console that started the server. This starts both:
-        <CodeLine text={COMMAND} copyLabel="Copy the command" className="mt-2" />
+        If it does not appear, check the server console. This command starts both the server and the
+        agent:
+        <CodeLine text={COMMAND} copyLabel="Copy command" className="mt-2" />
       </div>
       <p className="max-w-prose text-ink-2">
-        For any other machine, “Add a node” gives one line to paste there.
+        For other hosts, select “Add a node” to get an install command.
       </p>
     </section>
   );

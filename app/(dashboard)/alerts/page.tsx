@@ -1,7 +1,7 @@
 import { createLoader, type SearchParams } from 'nuqs/server';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { alertParams, openQueryOf } from './_components/alert-params';
 import { OpenView } from './_components/open-view';
 

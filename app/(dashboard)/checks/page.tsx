@@ -1,7 +1,7 @@
 import { createLoader, type SearchParams } from 'nuqs/server';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { checkFilterOf, checkParams, checkQueryOf } from './_components/check-params';
 import { CheckView } from './_components/check-view';
 

@@ -1,11 +1,12 @@
 import type { SearchParams } from 'nuqs/server';
 import { createLoader } from 'nuqs/server';
+import { VitalStates } from '@/app/_components/vital-meter';
 import { requireUser } from '@/app/_lib/current-user';
 import { pastMoment } from '@/app/_lib/past-moment';
 import { serverApi } from '@/app/_lib/server-api';
 import { serverNowMs } from '@/app/_lib/server-now';
-import { PastFrame } from '../_components/past/past-frame';
-import { PastNodeTable } from '../_components/past/past-node-table';
+import { HistoryFrame } from '../_components/history/history-frame';
+import { HistoryNodeTable } from '../_components/history/history-node-table';
 import { NodeList } from './_components/node-list';
 import { nodeParams, nodeQueryOf } from './_components/node-params';
 
@@ -25,12 +26,16 @@ export default async function NodesPage({ searchParams }: NodesPageProps) {
     const { nodes, sinceMs } = await api.past.fleet({ atMs });
     const { page } = await readParams(searchParams);
     return (
-      <PastFrame title="Nodes" path="/nodes" {...{ atMs, sinceMs }} isKnown={nodes.length > 0}>
-        <PastNodeTable title="All nodes" nodes={nodes} atMs={atMs} page={page + 1} />
-      </PastFrame>
+      <HistoryFrame title="Nodes" path="/nodes" {...{ atMs, sinceMs }} isKnown={nodes.length > 0}>
+        <HistoryNodeTable title="All nodes" nodes={nodes} atMs={atMs} page={page + 1} />
+      </HistoryFrame>
     );
   }
   const query = nodeQueryOf(await readParams(searchParams));
   const first = await api.nodes.list(query);
-  return <NodeList first={first} firstQuery={query} mayAdd={user.role === 'admin'} />;
+  return (
+    <VitalStates>
+      <NodeList first={first} firstQuery={query} mayAdd={user.role === 'admin'} />
+    </VitalStates>
+  );
 }

@@ -6,8 +6,8 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import type { CatalogueRow } from '@/common/domain/pack-revision';
-import { formatCount, formatPlural } from '@/common/format';
+import { formatCount, formatPlural } from '@/common/base/format';
+import type { CatalogueRow } from '@/common/packs/pack-revision';
 
 export const metadata = { title: 'Packs' };
 
@@ -23,18 +23,22 @@ export default async function PacksPage() {
         actions={
           <>
             <ButtonLink href="/packs/kv">Key-value store</ButtonLink>
-            <ButtonLink href="/packs/revisions">From this server</ButtonLink>
+            <ButtonLink href="/packs/revisions">Deployments</ButtonLink>
           </>
         }
       />
-      <Card flush title="Packs" note="what nodes know how to collect and to check">
+      <Card
+        flush
+        title="Packs"
+        note="a pack’s checks and dashboards apply only where its service is detected"
+      >
         <Table caption="Packs" className="[&_tbody_tr:last-child>*]:border-b-0">
           <thead>
             <tr>
               <Th>Pack</Th>
               <Th className="max-sm:hidden">Version</Th>
               <Th>Levels</Th>
-              <Th numeric>Nodes</Th>
+              <Th numeric>Installed on</Th>
             </tr>
           </thead>
           <tbody>
@@ -83,7 +87,7 @@ function Levels({ pack: { version, levels } }: { readonly pack: CatalogueRow }) 
         </Badge>
       ))}
       {behind > 0 && (
-        <span className="text-small text-warning">{formatPlural(behind, 'file')} behind</span>
+        <span className="text-small text-warning">{formatPlural(behind, 'file')} outdated</span>
       )}
     </span>
   );

@@ -1,8 +1,8 @@
 'use client';
 import { useState } from 'react';
 import { PasswordField } from '@/app/_components/ui/password-field';
+import { cx } from '@/app/_lib/cx';
 import { passwordError, passwordStrength } from '@/app/_lib/password-strength';
-import { StrengthMeter } from './strength-meter';
 
 interface NewPasswordFieldProps {
   readonly label: string;
@@ -25,6 +25,23 @@ export function NewPasswordField({ label, error }: NewPasswordFieldProps) {
         validate={passwordError}
       />
       <StrengthMeter score={strength.score} />
+    </div>
+  );
+}
+
+/** Three bars; the hint beside them says the same in words. */
+function StrengthMeter({ score }: { score: 0 | 1 | 2 | 3 }) {
+  return (
+    <div aria-hidden className="flex gap-1">
+      {[1, 2, 3].map((step) => (
+        <span
+          key={step}
+          className={cx(
+            'h-1 flex-1 rounded-full transition-colors',
+            score >= step ? 'bg-accent' : 'bg-meter-track',
+          )}
+        />
+      ))}
     </div>
   );
 }

@@ -1,7 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
-import { answerProof } from '@/app/_lib/proof';
+import { handleProof } from '@/app/_lib/proof';
 import { signOut } from '@/app/_lib/sign-out';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { Button } from '../ui/button';
@@ -18,7 +18,7 @@ export function ProofDialog() {
   const { data: account } = useQuery(trpc.account.show.queryOptions());
   const [error, setError] = useState<string>();
   const [busy, setBusy] = useState(false);
-  const refuse = () => answerProof(false);
+  const refuse = () => handleProof(false);
   if (account?.hasPassword === false) return <NoPassword onClose={refuse} />;
 
   async function submit(event: FormEvent<HTMLFormElement>) {
@@ -31,28 +31,29 @@ export function ProofDialog() {
     try {
       const password = String(form.get('password'));
       await api.account.prove.mutate({ password, ...(code === '' ? {} : { code }) });
-      answerProof(true);
+      handleProof(true);
     } catch (failure) {
-      setError(failure instanceof Error ? failure.message : 'The server refused this.');
+      setError(failure instanceof Error ? failure.message : 'The server rejected the request.');
       setBusy(false);
     }
   }
 
   return (
-    <Dialog title="Confirm that it is you" onClose={refuse} className="sm:max-w-sm">
+    <Dialog title="Confirm your identity" onClose={refuse} className="sm:max-w-sm">
       <form
         method="post"
         onSubmit={(event) => void submit(event)}
         className="flex flex-col gap-4 p-4"
       >
         <p className="text-ink-2">
-          Asked before anything dangerous; good for five minutes. What you were doing goes on.
+          Sensitive actions require confirmation, which is valid for five minutes. Your action
+          continues afterwards.
         </p>
         <UsernameForManagers email={account?.user.email ?? ''} />
         <PasswordField label="Password" name="password" autoComplete="current-password" required />
         {account?.twoFactor === true && (
           <TextField
-            label="Code from the app"
+            label="Authentication code"
             name="code"
             inputMode="numeric"
             autoComplete="one-time-code"
@@ -77,11 +78,11 @@ export function ProofDialog() {
 /** Who came by the organisation's sign-in proves it there: a new session is as good as a password. */
 function NoPassword({ onClose }: { onClose: () => void }) {
   return (
-    <Dialog title="Confirm that it is you" onClose={onClose} className="sm:max-w-sm">
+    <Dialog title="Confirm your identity" onClose={onClose} className="sm:max-w-sm">
       <div className="flex flex-col gap-4 p-4">
         <p className="text-ink-2">
-          Asked before anything dangerous. Your account has no password to ask for: sign out and in
-          again, then do this within five minutes.
+          Sensitive actions require a recent sign-in. Your account has no password, so sign out,
+          sign in again and retry within five minutes.
         </p>
         <div className="flex justify-end gap-2">
           <Button variant="quiet" onClick={onClose}>

@@ -2,7 +2,7 @@
 import { History } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { useState } from 'react';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
 import { Button } from '../ui/button';
 import type { TimeRange } from './time-range';
 import { useChanges } from './use-changes';

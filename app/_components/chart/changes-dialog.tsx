@@ -1,8 +1,8 @@
 'use client';
-import type { TimelineEntry } from '@/common/domain/timeline';
-import { formatExact } from '@/common/format';
+import { formatExact } from '@/common/base/format';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Dialog } from '../ui/dialog';
-import { changeWords } from './change-words';
+import { changeText } from './change-text';
 
 interface ChangesDialogProps {
   /** Oldest first. */
@@ -13,7 +13,7 @@ interface ChangesDialogProps {
 /** What was changed while the charts show, newest first. */
 export function ChangesDialog({ changes, onClose }: ChangesDialogProps) {
   return (
-    <Dialog title="What changed in this time" onClose={onClose} className="sm:max-w-xl">
+    <Dialog title="Changes in this period" onClose={onClose} className="sm:max-w-xl">
       <ol className="max-h-[60dvh] overflow-y-auto py-2">
         {[...changes].reverse().map((change) => (
           <li key={change.id} className="flex items-baseline gap-4 px-4 py-1.5">
@@ -23,7 +23,7 @@ export function ChangesDialog({ changes, onClose }: ChangesDialogProps) {
             >
               {formatExact(change.atMs)}
             </time>
-            <span className="min-w-0 [overflow-wrap:anywhere]">{changeWords(change)}</span>
+            <span className="min-w-0 [overflow-wrap:anywhere]">{changeText(change)}</span>
           </li>
         ))}
       </ol>

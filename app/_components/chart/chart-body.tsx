@@ -1,18 +1,57 @@
 'use client';
-import { memo, useMemo } from 'react';
-import type { CollectorView } from '@/common/domain/node';
-import type { Range } from '@/common/domain/range';
+import { memo, useMemo, useSyncExternalStore } from 'react';
+import type { CollectorView } from '@/common/fleet/node';
+import type { Range } from '@/common/metrics/range';
 import { Button } from '../ui/button';
 import { ErrorCard } from '../ui/error-card';
 import { Skeleton } from '../ui/skeleton';
 import { ChartLegend } from './chart-legend';
+import type { ChartPlot, ChartPlotProps } from './chart-plot';
 import type { ChartLook } from './chart-series';
 import { ChartTable } from './chart-table';
-import { LatePlot } from './late-plot';
 import { bucketsIn, type LegendRow } from './prepare-legend';
 import { preparePlot } from './prepare-plot';
 import type { ChangeMark } from './prepare-ribbon';
 import { type TimeRange, type TimeSpan, zoomOut, zoomTo } from './time-range';
+
+let Loaded: typeof ChartPlot | undefined;
+
+// While the samples are on their way, not after them.
+const loading = typeof window === 'undefined' ? undefined : load();
+
+/**
+ * `ChartPlot`, whose script is no part of the page's first. Not by `next/dynamic`: that suspends even when
+ * the script is there, and React then keeps the placeholder for 300 ms.
+ */
+function LazyPlot(props: ChartPlotProps) {
+  const Plot = useSyncExternalStore(
+    subscribe,
+    () => Loaded,
+    () => undefined,
+  );
+  return Plot === undefined ? <Skeleton className="h-[190px]" /> : <Plot {...props} />;
+}
+
+async function load(): Promise<void> {
+  try {
+    Loaded = (await import('./chart-plot')).ChartPlot;
+  } catch {
+    Loaded = NotLoaded;
+  }
+}
+
+function subscribe(listener: () => void): () => void {
+  void loading?.then(listener);
+  return () => undefined;
+}
+
+function NotLoaded() {
+  return (
+    <p className="flex h-[190px] items-center text-ink-2">
+      Failed to load the chart script. Reload the page or switch to the table view.
+    </p>
+  );
+}
 
 interface ChartBodyProps extends Omit<LinesProps, 'range'> {
   readonly range: Range | undefined;
@@ -70,7 +109,7 @@ const Lines = memo(function Lines(props: LinesProps) {
     onZoomOut: () => onTime(zoomOut(time, span.toMs)),
   };
   return (
-    <LatePlot
+    <LazyPlot
       {...{ plot, span, stacked, marks, events }}
       unit={spec.unit}
       valueMax={spec.valueMax}
@@ -92,7 +131,7 @@ function NotThere({ spec, error, retry }: Pick<ChartBodyProps, 'spec' | 'error' 
         <Skeleton className="h-[190px]" />
       ) : (
         <ErrorCard
-          title={`${spec.title} could not be read`}
+          title={`Failed to load ${spec.title}`}
           action={<Button onClick={retry}>Try again</Button>}
         >
           {error.message}

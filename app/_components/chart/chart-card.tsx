@@ -1,6 +1,6 @@
 'use client';
 import { useMemo, useRef } from 'react';
-import type { CollectorView } from '@/common/domain/node';
+import type { CollectorView } from '@/common/fleet/node';
 import { ChartFigure } from './chart-figure';
 import type { ChartSpec } from './chart-series';
 import type { TimeRange } from './time-range';

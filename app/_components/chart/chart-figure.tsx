@@ -1,20 +1,89 @@
 'use client';
-import { ChartLine, Table2 } from 'lucide-react';
+import { ChartLine, Ellipsis, Table2 } from 'lucide-react';
 import { memo, type RefObject, useId, useMemo, useState } from 'react';
-import type { CollectorView } from '@/common/domain/node';
-import type { Range } from '@/common/domain/range';
-import type { TimelineEntry } from '@/common/domain/timeline';
+import { cx } from '@/app/_lib/cx';
+import { useNow } from '@/app/_lib/now';
+import { saveFile } from '@/app/_lib/save-file';
+import { formatExact, formatPlural } from '@/common/base/format';
+import type { CollectorView } from '@/common/fleet/node';
+import type { TimelineEntry } from '@/common/fleet/timeline';
+import type { Range } from '@/common/metrics/range';
 import { IconButton } from '../ui/button';
-import { ChangeTip } from './change-tip';
+import { Menu, MenuItem } from '../ui/menu';
+import { changeText } from './change-text';
 import { ChartBody } from './chart-body';
-import { ChartMenu } from './chart-menu';
-import { ChartMoment } from './chart-moment';
 import type { ChartLook } from './chart-series';
-import { bucketAt, legendRows, summaryOf } from './prepare-legend';
-import { changeMarks, markAt } from './prepare-ribbon';
+import { CreateAlert } from './create-alert';
+import { chartCsv, chartFileName, chartJson } from './prepare-file';
+import { bucketAt, bucketsIn, type LegendRow, legendRows, summaryOf } from './prepare-legend';
+import { type ChangeMark, changeMarks, markAt } from './prepare-ribbon';
+import { shownSpan } from './range-request';
 import type { TimeRange, TimeSpan } from './time-range';
 import { useInTurn } from './use-in-turn';
-import { useShownSpan } from './use-shown-span';
+
+interface ChartMenuProps {
+  readonly spec: ChartLook;
+  readonly range: Range;
+  readonly rows: readonly LegendRow[];
+  readonly span: TimeSpan;
+}
+
+/** What can be done with one chart: its numbers as a file. */
+const ChartMenu = memo(function ChartMenu({ spec, range, rows, span }: ChartMenuProps) {
+  const { title, unit } = spec;
+  const series = rows.map((row) => row.series);
+  const shown = { title, unit, range, series, buckets: bucketsIn(range, span) };
+  return (
+    <Menu
+      label={`Actions for ${title}`}
+      button={<Ellipsis aria-hidden className="size-4" strokeWidth={1.75} />}
+      buttonClassName="touch-target inline-flex size-8 items-center justify-center rounded-md text-ink-2 transition-colors hover:bg-hover hover:text-ink"
+    >
+      <MenuItem onSelect={() => saveFile(chartFileName(title, 'csv'), chartCsv(shown), 'text/csv')}>
+        Save as CSV
+      </MenuItem>
+      <MenuItem
+        onSelect={() =>
+          saveFile(chartFileName(title, 'json'), chartJson(shown), 'application/json')
+        }
+      >
+        Save as JSON
+      </MenuItem>
+    </Menu>
+  );
+});
+
+interface ChangeTipProps {
+  readonly mark: ChangeMark | undefined;
+  /** On the side where the pointer is not. */
+  readonly side: 'left' | 'right';
+}
+
+const SHOWN = 4;
+
+/** What happened at the mark under the pointer. The list of all of them is in the page's own words. */
+function ChangeTip({ mark, side }: ChangeTipProps) {
+  if (mark === undefined) return null;
+  const { atMs, changes } = mark;
+  const more = changes.length - SHOWN;
+  return (
+    <div
+      aria-hidden
+      className={cx(
+        'pointer-events-none absolute top-4 z-10 hidden max-w-[70%] rounded-md bg-raised px-2.5 py-1.5 text-small shadow-raised group-hover/chart:block',
+        side === 'left' ? 'left-16' : 'right-4',
+      )}
+    >
+      <p className="text-ink-3">{formatExact(atMs)}</p>
+      {changes.slice(0, SHOWN).map((change) => (
+        <p key={change.id} className="line-clamp-2 [overflow-wrap:anywhere]">
+          {changeText(change)}
+        </p>
+      ))}
+      {more > 0 && <p className="text-ink-3">and {formatPlural(more, 'more change')}</p>}
+    </div>
+  );
+}
 
 /** Marks, as a part of the chart's width: what is closer shares one, and the pointer reaches so far. */
 const MARKS_APART = 1 / 60;
@@ -80,6 +149,7 @@ const Figure = memo(function Figure(props: FigureProps) {
         </h2>
         <ChartMoment {...{ range, cursor, isFromNode }} />
         <span className="ml-auto flex shrink-0">
+          <CreateAlert title={title} series={range?.series ?? []} />
           <IconButton
             label={asTable ? `Show ${title} as a chart` : `Show ${title} as a table`}
             icon={asTable ? ChartLine : Table2}
@@ -106,3 +176,34 @@ const Figure = memo(function Figure(props: FigureProps) {
     </figure>
   );
 });
+
+/** What is drawn at this moment; slides with the clock, and stands still while the page is paused. */
+function useShownSpan(time: TimeRange): TimeSpan {
+  const toMs = useNow((nowMs) => shownSpan(time, nowMs).toMs);
+  return useMemo(
+    () => (time.kind === 'fixed' ? time : { fromMs: toMs - time.durationMs, toMs }),
+    [time, toMs],
+  );
+}
+
+interface ChartMomentProps {
+  readonly range: Range | undefined;
+  readonly cursor: number | undefined;
+  readonly isFromNode: boolean;
+}
+
+/** The moment under the cross-hair, else what one bucket stands for. */
+function ChartMoment({ range, cursor, isFromNode }: ChartMomentProps) {
+  if (range === undefined) return null;
+  const { firstMs, stepMs } = range;
+  const text =
+    cursor === undefined
+      ? `per ${step(stepMs)}${isFromNode ? ', gaps filled by the node' : ''}`
+      : formatExact(firstMs + cursor * stepMs);
+  return <span className="min-w-0 truncate text-small text-ink-3">{text}</span>;
+}
+
+function step(stepMs: number): string {
+  if (stepMs % 3_600_000 === 0) return `${stepMs / 3_600_000} h`;
+  return stepMs % 60_000 === 0 ? `${stepMs / 60_000} min` : `${stepMs / 1_000} s`;
+}

@@ -1,6 +1,6 @@
 import { cx } from '@/app/_lib/cx';
-import type { Unit } from '@/common/domain/metric';
-import { formatValue } from '@/common/format';
+import { formatValue } from '@/common/base/format';
+import type { Unit } from '@/common/base/metric';
 import type { ChartColour, ChartSeries } from './chart-series';
 import type { LegendRow } from './prepare-legend';
 
@@ -16,13 +16,13 @@ interface ChartLegendProps {
 export function ChartLegend({ title, rows, unit, cursor }: ChartLegendProps) {
   return (
     <table className="w-full text-small">
-      <caption className="sr-only">{title}, values of each line</caption>
+      <caption className="sr-only">{title}, values by series</caption>
       <thead>
         <tr className="text-ink-3">
           <th scope="col" className="h-6 text-left font-normal">
-            <span className="sr-only">Line</span>
+            <span className="sr-only">Series</span>
           </th>
-          <HeadOf>{cursor === undefined ? 'last' : 'here'}</HeadOf>
+          <HeadOf>{cursor === undefined ? 'last' : 'cursor'}</HeadOf>
           <HeadOf>min</HeadOf>
           <HeadOf>mean</HeadOf>
           <HeadOf>max</HeadOf>

@@ -1,16 +1,40 @@
 'use client';
-import { type RefObject, useEffect, useRef } from 'react';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
-import type { Unit } from '@/common/domain/metric';
+import { type RefObject, useEffect, useRef } from 'react';
+import type { Unit } from '@/common/base/metric';
 import { chartPalette, useShownTheme } from './chart-palette';
 import { followInSight } from './follow-in-sight';
-import { hatch } from './plot-hatch';
 import { type PlotEvents, plotOptions } from './plot-options';
 import { drawRibbon } from './plot-ribbon';
 import type { Plot } from './prepare-plot';
 import type { ChangeMark } from './prepare-ribbon';
 import type { TimeSpan } from './time-range';
+
+const STRIPES_PX = 6;
+
+/** Stripes behind what is not complete yet, from `fromMs` to the right edge. */
+function hatch(chart: uPlot, fromMs: number | undefined, colour: string): void {
+  if (fromMs === undefined) return;
+  const { ctx, bbox } = chart;
+  const left = Math.max(bbox.left, chart.valToPos(fromMs, 'x', true));
+  const width = bbox.left + bbox.width - left;
+  if (width <= 0) return;
+  ctx.save();
+  ctx.beginPath();
+  ctx.rect(left, bbox.top, width, bbox.height);
+  ctx.clip();
+  ctx.strokeStyle = colour;
+  ctx.lineWidth = devicePixelRatio;
+  ctx.beginPath();
+  const gap = STRIPES_PX * devicePixelRatio;
+  for (let x = left - bbox.height; x < left + width; x += gap) {
+    ctx.moveTo(x, bbox.top + bbox.height);
+    ctx.lineTo(x + bbox.height, bbox.top);
+  }
+  ctx.stroke();
+  ctx.restore();
+}
 
 interface Drawing {
   readonly plot: Plot;

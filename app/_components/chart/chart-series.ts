@@ -1,5 +1,5 @@
-import type { Unit } from '@/common/domain/metric';
-import type { Range, RangeSeries, SeriesRow, SeriesSelector } from '@/common/domain/range';
+import type { Unit } from '@/common/base/metric';
+import type { Range, RangeSeries, SeriesRow, SeriesSelector } from '@/common/metrics/range';
 
 /** One of the eight colours of charts, by what it stands for, the same on every chart. */
 export type ChartColour = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;

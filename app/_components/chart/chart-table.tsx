@@ -1,6 +1,6 @@
-import type { Unit } from '@/common/domain/metric';
-import type { Range } from '@/common/domain/range';
-import { formatExact, formatValue } from '@/common/format';
+import { formatExact, formatValue } from '@/common/base/format';
+import type { Unit } from '@/common/base/metric';
+import type { Range } from '@/common/metrics/range';
 import type { LegendRow } from './prepare-legend';
 import { ScrollArea } from './scroll-area';
 
@@ -23,7 +23,7 @@ export function ChartTable({ title, range, rows, unit, buckets }: ChartTableProp
     <ScrollArea label={`${title} as a table`} className="h-[190px] overflow-auto">
       <table className="w-full text-small">
         <caption className="sr-only">
-          {title}, mean of each {range.stepMs / 1_000} seconds, newest first
+          {title}, {range.stepMs / 1_000}-second averages, newest first
         </caption>
         <thead className="sticky top-0 bg-surface text-ink-3">
           <tr>

@@ -1,5 +1,5 @@
-import type { Range, RangeSeries } from '@/common/domain/range';
-import type { StoredSamples } from '@/common/domain/stored-samples';
+import type { Range, RangeSeries } from '@/common/metrics/range';
+import type { StoredSamples } from '@/common/metrics/stored-samples';
 import type { TimeSpan } from './time-range';
 
 const DAY_MS = 86_400_000;

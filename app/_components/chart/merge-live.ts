@@ -1,4 +1,4 @@
-import type { LiveSamples, Range, RangeSeries } from '@/common/domain/range';
+import type { LiveSamples, Range, RangeSeries } from '@/common/metrics/range';
 
 interface Bucket {
   sum: number;

@@ -1,5 +1,5 @@
 import type uPlot from 'uplot';
-import type { Unit } from '@/common/domain/metric';
+import type { Unit } from '@/common/base/metric';
 import { type ChartPalette, tinted } from './chart-palette';
 import { SYNC_KEY } from './follow-in-sight';
 import { RIBBON_PX } from './plot-ribbon';

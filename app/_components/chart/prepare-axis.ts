@@ -1,5 +1,5 @@
-import type { Unit } from '@/common/domain/metric';
-import { formatValue } from '@/common/format';
+import { formatValue } from '@/common/base/format';
+import type { Unit } from '@/common/base/metric';
 
 const KIB_UNITS: ReadonlySet<Unit> = new Set(['bytes', 'bytes/s', 'kB', 'MB']);
 

@@ -1,6 +1,6 @@
-import { asCsv, type Cell } from '@/common/csv';
-import type { Unit } from '@/common/domain/metric';
-import type { Range } from '@/common/domain/range';
+import { asCsv, type Cell } from '@/common/base/csv';
+import type { Unit } from '@/common/base/metric';
+import type { Range } from '@/common/metrics/range';
 import type { ChartSeries } from './chart-series';
 
 /** A chart as it is in sight. */

@@ -1,6 +1,6 @@
-import type { Unit } from '@/common/domain/metric';
-import type { Range } from '@/common/domain/range';
-import { formatValue } from '@/common/format';
+import { formatValue } from '@/common/base/format';
+import type { Unit } from '@/common/base/metric';
+import type { Range } from '@/common/metrics/range';
 import type { ChartSeries } from './chart-series';
 import type { TimeSpan } from './time-range';
 

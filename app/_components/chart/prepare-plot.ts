@@ -1,4 +1,4 @@
-import type { Range } from '@/common/domain/range';
+import type { Range } from '@/common/metrics/range';
 import type { ChartColour, ChartSeries, Values } from './chart-series';
 
 /** What the canvas draws: null breaks a line, undefined is passed over. */

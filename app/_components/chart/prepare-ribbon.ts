@@ -1,4 +1,4 @@
-import type { TimelineEntry, TimelineKind } from '@/common/domain/timeline';
+import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 
 /** What sort of change a mark stands for; each has a shape of its own. */
 export type ChangeSort = 'push' | 'restart' | 'run' | 'group' | 'silence' | 'other';

@@ -14,8 +14,8 @@ import {
   type TimeRange,
   zoomOut,
 } from './time-range';
-import { timeRangeWords } from './time-range-words';
-import { useTellTime } from './time-shown';
+import { timeRangeText } from './time-range-text';
+import { usePublishTime } from './time-shown';
 
 const TimeDialog = dynamic(() => import('./time-dialog').then((module) => module.TimeDialog), {
   ssr: false,
@@ -29,7 +29,7 @@ interface TimeControlsProps {
 /** Which stretch of time the charts show: presets, steps, and any other. */
 export function TimeControls({ time, onTime }: TimeControlsProps) {
   const [choosing, setChoosing] = useState(false);
-  useTellTime(time);
+  usePublishTime(time);
   const step = (direction: -1 | 1) => onTime(stepTimeRange(time, direction, shownNowMs()));
   const wider = () => onTime(zoomOut(time, shownNowMs()));
   useHotkey('t', 'Choose the time range', () => setChoosing(true));
@@ -42,13 +42,13 @@ export function TimeControls({ time, onTime }: TimeControlsProps) {
     <fieldset className="flex flex-wrap items-center gap-1">
       <legend className="sr-only">Time range</legend>
       <Segmented
-        label="The last"
+        label="Quick ranges"
         options={PRESETS.map((word) => ({ value: word as string, label: word }))}
         value={preset ?? ''}
         onChange={(word) => onTime(parseTimeRange({ range: word, from: null, to: null }))}
       />
       <Button variant="quiet" icon={CalendarClock} onClick={() => setChoosing(true)}>
-        {preset === undefined ? timeRangeWords(time) : 'Custom'}
+        {preset === undefined ? timeRangeText(time) : 'Custom'}
       </Button>
       <span className="flex items-center">
         <IconButton label="Earlier" icon={ChevronLeft} onClick={() => step(-1)} />

@@ -27,7 +27,7 @@ export function TimeDialog({ time, onTime, onClose }: TimeDialogProps) {
     if (parsed.kind === 'fixed') {
       onTime(parsed);
       onClose();
-    } else setError('The end must come at least ten seconds after the start.');
+    } else setError('The end must be at least ten seconds after the start.');
   }
 
   return (

@@ -1,4 +1,4 @@
-import { parseDuration } from '@/common/duration';
+import { parseDuration } from '@/common/base/duration';
 
 /** The stretch of time that charts show: the last so much, sliding with the clock, or a fixed one. */
 export type TimeRange =

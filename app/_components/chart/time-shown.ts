@@ -6,7 +6,7 @@ import type { TimeRange } from './time-range';
 const shown = createStore<TimeRange | null>(null);
 
 /** While the component is there, the page shows this stretch of time. */
-export function useTellTime(time: TimeRange): void {
+export function usePublishTime(time: TimeRange): void {
   useEffect(() => {
     shown.set(time);
     return () => shown.set(null);

@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { TimelineEntry } from '@/common/domain/timeline';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 import { spanOf, type TimeRange } from './time-range';
 
 const MINUTE_MS = 60_000;

@@ -2,15 +2,43 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useSubscription } from '@trpc/tanstack-react-query';
 import { useCallback, useEffect, useMemo, useState } from 'react';
-import { useNow } from '@/app/_lib/now';
+import { shownNowMs, useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
-import type { LiveSamples, Range } from '@/common/domain/range';
+import type { LiveSamples, Range } from '@/common/metrics/range';
 import type { ChartSpec } from './chart-series';
+import { mergeDetail, missingDetail } from './merge-detail';
 import { mergeLive } from './merge-live';
 import { rangeRequest } from './range-request';
 import type { TimeRange } from './time-range';
-import { useNodeDetail } from './use-node-detail';
+
+/** Series that a node is asked for at a time. */
+const SELECTORS_MAX = 8;
+
+/**
+ * What a chart shows that was zoomed in until single samples are seen: those that never arrived at the
+ * server come from the node itself. Where it does not answer, a gap stays a gap.
+ */
+function useNodeDetail(query: ChartQuery, range: Range | undefined): Range | undefined {
+  const { nodeId, spec, time, intervalMs, seen } = query;
+  const trpc = useTRPC();
+  const span = useMemo(
+    () =>
+      range && time.kind === 'fixed' ? missingDetail(range, intervalMs, shownNowMs()) : undefined,
+    [range, time, intervalMs],
+  );
+  const { fromMs, toMs } = span ?? { fromMs: 0, toMs: 0 };
+  const { data } = useQuery(
+    trpc.metrics.detail.queryOptions(
+      { nodeId, select: spec.select.slice(0, SELECTORS_MAX), fromMs, toMs },
+      { enabled: seen && span !== undefined, staleTime: Infinity, gcTime: 60_000, retry: false },
+    ),
+  );
+  return useMemo(
+    () => (range && span && data ? mergeDetail(range, data) : range),
+    [range, span, data],
+  );
+}
 
 const LIVE_MAX = 2_000;
 

@@ -1,7 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ExplainedGroup } from '@/common/domain/detection';
+import type { ExplainedGroup } from '@/common/monitoring/detection';
 import { Button } from '../ui/button';
 import { ErrorCard } from '../ui/error-card';
 import { Skeleton } from '../ui/skeleton';
@@ -42,7 +42,7 @@ function GivenGroup({ group: { text, gives, problem } }: { group: ExplainedGroup
       <code className="font-mono text-ink-2">{text}</code>{' '}
       {problem === '' ? (
         <>
-          stands for <code className="font-mono">{gives.join(', ') || 'nothing'}</code>
+          expands to <code className="font-mono">{gives.join(', ') || 'nothing'}</code>
         </>
       ) : (
         <span className="text-critical">{problem}</span>
@@ -73,8 +73,8 @@ export function RoleWhy({ nodeId, role }: RoleWhyProps) {
 function NoAnswer({ message, onRetry }: { message: string; onRetry: () => void }) {
   return (
     <ErrorCard
-      title="The node could not explain it"
-      action={<Button onClick={onRetry}>Ask again</Button>}
+      title="Failed to load the explanation"
+      action={<Button onClick={onRetry}>Try again</Button>}
     >
       {message}
     </ErrorCard>

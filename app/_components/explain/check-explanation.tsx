@@ -1,11 +1,11 @@
 import { CHECK_STATUS } from '@/app/_components/ui/check-status';
 import { STATUS_TEXT } from '@/app/_components/ui/status';
-import type { CheckState } from '@/common/domain/check';
-import type { CheckExplanationPart } from '@/common/domain/check-report';
+import type { CheckState } from '@/common/base/check-state';
+import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 import { ExplainedParts } from './explained-parts';
 import { decidingPart, variablesOf } from './prepare-check';
 import { reasonsOf } from './prepare-reasons';
-import { ReasonWords } from './reason-words';
+import { ReasonText } from './reason-text';
 
 interface CheckExplanationViewProps {
   readonly state: CheckState;
@@ -23,7 +23,7 @@ export function CheckExplanationView({ state, parts }: CheckExplanationViewProps
         <p className="leading-6 [overflow-wrap:anywhere]">
           <span className={`font-medium ${STATUS_TEXT[kind]}`}>{word}</span>{' '}
           {decided.holds ? 'because ' : 'although '}
-          <ReasonWords reasons={reasonsOf(decided.part.explanation, variables)} />
+          <ReasonText reasons={reasonsOf(decided.part.explanation, variables)} />
           {!decided.holds && ` ${ALTHOUGH}`}
         </p>
       )}
@@ -36,7 +36,7 @@ export function CheckExplanationView({ state, parts }: CheckExplanationViewProps
 }
 
 const ALTHOUGH =
-  'It changes its state after some attempts, or waits for its condition of recovery.';
+  'The state changes only after the required attempts, or when the recovery condition is met.';
 
 /** What decided, and the variables that it may have been told from. */
 function isShown(key: string, decided: string): boolean {

@@ -1,4 +1,4 @@
-import type { CheckExplanationPart } from '@/common/domain/check-report';
+import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 import { Disclosure } from '../ui/disclosure';
 import { ExplanationTree } from './explanation-tree';
 
@@ -32,6 +32,6 @@ function noteOf(outcome: CheckExplanationPart['explanation']['outcome']): string
     case 'failed':
       return 'failed';
     case 'skipped':
-      return 'not needed';
+      return 'not evaluated';
   }
 }

@@ -1,7 +1,7 @@
 import { cx } from '@/app/_lib/cx';
 import type { ExplainedNode, Outcome } from '@/common/expression/explain';
 import { StatusIcon } from '../ui/status';
-import { originWords } from './origin-words';
+import { originText } from './origin-text';
 
 /** Each part of an expression with its value; of each leaf where that is from and how old it is. */
 export function ExplanationTree({ root }: { readonly root: ExplainedNode }) {
@@ -31,7 +31,7 @@ function Branch({ node }: { readonly node: ExplainedNode }) {
             <span aria-hidden>← </span>
             <span className="sr-only">from </span>
             {unitOf(node)}
-            {originWords(node.origin)}
+            {originText(node.origin)}
           </span>
         )}
       </div>
@@ -71,10 +71,10 @@ function OutcomeWords({ outcome }: { readonly outcome: Outcome }) {
       return (
         <span className="inline-flex items-baseline gap-1 text-critical">
           <StatusIcon kind="critical" className="size-3 translate-y-0.5" />
-          {outcome.isBelow ? 'failed below' : `failed: ${outcome.sentence}`}
+          {outcome.isBelow ? 'subexpression failed' : `failed: ${outcome.sentence}`}
         </span>
       );
     case 'skipped':
-      return <span className="text-ink-3 italic">not needed: decided before</span>;
+      return <span className="text-ink-3 italic">not evaluated (short-circuit)</span>;
   }
 }

@@ -1,7 +1,7 @@
 import type { Explanation } from '@/common/expression/explain';
 import { ExplanationTree } from './explanation-tree';
 import { reasonsOf, type Variables } from './prepare-reasons';
-import { ReasonWords } from './reason-words';
+import { ReasonText } from './reason-text';
 
 interface ExplanationViewProps {
   readonly explanation: Explanation;
@@ -15,7 +15,7 @@ export function ExplanationView({ explanation, variables }: ExplanationViewProps
     <div className="flex min-w-0 flex-col gap-3">
       <p className="leading-6 [overflow-wrap:anywhere]">
         <span className="font-medium">{outcomeInWords(explanation)}</span> because{' '}
-        <ReasonWords reasons={reasonsOf(explanation, variables)} />
+        <ReasonText reasons={reasonsOf(explanation, variables)} />
       </p>
       <ExplanationTree root={explanation.root} />
     </div>

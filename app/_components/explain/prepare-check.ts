@@ -1,5 +1,5 @@
-import type { CheckState } from '@/common/domain/check';
-import type { CheckExplanationPart } from '@/common/domain/check-report';
+import type { CheckState } from '@/common/base/check-state';
+import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 import type { Variables } from './prepare-reasons';
 
 type Parts = readonly CheckExplanationPart[];

@@ -1,5 +1,5 @@
+import { findAll } from '@/common/base/fuzzy';
 import type { FunctionDoc } from '@/common/expression/function-table';
-import { findAll } from '@/common/fuzzy';
 
 /** What is being written at the caret. */
 export interface Writing {

@@ -1,7 +1,7 @@
-import type { GroupName } from '@/common/domain/group-view';
-import { ExpressionError, type Span } from '@/common/expression/fault';
-import { findAll } from '@/common/fuzzy';
-import { readGroupSet } from '@/common/group-set/read-group-set';
+import { findAll } from '@/common/base/fuzzy';
+import { ExpressionError, type Span } from '@/common/expression/errors';
+import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import type { GroupName } from '@/common/monitoring/group-view';
 
 /** What is wrong with an expression, and which of its characters. */
 export interface SetProblem {

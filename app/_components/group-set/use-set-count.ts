@@ -1,8 +1,8 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { GroupSetCount } from '@/common/domain/group-view';
-import { formatCount, formatPlural } from '@/common/format';
+import { formatCount, formatPlural } from '@/common/base/format';
+import type { GroupSetCount } from '@/common/monitoring/group-view';
 
 const REFRESH_MS = 10_000;
 const NAMES_MS = 60_000;
@@ -34,7 +34,7 @@ export function useGroupNames(isWanted: boolean) {
 }
 
 /** `matches 12 of 300 nodes: alpha, beta, gamma …` */
-export function countWords({ matches, nodeCount, names }: GroupSetCount): string {
+export function countText({ matches, nodeCount, names }: GroupSetCount): string {
   const some =
     names.length === 0 ? '' : `: ${names.join(', ')}${matches > names.length ? ' …' : ''}`;
   return `matches ${formatCount(matches)} of ${formatPlural(nodeCount, 'node')}${some}`;

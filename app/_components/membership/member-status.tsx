@@ -1,5 +1,5 @@
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import type { MemberState } from '@/common/domain/member';
+import type { MemberState } from '@/common/fleet/member';
 
 const LOOKS: Readonly<Record<MemberState, { readonly kind: StatusKind; readonly word: string }>> = {
   alive: { kind: 'ok', word: 'Alive' },
@@ -10,5 +10,5 @@ const LOOKS: Readonly<Record<MemberState, { readonly kind: StatusKind; readonly 
 
 /** What an agent holds of a member; null for one that it does not know. */
 export function MemberStatus({ state }: { state: MemberState | null }) {
-  return state === null ? <Status kind="unknown" word="Not known" /> : <Status {...LOOKS[state]} />;
+  return state === null ? <Status kind="unknown" word="Unknown" /> : <Status {...LOOKS[state]} />;
 }

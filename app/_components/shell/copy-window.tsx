@@ -2,7 +2,7 @@
 import { usePathname, useSearchParams } from 'next/navigation';
 import { useCopyCalls } from '@/app/_lib/copy-calls';
 import { shownNowMs } from '@/app/_lib/now';
-import { CallShown } from '../call-shown';
+import { ApiCallView } from '../api-call-view';
 import { useTimeShown } from '../chart/time-shown';
 import { CodeLine } from '../ui/code-line';
 import { Dialog } from '../ui/dialog';
@@ -21,10 +21,10 @@ export function CopyWindow() {
       <div className="flex flex-col gap-5 p-4">
         <section aria-label="Link" className="flex flex-col gap-2">
           <h3 className="font-medium">Link</h3>
-          <CodeLine text={link} copyLabel="Copy the link" />
+          <CodeLine text={link} copyLabel="Copy link" />
           {time !== null && (
             <p className="text-small text-ink-3">
-              With the stretch of time that is shown now, so that it shows the same later.
+              The link uses the current time range as absolute times.
             </p>
           )}
         </section>
@@ -34,7 +34,7 @@ export function CopyWindow() {
               {call.title}{' '}
               <code className="ml-1 font-mono text-small font-normal text-ink-3">{call.path}</code>
             </h3>
-            <CallShown call={call} onNode={call.onNode} />
+            <ApiCallView call={call} onNode={call.onNode} />
           </section>
         ))}
       </div>

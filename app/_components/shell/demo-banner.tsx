@@ -5,8 +5,8 @@ import { ChevronDown } from 'lucide-react';
 import Link from 'next/link';
 import { Fragment, useState } from 'react';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { Demonstration } from '@/common/domain/demonstration';
-import type { Role } from '@/common/domain/user';
+import type { Demonstration } from '@/common/admin/demonstration';
+import type { Role } from '@/common/admin/user';
 import { Menu, MenuItem } from '../ui/menu';
 
 interface DemoBannerProps {
@@ -23,13 +23,12 @@ export function DemoBanner({ first, role }: DemoBannerProps) {
   const { agents, isPlaying, happening } = shown;
   return (
     <aside
-      aria-label="Demonstration"
+      aria-label="Demo"
       className="flex items-center gap-3 border-b border-line bg-surface px-4 py-1.5 text-small text-ink-2 sm:px-6"
     >
       <p className="min-w-0 flex-1">
-        <span className="font-medium text-ink">Demonstration:</span> {agents} agents on this
-        machine,{' '}
-        {isPlaying ? 'things happen to them by themselves' : 'nothing happens to them by itself'}.{' '}
+        <span className="font-medium text-ink">Demo:</span> {agents} agents on this host,{' '}
+        {isPlaying ? 'automatic incidents are on' : 'automatic incidents are off'}.{' '}
         {happening.length > 0 && <Happening happening={happening} />}
       </p>
       {role !== 'viewer' && shown.incidents.length > 0 && <DemoMenu shown={shown} />}
@@ -41,7 +40,7 @@ export function DemoBanner({ first, role }: DemoBannerProps) {
 function Happening({ happening }: Pick<Demonstration, 'happening'>) {
   return (
     <span className="text-ink">
-      Now{' '}
+      Active:{' '}
       {happening.map(({ nodeId, name, words }, place) => (
         <Fragment key={`${nodeId} ${words}`}>
           {place > 0 && '; '}
@@ -69,7 +68,7 @@ function DemoMenu({ shown: { incidents, isPlaying } }: { shown: Demonstration })
   const { mutate } = useMutation(trpc.demonstration.wish.mutationOptions());
   return (
     <Menu
-      label="Let something happen"
+      label="Trigger an incident"
       button={
         <>
           Incidents
@@ -85,7 +84,7 @@ function DemoMenu({ shown: { incidents, isPlaying } }: { shown: Demonstration })
       ))}
       <hr className="my-1 border-line" />
       <MenuItem onSelect={() => mutate({ isPlaying: !isPlaying })}>
-        {isPlaying ? 'Let nothing happen by itself' : 'Let things happen by themselves'}
+        {isPlaying ? 'Turn off automatic incidents' : 'Turn on automatic incidents'}
       </MenuItem>
     </Menu>
   );

@@ -34,5 +34,5 @@ interface HealthWord {
   readonly word: string;
 }
 
-const UNREACHABLE: HealthWord = { kind: 'unknown', word: 'Does not answer' };
-const ASKING: HealthWord = { kind: 'pending', word: 'Being asked' };
+const UNREACHABLE: HealthWord = { kind: 'unknown', word: 'Not responding' };
+const ASKING: HealthWord = { kind: 'pending', word: 'Checking' };

@@ -1,4 +1,4 @@
-import type { ServerHealth } from '@/common/domain/server-health';
+import type { ServerHealth } from '@/common/admin/server-health';
 import type { StatusKind } from '../ui/status';
 
 interface HealthStatus {
@@ -9,11 +9,11 @@ interface HealthStatus {
 
 /** How the three states of the server look and read, wherever they are shown. */
 export const HEALTH_STATUS: Readonly<Record<ServerHealth['state'], HealthStatus>> = {
-  ok: { kind: 'ok', word: 'OK', sentence: 'The server is well.' },
+  ok: { kind: 'ok', word: 'OK', sentence: 'The server is healthy.' },
   degraded: {
     kind: 'warning',
     word: 'Degraded',
-    sentence: 'The server works, but somebody should look at it.',
+    sentence: 'The server is running but needs attention.',
   },
-  failing: { kind: 'critical', word: 'Failing', sentence: 'The server does not do its work.' },
+  failing: { kind: 'critical', word: 'Failing', sentence: 'The server is failing.' },
 };

@@ -9,7 +9,7 @@ export function KeyList() {
   const hotkeys = useHotkeys().filter(({ keys }) => keys !== '/' || hasFilter());
   const off = useSingleKeysOff();
   return (
-    <Dialog title="Keyboard" onClose={closeShellWindow} className="sm:max-w-sm">
+    <Dialog title="Keyboard shortcuts" onClose={closeShellWindow} className="sm:max-w-sm">
       <dl className="grid grid-cols-[1fr_auto] gap-y-2 p-4">
         {hotkeys.map(({ keys, does }) => (
           <div key={keys} className="contents">
@@ -29,7 +29,7 @@ export function KeyList() {
           checked={!off}
           onChange={(event) => setSingleKeysOff(!event.target.checked)}
         />
-        Keys without Ctrl or ⌘ are on
+        Enable shortcuts without Ctrl or ⌘
       </label>
     </Dialog>
   );

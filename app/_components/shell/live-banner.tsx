@@ -1,7 +1,7 @@
 'use client';
 import { type Connection, useConnection } from '@/app/_lib/live-store';
 import { useRunningNow } from '@/app/_lib/now';
-import { formatAge } from '@/common/format';
+import { formatAge } from '@/common/base/format';
 import { StatusIcon } from '../ui/status';
 
 /** A socket that opens (again) at once is nothing to tell; one that never opened is. */

@@ -3,7 +3,7 @@ import { Pause, Play, Unplug } from 'lucide-react';
 import { cx } from '@/app/_lib/cx';
 import { pause, resume, useConnection, usePausedAtMs } from '@/app/_lib/live-store';
 import { useRunningNow } from '@/app/_lib/now';
-import { formatAge } from '@/common/format';
+import { formatAge } from '@/common/base/format';
 
 /** Whether the page follows what happens; pressed, it becomes a picture of this moment. */
 export function LiveSwitch() {
@@ -17,7 +17,7 @@ export function LiveSwitch() {
     <button
       type="button"
       aria-pressed={paused}
-      title={paused ? 'Follow what happens again' : 'Hold the page as it is now'}
+      title={paused ? 'Resume live updates' : 'Pause live updates'}
       onClick={paused ? resume : pause}
       className={cx(
         'group touch-target inline-flex h-8 items-center gap-2 rounded-md px-2.5 transition-colors',

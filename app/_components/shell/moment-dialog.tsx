@@ -29,11 +29,11 @@ export function MomentDialog({ onMoment, onClose }: MomentDialogProps) {
     event.preventDefault();
     const atMs = Date.parse(text);
     if (atMs <= shownNowMs()) onMoment(atMs);
-    else setError('Expected a moment that has passed.');
+    else setError('Enter a time in the past.');
   }
 
   return (
-    <Dialog title="How was it then?" onClose={onClose} className="sm:max-w-md">
+    <Dialog title="View a past snapshot" onClose={onClose} className="sm:max-w-md">
       <form onSubmit={submit} className="flex flex-col gap-4 p-4">
         <div className="flex flex-wrap gap-2">
           {OFFERED.map(({ label, agoMs }) => (
@@ -43,7 +43,7 @@ export function MomentDialog({ onMoment, onClose }: MomentDialogProps) {
           ))}
         </div>
         <TextField
-          label="At"
+          label="Time"
           name="at"
           type="datetime-local"
           step={1}

@@ -1,11 +1,45 @@
 'use client';
+import { useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { usePathname } from 'next/navigation';
 import { cx } from '@/app/_lib/cx';
+import { usePausedAtMs } from '@/app/_lib/live-store';
+import { useTRPC } from '@/app/_lib/trpc';
+import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { PROBLEM_STATES, sumOfCounts, worstOf } from '@/common/base/check-counts';
+import { formatCount, formatPlural } from '@/common/base/format';
+import { CHECK_STATUS } from '../ui/check-status';
+import { STATUS_TEXT } from '../ui/status';
 import { Wordmark } from './logo';
-import { ProblemCount } from './problem-count';
 import { isWithin, SECTIONS, type Section } from './sections';
 import { UnhandledCount } from './unhandled-count';
+
+const REFRESH_MS = 15_000;
+
+/** How many checks are wrong just now; nothing where none is. */
+function ProblemCount() {
+  const trpc = useTRPC();
+  const paused = usePausedAtMs() !== null;
+  const { data, refetch } = useQuery(
+    trpc.checks.counts.queryOptions(undefined, {
+      staleTime: REFRESH_MS,
+      refetchInterval: paused ? false : REFRESH_MS,
+    }),
+  );
+  useCheckPulse(undefined, () => void refetch());
+  const problems = data === undefined ? 0 : sumOfCounts(data.counts, PROBLEM_STATES);
+  const worst = data === undefined ? undefined : worstOf(data.counts);
+  if (problems === 0 || worst === undefined) return null;
+  return (
+    <span
+      title={`${formatPlural(problems, 'check')} with a problem`}
+      className={`ml-auto text-small font-medium ${STATUS_TEXT[CHECK_STATUS[worst].kind]}`}
+    >
+      {formatCount(problems)}
+      <span className="sr-only"> with a problem</span>
+    </span>
+  );
+}
 
 /** Down the left side; settings stand at the foot. */
 export function SideNavigation() {
@@ -42,7 +76,7 @@ export function SideNavigation() {
 }
 
 /** As many as fit side by side; nobody writes expressions on a phone, and the palette has all. */
-const NOT_ON_PHONES = ['/compliance', '/lab', '/packs', '/timeline'];
+const NOT_ON_PHONES = ['/compliance', '/monitors', '/lab', '/packs', '/timeline'];
 const ON_PHONES = SECTIONS.filter(({ href }) => !NOT_ON_PHONES.includes(href));
 
 /** Along the lower edge of a phone, where a thumb is. */

@@ -15,10 +15,11 @@ import { pause, pausedAtMs, resume } from '@/app/_lib/live-store';
 import { signOut } from '@/app/_lib/sign-out';
 import { THEMES } from '@/app/_lib/theme';
 import { chooseTheme } from '@/app/_lib/use-theme';
-import type { Role } from '@/common/domain/user';
+import type { Role } from '@/common/admin/user';
+import { formActions } from './form-actions';
 import type { PaletteItem } from './palette-item';
 import { openShellWindow } from './shell-window';
-import { THEME_WORDS } from './user-menu';
+import { THEME_LABELS } from './user-menu';
 
 /** What can be done from every page. @param go to a page */
 export function paletteActions(role: Role, go: (href: string) => void): readonly PaletteItem[] {
@@ -34,7 +35,7 @@ export function paletteActions(role: Role, go: (href: string) => void): readonly
     key: 'silence',
     group: 'Actions',
     icon: BellOff,
-    label: 'Silence alerts for a while',
+    label: 'Silence alerts',
     keywords: 'maintenance mute downtime quiet',
     run: () => go('/alerts/silences?new=true'),
   };
@@ -50,6 +51,7 @@ export function paletteActions(role: Role, go: (href: string) => void): readonly
     ...(role === 'admin' ? [add] : []),
     ...(role === 'viewer' ? [] : [silence]),
     ...(role === 'admin' ? [test] : []),
+    ...formActions(role, go),
     ...EVERYWHERE,
     followOrPause(),
   ];
@@ -63,7 +65,7 @@ export function labAction(query: string, go: (href: string) => void): readonly P
       key: 'lab',
       group: 'Actions',
       icon: FlaskConical,
-      label: 'Evaluate it in the Lab',
+      label: 'Evaluate in the Lab',
       note: query,
       run: () => go(`/lab?expression=${encodeURIComponent(query)}`),
     },
@@ -76,7 +78,7 @@ function followOrPause(): PaletteItem {
     key: 'pause',
     group: 'Actions',
     icon: paused ? Play : Pause,
-    label: paused ? 'Follow what happens again' : 'Hold the page as it is now',
+    label: paused ? 'Resume live updates' : 'Pause live updates',
     keywords: 'pause live follow freeze',
     run: paused ? resume : pause,
   };
@@ -103,8 +105,8 @@ const EVERYWHERE: readonly PaletteItem[] = [
     (theme): PaletteItem => ({
       key: `theme ${theme}`,
       group: 'Actions',
-      icon: THEME_WORDS[theme].icon,
-      label: THEME_WORDS[theme].label,
+      icon: THEME_LABELS[theme].icon,
+      label: THEME_LABELS[theme].label,
       keywords: 'toggle theme colours appearance mode',
       run: () => chooseTheme(theme),
     }),
@@ -113,7 +115,7 @@ const EVERYWHERE: readonly PaletteItem[] = [
     key: 'keys',
     group: 'Actions',
     icon: Keyboard,
-    label: 'Show the keys of this page',
+    label: 'Show keyboard shortcuts',
     keywords: 'keyboard shortcuts help',
     run: () => openShellWindow('keys'),
   },

@@ -1,4 +1,4 @@
-import { type Findable, fuzzyDistance, queryWords } from '@/common/fuzzy';
+import { type Findable, fuzzyDistance, queryWords } from '@/common/base/fuzzy';
 import { PALETTE_GROUPS, type PaletteGroup } from './palette-item';
 
 interface Grouped extends Findable {

@@ -1,6 +1,6 @@
 import type { LucideIcon } from 'lucide-react';
-import type { NodeSigns } from '@/common/domain/node';
-import type { Findable } from '@/common/fuzzy';
+import type { Findable } from '@/common/base/fuzzy';
+import type { NodeSigns } from '@/common/fleet/node';
 
 /** In this order where nothing tells which is meant. */
 export const PALETTE_GROUPS = [

@@ -1,10 +1,10 @@
 'use client';
 import { Search } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useId, useRef, useState } from 'react';
-import type { Role } from '@/common/domain/user';
+import type { Role } from '@/common/admin/user';
 import { Dialog } from '../ui/dialog';
+import { NodeStatus } from '../ui/node-status';
 import type { PaletteItem } from './palette-item';
-import { PaletteOption } from './palette-option';
 import { closeShellWindow } from './shell-window';
 import { usePaletteItems } from './use-palette-items';
 
@@ -34,14 +34,14 @@ export function Palette({ role }: { role: Role }) {
   }
 
   return (
-    <Dialog bare title="Find anything" onClose={closeShellWindow} className="sm:max-w-xl">
+    <Dialog bare title="Search" onClose={closeShellWindow} className="sm:max-w-xl">
       <div className="sticky top-0 z-10 flex items-center gap-2.5 border-b border-line bg-raised px-4">
         <Search aria-hidden className="size-4 shrink-0 text-ink-3" strokeWidth={1.75} />
         <input
           ref={input}
           type="text"
           role="combobox"
-          aria-label="Find a node, a check, a page, an action"
+          aria-label="Search nodes, checks, pages and actions"
           aria-expanded="true"
           aria-controls={`${id}-list`}
           aria-activedescendant={current && optionId(current)}
@@ -54,11 +54,11 @@ export function Palette({ role }: { role: Role }) {
             setChosen(undefined);
           }}
           onKeyDown={onKeyDown}
-          placeholder="Find a node, a page, an action"
+          placeholder="Search nodes, pages and actions"
           className="h-12 w-full bg-transparent placeholder:text-ink-3 focus-visible:outline-none max-md:text-[16px]"
         />
       </div>
-      <div id={`${id}-list`} role="listbox" aria-label="Found" className="p-1.5">
+      <div id={`${id}-list`} role="listbox" aria-label="Results" className="p-1.5">
         {[...new Set(items.map(({ group }) => group))].map((group) => {
           const members = items.filter((item) => item.group === group);
           return (
@@ -81,7 +81,7 @@ export function Palette({ role }: { role: Role }) {
         })}
       </div>
       <p role="status" className="px-4 pb-4 text-ink-3 empty:hidden">
-        {items.length === 0 && `Nothing is called “${query}”.`}
+        {items.length === 0 && `No results for “${query}”.`}
       </p>
     </Dialog>
   );
@@ -101,4 +101,41 @@ function neighbour(
   if (key === 'ArrowDown') return items[(now + 1) % items.length];
   if (key === 'ArrowUp') return items.at(now <= 0 ? -1 : now - 1);
   return undefined;
+}
+
+interface PaletteOptionProps {
+  readonly id: string;
+  readonly item: PaletteItem;
+  readonly selected: boolean;
+  readonly onPoint: () => void;
+  readonly onRun: () => void;
+}
+
+/** One thing that was found. The keys stay with the field; a pointer may press it as well. */
+function PaletteOption({ id, item, selected, onPoint, onRun }: PaletteOptionProps) {
+  const { icon: Icon, label, note, standing, count } = item;
+  return (
+    <button
+      type="button"
+      id={id}
+      role="option"
+      aria-selected={selected}
+      tabIndex={-1}
+      onPointerMove={onPoint}
+      onClick={onRun}
+      className="flex h-9 w-full items-center gap-2.5 rounded-md px-2.5 text-left select-none aria-selected:bg-hover max-md:h-11"
+    >
+      <Icon aria-hidden className="size-4 shrink-0 text-ink-3" strokeWidth={1.75} />
+      <span className="max-w-[60%] shrink-0 truncate">{label}</span>
+      {note !== undefined && <span className="min-w-0 truncate text-ink-3">{note}</span>}
+      {count !== undefined && (
+        <span className="ml-auto text-small whitespace-nowrap text-ink-3">{count}</span>
+      )}
+      {standing !== undefined && (
+        <span className="ml-auto text-small">
+          <NodeStatus signs={standing} />
+        </span>
+      )}
+    </button>
+  );
 }

@@ -1,4 +1,5 @@
 import {
+  Activity,
   Bell,
   BellOff,
   Boxes,
@@ -40,6 +41,13 @@ export const SECTIONS: readonly Section[] = [
   },
   { href: '/checks', label: 'Checks', icon: CircleCheck, key: 'c' },
   {
+    href: '/monitors',
+    label: 'Monitors',
+    icon: Activity,
+    key: 'u',
+    keywords: 'uptime http tcp dns ping heartbeat',
+  },
+  {
     href: '/dashboards',
     label: 'Metrics',
     icon: ChartLine,
@@ -77,12 +85,19 @@ export const PLACES: readonly Section[] = [
   },
   {
     href: '/alerts/history',
-    label: 'Past alerts',
+    label: 'Alert history',
     icon: History,
     key: 'h',
     keywords: 'history incidents',
   },
   { href: '/nodes/groups', label: 'Groups', icon: Tag, key: 'g', keywords: 'detected members' },
+  {
+    href: '/nodes/inventory',
+    label: 'Inventory',
+    icon: Package,
+    key: 'v',
+    keywords: 'packages versions updates ports software',
+  },
   { href: '/nodes/roles', label: 'Roles', icon: Boxes, key: 'r', keywords: 'services health' },
   {
     href: '/nodes/topology',
@@ -93,7 +108,7 @@ export const PLACES: readonly Section[] = [
   },
   {
     href: '/lab/functions',
-    label: 'Functions of expressions',
+    label: 'Expression functions',
     icon: SquareFunction,
     key: 'f',
     keywords: 'evaluator language reference documentation',

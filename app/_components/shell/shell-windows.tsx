@@ -4,7 +4,7 @@ import { useRouter } from 'next/navigation';
 import { useHotkey, useHotkeyListener } from '@/app/_lib/hotkeys';
 import { pause, pausedAtMs, resume } from '@/app/_lib/live-store';
 import { useProofWanted } from '@/app/_lib/proof';
-import type { Role } from '@/common/domain/user';
+import type { Role } from '@/common/admin/user';
 import { PLACES, type Section } from './sections';
 import { openShellWindow, useShellWindow } from './shell-window';
 
@@ -23,11 +23,13 @@ export function ShellWindows({ role }: { role: Role }) {
   const opened = useShellWindow();
   const proofWanted = useProofWanted();
   useHotkeyListener();
-  useHotkey('mod+k', 'Find anything', () => openShellWindow('palette'));
+  useHotkey('mod+k', 'Search', () => openShellWindow('palette'));
   useHotkey('/', 'Filter this page', focusFilter);
-  useHotkey('p', 'Pause or follow', () => (pausedAtMs() === null ? pause() : resume()));
+  useHotkey('p', 'Pause or resume live updates', () =>
+    pausedAtMs() === null ? pause() : resume(),
+  );
   useHotkey('.', 'Copy as link, command, curl, TypeScript', () => openShellWindow('copy'));
-  useHotkey('?', 'Show these keys', () => openShellWindow('keys'));
+  useHotkey('?', 'Show keyboard shortcuts', () => openShellWindow('keys'));
   return (
     <>
       {PLACES.map((section) => (

@@ -28,7 +28,7 @@ export function TimeMachine() {
       <button
         type="button"
         aria-pressed={isPast}
-        title="Show how everything was at another time"
+        title="View the fleet at a past time"
         onClick={() => setChoosing(true)}
         className={cx(
           'touch-target inline-flex h-8 items-center gap-2 rounded-md px-2.5 transition-colors',
@@ -36,7 +36,7 @@ export function TimeMachine() {
         )}
       >
         <History aria-hidden className="size-3.5" strokeWidth={2} />
-        <span className="max-sm:sr-only">{isPast ? 'Then' : 'Now'}</span>
+        <span className="max-sm:sr-only">{isPast ? 'Past' : 'Now'}</span>
       </button>
       {choosing && (
         <MomentDialog

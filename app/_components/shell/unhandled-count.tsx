@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import { formatCount, formatPlural } from '@/common/format';
+import { formatCount, formatPlural } from '@/common/base/format';
 import { STATUS_TEXT } from '../ui/status';
 
 const REFRESH_MS = 30_000;
@@ -25,11 +25,11 @@ export function UnhandledCount() {
   if (needing === 0) return null;
   return (
     <span
-      title={formatPlural(needing, 'alert needs you', 'alerts need you')}
+      title={formatPlural(needing, 'alert needs attention', 'alerts need attention')}
       className={`ml-auto text-small font-medium ${STATUS_TEXT[severity]}`}
     >
       {formatCount(needing)}
-      <span className="sr-only"> {needing === 1 ? 'needs you' : 'need you'}</span>
+      <span className="sr-only"> {needing === 1 ? 'needs attention' : 'need attention'}</span>
     </span>
   );
 }

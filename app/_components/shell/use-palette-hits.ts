@@ -2,8 +2,8 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Activity, Boxes, type LucideIcon, Package, Server, Tag } from 'lucide-react';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { SearchHit, SearchKind } from '@/common/domain/search';
-import { formatPlural } from '@/common/format';
+import type { SearchHit, SearchKind } from '@/common/admin/search';
+import { formatPlural } from '@/common/base/format';
 import type { PaletteGroup, PaletteItem } from './palette-item';
 
 const QUERY_LENGTH_MAX = 128;

@@ -1,8 +1,8 @@
 'use client';
 import { useRouter } from 'next/navigation';
 import { settingsPagesOf } from '@/app/(dashboard)/settings/_components/settings-pages';
-import type { Role } from '@/common/domain/user';
-import { findAll } from '@/common/fuzzy';
+import type { Role } from '@/common/admin/user';
+import { findAll } from '@/common/base/fuzzy';
 import { labAction, paletteActions } from './palette-actions';
 import { arrange } from './palette-groups';
 import type { PaletteItem } from './palette-item';

@@ -3,7 +3,7 @@ import { Keyboard, LogOut, Monitor, Moon, Sun } from 'lucide-react';
 import { signOut } from '@/app/_lib/sign-out';
 import { THEMES, type Theme } from '@/app/_lib/theme';
 import { useTheme } from '@/app/_lib/use-theme';
-import type { User } from '@/common/domain/user';
+import type { User } from '@/common/admin/user';
 import { Menu, MenuChoice, MenuItem } from '../ui/menu';
 import { openShellWindow } from './shell-window';
 
@@ -24,7 +24,7 @@ export function UserMenu({ user }: { user: User }) {
       </div>
       <hr className="my-1 border-line" />
       {THEMES.map((theme) => {
-        const { icon: Icon, label } = THEME_WORDS[theme];
+        const { icon: Icon, label } = THEME_LABELS[theme];
         return (
           <MenuChoice key={theme} checked={theme === chosen} onSelect={() => choose(theme)}>
             <Icon aria-hidden className="size-4 text-ink-3" strokeWidth={1.75} />
@@ -35,7 +35,7 @@ export function UserMenu({ user }: { user: User }) {
       <hr className="my-1 border-line" />
       <MenuItem onSelect={() => openShellWindow('keys')}>
         <Keyboard aria-hidden className="size-4 text-ink-3" strokeWidth={1.75} />
-        Keyboard
+        Keyboard shortcuts
       </MenuItem>
       <MenuItem onSelect={() => void signOut()}>
         <LogOut aria-hidden className="size-4 text-ink-3" strokeWidth={1.75} />
@@ -45,8 +45,8 @@ export function UserMenu({ user }: { user: User }) {
   );
 }
 
-export const THEME_WORDS: Readonly<Record<Theme, { icon: typeof Sun; label: string }>> = {
-  system: { icon: Monitor, label: 'Theme of the system' },
+export const THEME_LABELS: Readonly<Record<Theme, { icon: typeof Sun; label: string }>> = {
+  system: { icon: Monitor, label: 'System theme' },
   light: { icon: Sun, label: 'Light theme' },
   dark: { icon: Moon, label: 'Dark theme' },
 };

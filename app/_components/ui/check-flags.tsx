@@ -1,8 +1,8 @@
 'use client';
 import { Activity, Hourglass, VolumeX } from 'lucide-react';
 import { useNow } from '@/app/_lib/now';
-import type { CheckRow, SoftResult } from '@/common/domain/check-view';
-import { softWords } from './prepare-soft';
+import type { CheckRow, SoftResult } from '@/common/monitoring/check-view';
+import { softText } from './prepare-soft';
 
 /** What else is to say of a check: that it flaps, has a result that does not count yet, or why nobody hears of it. */
 export function CheckFlags({
@@ -17,7 +17,7 @@ export function CheckFlags({
       {isFlapping && (
         <span className="inline-flex items-center gap-1">
           <Activity aria-hidden className="size-3" />
-          flapping, {Math.round(changePercent)} % changes
+          flapping, {Math.round(changePercent)} % state change
         </span>
       )}
       {soft !== null && <Soft soft={soft} />}
@@ -33,7 +33,7 @@ export function CheckFlags({
 
 /** By the second: most checks wait for no longer than some minutes. */
 function Soft({ soft }: { readonly soft: SoftResult }) {
-  const words = useNow((nowMs) => softWords(soft, nowMs));
+  const words = useNow((nowMs) => softText(soft, nowMs));
   return (
     <span className="inline-flex items-center gap-1">
       <Hourglass aria-hidden className="size-3" />

@@ -1,5 +1,5 @@
-import { type CheckCounts, PROBLEM_STATES, sumOfCounts } from '@/common/domain/check-counts';
-import { formatCount, NOT_KNOWN } from '@/common/format';
+import { type CheckCounts, PROBLEM_STATES, sumOfCounts } from '@/common/base/check-counts';
+import { formatCount, NOT_KNOWN } from '@/common/base/format';
 import { CHECK_STATUS } from './check-status';
 import { STATUS_TEXT, StatusIcon } from './status';
 
@@ -15,7 +15,10 @@ export function CheckNumbers({ counts, isOld = false }: CheckNumbersProps) {
   const total = sumOfCounts(counts);
   if (total === 0) return <span className="text-ink-3">{NOT_KNOWN}</span>;
   if (problems.length === 0) {
-    const settled = counts.ok === total ? `${formatCount(total)} OK` : `${counts.ok}/${total} OK`;
+    const settled =
+      counts.ok === total
+        ? `${formatCount(total)} OK`
+        : `${counts.ok} OK, ${counts.pending} pending`;
     return <span className="whitespace-nowrap text-ink-3">{settled}</span>;
   }
   return (

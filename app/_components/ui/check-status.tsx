@@ -1,4 +1,4 @@
-import type { CheckState } from '@/common/domain/check';
+import type { CheckState } from '@/common/base/check-state';
 import { Status, type StatusKind } from './status';
 
 export const CHECK_STATUS: Readonly<Record<CheckState, { kind: StatusKind; word: string }>> = {

@@ -56,7 +56,7 @@ export function ConfirmDialog({
             value={typed}
             onChange={({ target }) => setTyped(target.value)}
             validate={(value) =>
-              value.trim() === typedName ? undefined : 'This is another name than the one above.'
+              value.trim() === typedName ? undefined : 'The name does not match.'
             }
           />
         )}

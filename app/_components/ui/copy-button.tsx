@@ -37,7 +37,7 @@ export function CopyButton({ text, label }: CopyButtonProps) {
         className={outcome === 'refused' ? 'text-small text-critical' : 'sr-only'}
       >
         {outcome === 'copied' && 'Copied'}
-        {outcome === 'refused' && 'The browser refused; select the text instead'}
+        {outcome === 'refused' && 'Copy failed; select the text and copy it manually'}
       </span>
     </>
   );

@@ -1,6 +1,6 @@
 'use client';
 import { useSyncExternalStore } from 'react';
-import { formatExact } from '@/common/format';
+import { formatExact } from '@/common/base/format';
 
 interface ExactTimeProps {
   readonly atMs: number;

@@ -1,14 +1,14 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
-import type { CheckState } from '@/common/domain/check';
+import type { CheckState } from '@/common/base/check-state';
+import { formatExact } from '@/common/base/format';
 import {
   type CheckSpan,
   runsOf,
   type Tick,
   type TickRun,
   ticksOf,
-} from '@/common/domain/check-span';
-import { formatExact } from '@/common/format';
+} from '@/common/monitoring/check-span';
 import { CHECK_STATUS } from './check-status';
 
 const TICKS = 50;
@@ -64,7 +64,7 @@ const NOBODY_KNOWS = { height: 2, className: 'fill-line-strong' };
 /** One element for all ticks of a stretch: a page has a hundred bars. */
 function TickMarks({ run }: { readonly run: TickRun }) {
   const { height, className } = run.state === null ? NOBODY_KNOWS : LOOKS[run.state];
-  const word = run.state === null ? 'not known' : CHECK_STATUS[run.state].word;
+  const word = run.state === null ? 'unknown' : CHECK_STATUS[run.state].word;
   const marks = Array.from({ length: run.ticks }, (_, index) => {
     return `M${(run.first + index) * 4} ${20 - height}h3v${height}h-3z`;
   });
@@ -78,7 +78,7 @@ function TickMarks({ run }: { readonly run: TickRun }) {
 /** `last 24 h: OK 96 %, Critical 4 %` */
 function inWords(ticks: readonly Tick[]): string {
   const known = ticks.filter(({ state }) => state !== null);
-  if (known.length === 0) return 'last 24 h: not known';
+  if (known.length === 0) return 'last 24 h: no data';
   const counts = new Map<CheckState, number>();
   for (const { state } of known)
     if (state !== null) counts.set(state, (counts.get(state) ?? 0) + 1);

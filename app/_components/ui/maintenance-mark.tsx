@@ -2,8 +2,8 @@
 import { Wrench } from 'lucide-react';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
-import type { NodeMaintenance } from '@/common/domain/node';
-import { formatAge, formatExact } from '@/common/format';
+import { formatAge, formatExact } from '@/common/base/format';
+import type { NodeMaintenance } from '@/common/fleet/node';
 
 interface MaintenanceMarkProps {
   readonly maintenance: NodeMaintenance | null;

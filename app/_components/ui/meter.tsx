@@ -1,13 +1,17 @@
 import { cx } from '@/app/_lib/cx';
 
+const FILLS = { ok: 'fill-meter', warning: 'fill-warning', critical: 'fill-critical' } as const;
+
 interface MeterProps {
   /** 0 to 100; null is "not known" and draws an empty track. */
   readonly percent: number | null;
+  /** Set beyond a threshold. */
+  readonly state?: 'warning' | 'critical' | undefined;
   readonly className?: string;
 }
 
 /** How full, beside a number that says so: the bar itself is for the eye only. */
-export function Meter({ percent, className }: MeterProps) {
+export function Meter({ percent, state, className }: MeterProps) {
   const filled = percent === null ? 0 : Math.min(100, Math.max(0, percent));
   return (
     <svg
@@ -19,7 +23,7 @@ export function Meter({ percent, className }: MeterProps) {
         width={`${filled.toFixed(1)}%`}
         height="100%"
         rx="3"
-        className="fill-meter transition-[width] duration-300"
+        className={cx(FILLS[state ?? 'ok'], 'transition-[width] duration-300')}
       />
     </svg>
   );

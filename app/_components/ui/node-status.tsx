@@ -1,7 +1,7 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
-import { type NodeSigns, type NodeStanding, nodeStanding } from '@/common/domain/node';
-import { formatAge } from '@/common/format';
+import { formatAge } from '@/common/base/format';
+import { type NodeSigns, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
 import { Status, type StatusKind } from './status';
 
 interface NodeStatusLook {
@@ -9,7 +9,7 @@ interface NodeStatusLook {
   readonly word: string;
 }
 
-export const NODE_STATUS: Readonly<Record<NodeStanding, NodeStatusLook>> = {
+export const NODE_STATUS: Readonly<Record<NodeStatusName, NodeStatusLook>> = {
   live: { kind: 'ok', word: 'Live' },
   down: { kind: 'critical', word: 'Down' },
   unreporting: { kind: 'stale', word: 'Up, not reporting' },
@@ -35,7 +35,7 @@ export function NodeStatus({ signs, short = false }: NodeStatusProps) {
 }
 
 export function nodeStatusKind(signs: NodeSigns, nowMs: number): StatusKind {
-  return NODE_STATUS[nodeStanding(signs, nowMs)].kind;
+  return NODE_STATUS[nodeStatus(signs, nowMs)].kind;
 }
 
 /**
@@ -43,7 +43,7 @@ export function nodeStatusKind(signs: NodeSigns, nowMs: number): StatusKind {
  * @param short without the age
  */
 export function nodeStatusWord(signs: NodeSigns, nowMs: number, short = false): string {
-  const standing = nodeStanding(signs, nowMs);
+  const standing = nodeStatus(signs, nowMs);
   const { word } = NODE_STATUS[standing];
   if (short || standing !== 'stale' || signs.lastReportMs === null) return word;
   return `${word} for ${formatAge(nowMs - signs.lastReportMs)}`;

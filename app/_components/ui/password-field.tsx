@@ -15,7 +15,7 @@ export function PasswordField(props: Omit<ComponentProps<typeof TextField>, 'typ
         <button
           type="button"
           aria-pressed={shown}
-          aria-label="Show the password"
+          aria-label="Show password"
           onClick={() => setShown(!shown)}
           className="touch-target h-6 rounded-sm px-2 text-small text-ink-2 hover:bg-hover hover:text-ink"
         >

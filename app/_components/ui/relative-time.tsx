@@ -1,6 +1,6 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
-import { formatAge, formatAgo, formatExact } from '@/common/format';
+import { formatAge, formatAgo, formatExact } from '@/common/base/format';
 
 interface RelativeTimeProps {
   readonly atMs: number;

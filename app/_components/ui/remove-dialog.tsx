@@ -19,7 +19,7 @@ interface RemoveDialogProps {
 /** Before something with a name goes for good: that has to be typed. */
 export function RemoveDialog({
   name,
-  does = 'Remove it',
+  does = 'Remove',
   removal,
   children,
   onConfirm,

@@ -1,9 +1,9 @@
+import { formatCount } from '@/common/base/format';
 import {
-  RULE_STANDINGS,
+  RULE_STATUSES,
   type RuleCounts,
-  type RuleStanding,
-} from '@/common/domain/compliance-view';
-import { formatCount } from '@/common/format';
+  type RuleStatusName,
+} from '@/common/compliance/compliance-view';
 import { STATUS_TEXT, Status, StatusIcon, type StatusKind } from './status';
 
 interface Look {
@@ -11,7 +11,7 @@ interface Look {
   readonly word: string;
 }
 
-export const RULE_STATUS: Readonly<Record<RuleStanding, Look>> = {
+export const RULE_STATUS: Readonly<Record<RuleStatusName, Look>> = {
   error: { kind: 'critical', word: 'Error' },
   drifted: { kind: 'critical', word: 'Drifted' },
   unknown: { kind: 'unknown', word: 'Unknown' },
@@ -20,16 +20,16 @@ export const RULE_STATUS: Readonly<Record<RuleStanding, Look>> = {
   fixed: { kind: 'warning', word: 'Fixed' },
   pending: { kind: 'pending', word: 'Not run yet' },
   compliant: { kind: 'ok', word: 'Compliant' },
-  'not-eligible': { kind: 'pending', word: 'Not for it' },
+  'not-eligible': { kind: 'pending', word: 'Not applicable' },
 };
 
 /** How a node stands with a rule. */
-export function RuleStatus({ standing }: { readonly standing: RuleStanding }) {
+export function RuleStatus({ standing }: { readonly standing: RuleStatusName }) {
   return <Status {...RULE_STATUS[standing]} />;
 }
 
 /** What people want to know of a number of rules; those that are kept have the score. */
-const COUNTED: readonly RuleStanding[] = RULE_STANDINGS.filter(
+const COUNTED: readonly RuleStatusName[] = RULE_STATUSES.filter(
   (standing) => standing !== 'compliant' && standing !== 'not-eligible',
 );
 
@@ -38,7 +38,9 @@ export function RuleNumbers({ counts }: { readonly counts: RuleCounts }) {
   const shown = COUNTED.filter((standing) => counts[standing] > 0);
   if (shown.length === 0) {
     const kept = counts.compliant;
-    return <span className="text-ink-3">{kept === 0 ? 'for no node' : 'all kept'}</span>;
+    return (
+      <span className="text-ink-3">{kept === 0 ? 'no applicable nodes' : 'all compliant'}</span>
+    );
   }
   return (
     <span className="inline-flex flex-wrap items-center gap-x-3 gap-y-0.5">

@@ -2,7 +2,7 @@ import { addNumbers, negate } from '../arithmetic';
 import { characters, lengthOf } from '../code-points';
 import { order } from '../compare';
 import { defineFunction, type FunctionTools } from '../define-function';
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 import { fixedText } from '../float-text';
 import { setOf } from '../hash-key';
 import { float, intOf, isInt, type Numeric, numericOf, parseNumeric, toDouble } from '../numbers';
@@ -22,9 +22,9 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'len',
     group: 'basic',
-    summary: 'Counts the items of a list, the keys of a dict or the characters of a text.',
+    summary: 'Counts the items of a list, the keys of a dict or the characters of a string.',
     parameters: [value],
-    returns: 'a whole number',
+    returns: 'an integer',
     examples: [
       ["len([1, 'a'])", '2'],
       ["len('abc')", '3'],
@@ -32,14 +32,13 @@ export const BASIC_FUNCTIONS = [
     run({ value: counted }) {
       if (typeof counted === 'string') return lengthOf(counted);
       if (counted instanceof Dict || itemsOf(counted) !== undefined) return sizeOf(counted);
-      throw new Fault(`len counts the items of a container, found ${kindOf(counted)}.`);
+      throw new OperationError(`len requires a container, found ${kindOf(counted)}.`);
     },
   }),
   defineFunction({
     name: 'list',
     group: 'basic',
-    summary:
-      'Makes a list of the items of a tuple or a set, the keys of a dict or the characters of a text.',
+    summary: 'Converts a tuple, a set, the keys of a dict or the characters of a string to a list.',
     parameters: [{ ...value, default: '' }],
     returns: 'a list',
     examples: [
@@ -51,7 +50,7 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'set',
     group: 'basic',
-    summary: 'Keeps each of the given items once.',
+    summary: 'Creates a set of the unique items.',
     parameters: [{ ...value, default: '' }],
     returns: 'a set',
     examples: [['set([1, 2, 1])', '{1, 2}']],
@@ -60,10 +59,10 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'sorted',
     group: 'basic',
-    summary: 'Puts items in order, the smallest first.',
+    summary: 'Sorts items in ascending order.',
     parameters: [
       { name: 'values', kind: 'any', help: 'A list, or another container.' },
-      { name: 'reverse', kind: 'boolean', default: false, help: 'The largest first.' },
+      { name: 'reverse', kind: 'boolean', default: false, help: 'Sort in descending order.' },
     ],
     returns: 'a list',
     examples: [
@@ -107,10 +106,10 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'sum',
     group: 'basic',
-    summary: 'Adds numbers up.',
+    summary: 'The sum of the numbers.',
     parameters: [
       { name: 'values', kind: 'list', help: 'The numbers.' },
-      { ...number, name: 'start', default: 0, help: 'What to begin with.' },
+      { ...number, name: 'start', default: 0, help: 'The initial value.' },
     ],
     returns: 'a number',
     examples: [
@@ -128,7 +127,7 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'abs',
     group: 'basic',
-    summary: 'A number without its sign.',
+    summary: 'The absolute value of a number.',
     parameters: [number],
     returns: 'a number',
     examples: [
@@ -143,17 +142,17 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'round',
     group: 'basic',
-    summary: 'Rounds a number, halves to the even neighbour.',
+    summary: 'Rounds a number; ties round to even.',
     parameters: [
       number,
       {
         name: 'digits',
         kind: 'integer',
         default: null,
-        help: 'Digits behind the point; None for a whole number.',
+        help: 'Decimal places; None for an integer.',
       },
     ],
-    returns: 'a whole number, or a fraction when digits are given',
+    returns: 'an integer, or a float if digits is given',
     examples: [
       ['round(2.5)', '2'],
       ['round(3.14159, 2)', '3.14'],
@@ -164,16 +163,17 @@ export const BASIC_FUNCTIONS = [
       const double = toDouble(size);
       if (digits === null)
         return intOf(Number.isFinite(double) ? Number(fixedText(double, 0)) : double);
-      if (digits < 0 || digits > 300) throw new Fault('digits is a number from 0 to 300.');
+      if (digits < 0 || digits > 300)
+        throw new OperationError('digits must be a number from 0 to 300.');
       return float(Number.isFinite(double) ? Number(fixedText(double, digits)) : double);
     },
   }),
   defineFunction({
     name: 'int',
     group: 'basic',
-    summary: 'A number without its fraction, or the whole number that a text is.',
-    parameters: [{ ...value, help: 'A number, or a text such as 42.' }],
-    returns: 'a whole number',
+    summary: 'Truncates a number or parses a string as an integer.',
+    parameters: [{ ...value, help: 'A number, or a string such as 42.' }],
+    returns: 'an integer',
     examples: [
       ["int('42')", '42'],
       ['int(3.9)', '3'],
@@ -181,7 +181,9 @@ export const BASIC_FUNCTIONS = [
     run({ value: given }) {
       const size = typeof given === 'string' ? parseNumeric(given) : numberOf('int', given);
       if (size === undefined || (typeof given === 'string' && !isInt(size))) {
-        throw new Fault(`int reads a whole number, found ${kindOf(given)} of another form.`);
+        throw new OperationError(
+          `int cannot convert ${kindOf(given)} to an integer: invalid format.`,
+        );
       }
       return isInt(size) ? size : intOf(Math.trunc(toDouble(size)));
     },
@@ -189,8 +191,8 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'float',
     group: 'basic',
-    summary: 'A number as one with a fraction, or the number that a text is.',
-    parameters: [{ ...value, help: 'A number, or a text such as 0.5.' }],
+    summary: 'Converts a number or string to a float.',
+    parameters: [{ ...value, help: 'A number, or a string such as 0.5.' }],
     returns: 'a number',
     examples: [
       ["float('0.5')", '0.5'],
@@ -199,15 +201,15 @@ export const BASIC_FUNCTIONS = [
     run({ value: given }) {
       const size = typeof given === 'string' ? parseNumeric(given) : numberOf('float', given);
       if (size !== undefined) return float(toDouble(size));
-      throw new Fault('float reads a number, found a text of another form.');
+      throw new OperationError('float cannot convert the string to a number: invalid format.');
     },
   }),
   defineFunction({
     name: 'str',
     group: 'basic',
-    summary: 'A value as text.',
+    summary: 'Converts a value to a string.',
     parameters: [value],
-    returns: 'a text',
+    returns: 'a string',
     examples: [
       ['str(1.5)', "'1.5'"],
       ['str([1])', "'[1]'"],
@@ -217,7 +219,7 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'bool',
     group: 'basic',
-    summary: 'Whether a value counts as true: neither zero, nor empty, nor None.',
+    summary: 'Whether a value is truthy: not zero, empty or None.',
     parameters: [value],
     returns: 'True or False',
     examples: [
@@ -229,7 +231,7 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'any',
     group: 'basic',
-    summary: 'Whether one of the items counts as true.',
+    summary: 'Whether any item is truthy.',
     parameters: [{ name: 'values', kind: 'list', help: 'The items.' }],
     returns: 'True or False',
     examples: [['any([0, 1])', 'True']],
@@ -238,7 +240,7 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'all',
     group: 'basic',
-    summary: 'Whether every item counts as true.',
+    summary: 'Whether all items are truthy.',
     parameters: [{ name: 'values', kind: 'list', help: 'The items.' }],
     returns: 'True or False',
     examples: [['all([0, 1])', 'False']],
@@ -247,9 +249,9 @@ export const BASIC_FUNCTIONS = [
   defineFunction({
     name: 'is_missing',
     group: 'basic',
-    summary: 'Whether there is no such value: nobody measured it, or nobody set it.',
-    parameters: [{ ...value, help: 'Such as {{collector.redis.available}}.' }],
-    returns: 'True or False, never missing itself',
+    summary: 'Whether a value is missing because it was not collected or set.',
+    parameters: [{ ...value, help: 'For example {{collector.redis.available}}.' }],
+    returns: 'True or False, never missing',
     examples: [
       ['is_missing({{variables.absent}})', 'True'],
       ['is_missing(None)', 'False'],
@@ -262,13 +264,14 @@ export const BASIC_FUNCTIONS = [
 function numberOf(called: string, given: Value): Numeric {
   const size = numericOf(given);
   if (size !== undefined) return size;
-  throw new Fault(`${called} works on numbers, found ${kindOf(given)}.`);
+  throw new OperationError(`${called} requires numbers, found ${kindOf(given)}.`);
 }
 
 /** The items of whatever has some, as a list of its own. */
 function iterated(called: string, given: Value, meter: FunctionTools['meter']): Value[] {
   const items = itemsOf(given) ?? otherItems(given);
-  if (items === undefined) throw new Fault(`${called} takes a list, found ${kindOf(given)}.`);
+  if (items === undefined)
+    throw new OperationError(`${called} requires a list, found ${kindOf(given)}.`);
   meter.list(items.length);
   return [...items];
 }
@@ -282,7 +285,7 @@ function extreme(called: string, given: List, direction: 1 | -1, { meter }: Func
   const [only] = given;
   const items = given.length === 1 && only !== undefined ? iterated(called, only, meter) : given;
   const [first, ...rest] = items;
-  if (first === undefined) throw new Fault(`${called} of nothing: there are no values.`);
+  if (first === undefined) throw new OperationError(`${called} requires at least one value.`);
   return rest.reduce(
     (best, item) => (direction * order(item, best, meter) > 0 ? item : best),
     first,

@@ -7,9 +7,9 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'has_package',
     group: 'package',
-    summary: 'Whether a package of the system is installed.',
-    parameters: [{ name: 'package', kind: 'text', help: 'Its name.' }],
-    returns: 'True or False; missing where packages are of a kind that is not known',
+    summary: 'Whether a system package is installed.',
+    parameters: [{ name: 'package', kind: 'text', help: 'The package name.' }],
+    returns: 'True or False; missing if the package manager is not supported',
     examples: [
       ["has_package('bash')", 'True'],
       ["has_package('no-such-package')", 'False'],
@@ -21,7 +21,7 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'is_in_group',
     group: 'gossip',
-    summary: 'Whether this node is in a group, given or detected.',
+    summary: 'Whether this node is in a group, assigned or detected.',
     parameters: [group],
     returns: 'True or False',
     examples: [
@@ -35,7 +35,7 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'is_in_static_group',
     group: 'gossip',
-    summary: 'Whether a person put this node into a group.',
+    summary: 'Whether this node was manually assigned to a group.',
     parameters: [group],
     returns: 'True or False',
     examples: [
@@ -46,18 +46,28 @@ export const CLUSTER_FUNCTIONS = [
     ask: (given, { cluster }) => cluster.staticGroups().includes(given.group),
   }),
   defineFunction({
+    name: 'is_leader',
+    group: 'gossip',
+    summary: "Whether this node is its zone's Raft leader and has a quorum.",
+    parameters: [],
+    returns: 'True or False; missing if Raft is not enabled on this node',
+    examples: [['is_leader()', 'False']],
+    needs: 'host',
+    ask: (_given, { cluster }) => cluster.isLeader(),
+  }),
+  defineFunction({
     name: 'gossip_get_zone',
     group: 'gossip',
-    summary: 'The zone of a node, as the cluster knows it.',
+    summary: 'The zone of a cluster member.',
     parameters: [
       {
         name: 'node_uuid',
         kind: 'text',
         default: '',
-        help: 'Its id, name or host name; this node when empty.',
+        help: 'The node ID, name or host name. Default: this node.',
       },
     ],
-    returns: 'a text; missing for a node that is not known',
+    returns: 'a string; missing for an unknown node',
     examples: [['gossip_get_zone()', "'paris'"]],
     needs: 'host',
     ask: (given, { cluster }) => cluster.zone(given.node_uuid),
@@ -65,17 +75,17 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'gossip_count_nodes',
     group: 'gossip',
-    summary: 'Counts the nodes of the cluster that this one knows, itself among them.',
+    summary: 'Counts the known cluster members, including this node.',
     parameters: [
-      { ...group, default: '', help: 'Only those of a group.' },
+      { ...group, default: '', help: 'Filter by group.' },
       {
         name: 'state',
         kind: 'text',
         default: '',
-        help: 'Only those in a state: alive, suspect, dead, left.',
+        help: 'Filter by state: alive, suspect, dead or left.',
       },
     ],
-    returns: 'a whole number; missing without gossip',
+    returns: 'an integer; missing without gossip',
     examples: [
       ['gossip_count_nodes()', '3'],
       ["gossip_count_nodes(state='dead')", '0'],
@@ -86,8 +96,8 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'gossip_have_event_type',
     group: 'gossip',
-    summary: 'Whether an event of a kind was told in the cluster in the last 15 minutes.',
-    parameters: [{ name: 'event_type', kind: 'text', help: 'The kind.' }],
+    summary: 'Whether an event of this type was broadcast in the cluster in the last 15 minutes.',
+    parameters: [{ name: 'event_type', kind: 'text', help: 'The event type.' }],
     returns: 'True or False; missing without gossip',
     examples: [["gossip_have_event_type('deploy')", 'False']],
     needs: 'host',
@@ -96,17 +106,17 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'kv_get',
     group: 'gossip',
-    summary: "What stands under a key of the zone's key-value store.",
+    summary: "Reads a key from the zone's key-value store.",
     parameters: [
       { name: 'key', kind: 'text', help: 'The key.' },
       {
         name: 'default',
         kind: 'any',
         default: null,
-        help: 'What it is where there is no such key.',
+        help: 'The value to return if the key does not exist.',
       },
     ],
-    returns: 'a text; missing where there is no such key and no default',
+    returns: 'a string; missing if the key does not exist and there is no default',
     examples: [
       ["kv_get('web/weight')", "'10'"],
       ["kv_get('web/colour', 'blue')", "'blue'"],
@@ -120,9 +130,11 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'kv_list',
     group: 'gossip',
-    summary: "The keys of the zone's key-value store that begin so, with what stands under them.",
-    parameters: [{ name: 'prefix', kind: 'text', default: '', help: 'Such as web/; all without.' }],
-    returns: 'a dict of texts by key',
+    summary: "Lists the keys and values with a given prefix in the zone's key-value store.",
+    parameters: [
+      { name: 'prefix', kind: 'text', default: '', help: 'For example web/. Default: all keys.' },
+    ],
+    returns: 'a dict of strings by key',
     examples: [["kv_list('web/')", "{'web/weight': '10'}"]],
     needs: 'host',
     ask: (given, { cluster }) => cluster.keyValues(given.prefix),
@@ -130,9 +142,9 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'compliance_get_state_of_rule',
     group: 'gossip',
-    summary: 'How things stand with a rule of compliance on this node.',
-    parameters: [{ name: 'rule_name', kind: 'text', help: 'Its name.' }],
-    returns: 'a text such as COMPLIANT',
+    summary: 'The status of a compliance rule on this node.',
+    parameters: [{ name: 'rule_name', kind: 'text', help: 'The package name.' }],
+    returns: 'a string such as COMPLIANT',
     examples: [["compliance_get_state_of_rule('passwd is root/644')", "'COMPLIANT'"]],
     needs: 'host',
     ask: (given, { cluster }) => cluster.complianceState(given.rule_name),
@@ -140,17 +152,16 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'compliance_get_drifted_rules',
     group: 'gossip',
-    summary:
-      'The rules of compliance that do not hold on this node: they drifted, or could not be kept.',
+    summary: 'Lists the compliance rules on this node that have drifted or failed.',
     parameters: [
       {
         name: 'mode',
         kind: 'text',
         default: 'all',
-        help: 'Of files in this mode: audit, enforce, all.',
+        help: 'Filter by rule file mode: audit, enforce or all.',
       },
     ],
-    returns: 'a list of texts, each a file with its rule; missing where no file is in this mode',
+    returns: 'a list of strings, each naming a file and rule; missing if no file uses this mode',
     examples: [["compliance_get_drifted_rules('enforce')", "['ssh.hardened: no root over SSH']"]],
     needs: 'host',
     ask: (given, { cluster }) => cluster.driftedRules(given.mode),
@@ -158,10 +169,10 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'handlers_get_failed',
     group: 'gossip',
-    summary: 'The handlers of packs that failed the last time, or whose files are broken.',
+    summary: 'Lists the pack handlers whose last run failed or whose files are invalid.',
     parameters: [],
     returns:
-      'a list of texts, each a handler with the reason; missing while none had anything to do',
+      'a list of strings, each naming a handler and its error; missing until a handler has run',
     examples: [['handlers_get_failed()', "['mail.mail: connect ECONNREFUSED 127.0.0.1:25']"]],
     needs: 'host',
     ask: (_given, { cluster }) => cluster.failedHandlers(),
@@ -169,12 +180,12 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'hosting_driver_is_active',
     group: 'hosting',
-    summary: 'Whether the node runs at a hoster, on a hypervisor, or in a kind of container.',
+    summary: 'Whether the node runs on a given hosting provider, hypervisor or container type.',
     parameters: [
       {
         name: 'driver_name',
         kind: 'text',
-        help: 'Such as ec2, azure, kvm, docker-container, physical; on-premise without a hoster.',
+        help: 'For example ec2, azure, kvm, docker-container or physical; on-premise if there is no provider.',
       },
     ],
     returns: 'True or False',

@@ -1,6 +1,6 @@
-import { nearest } from '@/common/nearest';
+import { nearest } from '@/common/base/nearest';
 import { defineFunction } from '../define-function';
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 
 const CODES: ReadonlyMap<string, number> = new Map([
   ['red', 31],
@@ -31,20 +31,21 @@ export const DISPLAY_FUNCTIONS = [
   defineFunction({
     name: 'get_horizontal_bar',
     group: 'display',
-    summary: 'A percentage as a bar of characters.',
+    summary: 'Draws a percentage as a text bar.',
     parameters: [
       { name: 'value', kind: 'number', help: 'From 0 to 100.' },
       {
         name: 'width',
         kind: 'integer',
         default: 80,
-        help: 'Characters between the ends, 1 to 200.',
+        help: 'Inner width in characters, 1 to 200.',
       },
     ],
-    returns: 'a text',
+    returns: 'a string',
     examples: [['get_horizontal_bar(50, width=10)', "'[█████     ]  50.0%'"]],
     run({ value, width }) {
-      if (width < 1 || width > 200) throw new Fault(`width is from 1 to 200, found ${width}.`);
+      if (width < 1 || width > 200)
+        throw new OperationError(`width must be from 1 to 200, found ${width}.`);
       const eighths = Math.round((share(value) * width * 8) / 100);
       const full = '█'.repeat(Math.floor(eighths / 8));
       const part = eighths % 8 === 0 ? '' : EIGHTHS.charAt(eighths % 8);
@@ -54,9 +55,9 @@ export const DISPLAY_FUNCTIONS = [
   defineFunction({
     name: 'get_donut',
     group: 'display',
-    summary: 'A percentage as a ring of characters, five lines high.',
+    summary: 'Draws a percentage as a text ring, five lines high.',
     parameters: [{ name: 'value', kind: 'number', help: 'From 0 to 100.' }],
-    returns: 'a text of five lines',
+    returns: 'a string of five lines',
     examples: [["get_donut(50).count('●')", '6']],
     run({ value }) {
       const full = Math.round((share(value) * RING.length) / 100);
@@ -72,19 +73,19 @@ export const DISPLAY_FUNCTIONS = [
   defineFunction({
     name: 'colorize',
     group: 'display',
-    summary: 'A text in a colour, for a terminal.',
+    summary: 'Colours a string for terminal output.',
     parameters: [
-      { name: 'string', kind: 'text', help: 'The text.' },
+      { name: 'string', kind: 'text', help: 'The string.' },
       { name: 'color', kind: 'text', help: 'red, green, yellow or cyan.' },
     ],
-    returns: 'a text',
+    returns: 'a string',
     examples: [["len(colorize('ok', 'green'))", '11']],
     run({ string, color }) {
       const code = CODES.get(color);
       if (code !== undefined) return `\u001b[${code}m${string}\u001b[0m`;
       const near = nearest(color, CODES.keys());
-      throw new Fault(
-        `color is ${near ?? [...CODES.keys()].join(', ')}, found ${color.slice(0, 40)}.`,
+      throw new OperationError(
+        `color must be ${near ?? [...CODES.keys()].join(', ')}, found ${color.slice(0, 40)}.`,
       );
     },
   }),

@@ -1,11 +1,11 @@
-import type { Json } from '@/common/json';
+import type { Json } from '@/common/base/json';
 import { defineFunction } from '../define-function';
 import { fromJson } from '../json';
 import { compiledPattern, isSearchable } from '../regex';
 import { includes } from '../text-search';
 import { Missing } from '../values';
 
-const path = { name: 'path', kind: 'text', help: 'Where it is.' } as const;
+const path = { name: 'path', kind: 'text', help: 'The path.' } as const;
 
 /** Of a file that is searched or parsed. */
 const READ_BYTES_MAX = 1_048_576;
@@ -14,7 +14,7 @@ export const FILESYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'file_exists',
     group: 'filesystem',
-    summary: 'Whether there is a file, a directory or anything else at a path.',
+    summary: 'Whether a path exists.',
     parameters: [path],
     returns: 'True or False',
     examples: [
@@ -27,7 +27,7 @@ export const FILESYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'is_plain_file',
     group: 'filesystem',
-    summary: 'Whether there is a file at a path.',
+    summary: 'Whether a path is a file.',
     parameters: [path],
     returns: 'True or False',
     examples: [["is_plain_file('/etc')", 'False']],
@@ -37,7 +37,7 @@ export const FILESYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'is_dir',
     group: 'filesystem',
-    summary: 'Whether there is a directory at a path.',
+    summary: 'Whether a path is a directory.',
     parameters: [path],
     returns: 'True or False',
     examples: [["is_dir('/etc')", 'True']],
@@ -48,7 +48,7 @@ export const FILESYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'is_link',
     group: 'filesystem',
-    summary: 'Whether there is a symbolic link at a path.',
+    summary: 'Whether a path is a symbolic link.',
     parameters: [path],
     returns: 'True or False',
     examples: [["is_link('/etc/hostname')", 'False']],
@@ -58,9 +58,9 @@ export const FILESYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'path_dirname',
     group: 'filesystem',
-    summary: 'A path without its last part.',
+    summary: 'The parent directory of a path.',
     parameters: [path],
-    returns: 'a text',
+    returns: 'a string',
     examples: [
       ["path_dirname('/etc/hostname')", "'/etc'"],
       ["path_dirname('hostname')", "''"],
@@ -73,16 +73,15 @@ export const FILESYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'grep_file',
     group: 'filesystem',
-    summary:
-      'Whether a text, or what a regular expression matches, is in the first MiB of a file; capitals are as small letters.',
+    summary: 'Searches the first MiB of a file for a string or regular expression, ignoring case.',
     parameters: [
-      { name: 'string', kind: 'text', help: 'The text, or the regular expression.' },
+      { name: 'string', kind: 'text', help: 'The string, or the regular expression.' },
       path,
       {
         name: 'regexp',
         kind: 'boolean',
         default: false,
-        help: 'The text is a regular expression (RE2 syntax).',
+        help: 'Treat the string as a regular expression (RE2 syntax).',
       },
     ],
     returns: 'True or False; False when the file cannot be read',
@@ -95,7 +94,7 @@ export const FILESYSTEM_FUNCTIONS = [
       const text = await host.readText(given, READ_BYTES_MAX, signal);
       if (text === undefined) return false;
       if (!regexp) return includes(text.toLowerCase(), string.toLowerCase());
-      if (regex === undefined) return new Missing('there are no regular expressions here');
+      if (regex === undefined) return new Missing('regular expressions are not available here');
       // Line by line, as grep has it: ^ and $ are the ends of one.
       const pattern = compiledPattern(regex, `(?m:${string})`, true);
       if (!isSearchable(pattern, text)) {
@@ -107,9 +106,9 @@ export const FILESYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'parse_json_file',
     group: 'filesystem',
-    summary: 'What a file of JSON says, at most 1 MiB of it.',
+    summary: 'Parses a JSON file of up to 1 MiB.',
     parameters: [path],
-    returns: 'a dict, a list or whatever it holds; missing when it cannot be read',
+    returns: 'the parsed value; missing if the file cannot be read',
     examples: [["parse_json_file('/etc/opsbro.json')['name']", "'opsbro'"]],
     needs: 'host',
     async ask({ path: given }, host, { signal }) {
@@ -118,7 +117,7 @@ export const FILESYSTEM_FUNCTIONS = [
       try {
         return fromJson(JSON.parse(text) as Json);
       } catch (error) {
-        return new Missing(`${given} is no JSON: ${(error as Error).message}`);
+        return new Missing(`${given} is not valid JSON: ${(error as Error).message}`);
       }
     },
   }),

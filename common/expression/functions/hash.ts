@@ -1,5 +1,5 @@
 import { defineFunction } from '../define-function';
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 import { Missing } from '../values';
 
 const ALGORITHMS = ['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'];
@@ -14,8 +14,8 @@ export const HASH_FUNCTIONS = [
   defineFunction({
     name: 'hash',
     group: 'hash',
-    summary: 'The digest of a text.',
-    parameters: [{ name: 'string', kind: 'text', help: 'The text.' }, algorithm],
+    summary: 'The digest of a string.',
+    parameters: [{ name: 'string', kind: 'text', help: 'The string.' }, algorithm],
     returns: 'hexadecimal digits',
     examples: [["hash('abc', 'md5')", "'900150983cd24fb0d6963f7d28e17f72'"]],
     needs: 'host',
@@ -24,7 +24,7 @@ export const HASH_FUNCTIONS = [
   defineFunction({
     name: 'file_hash_match',
     group: 'hash',
-    summary: 'Whether a file has a digest.',
+    summary: 'Whether a file matches a digest.',
     parameters: [
       { name: 'path', kind: 'text', help: 'The file.' },
       algorithm,
@@ -50,5 +50,7 @@ export const HASH_FUNCTIONS = [
 function known(algorithm: string): string {
   const name = algorithm.toLowerCase();
   if (ALGORITHMS.includes(name)) return name;
-  throw new Fault(`algorithm is one of ${ALGORITHMS.join(', ')}, found ${algorithm.slice(0, 40)}.`);
+  throw new OperationError(
+    `algorithm must be one of ${ALGORITHMS.join(', ')}, found ${algorithm.slice(0, 40)}.`,
+  );
 }

@@ -1,18 +1,18 @@
 import { characters } from '../code-points';
 import { defineFunction } from '../define-function';
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 import { setOf } from '../hash-key';
 import { callMethod } from '../methods/method-table';
 import { itemsOf, kindOf, Tuple } from '../values';
 
 const set1 = { name: 'set1', kind: 'list', help: 'A set or a list.' } as const;
-const set2 = { name: 'set2', kind: 'list', help: 'Another one.' } as const;
+const set2 = { name: 'set2', kind: 'list', help: 'A second set or list.' } as const;
 
 export const LOGIC_FUNCTIONS = [
   defineFunction({
     name: 'set_difference',
     group: 'logic',
-    summary: 'What is in the first and not in the second.',
+    summary: 'The items in the first set that are not in the second.',
     parameters: [set1, set2],
     returns: 'a set',
     examples: [['set_difference([1, 2], [2, 3])', '{1}']],
@@ -27,7 +27,7 @@ export const LOGIC_FUNCTIONS = [
   defineFunction({
     name: 'set_intersection',
     group: 'logic',
-    summary: 'What is in both.',
+    summary: 'The items in both sets.',
     parameters: [set1, set2],
     returns: 'a set',
     examples: [['set_intersection([1, 2], [2, 3])', '{2}']],
@@ -42,9 +42,9 @@ export const LOGIC_FUNCTIONS = [
   defineFunction({
     name: 'reverse',
     group: 'logic',
-    summary: 'The items of a list, or the characters of a text, from the last to the first.',
-    parameters: [{ name: 'list', kind: 'any', help: 'A list, a tuple or a text.' }],
-    returns: 'a value of the same kind',
+    summary: 'Reverses a list or string.',
+    parameters: [{ name: 'list', kind: 'any', help: 'A list, a tuple or a string.' }],
+    returns: 'a value of the same type',
     examples: [
       ['reverse([1, 2])', '[2, 1]'],
       ["reverse('ab')", "'ba'"],
@@ -52,7 +52,8 @@ export const LOGIC_FUNCTIONS = [
     run({ list }, { meter }) {
       if (typeof list === 'string') return characters(list).reverse().join('');
       const items = itemsOf(list);
-      if (items === undefined) throw new Fault(`reverse takes a list, found ${kindOf(list)}.`);
+      if (items === undefined)
+        throw new OperationError(`reverse requires a list, found ${kindOf(list)}.`);
       meter.list(items.length);
       const reversed = [...items].reverse();
       return list instanceof Tuple ? new Tuple(reversed) : reversed;

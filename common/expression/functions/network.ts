@@ -1,16 +1,16 @@
 import ipaddr from 'ipaddr.js';
 import { defineFunction } from '../define-function';
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 import { Missing } from '../values';
 
 export const NETWORK_FUNCTIONS = [
   defineFunction({
     name: 'ip_is_in_range',
     group: 'network',
-    summary: 'Whether an address is in a range, of IPv4 or IPv6.',
+    summary: 'Whether an IPv4 or IPv6 address is in a CIDR range.',
     parameters: [
       { name: 'ip', kind: 'text', help: 'The address.' },
-      { name: 'range', kind: 'text', help: 'Such as 192.168.0.0/24.' },
+      { name: 'range', kind: 'text', help: 'For example 192.168.0.0/24.' },
     ],
     returns: 'True or False',
     examples: [
@@ -18,7 +18,8 @@ export const NETWORK_FUNCTIONS = [
       ["ip_is_in_range('10.0.0.1', '192.168.0.0/24')", 'False'],
     ],
     run({ ip, range }) {
-      if (!ipaddr.isValid(ip)) throw new Fault(`ip is an address, found ${ip.slice(0, 60)}.`);
+      if (!ipaddr.isValid(ip))
+        throw new OperationError(`ip must be an IP address, found ${ip.slice(0, 60)}.`);
       const address = ipaddr.process(ip);
       const [base, bits] = rangeOf(range);
       return address.kind() === base.kind() && address.match(base, bits);
@@ -27,9 +28,9 @@ export const NETWORK_FUNCTIONS = [
   defineFunction({
     name: 'check_tcp',
     group: 'network',
-    summary: 'Whether something accepts a TCP connection.',
+    summary: 'Whether a port accepts TCP connections.',
     parameters: [
-      { name: 'host', kind: 'text', help: 'A name or an address.' },
+      { name: 'host', kind: 'text', help: 'A host name or IP address.' },
       { name: 'port', kind: 'integer', help: 'From 1 to 65535.' },
       { name: 'timeout', kind: 'number', default: 10, help: 'Seconds, at most 30.' },
     ],
@@ -38,7 +39,8 @@ export const NETWORK_FUNCTIONS = [
     needs: 'host',
     timeoutMs: ({ timeout }) => Math.min(30, Math.max(0.1, timeout)) * 1_000 + 500,
     ask({ host: name, port, timeout }, host, { signal }) {
-      if (port < 1 || port > 65_535) throw new Fault(`port is from 1 to 65535, found ${port}.`);
+      if (port < 1 || port > 65_535)
+        throw new OperationError(`port must be from 1 to 65535, found ${port}.`);
       const timeoutMs = Math.min(30, Math.max(0.1, timeout)) * 1_000;
       return host.connects({ host: name, port, timeoutMs }, signal);
     },
@@ -46,26 +48,27 @@ export const NETWORK_FUNCTIONS = [
   defineFunction({
     name: 'host_to_ip',
     group: 'network',
-    summary: 'The first address of a name.',
-    parameters: [{ name: 'hname', kind: 'text', help: 'The name of a host.' }],
-    returns: 'a text; missing when nobody knows the name',
+    summary: 'Resolves a host name to its first IP address.',
+    parameters: [{ name: 'hname', kind: 'text', help: 'The host name.' }],
+    returns: 'a string; missing if the name does not resolve',
     examples: [["host_to_ip('127.0.0.1')", "'127.0.0.1'"]],
     needs: 'host',
     async ask({ hname }, host, { signal }) {
-      return (await host.addressOf(hname, signal)) ?? new Missing(`${hname} has no address`);
+      return (await host.addressOf(hname, signal)) ?? new Missing(`cannot resolve ${hname}`);
     },
   }),
   defineFunction({
     name: 'ip_to_host',
     group: 'network',
-    summary: 'The name of an address.',
+    summary: 'Resolves an IP address to a host name.',
     parameters: [{ name: 'ip', kind: 'text', help: 'The address.' }],
-    returns: 'a text; missing when it has none',
+    returns: 'a string; missing if the reverse lookup fails',
     examples: [["is_missing(ip_to_host('192.0.2.1'))", 'True']],
     needs: 'host',
     async ask({ ip }, host, { signal }) {
-      if (!ipaddr.isValid(ip)) throw new Fault(`ip is an address, found ${ip.slice(0, 60)}.`);
-      return (await host.nameOf(ip, signal)) ?? new Missing(`${ip} has no name`);
+      if (!ipaddr.isValid(ip))
+        throw new OperationError(`ip must be an IP address, found ${ip.slice(0, 60)}.`);
+      return (await host.nameOf(ip, signal)) ?? new Missing(`reverse lookup failed for ${ip}`);
     },
   }),
 ];
@@ -76,6 +79,8 @@ function rangeOf(range: string) {
       ? ipaddr.parseCIDR(range)
       : ([ipaddr.process(range), ipaddr.process(range).kind() === 'ipv4' ? 32 : 128] as const);
   } catch {
-    throw new Fault(`range is one such as 192.168.0.0/24, found ${range.slice(0, 60)}.`);
+    throw new OperationError(
+      `range must be a CIDR range such as 192.168.0.0/24, found ${range.slice(0, 60)}.`,
+    );
   }
 }

@@ -1,11 +1,11 @@
 import { defineFunction } from '../define-function';
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 
 export const RANDOM_FUNCTIONS = [
   defineFunction({
     name: 'random',
     group: 'random',
-    summary: 'A number from 0 up to, and without, 1.',
+    summary: 'A random number from 0 (inclusive) to 1 (exclusive).',
     parameters: [],
     returns: 'a number',
     examples: [['0 <= random() < 1', 'True']],
@@ -15,23 +15,23 @@ export const RANDOM_FUNCTIONS = [
   defineFunction({
     name: 'randomint_between',
     group: 'random',
-    summary: 'A whole number between two others, both of which may come.',
+    summary: 'A random integer between two bounds, inclusive.',
     parameters: [
-      { name: 'int1', kind: 'integer', help: 'The smallest.' },
-      { name: 'int2', kind: 'integer', help: 'The largest.' },
+      { name: 'int1', kind: 'integer', help: 'The lower bound.' },
+      { name: 'int2', kind: 'integer', help: 'The upper bound.' },
     ],
-    returns: 'a whole number',
+    returns: 'an integer',
     examples: [['1 <= randomint_between(1, 6) <= 6', 'True']],
     needs: 'chance',
     run({ int1, int2 }, { random }) {
-      if (int2 < int1) throw new Fault(`there is no number from ${int1} to ${int2}.`);
+      if (int2 < int1) throw new OperationError(`the range from ${int1} to ${int2} is empty.`);
       return int1 + Math.floor(random.next() * (int2 - int1 + 1));
     },
   }),
   defineFunction({
     name: 'shuffle',
     group: 'random',
-    summary: 'The items of a list in an order of chance.',
+    summary: 'Shuffles a list into random order.',
     parameters: [{ name: 'list', kind: 'list', help: 'The items.' }],
     returns: 'a list',
     examples: [['sorted(shuffle([1, 2, 3]))', '[1, 2, 3]']],

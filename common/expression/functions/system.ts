@@ -1,3 +1,4 @@
+import { parseAccountFile } from '@/common/base/account-file';
 import { defineFunction } from '../define-function';
 import type { HostFacts } from '../host-facts';
 import { Missing, type Value } from '../values';
@@ -9,9 +10,9 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'system_get_os',
     group: 'system',
-    summary: 'The kind of system that the node runs.',
+    summary: 'The operating system of the node.',
     parameters: [],
-    returns: 'linux, windows, darwin or another word',
+    returns: 'linux, windows, darwin or another platform name',
     examples: [['system_get_os()', "'linux'"]],
     needs: 'host',
     ask: (_, host) => host.platform,
@@ -19,7 +20,7 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'system_is_python_2',
     group: 'system',
-    summary: 'For expressions of the original: an agent of today needs no Python.',
+    summary: 'For compatibility with the original OpsBro. The agent does not use Python.',
     parameters: [],
     returns: 'False',
     examples: [['system_is_python_2()', 'False']],
@@ -28,7 +29,7 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'system_is_python_3',
     group: 'system',
-    summary: 'For expressions of the original: an agent of today needs no Python.',
+    summary: 'For compatibility with the original OpsBro. The agent does not use Python.',
     parameters: [],
     returns: 'False',
     examples: [['system_is_python_3()', 'False']],
@@ -37,8 +38,8 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'system_user_exists',
     group: 'system',
-    summary: 'Whether there is a user of a name or a number.',
-    parameters: [{ name: 'username_or_uid', kind: 'any', help: 'A name, or a number.' }],
+    summary: 'Whether a user exists, by name or UID.',
+    parameters: [{ name: 'username_or_uid', kind: 'any', help: 'A name or numeric ID.' }],
     returns: 'True or False',
     examples: [
       ["system_user_exists('root')", 'True'],
@@ -51,9 +52,9 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'system_userid_from_username',
     group: 'system',
-    summary: 'The number of a user.',
+    summary: 'The UID of a user.',
     parameters: [user],
-    returns: 'a whole number; missing when there is no such user',
+    returns: 'an integer; missing when there is no such user',
     examples: [["system_userid_from_username('root')", '0']],
     needs: 'host',
     ask: ({ username }, host, { signal }) => numberOf(host, USERS, username, signal),
@@ -62,8 +63,8 @@ export const SYSTEM_FUNCTIONS = [
     name: 'system_username_from_userid',
     group: 'system',
     summary: 'The name of a user.',
-    parameters: [{ name: 'uid', kind: 'integer', help: 'The number.' }],
-    returns: 'a text; missing when there is no such user',
+    parameters: [{ name: 'uid', kind: 'integer', help: 'The numeric ID.' }],
+    returns: 'a string; missing when there is no such user',
     examples: [['system_username_from_userid(0)', "'root'"]],
     needs: 'host',
     ask: ({ uid }, host, { signal }) => nameOf(host, USERS, uid, signal),
@@ -71,8 +72,8 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'system_group_exists',
     group: 'system',
-    summary: 'Whether there is a group of users of a name or a number.',
-    parameters: [{ name: 'groupname_or_gid', kind: 'any', help: 'A name, or a number.' }],
+    summary: 'Whether a system group exists, by name or GID.',
+    parameters: [{ name: 'groupname_or_gid', kind: 'any', help: 'A name or numeric ID.' }],
     returns: 'True or False',
     examples: [["system_group_exists('root')", 'True']],
     needs: 'host',
@@ -82,9 +83,9 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'system_groupid_from_groupname',
     group: 'system',
-    summary: 'The number of a group of users.',
+    summary: 'The GID of a system group.',
     parameters: [group],
-    returns: 'a whole number; missing when there is no such group',
+    returns: 'an integer; missing when there is no such group',
     examples: [["system_groupid_from_groupname('root')", '0']],
     needs: 'host',
     ask: ({ groupname }, host, { signal }) => numberOf(host, GROUPS, groupname, signal),
@@ -92,9 +93,9 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'system_groupname_from_groupid',
     group: 'system',
-    summary: 'The name of a group of users.',
-    parameters: [{ name: 'gid', kind: 'integer', help: 'The number.' }],
-    returns: 'a text; missing when there is no such group',
+    summary: 'The name of a system group.',
+    parameters: [{ name: 'gid', kind: 'integer', help: 'The numeric ID.' }],
+    returns: 'a string; missing when there is no such group',
     examples: [['system_groupname_from_groupid(0)', "'root'"]],
     needs: 'host',
     ask: ({ gid }, host, { signal }) => nameOf(host, GROUPS, gid, signal),
@@ -102,9 +103,9 @@ export const SYSTEM_FUNCTIONS = [
   defineFunction({
     name: 'get_env',
     group: 'system',
-    summary: "A variable of the agent's environment.",
-    parameters: [{ name: 'variable', kind: 'text', help: 'Its name.' }],
-    returns: 'a text; missing when it is not set',
+    summary: 'Reads an environment variable of the agent.',
+    parameters: [{ name: 'variable', kind: 'text', help: 'The variable name.' }],
+    returns: 'a string; missing when it is not set',
     examples: [["get_env('LANG')", "'C.UTF-8'"]],
     needs: 'host',
     ask: ({ variable }, host) =>
@@ -114,7 +115,7 @@ export const SYSTEM_FUNCTIONS = [
 
 interface Accounts {
   readonly file: string;
-  readonly what: string;
+  readonly what: 'user' | 'group';
 }
 
 const USERS: Accounts = { file: '/etc/passwd', what: 'user' };
@@ -124,16 +125,12 @@ const FILE_BYTES_MAX = 1_048_576;
 /** passwd(5) and group(5) agree on their first and third field. */
 async function entryOf(
   host: HostFacts,
-  { file }: Accounts,
+  { file, what }: Accounts,
   wanted: Value,
   signal: AbortSignal,
 ): Promise<{ readonly name: string; readonly id: number } | undefined> {
   const text = (await host.readText(file, FILE_BYTES_MAX, signal)) ?? '';
-  for (const line of text.split('\n')) {
-    const [name = '', , id = ''] = line.split(':');
-    if (id !== '' && (name === wanted || Number(id) === wanted)) return { name, id: Number(id) };
-  }
-  return undefined;
+  return parseAccountFile(text, what).find(({ name, id }) => name === wanted || id === wanted);
 }
 
 async function numberOf(
@@ -143,7 +140,7 @@ async function numberOf(
   signal: AbortSignal,
 ): Promise<Value> {
   const entry = await entryOf(host, accounts, name, signal);
-  return entry?.id ?? new Missing(`there is no ${accounts.what} ${name}`);
+  return entry?.id ?? new Missing(`${accounts.what} ${name} not found`);
 }
 
 async function nameOf(
@@ -153,5 +150,5 @@ async function nameOf(
   signal: AbortSignal,
 ): Promise<Value> {
   const entry = await entryOf(host, accounts, id, signal);
-  return entry?.name ?? new Missing(`there is no ${accounts.what} with the number ${id}`);
+  return entry?.name ?? new Missing(`${accounts.what} with ID ${id} not found`);
 }

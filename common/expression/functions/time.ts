@@ -4,9 +4,9 @@ export const TIME_FUNCTIONS = [
   defineFunction({
     name: 'now',
     group: 'time',
-    summary: 'Seconds since 1970; the same during one evaluation.',
+    summary: 'The current Unix time in seconds, constant within one evaluation.',
     parameters: [],
-    returns: 'a whole number',
+    returns: 'an integer',
     examples: [['now()', '1767225600']],
     needs: 'chance',
     run: (_, { wallMs }) => Math.floor(wallMs / 1_000),

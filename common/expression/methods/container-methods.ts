@@ -1,5 +1,5 @@
 import { equals } from '../compare';
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 import { hashKey, setOf } from '../hash-key';
 import { type Dict, itemsOf, kindOf, type List, Tuple, type Value, type ValueSet } from '../values';
 import type { MethodArguments, Methods } from './method-arguments';
@@ -9,7 +9,7 @@ export const ITEM_METHODS: Methods<List> = {
   count: (items, given) => given.count(1, 1) && matches(items, given).length,
   index(items, given) {
     const [first] = matches(items, given.count(1, 1));
-    if (first === undefined) throw new Fault('the list does not contain what index looks for.');
+    if (first === undefined) throw new OperationError('index: value not found in the list.');
     return first;
   },
   copy: (items, given) => given.count(0, 0) && items,
@@ -72,7 +72,8 @@ function listOf(
 function others(given: MethodArguments): ValueSet {
   const value = given.count(1, 1).value(0);
   const items = itemsOf(value);
-  if (items === undefined) throw new Fault(`expected a set or a list, found ${kindOf(value)}.`);
+  if (items === undefined)
+    throw new OperationError(`expected a set or a list, found ${kindOf(value)}.`);
   return setOf(items, given.meter);
 }
 

@@ -1,4 +1,4 @@
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 import type { Meter } from '../limits';
 import { isTrue, kindOf, type Value } from '../values';
 
@@ -14,13 +14,13 @@ export class MethodArguments {
     this.meter = meter;
   }
 
-  /** @throws {Fault} when there are more, or fewer, or any by name */
+  /** @throws {OperationError} when there are more, or fewer, or any by name */
   count(countMin: number, countMax: number): this {
     const { length } = this.positional;
-    if (this.named.size > 0) throw new Fault('this method takes no arguments by name.');
+    if (this.named.size > 0) throw new OperationError('this method takes no keyword arguments.');
     if (length >= countMin && length <= countMax) return this;
     const expected = countMin === countMax ? countMin : `${countMin} to ${countMax}`;
-    throw new Fault(`this method takes ${expected} arguments, found ${length}.`);
+    throw new OperationError(`this method takes ${expected} arguments, found ${length}.`);
   }
 
   value(at: number): Value {
@@ -30,7 +30,7 @@ export class MethodArguments {
   text(at: number): string {
     const value = this.value(at);
     if (typeof value === 'string') return value;
-    throw new Fault(`argument ${at + 1} is a text, found ${kindOf(value)}.`);
+    throw new OperationError(`argument ${at + 1} must be a string, found ${kindOf(value)}.`);
   }
 
   /** `undefined` when it is None or not given. */
@@ -42,7 +42,7 @@ export class MethodArguments {
     const value = this.value(at);
     if (value === null) return otherwise;
     if (typeof value === 'number' && Number.isInteger(value)) return value;
-    throw new Fault(`argument ${at + 1} is a whole number, found ${kindOf(value)}.`);
+    throw new OperationError(`argument ${at + 1} must be an integer, found ${kindOf(value)}.`);
   }
 
   isTrue(at: number): boolean {

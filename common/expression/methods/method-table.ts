@@ -1,4 +1,4 @@
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 import type { Meter } from '../limits';
 import { Dict, isList, kindOf, Tuple, type Value, ValueSet } from '../values';
 import { DICT_METHODS, ITEM_METHODS, SET_METHODS } from './container-methods';
@@ -19,7 +19,7 @@ export function isMethodName(name: string): boolean {
   return METHOD_NAMES.has(name);
 }
 
-/** Calls one of the methods that are safe. @throws {Fault} for a receiver that has no such method */
+/** Calls one of the methods that are safe. @throws {OperationError} for a receiver that has no such method */
 export function callMethod(
   receiver: Value,
   name: string,
@@ -32,7 +32,7 @@ export function callMethod(
   if (receiver instanceof Tuple) return call(ITEMS, receiver.items, name, words);
   if (receiver instanceof Dict) return call(DICT, receiver, name, words);
   if (receiver instanceof ValueSet) return call(SET, receiver, name, words);
-  throw new Fault(`${kindOf(receiver)} has no method ${name}.`);
+  throw new OperationError(`${kindOf(receiver)} has no method ${name}.`);
 }
 
 type Table<Receiver> = ReadonlyMap<string, Methods<Receiver>[string]>;
@@ -48,6 +48,6 @@ function call<Receiver extends Value>(
   given: MethodArguments,
 ): Value {
   const method = table.get(name);
-  if (method === undefined) throw new Fault(`${kindOf(receiver)} has no method ${name}.`);
+  if (method === undefined) throw new OperationError(`${kindOf(receiver)} has no method ${name}.`);
   return method(receiver, given);
 }

@@ -1,6 +1,6 @@
 import { formatBraces } from '../brace-format';
 import { characters, lengthOf, sliceText } from '../code-points';
-import { Fault } from '../fault';
+import { OperationError } from '../errors';
 import { padEnd, padStart } from '../number-format';
 import { indexOf, lastIndexOf, splitAt } from '../text-search';
 import { itemsOf, kindOf, Tuple, type Value } from '../values';
@@ -66,7 +66,7 @@ export const TEXT_METHODS: Methods<string> = {
   rfind: (text, given) => positionOf(text, lastIndexOf(text, given.count(1, 1).text(0))),
   index(text, given) {
     const at = indexOf(text, given.count(1, 1).text(0));
-    if (at === -1) throw new Fault('the text does not contain what index looks for.');
+    if (at === -1) throw new OperationError('index: substring not found.');
     return positionOf(text, at);
   },
   count: (text, given) => occurrences(text, given.count(1, 1)),
@@ -127,7 +127,7 @@ function stripped(
 
 function separatorOf(given: MethodArguments): string | undefined {
   const separator = given.optionalText(0);
-  if (separator === '') throw new Fault('a text cannot be split at nothing.');
+  if (separator === '') throw new OperationError('the separator must not be empty.');
   return separator;
 }
 
@@ -153,7 +153,8 @@ function splitFromEnd(text: string, given: MethodArguments): Value {
   const times = given.integer(1, -1);
   if (times < 0) return split(text, given);
   const separator = separatorOf(given);
-  if (separator === undefined) throw new Fault('rsplit with a number needs a separator.');
+  if (separator === undefined)
+    throw new OperationError('rsplit with a limit requires a separator.');
   given.meter.read(text.length);
   const parts = splitAt(text, separator);
   const head = parts.slice(0, Math.max(1, parts.length - times));
@@ -161,7 +162,7 @@ function splitFromEnd(text: string, given: MethodArguments): Value {
 }
 
 function partition(text: string, at: number, separator: string): Value {
-  if (separator === '') throw new Fault('a text cannot be split at nothing.');
+  if (separator === '') throw new OperationError('the separator must not be empty.');
   if (at === -1) return new Tuple([text, '', '']);
   return new Tuple([text.slice(0, at), separator, text.slice(at + separator.length)]);
 }
@@ -169,12 +170,13 @@ function partition(text: string, at: number, separator: string): Value {
 function joined(separator: string, given: MethodArguments): string {
   const value = given.value(0);
   const items = typeof value === 'string' ? characters(value) : itemsOf(value);
-  if (items === undefined) throw new Fault(`join takes a list of texts, found ${kindOf(value)}.`);
+  if (items === undefined)
+    throw new OperationError(`join requires a list of strings, found ${kindOf(value)}.`);
   given.meter.spend(items.length);
   let length = 0;
   for (const item of items) {
     if (typeof item !== 'string')
-      throw new Fault(`join takes a list of texts, found ${kindOf(item)} in it.`);
+      throw new OperationError(`join requires a list of strings, found ${kindOf(item)} in it.`);
     length += item.length + separator.length;
   }
   given.meter.text(length);
@@ -213,7 +215,7 @@ function occurrences(text: string, given: MethodArguments): number {
 function padTo(given: MethodArguments, pad: (width: number, fill: string) => string): string {
   const width = given.integer(0, 0);
   const fill = given.optionalText(1) ?? ' ';
-  if (lengthOf(fill) !== 1) throw new Fault('what fills the room is one character.');
+  if (lengthOf(fill) !== 1) throw new OperationError('the fill must be exactly one character.');
   given.meter.text(Math.max(0, width));
   return pad(width, fill);
 }

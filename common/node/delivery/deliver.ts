@@ -1,12 +1,12 @@
-import type { ChannelRequest, Threads } from '../../channels/channel-request';
-import { type ChannelSettings, secretsOf } from '../../channels/channel-settings';
-import { writeMessage } from '../../channels/write-message';
-import type { Clock } from '../../clock';
-import type { AlertMessage } from '../../domain/alert-message';
+import type { AlertMessage } from '@/common/alerting/alert-message';
+import type { ChannelRequest, Threads } from '@/common/alerting/channels/channel-request';
+import { type ChannelSettings, secretsOf } from '@/common/alerting/channels/channel-settings';
+import { writeMessage } from '@/common/alerting/channels/write-message';
+import type { Clock } from '@/common/base/clock';
 import type { DeliveryOutcome } from './delivery-outcome';
+import { sendRemainingMail } from './mail-progress';
 import { runProgram } from './run-program';
 import { type Fetch, sendHttp } from './send-http';
-import { sendMail } from './send-mail';
 
 export interface DeliveryTools {
   readonly clock: Pick<Clock, 'wallMs'>;
@@ -34,21 +34,25 @@ export async function deliver(
 ): Promise<DeliveryOutcome> {
   const { threads = {}, timeZone = ownTimeZone() } = tools;
   const requests = writeMessage(channel, message, { threads, timeZone });
-  let outcome: DeliveryOutcome = { is: 'refused', response: 'There is nothing to be sent.' };
+  let outcome: DeliveryOutcome = { is: 'refused', response: 'Nothing to send.' };
   for (const request of requests) {
-    outcome = await send(request, tools);
+    outcome = await send(request, message, tools);
     if (outcome.is !== 'delivered') break;
   }
   return { ...outcome, response: withoutWords(outcome.response, secretsOf(channel)) };
 }
 
-function send(request: ChannelRequest, tools: DeliveryTools): Promise<DeliveryOutcome> {
-  const { clock, fetch = globalThis.fetch, programs = [], ca } = tools;
+function send(
+  request: ChannelRequest,
+  message: AlertMessage,
+  tools: DeliveryTools,
+): Promise<DeliveryOutcome> {
+  const { clock, fetch = globalThis.fetch, programs = [], ca, threads = {} } = tools;
   switch (request.is) {
     case 'http':
       return sendHttp(request, { clock, fetch });
     case 'mail':
-      return sendMail(request, { ca });
+      return sendRemainingMail(request, { message, threads, ca });
     case 'exec':
       return runProgram(request, programs);
   }

@@ -1,4 +1,4 @@
-import type { Threads } from '../../channels/channel-request';
+import type { Threads } from '@/common/alerting/channels/channel-request';
 
 /** What came of a message: taken, never to be taken as it is, or to be tried again. */
 export interface DeliveryOutcome {
@@ -15,6 +15,6 @@ export interface DeliveryOutcome {
 const MEND_PAUSE_MS = 300_000;
 
 /** Not the message is wrong but its channel: it waits until somebody has mended that. */
-export function toBeMended(response: string): DeliveryOutcome {
+export function misconfigured(response: string): DeliveryOutcome {
   return { is: 'failed', response, retryAfterMs: MEND_PAUSE_MS };
 }

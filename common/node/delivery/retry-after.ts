@@ -1,5 +1,5 @@
-import { textIn } from '../../channels/channel-request';
-import type { Json } from '../../json';
+import { textIn } from '@/common/alerting/channels/channel-request';
+import type { Json } from '@/common/base/json';
 
 const HOUR_MS = 3_600_000;
 

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
-import type { ExecRequest } from '../../channels/channel-request';
-import { type DeliveryOutcome, toBeMended } from './delivery-outcome';
+import type { ExecRequest } from '@/common/alerting/channels/channel-request';
+import { type DeliveryOutcome, misconfigured } from './delivery-outcome';
 
 const TIMEOUT_MS = 30_000;
 /** What it leaves running may hold its output open; what that says is not waited for. */
@@ -24,8 +24,8 @@ export async function runProgram(
 ): Promise<DeliveryOutcome> {
   const [program, ...rest] = argv;
   if (!allowed.includes(program)) {
-    return toBeMended(
-      `This machine does not allow ${program}; add it to OPSBRO_ALERTS_PROGRAMS of its server, or to alerts.programs in its agent.yaml.`,
+    return misconfigured(
+      `${program} is not allowed on this host; add it to OPSBRO_ALERTS_PROGRAMS on the server, or to alerts.programs in agent.yaml.`,
     );
   }
   return new Promise((resolve) => {
@@ -50,7 +50,7 @@ export async function runProgram(
       patience.removeEventListener('abort', end);
       resolve(outcome);
     };
-    child.on('error', (error) => settle(toBeMended(`${program} cannot be run: ${codeOf(error)}.`)));
+    child.on('error', (error) => settle(misconfigured(`Cannot run ${program}: ${codeOf(error)}.`)));
     child.on('exit', () => {
       AbortSignal.timeout(OUTPUT_MS).addEventListener('abort', () => {
         for (const stream of [child.stdout, child.stderr]) stream.destroy();
@@ -69,9 +69,12 @@ function outcomeOf(code: number | null, output: string, isLate: boolean): Delive
     .trim()
     .slice(0, 300);
   if (isLate)
-    return { is: 'failed', response: `It took longer than ${TIMEOUT_MS / 1_000} s and was ended.` };
+    return {
+      is: 'failed',
+      response: `The program timed out after ${TIMEOUT_MS / 1_000} s and was terminated.`,
+    };
   if (code === 0) return { is: 'delivered', response: said || 'exit code 0' };
-  const words = code === null ? 'It was killed' : `It ended with exit code ${code}`;
+  const words = code === null ? 'The program was killed' : `The program exited with code ${code}`;
   const is = code === 75 || code === null ? 'failed' : 'refused';
   return { is, response: said === '' ? `${words}.` : `${words}: ${said}` };
 }

@@ -1,8 +1,8 @@
-import type { HttpRequest, Judgement } from '../../channels/channel-request';
-import type { Clock } from '../../clock';
-import type { Json } from '../../json';
-import { type DeliveryOutcome, toBeMended } from './delivery-outcome';
-import { networkWords } from './network-words';
+import type { HttpRequest, ResponseVerdict } from '@/common/alerting/channels/channel-request';
+import type { Clock } from '@/common/base/clock';
+import type { Json } from '@/common/base/json';
+import { type DeliveryOutcome, misconfigured } from './delivery-outcome';
+import { networkErrorText } from './network-error-text';
 import { retryAfterMs } from './retry-after';
 import { signatureHeaders } from './sign-webhook';
 
@@ -31,7 +31,7 @@ export async function sendHttp(request: HttpRequest, tools: HttpTools): Promise<
     const text = await answerOf(response);
     return outcomeOf(response, text, request);
   } catch (error) {
-    return { is: 'failed', response: `Not reached: ${networkWords(error)}.` };
+    return { is: 'failed', response: `Cannot reach the service: ${networkErrorText(error)}.` };
   }
 }
 
@@ -63,20 +63,21 @@ function outcomeOf(response: Response, text: string, { judge }: HttpRequest): De
   if (response.ok) return judged(judge?.(answer) ?? {}, said || `HTTP ${status}`);
   if (status >= 500 || PASSING.has(status)) {
     const wait = retryAfterMs(response.headers, answer);
-    const words = status === 429 ? 'It wants fewer messages' : 'It has trouble of its own';
+    const words =
+      status === 429 ? 'Rate limited by the service' : 'The service returned a server error';
     const outcome: DeliveryOutcome = { is: 'failed', response: sentence(words, status, said) };
     return wait === undefined ? outcome : { ...outcome, retryAfterMs: wait };
   }
   const wrong = status < 400 ? MOVED : CHANNEL_FAULTS[status];
-  if (wrong !== undefined) return toBeMended(sentence(wrong, status, said));
-  const words = status === 413 ? 'The message is too long for it' : 'It does not take this message';
+  if (wrong !== undefined) return misconfigured(sentence(wrong, status, said));
+  const words = status === 413 ? 'The message is too large' : 'The service rejected the message';
   return { is: 'refused', response: sentence(words, status, said) };
 }
 
 /** Some say in the answer itself that they did not take it. */
-function judged(judgement: Judgement, said: string): DeliveryOutcome {
+function judged(judgement: ResponseVerdict, said: string): DeliveryOutcome {
   const { refusal, isBusy, isMendable, threads } = judgement;
-  if (refusal !== undefined && isMendable) return toBeMended(refusal);
+  if (refusal !== undefined && isMendable) return misconfigured(refusal);
   if (refusal !== undefined) return { is: isBusy ? 'failed' : 'refused', response: refusal };
   const taken: DeliveryOutcome = { is: 'delivered', response: said };
   return threads === undefined ? taken : { ...taken, threads };
@@ -85,14 +86,14 @@ function judged(judgement: Judgement, said: string): DeliveryOutcome {
 /** RFC 9110 and 8470: refusals that pass. */
 const PASSING = new Set([408, 425, 429]);
 
-const MOVED = 'It sends on to another address, which is not followed; enter that one';
+const MOVED = 'Redirects are not followed; enter the final URL';
 
 /** Refusals that are about the channel, whatever it is sent. */
 const CHANNEL_FAULTS: Readonly<Record<number, string>> = {
-  401: 'It does not accept the token or password; enter it again',
-  403: 'It does not let this token or password in; see what it may do there',
-  404: 'There is nothing at this address any more; create it again and enter the new address',
-  410: 'There is nothing at this address any more; create it again and enter the new address',
+  401: 'Authentication failed; enter the token or password again',
+  403: 'Access denied; check the permissions of the token or account',
+  404: 'The endpoint no longer exists; create it again and enter the new URL',
+  410: 'The endpoint no longer exists; create it again and enter the new URL',
 };
 
 function sentence(words: string, status: number, said: string): string {
@@ -113,6 +114,8 @@ const SAID = ['description', 'message', 'error', 'errors', 'detail', 'errcode', 
 function wordsOf(answer: Json, text: string): string {
   const isObject = typeof answer === 'object' && answer !== null;
   const parts = isObject ? Object.entries(answer) : [];
+  // Teams workflows nest it: `{ error: { message } }`.
+  parts.push(...Object.entries<Json>(Object(Object(answer).error)));
   const found = SAID.map((name) => parts.find(([key]) => key === name)?.[1]).find(
     (value) => typeof value === 'string' && value !== '',
   );

@@ -1,24 +1,31 @@
 import { rootCertificates } from 'node:tls';
-import type { MailRequest } from '../../channels/channel-request';
-import { isLoopback } from '../../channels/loopback';
-import { type DeliveryOutcome, toBeMended } from './delivery-outcome';
-import { networkWords } from './network-words';
+import type { MailRequest } from '@/common/alerting/channels/channel-request';
+import { isLoopback } from '@/common/alerting/channels/loopback';
+import { type DeliveryOutcome, misconfigured } from './delivery-outcome';
+import { networkErrorText } from './network-error-text';
 
 const TIMEOUT_MS = 30_000;
 
 export interface MailTools {
   /** Certificates that are trusted besides those of Node, for servers of one's own; PEM. */
   readonly ca?: string | undefined;
+  /** Recipients who received this mail in an earlier attempt. */
+  readonly accepted?: readonly string[];
+}
+
+export interface MailOutcome extends DeliveryOutcome {
+  /** Set if only some recipients were deferred: those who need no retry. */
+  readonly accepted?: readonly string[];
 }
 
 /** Hands a mail to its server. Certificates are verified, and no password travels in the clear. */
 export async function sendMail(
   mail: MailRequest,
-  { ca }: MailTools = {},
-): Promise<DeliveryOutcome> {
+  { ca, accepted = [] }: MailTools = {},
+): Promise<MailOutcome> {
   const { host, port, security, user, password } = mail.server;
   if (security === 'none' && user !== '' && !isLoopback(host)) {
-    return toBeMended('A password is sent only through an encrypted connection.');
+    return misconfigured('Sending a password requires an encrypted connection.');
   }
   // Takes some megabytes: most never send a mail.
   const { default: nodemailer } = await import('nodemailer');
@@ -36,10 +43,12 @@ export async function sendMail(
     disableFileAccess: true,
     disableUrlAccess: true,
   });
+  const pending = mail.to.filter((address) => !accepted.includes(address));
   try {
     const sent = await transport.sendMail({
       from: mail.from,
       to: [...mail.to],
+      ...(pending.length > 0 && { envelope: { from: mail.from.address, to: pending } }),
       subject: mail.subject,
       text: mail.text,
       html: mail.html,
@@ -50,8 +59,19 @@ export async function sendMail(
       headers: { 'Auto-Submitted': 'auto-generated', 'X-Auto-Response-Suppress': 'All' },
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
+    const deferred = (sent.rejectedErrors ?? []).filter(
+      ({ responseCode = 0 }) => responseCode < 500,
+    );
+    if (deferred.length > 0) {
+      const reasons = deferred.map(({ recipient, response }) => `${recipient} (${response})`);
+      return {
+        is: 'failed',
+        response: `The mail server deferred ${reasons.join(', ')}`.slice(0, 300),
+        accepted: [...accepted, ...sent.accepted.map(String)],
+      };
+    }
     const refused = sent.rejected.map(String);
-    const not = refused.length === 0 ? '' : `; not taken for ${refused.join(', ')}`;
+    const not = refused.length === 0 ? '' : `; rejected recipients: ${refused.join(', ')}`;
     return { is: 'delivered', response: `${sent.response}${not}`.slice(0, 300) };
   } catch (error) {
     return outcomeOf(error);
@@ -66,19 +86,24 @@ function outcomeOf(error: unknown): DeliveryOutcome {
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim()
     .slice(0, 300);
-  if (code === 'EAUTH') {
-    return toBeMended(`The server does not accept user and password; enter them again (${said}).`);
+  // A 4xx reply to AUTH is a temporary failure, not a wrong password.
+  if (code === 'EAUTH' && (responseCode ?? 500) >= 500) {
+    return misconfigured(
+      `SMTP authentication failed; enter the user and password again (${said}).`,
+    );
   }
   if (code === 'ETLS' && responseCode !== undefined) {
-    return toBeMended(`The server does not encrypt; choose another “Security” (${said}).`);
+    return misconfigured(
+      `The mail server does not support encryption; change the “Security” setting (${said}).`,
+    );
   }
   if (responseCode !== undefined) {
-    const words = `The server does not take it: ${said}`;
+    const words = `The mail server rejected the message: ${said}`;
     // 4xx: not now; 5xx: not this (RFC 5321 §4.2.1), which may be the mail itself, or who it is from and for.
     if (responseCode < 500) return { is: 'failed', response: words };
-    return code === 'EMESSAGE' ? { is: 'refused', response: words } : toBeMended(words);
+    return code === 'EMESSAGE' ? { is: 'refused', response: words } : misconfigured(words);
   }
-  return { is: 'failed', response: `The mail server was not reached: ${networkWords(error)}.` };
+  return { is: 'failed', response: `Cannot reach the mail server: ${networkErrorText(error)}.` };
 }
 
 interface SmtpError {

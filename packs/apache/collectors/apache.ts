@@ -5,8 +5,8 @@ import {
 } from '@/agent/collectors/define-collector';
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import { readServiceUrl } from '@/agent/collectors/network/service-url';
-import { askService } from '@/agent/collectors/service/ask-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { queryService } from '@/agent/collectors/service/query-service';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { parseServerStatus, type ServerStatus } from '../server-status';
@@ -17,39 +17,42 @@ const watch = new ServiceWatch({ name: 'Apache', programs: NAMES, services: NAME
 /** Source: the page of mod_status. Asking it counts as one request. */
 export default defineCollector({
   name: 'apache',
-  summary: 'Requests and workers of Apache, from its page of mod_status.',
+  summary: 'Apache requests and workers from mod_status.',
   intervalMs: 10_000,
   shape: {
-    available: gauge('count', 'One while Apache answers, zero while it should and does not.'),
-    problem: optional(fact('Why it does not answer.')),
-    version: optional(fact('As Apache itself tells it.')),
-    mpm: optional(fact('How it shares work: event, worker or prefork.')),
-    latency_ms: optional(gauge('ms', 'Until the page had come.')),
-    uptime_seconds: optional(gauge('seconds', 'Since Apache was started.')),
-    busy_workers: optional(gauge('count', 'Workers with a request.')),
-    idle_workers: optional(gauge('count', 'Workers that wait for one.')),
+    available: gauge(
+      'count',
+      'Set to 1 if the service responds, 0 if it is expected to but does not.',
+    ),
+    problem: optional(fact('Reason the service is unavailable.')),
+    version: optional(fact('Server version.')),
+    mpm: optional(fact('Multi-processing module: event, worker or prefork.')),
+    latency_ms: optional(gauge('ms', 'Status page response time.')),
+    uptime_seconds: optional(gauge('seconds', 'Uptime.')),
+    busy_workers: optional(gauge('count', 'Busy workers.')),
+    idle_workers: optional(gauge('count', 'Idle workers.')),
     workers: optional(
       group({
-        starting: gauge('count', 'Workers that start.'),
-        reading: gauge('count', 'Workers that read a request.'),
-        writing: gauge('count', 'Workers that answer.'),
-        keeping_alive: gauge('count', 'Workers that keep a connection without a request.'),
-        looking_up: gauge('count', 'Workers that look a name up.'),
-        closing: gauge('count', 'Workers that close a connection.'),
-        logging: gauge('count', 'Workers that write their log.'),
-        finishing: gauge('count', 'Workers that end after their last request.'),
-        cleaning_up: gauge('count', 'Workers that are cleaned up.'),
+        starting: gauge('count', 'Workers starting up.'),
+        reading: gauge('count', 'Workers reading a request.'),
+        writing: gauge('count', 'Workers sending a response.'),
+        keeping_alive: gauge('count', 'Workers in keep-alive.'),
+        looking_up: gauge('count', 'Workers doing a DNS lookup.'),
+        closing: gauge('count', 'Workers closing a connection.'),
+        logging: gauge('count', 'Workers writing logs.'),
+        finishing: gauge('count', 'Workers finishing gracefully.'),
+        cleaning_up: gauge('count', 'Workers in idle cleanup.'),
       }),
     ),
     connections: optional(gauge('count', 'Connections open, with and without a worker.')),
     requests: optional(counter('count', 'Requests since Apache was started.')),
     requests_per_second: optional(gauge('per-second', 'Requests.')),
-    sent_bytes_per_second: optional(gauge('bytes/s', 'What was sent to clients.')),
+    sent_bytes_per_second: optional(gauge('bytes/s', 'Bytes sent to clients.')),
   },
   async collect(context) {
     const { url, address } = readServiceUrl(context.parameters.text('url'), 'apache.url');
     const permissionFix = 'Allow the agent to connect.';
-    return askService(context, {
+    return queryService(context, {
       ...{ watch, address, permissionFix },
       ask: async (signal) => {
         const beganMs = context.host.nowMs();
@@ -76,12 +79,12 @@ function metricsOf(page: ServerStatus, rate: CollectContext['rate']) {
   };
 }
 
-const ELSEWHERE = `If the page has another address: ${setParameterFix('apache', 'url', 'http://…?auto')}`;
+const ELSEWHERE = `If the status page has a different URL: ${setParameterFix('apache', 'url', 'http://…?auto')}`;
 
 function noStatusPage(url: string, status: number) {
   const { pathname } = new URL(url);
   return missingConfiguration(
-    `Apache answers ${url} with ${status === 200 ? 'another page' : status}, not with server-status`,
-    `Switch mod_status on: a2enmod status && systemctl reload apache2. If it is, the site that answers there has it hidden; write into /etc/apache2/mods-available/status.conf: <Location ${pathname}> SetHandler server-status, Require local </Location>, each on a line of its own. ${ELSEWHERE}`,
+    `Apache returned ${status === 200 ? 'another page' : status} for ${url} instead of server-status`,
+    `Enable mod_status: a2enmod status && systemctl reload apache2. If it is already enabled, the site is hiding it. Add to /etc/apache2/mods-available/status.conf: <Location ${pathname}> SetHandler server-status, Require local </Location>, each on its own line. ${ELSEWHERE}`,
   );
 }

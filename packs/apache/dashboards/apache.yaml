@@ -21,7 +21,7 @@ panels:
     series:
       - metric: apache.sent_bytes_per_second
         name: sent
-  - title: Answer time
+  - title: Response time
     kind: line
     unit: ms
     series:

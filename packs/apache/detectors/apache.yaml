@@ -1,4 +1,4 @@
-summary: Apache runs here, or is started with the machine
+summary: Apache is running or enabled at boot
 if: >-
   not is_missing({{collector.apache.available}})
   or (file_exists('/run/systemd/system') and (file_exists('/etc/systemd/system/multi-user.target.wants/apache2.service')

@@ -1,28 +1,35 @@
-summary: Accounts are what they seem.
+summary: Account and password hardening.
 if: "{{parameters.look}} and system_get_os() == 'linux'"
 mode: audit
 interval: 10m
 rules:
-  # RE2 has no way to say "another name than root" but letter by letter.
+  # RE2 has no lookahead, so "any name except root" is spelled out.
   - name: Only root is root
-    why: "A second account with the number 0 is root under a name that nobody watches."
-    file-line: {file: /etc/passwd, match: "^(?:[^r:][^:]*|r|ro|roo|r[^o:][^:]*|ro[^o:][^:]*|roo[^t:][^:]*|root[^:]+):[^:]*:0:", present: false}
+    title: Only root has UID 0
+    why: "A second account with UID 0 has root privileges under an unmonitored name."
+    file-line: {file: /etc/passwd, match: "^\\s*(?:[^r:#\\s][^:]*|r|ro|roo|r[^o:][^:]*|ro[^o:][^:]*|roo[^t:][^:]*|root[^:]+):[^:]*:\\s*[+-]?0+:", present: false}
   - name: Every account has a password, or none can
-    why: "An empty field lets anybody in who knows the name."
-    file-line: {file: /etc/shadow, match: "^[^:]+::", present: false}
+    title: No accounts with empty passwords
+    why: "An empty password field allows login with only the user name."
+    file-line: {file: /etc/shadow, match: "^\\s*[^:#\\s][^:]*::", present: false}
   - name: Passwords are in the file for them
-    why: "In the list of users everybody on the machine may read the hash."
-    file-line: {file: /etc/passwd, match: "^[^:]+:[^x*!:][^:]*:", present: false}
+    title: All accounts use shadow passwords
+    why: "Password hashes in /etc/passwd are readable by every local user, and an empty field requires no password."
+    file-line: {file: /etc/passwd, match: "^\\s*[^:#+\\s-][^:]*:(?:[^x*!:][^:]*|x[^:]+)?:", present: false}
   - name: No foreign entries in passwd
-    why: "A line that begins with + once took in a whole directory service, and still does where one answers."
-    file-line: {file: /etc/passwd, match: "^\\+", present: false}
+    title: No NIS entries in /etc/passwd
+    why: "Legacy + entries import accounts from NIS if a server is available."
+    file-line: {file: /etc/passwd, match: "^\\s*\\+", present: false}
   - name: No foreign entries in shadow
-    why: "A line that begins with + once took in a whole directory service, and still does where one answers."
-    file-line: {file: /etc/shadow, match: "^\\+", present: false}
+    title: No NIS entries in /etc/shadow
+    why: "Legacy + entries import accounts from NIS if a server is available."
+    file-line: {file: /etc/shadow, match: "^\\s*\\+", present: false}
   - name: No foreign entries in group
-    why: "A line that begins with + once took in a whole directory service, and still does where one answers."
-    file-line: {file: /etc/group, match: "^\\+", present: false}
+    title: No NIS entries in /etc/group
+    why: "Legacy + entries import accounts from NIS if a server is available."
+    file-line: {file: /etc/group, match: "^\\s*\\+", present: false}
   - name: Passwords are hashed well
-    why: "Old hashes are guessed by the billion a second."
+    title: Strong password hashing algorithm
+    why: "DES and MD5 hashes can be brute-forced at billions of guesses per second."
     if: "file_exists('/etc/login.defs')"
-    file-line: {file: /etc/login.defs, match: "^\\s*ENCRYPT_METHOD\\s+(?:DES|MD5)", present: false}
+    file-line: {file: /etc/login.defs, match: "^\\s*ENCRYPT_METHOD\\s+\"?(?:DES|MD5)", present: false}

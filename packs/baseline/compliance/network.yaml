@@ -1,61 +1,75 @@
-summary: The network stack believes no stranger.
+summary: Network stack hardening.
 if: "{{parameters.look}} and system_get_os() == 'linux'"
 mode: audit
 interval: 10m
 rules:
   - name: Redirects are ignored
-    why: "A message that anybody on the network can forge would lead traffic past the real router."
+    title: ICMP redirects are ignored
+    why: "Forged ICMP redirects can divert traffic from the real router."
     if: "file_exists('/proc/sys/net/ipv4/conf/all/accept_redirects')"
     sysctl: {key: net.ipv4.conf.all.accept_redirects, value: 0, kept: false}
   - name: Redirects are ignored on new interfaces
-    why: "A message that anybody on the network can forge would lead traffic past the real router."
+    title: ICMP redirects are ignored on new interfaces
+    why: "Forged ICMP redirects can divert traffic from the real router."
     if: "file_exists('/proc/sys/net/ipv4/conf/default/accept_redirects')"
     sysctl: {key: net.ipv4.conf.default.accept_redirects, value: 0, kept: false}
   - name: Redirects over IPv6 are ignored
-    why: "A message that anybody on the network can forge would lead traffic past the real router."
+    title: ICMPv6 redirects are ignored
+    why: "Forged ICMP redirects can divert traffic from the real router."
     if: "file_exists('/proc/sys/net/ipv6/conf/all/accept_redirects')"
     sysctl: {key: net.ipv6.conf.all.accept_redirects, value: 0, kept: false}
   - name: Redirects over IPv6 are ignored on new interfaces
-    why: "A message that anybody on the network can forge would lead traffic past the real router."
+    title: ICMPv6 redirects are ignored on new interfaces
+    why: "Forged ICMP redirects can divert traffic from the real router."
     if: "file_exists('/proc/sys/net/ipv6/conf/default/accept_redirects')"
     sysctl: {key: net.ipv6.conf.default.accept_redirects, value: 0, kept: false}
   - name: Redirects of known routers are ignored
-    why: "A message that anybody on the network can forge would lead traffic past the real router."
+    title: Secure ICMP redirects are ignored
+    why: "Forged ICMP redirects can divert traffic from the real router."
     if: "file_exists('/proc/sys/net/ipv4/conf/all/secure_redirects')"
     sysctl: {key: net.ipv4.conf.all.secure_redirects, value: 0, kept: false}
   - name: No redirects are sent
-    why: "Only a router has to; from a server that was taken over they lead neighbours astray."
+    title: ICMP redirects are not sent
+    why: "Only routers need to send ICMP redirects. A compromised server can use them to divert traffic."
     if: "not grep_file('1', '/proc/sys/net/ipv4/ip_forward')"
     sysctl: {key: net.ipv4.conf.all.send_redirects, value: 0, kept: false}
   - name: Senders choose no routes
-    why: "The sender would choose the way of a packet, past firewalls that trust addresses."
+    title: Source routing is disabled
+    why: "Source routing lets a sender bypass address-based firewalls."
     if: "file_exists('/proc/sys/net/ipv4/conf/all/accept_source_route')"
     sysctl: {key: net.ipv4.conf.all.accept_source_route, value: 0, kept: false}
   - name: Senders choose no routes on new interfaces
-    why: "The sender would choose the way of a packet, past firewalls that trust addresses."
+    title: Source routing is disabled on new interfaces
+    why: "Source routing lets a sender bypass address-based firewalls."
     if: "file_exists('/proc/sys/net/ipv4/conf/default/accept_source_route')"
     sysctl: {key: net.ipv4.conf.default.accept_source_route, value: 0, kept: false}
   - name: Senders choose no routes over IPv6
-    why: "The sender would choose the way of a packet, past firewalls that trust addresses."
+    title: IPv6 source routing is disabled
+    why: "Source routing lets a sender bypass address-based firewalls."
     if: "file_exists('/proc/sys/net/ipv6/conf/all/accept_source_route')"
     sysctl: {key: net.ipv6.conf.all.accept_source_route, value: 0, kept: false}
   - name: Pings to everybody are not answered
-    why: "One forged ping would make a whole network answer its victim."
+    title: Broadcast pings are ignored
+    why: "One spoofed broadcast ping can make a whole network flood the victim."
     if: "file_exists('/proc/sys/net/ipv4/icmp_echo_ignore_broadcasts')"
     sysctl: {key: net.ipv4.icmp_echo_ignore_broadcasts, value: 1, kept: false}
   - name: Broken error messages are not logged
-    why: "They fill the disk of whoever writes them down."
+    title: Bogus ICMP errors are ignored
+    why: "Logging bogus ICMP errors can fill the disk."
     if: "file_exists('/proc/sys/net/ipv4/icmp_ignore_bogus_error_responses')"
     sysctl: {key: net.ipv4.icmp_ignore_bogus_error_responses, value: 1, kept: false}
   - name: Packets come from where they say
-    why: "An address that cannot be reached through the interface that a packet came in by is forged; 2 is for machines with several ways out."
+    title: Reverse path filtering is enabled
+    why: "Reverse path filtering drops packets with spoofed source addresses. Use 2 (loose mode) on multihomed hosts."
     if: "not grep_file('2', '/proc/sys/net/ipv4/conf/all/rp_filter')"
     sysctl: {key: net.ipv4.conf.all.rp_filter, value: 1, kept: false}
   - name: Impossible addresses are logged
-    why: "They are the first sign of a wrong route, or of somebody who tries one."
+    title: Martian packets are logged
+    why: "Martian packets are an early sign of a routing error or spoofing."
     if: "file_exists('/proc/sys/net/ipv4/conf/all/log_martians')"
     sysctl: {key: net.ipv4.conf.all.log_martians, value: 1, kept: false}
   - name: Half-open connections do not fill the queue
-    why: "Without cookies some thousand forged packets a second keep everybody else out."
+    title: TCP SYN cookies are enabled
+    why: "Without SYN cookies, a few thousand spoofed packets per second block new connections."
     if: "file_exists('/proc/sys/net/ipv4/tcp_syncookies')"
     sysctl: {key: net.ipv4.tcp_syncookies, value: 1, kept: false}

@@ -1,40 +1,51 @@
-summary: Nothing runs that speaks in the clear, or that nobody needs.
+summary: No cleartext or unnecessary services.
 if: "{{parameters.look}} and system_get_os() == 'linux'"
 mode: audit
 interval: 10m
 rules:
   - name: No telnet server
-    why: "Passwords and all that follows travel in the clear; SSH does the same."
+    title: Telnet server is not installed
+    why: "Telnet sends passwords and sessions in cleartext. Use SSH instead."
     package: {packages: [telnetd, telnet-server], installed: false}
   - name: No rsh server
-    why: "It believes a name that anybody can claim."
+    title: rsh server is not installed
+    why: "The rsh server trusts names that anyone can spoof."
     package: {packages: [rsh-server, rsh-redone-server], installed: false}
   - name: No rsh client
-    why: "Whoever types a password into it tells it to the network."
+    title: rsh client is not installed
+    why: "The rsh client sends passwords in cleartext."
     package: {packages: [rsh-client, rsh], installed: false}
   - name: No NIS
-    why: "It hands the hashes of all users to whoever asks."
+    title: NIS is not installed
+    why: "NIS exposes all password hashes to any client."
     package: {packages: [nis, ypserv, ypbind], installed: false}
   - name: No talk server
-    why: "Nobody needs it, and it takes text from anybody."
+    title: talk server is not installed
+    why: "The talk service is obsolete and accepts messages from anyone."
     package: {packages: [talkd, talk-server], installed: false}
   - name: No TFTP server
-    why: "It hands out files without asking who wants them."
+    title: TFTP server is not installed
+    why: "TFTP serves files without authentication."
     package: {packages: [tftpd-hpa, tftp-server, atftpd], installed: false}
   - name: No starter of old services
-    why: "What it starts is seldom looked after."
+    title: inetd is not installed
+    why: "Services started by inetd are often unmaintained."
     package: {packages: [xinetd, openbsd-inetd], installed: false}
   - name: No windows on a server
-    why: "A large program with many rights, for which a server has no use."
+    title: X server is not installed
+    why: "The X server is a large privileged program that servers do not need."
     package: {packages: [xserver-xorg-core, xorg-x11-server-Xorg], installed: false}
   - name: No search for neighbours
-    why: "It tells the network what runs here, and listens to everybody."
+    title: Avahi is disabled
+    why: "Avahi advertises local services and accepts traffic from the whole network."
     service: {service: avahi-daemon, running: false, enabled: false}
   - name: No print server
-    why: "It listens, and had faults that let others in."
+    title: CUPS is disabled
+    why: "CUPS listens on the network and has had remotely exploitable vulnerabilities."
     service: {service: cups, running: false, enabled: false}
   - name: The clock is kept
-    why: "Certificates, one-time codes and the order of events in logs depend on it."
+    title: Time synchronisation is enabled
+    why: "Certificates, one-time codes and log ordering depend on time synchronisation."
     if: "{{collector.hypervisor.container}} == 'none'"
     service: {running: true, enabled: true}
     environments:

@@ -1,38 +1,50 @@
-summary: The SSH server lets in nobody by mistake.
+summary: SSH server hardening.
 if: "{{parameters.look}} and system_get_os() == 'linux' and file_exists('/etc/ssh/sshd_config')"
 mode: audit
 interval: 10m
 rules:
   - name: Root comes with a key, if at all
-    why: "Its name is known, so that only a password stands between everybody and the machine."
+    title: SSH root login with a password is disabled
+    why: "The root user name is known, so an attacker only has to guess the password."
     sshd: {refused: {PermitRootLogin: "^yes$"}}
   - name: No empty passwords
-    why: "An account whose password was forgotten would be open to the network."
+    title: SSH empty passwords are disabled
+    why: "An account without a password would be open to the network."
     sshd: {refused: {PermitEmptyPasswords: "^yes$"}}
   - name: Hosts vouch for nobody
-    why: "Whoever takes over one trusted machine would be let into all."
+    title: SSH host-based authentication is disabled
+    why: "With host-based authentication, one compromised host gives access to all others."
     sshd: {refused: {HostbasedAuthentication: "^yes$"}}
   - name: Lists of trusted hosts are ignored
-    why: "Users would write them for themselves."
-    sshd: {refused: {IgnoreRhosts: "^no$"}}
+    title: SSH ignores .rhosts files
+    why: "Users could define their own trusted hosts in .rhosts."
+    sshd: {refused: {IgnoreRhosts: "^(?:no|shosts-only)$"}}
   - name: Users bring no environment
-    why: "A variable such as LD_PRELOAD gets around a forced command."
-    sshd: {refused: {PermitUserEnvironment: "^yes$"}}
+    title: SSH user environment is disabled
+    why: "A variable such as LD_PRELOAD can bypass a forced command."
+    sshd: {refused: {PermitUserEnvironment: '^yes$|(?:^|,)(?:\*|LD_)'}}
   - name: Rights of key files are looked at
-    why: "A key file that others may write to lets them in."
+    title: SSH StrictModes is enabled
+    why: "Anyone who can write to an authorized_keys file can log in as its owner."
     sshd: {refused: {StrictModes: "^no$"}}
   - name: No windows are forwarded
-    why: "The server could read the keyboard of whoever connects to it."
+    title: SSH X11 forwarding is disabled
+    why: "X11 forwarding lets the server capture the client's keystrokes."
     sshd: {refused: {X11Forwarding: "^yes$"}}
   - name: Forwarded ports stay on the machine
-    why: "Else a tunnel that somebody opens for himself is open to the network."
-    sshd: {refused: {GatewayPorts: "^yes$"}}
+    title: SSH GatewayPorts is disabled
+    why: "GatewayPorts exposes users' forwarded ports to the network."
+    sshd: {refused: {GatewayPorts: "^(?:yes|clientspecified)$"}}
   - name: Accounts that are locked stay out
-    why: "Without PAM neither their expiry nor limits of tries count."
+    title: SSH uses PAM
+    why: "Without PAM, account expiry and lockout are not enforced."
+    if: "is_dir('/etc/pam.d')"
     sshd: {refused: {UsePAM: "^no$"}}
   - name: No broken ciphers
-    why: "They were taken out of the defaults for a reason."
+    title: No weak SSH ciphers
+    why: "These ciphers are insecure and disabled by default."
     sshd: {refused: {Ciphers: "(?:arcfour|3des|blowfish|cast128)"}}
   - name: No broken checksums
-    why: "MD5 and sums cut to 96 bits no longer prove that nobody changed a packet."
+    title: No weak SSH MACs
+    why: "MD5 and 96-bit MACs no longer guarantee packet integrity."
     sshd: {refused: {MACs: "(?:md5|-96)"}}

@@ -1,4 +1,4 @@
-summary: A machine with a second root and an account without a password.
+summary: A host with a second UID 0 account and an empty password.
 groups: [linux]
 parameters: { look: true }
 files:

@@ -1,5 +1,6 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { type DnsFinding, probeDns } from '@/agent/collectors/probe/dns-probe';
+import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
 import {
   downTargets,
   PROBES_TIMEOUT_MS,
@@ -13,28 +14,31 @@ import { readDnsTargets } from '../dns-targets';
 /** Asks servers of names themselves, past `/etc/hosts` and caches of this machine. */
 export default defineCollector({
   name: 'dns',
-  summary: 'What servers of names answer this machine, and how fast.',
+  summary: 'DNS query results and response times.',
   intervalMs: 30_000,
   timeoutMs: PROBES_TIMEOUT_MS,
-  fix: 'Mend the parameter targets of the pack dns: opsbro packs show dns says what it may hold.',
+  fix: 'Fix the dns.targets parameter. For its format, run: opsbro packs show dns',
   shape: {
     targets: each(
       'target',
       group({
-        up: gauge('count', 'One while the answer has what it should, zero while it has not.'),
-        problem: optional(fact('Why it is not up.')),
-        latency_ms: optional(gauge('ms', 'Time until the answer had come.')),
-        answer_count: optional(gauge('count', 'Records in the answer.')),
-        answers: optional(fact<readonly string[]>('The first of the records, in order.')),
+        up: gauge('count', 'Set to 1 if the response contains the expected records, otherwise 0.'),
+        problem: optional(fact('Reason the target is down.')),
+        latency_ms: optional(gauge('ms', 'Response time.')),
+        answer_count: optional(gauge('count', 'Number of records returned.')),
+        answers: optional(fact<readonly string[]>('First records returned, sorted.')),
       }),
     ),
-    down: fact<string[]>('Targets that are not up, with the reason.'),
-    slow: fact<string[]>('Targets that took longer than they may, with the time.'),
+    down: fact<string[]>('Targets that are down, with reasons.'),
+    slow: fact<string[]>('Slow targets, with response times.'),
   },
   async collect(context) {
     const { parameters } = context;
-    const targets = readDnsTargets(parameters.texts('targets'), parameters.number('slow_ms'));
-    if (targets.length === 0) return notEligible('nobody has given the parameter dns.targets');
+    const { targets, invalid } = partitionTargets(parameters.texts('targets'), (line) =>
+      readDnsTargets([line], parameters.number('slow_ms')),
+    );
+    if (targets.length + invalid.length === 0)
+      return notEligible('parameter dns.targets is not set');
     const findings = await runProbes(targets, context, ({ question }, run) =>
       probeDns(question, run),
     );
@@ -43,7 +47,7 @@ export default defineCollector({
       kind: 'data',
       data: {
         targets: Object.fromEntries(told),
-        down: downTargets(findings),
+        down: [...invalid, ...downTargets(findings)],
         slow: slowTargets(findings, ({ latencyMs }: Partial<DnsFinding>) => latencyMs),
       },
     };

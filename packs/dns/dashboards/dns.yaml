@@ -1,4 +1,4 @@
-title: Names
+title: DNS
 if_group: dns-probe
 panels:
   - title: Up
@@ -6,12 +6,12 @@ panels:
     unit: count
     series:
       - metric: dns.targets.up
-  - title: Answer time
+  - title: Response time
     kind: line
     unit: ms
     series:
       - metric: dns.targets.latency_ms
-  - title: Answers
+  - title: Records
     kind: line
     unit: count
     series:

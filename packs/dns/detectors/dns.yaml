@@ -1,4 +1,4 @@
-summary: This machine sends probes of dns
+summary: DNS probes are configured
 if: "len({{parameters.targets}}) > 0"
 groups: [dns-probe]
 interval: 30s

@@ -1,8 +1,8 @@
-summary: Whether the Docker engine answers
+summary: Docker engine availability
 if_group: docker
 if: "{{collector.docker.available}} >= 0"
 interval: 30s
 critical_if: "{{collector.docker.available}} == 0"
-ok_output: "the engine answers, {{collector.docker.states.running}} containers run"
-critical_output: "the Docker engine does not answer: {{collector.docker.problem}}"
+ok_output: "the engine is up, {{collector.docker.states.running}} containers running"
+critical_output: "the Docker engine is not responding: {{collector.docker.problem}}"
 attempts: 2

@@ -4,12 +4,12 @@ import {
   missingConfiguration,
   notEligible,
 } from '@/agent/collectors/define-collector';
-import { atMost } from '@/agent/collectors/network/at-most';
-import { ServiceFault } from '@/agent/collectors/network/service-fault';
+import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
+import { ServiceError } from '@/agent/collectors/network/service-error';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
-import { askService } from '@/agent/collectors/service/ask-service';
+import { queryService } from '@/agent/collectors/service/query-service';
 import { processesOf } from '@/agent/collectors/service/running-programs';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import {
@@ -26,6 +26,7 @@ import {
   EngineApi,
   EngineRefusal,
   engineInfo,
+  imageList,
   type ListedContainer,
 } from '../engine-api';
 
@@ -34,43 +35,54 @@ const watch = new ServiceWatch({ name: 'Docker', programs: ['dockerd'], services
 /** Source: the API of the engine, GET of `/info` and of what is below `/containers`. */
 export default defineCollector({
   name: 'docker',
-  summary: 'Containers of the Docker engine by state and health, their restarts and what they use.',
+  summary: 'Docker container states, health, restarts and resource usage.',
   intervalMs: 30_000,
   timeoutMs: 15_000,
   shape: {
-    available: gauge('count', 'One while the engine answers, zero while it should and does not.'),
-    problem: optional(fact('Why it does not answer.')),
-    version: optional(fact('Of the engine.')),
-    images: optional(gauge('count', 'Images on this machine.')),
+    available: gauge(
+      'count',
+      'Set to 1 if the service responds, 0 if it is expected to but does not.',
+    ),
+    problem: optional(fact('Reason the service is unavailable.')),
+    version: optional(fact('Server version.')),
+    images: optional(gauge('count', 'Images on this host.')),
+    image_list: optional(
+      fact<{ id: string; tags: string[]; size_bytes: number }[]>(
+        'The newest 200 images, if the API allows GET /images/json.',
+      ),
+    ),
     states: optional(
       group({
-        running: gauge('count', 'Containers that run.'),
-        paused: gauge('count', 'Containers that are held.'),
-        restarting: gauge('count', 'Containers that wait to be started again.'),
+        running: gauge('count', 'Running containers.'),
+        paused: gauge('count', 'Paused containers.'),
+        restarting: gauge('count', 'Restarting containers.'),
         created: gauge('count', 'Containers that were never started.'),
-        exited: gauge('count', 'Containers that have ended.'),
-        dead: gauge('count', 'Containers that could not be removed whole.'),
+        exited: gauge('count', 'Exited containers.'),
+        dead: gauge('count', 'Dead (partially removed) containers.'),
       }),
     ),
     containers: optional(each('container', CONTAINER)),
-    unhealthy: optional(fact<string[]>('Containers whose own health check fails.')),
-    restarting: optional(fact<string[]>('Containers that end and are started again and again.')),
-    nearly_full: optional(fact<string[]>('Containers near their limit, by memory_warning.')),
-    left_out: optional(fact<string[]>('What is not told one by one.')),
+    unhealthy: optional(fact<string[]>('Containers with a failing health check.')),
+    restarting: optional(fact<string[]>('Containers in a restart loop.')),
+    nearly_full: optional(fact<string[]>('Containers at or above memory_warning.')),
+    left_out: optional(fact<string[]>('Items not reported individually because of limits.')),
   },
   async collect(context) {
     const { host, parameters } = context;
     const api = new EngineApi({ socket: parameters.text('socket'), url: parameters.text('url') });
-    const isAsleep = 'path' in api.address && api.address.path.endsWith('/docker.sock');
+    const path = 'path' in api.address ? api.address.path : undefined;
+    // The podman-docker package links docker.sock to podman.sock.
+    const isAsleep = path !== undefined && (host.readLink(path) ?? path).endsWith('docker.sock');
     if (isAsleep && processesOf(host, ['dockerd']).length === 0) {
       // The socket alone may be held by systemd: a question would start the engine.
       const isMissed = watch.isExpected(host, api.address);
-      if (!isMissed) return notEligible('no Docker here: no dockerd runs, and none is enabled');
+      if (!isMissed) return notEligible('Docker not found: dockerd is neither running nor enabled');
     }
-    return askService(context, {
+    return queryService(context, {
       watch,
+      isConfigured: path === undefined,
       address: api.address,
-      permissionFix: `Let the agent's user into the group docker (usermod -aG docker ${host.user.name}), or give it a proxy that only reads. ${setParameterFix('docker', 'url', 'http://…')}`,
+      permissionFix: `Add the agent user to the docker group (usermod -aG docker ${host.user.name}), or use a read-only proxy. ${setParameterFix('docker', 'url', 'http://…')}`,
       ask: (signal) => askEngine(api, context, signal),
     });
   },
@@ -79,31 +91,49 @@ export default defineCollector({
 const AT_ONCE = 6;
 const DETAILS_LIMIT_MS = 10_000;
 const NAMES_MAX = 50;
+const IMAGES_MAX = 200;
 
 async function askEngine(api: EngineApi, context: CollectContext, signal: AbortSignal) {
   try {
+    await api.negotiate(signal);
     const info = await api.get('/info', engineInfo, signal);
     const listed = await api.get('/containers/json?all=1', containerList, signal);
     const chosen = runningFirst(listed).slice(0, context.parameters.whole('containers_max'));
     const limit = timeLimit(context.signal, DETAILS_LIMIT_MS);
-    const known = await atMost(AT_ONCE, chosen, (each) => askContainer(api, each, limit));
+    const known = await mapConcurrently(AT_ONCE, chosen, (each) => askContainer(api, each, limit));
+    const health = new Map(known.map((each) => [each.listed, each.health]));
     const isLong = chosen.length < listed.length;
     return {
       kind: 'data' as const,
       data: {
         ...{ available: 1, version: info.ServerVersion, images: info.Images },
+        image_list: await askImages(api, limit),
         states: statesOf(listed),
-        unhealthy: namesOf(listed.filter((each) => healthOf(each) === 'unhealthy')),
+        unhealthy: namesOf(
+          listed.filter((each) => (health.get(each) ?? healthOf(each)) === 'unhealthy'),
+        ),
         left_out: isLong ? [`containers: ${listed.length - chosen.length} of them`] : [],
         ...detailsOf(known, info.MemTotal, context),
       },
     };
   } catch (error) {
     if (!(error instanceof EngineRefusal)) throw error;
-    return missingConfiguration(
-      error.message,
-      'Have the proxy let GET /info and /containers through.',
-    );
+    return missingConfiguration(error.message, 'Allow GET /info and /containers in the proxy.');
+  }
+}
+
+/** A proxy may block this request; the other values are still valid. */
+async function askImages(api: EngineApi, signal: AbortSignal) {
+  try {
+    const images = await api.get('/images/json', imageList, signal);
+    return images.slice(0, IMAGES_MAX).map(({ Id, RepoTags, Size }) => ({
+      id: Id.replace('sha256:', '').slice(0, 12),
+      tags: RepoTags ?? [],
+      size_bytes: Size,
+    }));
+  } catch (error) {
+    if (error instanceof ServiceError || error instanceof EngineRefusal) return undefined;
+    throw error;
   }
 }
 
@@ -115,7 +145,7 @@ async function askContainer(
 ): Promise<KnownContainer> {
   const place = `/containers/${listed.Id}`;
   const orNothing = (error: unknown) => {
-    if (error instanceof ServiceFault) return undefined;
+    if (error instanceof ServiceError) return undefined;
     throw error;
   };
   const inspect = await api.get(`${place}/json`, containerInspect, signal).catch(orNothing);
@@ -125,7 +155,10 @@ async function askContainer(
           .get(`${place}/stats?stream=false&one-shot=true`, containerStats, signal)
           .catch(orNothing)
       : undefined;
-  return { listed, restarts: inspect?.RestartCount, stats };
+  // Podman reports health only here. A stopped container keeps its last result, which is stale.
+  const state = listed.State === 'running' ? inspect?.State : undefined;
+  const health = (state?.Health ?? state?.Healthcheck)?.Status || healthOf(listed);
+  return { listed, health, restarts: inspect?.RestartCount, stats };
 }
 
 function detailsOf(

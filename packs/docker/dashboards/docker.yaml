@@ -11,7 +11,7 @@ panels:
         name: restarting
       - metric: docker.states.exited
         name: exited
-  - title: Processor time by container
+  - title: CPU by container
     kind: line
     unit: percent
     series:

@@ -1,4 +1,4 @@
-summary: The machine runs a Docker engine
+summary: The host runs a Docker engine
 if: "not is_missing({{collector.docker.available}})"
 groups: [docker]
 interval: 30s

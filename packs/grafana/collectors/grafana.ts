@@ -11,24 +11,23 @@ import { dataSourcesOf, GrafanaRefusal, register } from '../data-sources';
 /** Writes to nothing but its own two data sources. */
 export default defineCollector({
   name: 'grafana',
-  summary: 'Registers the metrics of OpsBro as data sources of a Grafana.',
+  summary: 'Registers OpsBro data sources in Grafana.',
   intervalMs: 300_000,
-  fix: 'See what the parameters of the pack grafana must hold with opsbro packs show grafana.',
+  fix: 'Check the pack parameters: opsbro packs show grafana',
   shape: {
-    data_sources: gauge('count', 'Data sources that are as they should be.'),
-    written: gauge('count', 'Those that had to be written in this run.'),
+    data_sources: gauge('count', 'Data sources that are up to date.'),
+    written: gauge('count', 'Data sources created or updated in this run.'),
     registered: fact<string[]>('Names of the data sources in Grafana.'),
   },
   async collect({ parameters, keep, signal }) {
-    if (parameters.text('url') === '')
-      return notEligible('nobody has given the parameter grafana.url');
+    if (parameters.text('url') === '') return notEligible('parameter grafana.url is not set');
     const settings = readSettings(parameters);
     const missing = (['token', 'server', 'server_token'] as const).find(
       (name) => settings[name] === '',
     );
     if (missing !== undefined) {
       return missingConfiguration(
-        `the parameter grafana.${missing} is missing`,
+        `parameter grafana.${missing} is not set`,
         `opsbro packs parameters set grafana ${missing} …`,
       );
     }
@@ -47,7 +46,7 @@ export default defineCollector({
       if (!(error instanceof GrafanaRefusal)) throw error;
       return missingConfiguration(
         error.message,
-        'The parameter grafana.token must be a token of a service account that may write data sources.',
+        'Set grafana.token to a service account token with permission to write data sources.',
       );
     }
     state.isFresh = false;

@@ -1,4 +1,4 @@
-summary: This machine registers data sources in Grafana
+summary: This host registers data sources in Grafana
 if: "{{parameters.url}} != ''"
 groups: [grafana-connector]
 interval: 30s

@@ -16,13 +16,13 @@ import { GraphiteWindow } from '../graphite-window';
 /** Each run tells what has come since the one before. */
 export default defineCollector({
   name: 'graphite',
-  summary: 'What programs send to this machine as lines of Graphite, over TCP and UDP.',
+  summary: 'Graphite plaintext metrics received over TCP and UDP.',
   intervalMs: 10_000,
-  fix: 'See who has the port with ss -lntup, or what is wrong with a parameter with opsbro packs show graphite.',
+  fix: 'Check the port with ss -lntup and the parameters with opsbro packs show graphite.',
   shape: {
     ...LISTENER_SHAPE,
-    connections: gauge('count', 'Open connections of TCP.'),
-    metrics: received('The values as they were sent, at the times that they came with.'),
+    connections: gauge('count', 'Open TCP connections.'),
+    metrics: received('Received values with their original timestamps.'),
   },
   async collect({ host, parameters, groups, keep, rate }) {
     const reason = whyNotListening('graphite', { parameters, groups });
@@ -83,5 +83,5 @@ async function open(
 /** Pickle begins with its length in four bytes, of which the first is zero; no line does. */
 function refusePickle(bytes: Buffer): string | undefined {
   if (bytes[0] !== 0) return undefined;
-  return 'Pickle is not taken here. Send lines: name value time. In carbon-relay: DESTINATION_PROTOCOL = line.';
+  return 'The pickle protocol is not supported. Send lines: name value time. In carbon-relay: DESTINATION_PROTOCOL = line.';
 }

@@ -2,11 +2,11 @@ title: Graphite listener
 if_group: graphite
 panels:
   - title: Lines
-    help: What was refused, and why, stands with the collector graphite.
+    help: See the graphite collector for rejected lines and reasons.
     series:
-      - { metric: graphite.taken/s, name: taken }
-      - { metric: graphite.refused/s, name: refused }
+      - { metric: graphite.taken/s, name: accepted }
+      - { metric: graphite.refused/s, name: rejected }
   - title: Senders
-    help: Addresses that sent something within ten seconds.
+    help: Addresses that sent data in the last 10 seconds.
     series:
       - { metric: graphite.senders, name: senders }

@@ -1,8 +1,8 @@
-summary: Whether HAProxy answers
+summary: HAProxy availability
 if_group: haproxy
 if: "{{collector.haproxy.available}} >= 0"
 interval: 10s
 critical_if: "{{collector.haproxy.available}} == 0"
-ok_output: "HAProxy answers, {{collector.haproxy.connections}} connections are open"
-critical_output: "HAProxy does not answer: {{collector.haproxy.problem}}"
+ok_output: "HAProxy is up, {{collector.haproxy.connections}} open connections"
+critical_output: "HAProxy is not responding: {{collector.haproxy.problem}}"
 attempts: 2

@@ -1,4 +1,4 @@
-summary: Whether the servers behind HAProxy are up
+summary: HAProxy backend server status
 if_group: haproxy
 if: "{{collector.haproxy.available}} == 1"
 interval: 10s
@@ -9,5 +9,5 @@ critical_if: "len({{collector.haproxy.backends_down}}) > 0"
 warning_if: "len({{collector.haproxy.servers_down}}) > 0"
 ok_output: "no server is down"
 warning_output: "down: {{variables.servers}}"
-critical_output: "nobody answers for the backend {{variables.backends}}; down: {{variables.servers}}"
+critical_output: "no server available for backend {{variables.backends}}; down: {{variables.servers}}"
 attempts: 2

@@ -5,10 +5,10 @@ import {
 } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { exchange } from '@/agent/collectors/network/exchange';
-import { ServiceFault } from '@/agent/collectors/network/service-fault';
-import { askService } from '@/agent/collectors/service/ask-service';
+import { ServiceError } from '@/agent/collectors/network/service-error';
+import { queryService } from '@/agent/collectors/service/query-service';
 import { processesOf } from '@/agent/collectors/service/running-programs';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { each, fact, gauge, optional } from '@/agent/collectors/shape';
 import {
@@ -28,34 +28,39 @@ const watch = new ServiceWatch({ name: 'HAProxy', programs: ['haproxy'], service
 /** Source: `show info` and `show stat` on the stats socket, which the lowest level may ask. */
 export default defineCollector({
   name: 'haproxy',
-  summary: 'Connections of HAProxy, its frontends, backends and servers, from its stats socket.',
+  summary: 'HAProxy connections, frontends, backends and servers from the stats socket.',
   intervalMs: 10_000,
   shape: {
-    available: gauge('count', 'One while HAProxy answers, zero while it should and does not.'),
-    problem: optional(fact('Why it does not answer.')),
-    version: optional(fact('As HAProxy itself tells it.')),
-    uptime_seconds: optional(gauge('seconds', 'Since HAProxy was started.')),
-    connections: optional(gauge('count', 'Connections that are open.')),
-    connections_max: optional(gauge('count', 'As many as HAProxy takes (maxconn).')),
-    connections_used_percent: optional(gauge('percent', 'Share of these that are open.')),
+    available: gauge(
+      'count',
+      'Set to 1 if the service responds, 0 if it is expected to but does not.',
+    ),
+    problem: optional(fact('Reason the service is unavailable.')),
+    version: optional(fact('Server version.')),
+    uptime_seconds: optional(gauge('seconds', 'Uptime.')),
+    connections: optional(gauge('count', 'Open connections.')),
+    connections_max: optional(gauge('count', 'Connection limit (maxconn).')),
+    connections_used_percent: optional(
+      gauge('percent', 'Open connections as a percentage of the limit.'),
+    ),
     connections_per_second: optional(gauge('per-second', 'New connections.')),
     requests_per_second: optional(gauge('per-second', 'HTTP requests of all frontends.')),
-    idle_percent: optional(gauge('percent', 'Share of its time that HAProxy had nothing to do.')),
+    idle_percent: optional(gauge('percent', 'Percentage of time HAProxy was idle.')),
     frontends: optional(each('frontend', FRONTEND)),
     backends: optional(each('backend', BACKEND)),
     servers: optional(each('server', SERVER)),
-    backends_down: optional(fact<string[]>('Backends that no server can answer for.')),
+    backends_down: optional(fact<string[]>('Backends with no available server.')),
     servers_down: optional(fact<string[]>('Servers that are down, such as shop/web-1.')),
-    left_out: optional(fact<string[]>('What is not told one by one, for there is too much of it.')),
+    left_out: optional(fact<string[]>('Items not reported individually because of limits.')),
   },
   async collect(context) {
     const { host, parameters, rate } = context;
     const path = parameters.text('socket');
     if (isWithoutSocket(host, path)) return noSocket(path);
-    return askService(context, {
+    return queryService(context, {
       watch,
       address: { path },
-      permissionFix: `Let the agent's user into the group of ${path}, or run the agent as root.`,
+      permissionFix: `Add the agent user to the group that owns ${path}, or run the agent as root.`,
       ask: async (signal) => {
         const request = 'show info;show stat\n';
         const answer = await exchange({ to: { path }, request, signal, bytesMax: 4_194_304 });
@@ -78,8 +83,8 @@ function isWithoutSocket(host: Host, path: string): boolean {
 
 function noSocket(path: string) {
   return missingConfiguration(
-    `HAProxy runs, and there is no ${path}`,
-    `Into the section global of /etc/haproxy/haproxy.cfg write: stats socket ${path} mode 660 level user. Then: systemctl reload haproxy. One in a container has to share its socket. If it has another path: ${setParameterFix('haproxy', 'socket', '/…')}`,
+    `HAProxy is running, but ${path} does not exist`,
+    `Add to the global section of /etc/haproxy/haproxy.cfg: stats socket ${path} mode 660 level user. Then run: systemctl reload haproxy. A container must share its socket. If the socket has a different path: ${setParameterFix('haproxy', 'socket', '/…')}`,
   );
 }
 
@@ -88,7 +93,7 @@ function parseAnswer(text: string, path: string): [ShowInfo, readonly StatLine[]
   const info = parseShowInfo(text.slice(0, Math.max(0, start)));
   const stat = start === -1 ? undefined : parseShowStat(text.slice(start));
   if (info !== undefined && stat !== undefined) return [info, stat];
-  throw new ServiceFault('broken', `${path} answered something else than HAProxy does`);
+  throw new ServiceError('broken', `${path} did not return an HAProxy response`);
 }
 
 function infoMetrics(info: ShowInfo, rate: CollectContext['rate']) {

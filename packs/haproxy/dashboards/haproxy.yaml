@@ -16,17 +16,17 @@ panels:
     unit: per-second
     series:
       - metric: haproxy.backends.errors_per_second
-  - title: Answer time by backend
+  - title: Response time by backend
     kind: line
     unit: ms
     series:
       - metric: haproxy.backends.answer_ms
-  - title: Requests that wait, by backend
+  - title: Queued requests by backend
     kind: line
     unit: count
     series:
       - metric: haproxy.backends.queue
-  - title: Servers that take requests
+  - title: Available servers
     kind: line
     unit: count
     series:

@@ -1,4 +1,4 @@
-summary: HAProxy runs here, or is started with the machine
+summary: HAProxy is running or enabled at boot
 if: >-
   not is_missing({{collector.haproxy.available}})
   or (file_exists('/run/systemd/system') and file_exists('/etc/systemd/system/multi-user.target.wants/haproxy.service'))

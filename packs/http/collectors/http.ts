@@ -1,5 +1,6 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { type HttpFinding, probeHttp } from '@/agent/collectors/probe/http-probe';
+import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
 import {
   downTargets,
   PROBES_TIMEOUT_MS,
@@ -13,40 +14,43 @@ import { readHttpTargets } from '../http-targets';
 /** Sends nothing to anybody but the targets, and follows no redirection unless its target says so. */
 export default defineCollector({
   name: 'http',
-  summary: 'Web addresses as a visitor on this machine finds them, step by step.',
+  summary: 'HTTP probe results with timing per phase.',
   intervalMs: 30_000,
   timeoutMs: PROBES_TIMEOUT_MS,
-  fix: 'Mend the parameter targets of the pack http: opsbro packs show http says what it may hold.',
+  fix: 'Fix the http.targets parameter. For its format, run: opsbro packs show http',
   shape: {
     targets: each(
       'target',
       group({
-        up: gauge('count', 'One while it answers as it should, zero while it does not.'),
-        problem: optional(fact('Why it is not up.')),
-        address: optional(fact('The address that its name leads to.')),
-        status: optional(gauge('count', 'Status of the answer, such as 200.')),
-        dns_ms: optional(gauge('ms', 'Time to look the name up.')),
-        connect_ms: optional(gauge('ms', 'Time to connect, once the address was known.')),
-        tls_ms: optional(gauge('ms', 'Time to shake hands, once connected.')),
-        first_byte_ms: optional(gauge('ms', 'Time from the request to the first of the answer.')),
-        total_ms: optional(gauge('ms', 'Time for all of it, redirections included.')),
-        size_bytes: optional(gauge('bytes', 'Size of the body, as far as it was read.')),
+        up: gauge('count', 'Set to 1 if the target returns the expected response, otherwise 0.'),
+        problem: optional(fact('Reason the target is down.')),
+        address: optional(fact('Resolved IP address.')),
+        status: optional(gauge('count', 'HTTP status code, such as 200.')),
+        dns_ms: optional(gauge('ms', 'DNS lookup time.')),
+        connect_ms: optional(gauge('ms', 'Connect time, excluding DNS lookup.')),
+        tls_ms: optional(gauge('ms', 'TLS handshake time.')),
+        first_byte_ms: optional(gauge('ms', 'Time from request to first byte.')),
+        total_ms: optional(gauge('ms', 'Total time, including redirects.')),
+        size_bytes: optional(gauge('bytes', 'Body bytes read.')),
       }),
     ),
-    down: fact<string[]>('Targets that are not up, with the reason.'),
-    slow: fact<string[]>('Targets that took longer than they may, with the time.'),
+    down: fact<string[]>('Targets that are down, with reasons.'),
+    slow: fact<string[]>('Slow targets, with response times.'),
   },
   async collect(context) {
     const { parameters } = context;
-    const targets = readHttpTargets(parameters.texts('targets'), parameters.number('slow_ms'));
-    if (targets.length === 0) return notEligible('nobody has given the parameter http.targets');
+    const { targets, invalid } = partitionTargets(parameters.texts('targets'), (line) =>
+      readHttpTargets([line], parameters.number('slow_ms'), context),
+    );
+    if (targets.length + invalid.length === 0)
+      return notEligible('parameter http.targets is not set');
     const findings = await runProbes(targets, context, probeHttp);
     const told = [...findings].map(([{ name }, finding]) => [name, metricsOf(finding)] as const);
     return {
       kind: 'data',
       data: {
         targets: Object.fromEntries(told),
-        down: downTargets(findings),
+        down: [...invalid, ...downTargets(findings)],
         slow: slowTargets(findings, ({ totalMs }: HttpFinding) => totalMs),
       },
     };

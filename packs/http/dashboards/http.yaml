@@ -1,4 +1,4 @@
-title: Web addresses
+title: HTTP
 if_group: http-probe
 panels:
   - title: Up
@@ -6,27 +6,27 @@ panels:
     unit: count
     series:
       - metric: http.targets.up
-  - title: Whole answer
+  - title: Total response time
     kind: line
     unit: ms
     series:
       - metric: http.targets.total_ms
-  - title: First byte
+  - title: Time to first byte
     kind: line
     unit: ms
     series:
       - metric: http.targets.first_byte_ms
-  - title: Handshake
+  - title: TLS handshake
     kind: line
     unit: ms
     series:
       - metric: http.targets.tls_ms
-  - title: Connection
+  - title: Connect time
     kind: line
     unit: ms
     series:
       - metric: http.targets.connect_ms
-  - title: Look-up of the name
+  - title: DNS lookup
     kind: line
     unit: ms
     series:

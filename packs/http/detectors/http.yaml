@@ -1,4 +1,4 @@
-summary: This machine sends probes of http
+summary: HTTP probes are configured
 if: "len({{parameters.targets}}) > 0"
 groups: [http-probe]
 interval: 30s

@@ -1,4 +1,4 @@
-summary: How busy the processors are
+summary: CPU usage
 if: "system_get_os() == 'linux'"
 interval: 30s
 variables:
@@ -6,8 +6,8 @@ variables:
   shown: "'%.1f' % {{variables.used}}"
 critical_if: "{{variables.used}} >= {{parameters.cpu_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.cpu_warning}}"
-ok_output: "processors are {{variables.shown}} % busy"
-warning_output: "processors are {{variables.shown}} % busy, {{parameters.cpu_warning}} % or more for minutes"
-critical_output: "processors are {{variables.shown}} % busy, {{parameters.cpu_critical}} % or more for minutes"
-# A build or a backup may well use all of them for a while.
+ok_output: "CPU usage is {{variables.shown}} %"
+warning_output: "CPU usage is {{variables.shown}} % (threshold {{parameters.cpu_warning}} %)"
+critical_output: "CPU usage is {{variables.shown}} % (threshold {{parameters.cpu_critical}} %)"
+# A build or backup can legitimately use all CPUs for a while.
 for: 5m

@@ -1,4 +1,4 @@
-summary: How many tasks wait for each processor
+summary: Load average per CPU
 if: "system_get_os() == 'linux'"
 interval: 30s
 variables:
@@ -6,7 +6,7 @@ variables:
   shown: "'%.2f' % {{variables.each}}"
 critical_if: "{{variables.each}} >= {{parameters.load_critical}}"
 warning_if: "{{variables.each}} >= {{parameters.load_warning}}"
-ok_output: "{{variables.shown}} tasks a processor over five minutes"
-warning_output: "{{variables.shown}} tasks a processor over five minutes, {{parameters.load_warning}} or more"
-critical_output: "{{variables.shown}} tasks a processor over five minutes, {{parameters.load_critical}} or more"
+ok_output: "5-minute load is {{variables.shown}} per CPU"
+warning_output: "5-minute load is {{variables.shown}} per CPU (threshold {{parameters.load_warning}})"
+critical_output: "5-minute load is {{variables.shown}} per CPU (threshold {{parameters.load_critical}})"
 for: 5m

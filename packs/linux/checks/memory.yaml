@@ -1,4 +1,4 @@
-summary: How much memory programs can still get
+summary: Memory usage
 if: "system_get_os() == 'linux'"
 interval: 30s
 variables:
@@ -6,9 +6,9 @@ variables:
   shown: "'%.1f' % {{variables.used}}"
 critical_if: "{{variables.used}} >= {{parameters.memory_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.memory_warning}}"
-# A value that swings around a threshold is one problem, not many.
+# Hysteresis prevents flapping around the threshold.
 recover_if: "{{variables.used}} < {{parameters.memory_warning}} - 3"
 ok_output: "{{variables.shown}} % of memory is used"
-warning_output: "{{variables.shown}} % of memory is used, {{parameters.memory_warning}} % or more"
-critical_output: "{{variables.shown}} % of memory is used, {{parameters.memory_critical}} % or more"
+warning_output: "{{variables.shown}} % of memory is used (threshold {{parameters.memory_warning}} %)"
+critical_output: "{{variables.shown}} % of memory is used (threshold {{parameters.memory_critical}} %)"
 attempts: 3

@@ -12,16 +12,17 @@ import { perHost } from '../per-host';
 /** Sources: the cgroup file systems, see cgroup-v1 and cgroup-v2 in the kernel's documentation. */
 export default defineCollector({
   name: 'cgroup',
-  summary:
-    'What the control group of this container or agent may use, uses, and is held back from.',
+  summary: "Limits, usage and throttling of the container's or agent's cgroup.",
   intervalMs: 10_000,
   shape: {
-    path: fact('The cgroup that is told of, as the kernel names it to the agent.'),
-    version: fact<1 | 2>('Of the memory controller, or of the first that there is.'),
+    path: fact('Cgroup path as seen by the agent.'),
+    version: fact<1 | 2>(
+      'Cgroup version of the memory controller, or of the first available controller.',
+    ),
     memory: optional(
       group({
         used_bytes: gauge('bytes', 'Memory in use, page cache included.'),
-        working_set_bytes: gauge('bytes', 'In use without the cache that can be dropped at once.'),
+        working_set_bytes: gauge('bytes', 'Working set: memory usage excluding reclaimable cache.'),
         limit_bytes: optional(gauge('bytes', 'The limit; absent when there is none.')),
         pct_used: optional(gauge('percent', 'The working set in percent of the limit.')),
         oom_kills: optional(counter('count', 'Processes killed because the limit was reached.')),
@@ -29,11 +30,11 @@ export default defineCollector({
     ),
     cpu: optional(
       group({
-        used_cores: optional(gauge('count', 'Processors kept busy, 1.5 for one and a half.')),
-        limit_cores: optional(gauge('count', 'The quota in processors; absent without one.')),
-        pct_used: optional(gauge('percent', 'Processors kept busy in percent of the quota.')),
-        pct_throttled: optional(gauge('percent', 'Periods in which the quota was used up.')),
-        throttled_seconds: optional(counter('seconds', 'Time for which tasks were held back.')),
+        used_cores: optional(gauge('count', 'CPU cores in use, such as 1.5.')),
+        limit_cores: optional(gauge('count', 'CPU quota in cores. Absent if unlimited.')),
+        pct_used: optional(gauge('percent', 'CPU usage as a percentage of the quota.')),
+        pct_throttled: optional(gauge('percent', 'Throttled periods.')),
+        throttled_seconds: optional(counter('seconds', 'Throttled time.')),
       }),
     ),
     pids: optional(

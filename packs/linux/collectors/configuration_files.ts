@@ -38,11 +38,11 @@ const SIZE_BYTES_MAX = 262_144;
 /** Tells whether a file is the same on two machines, or as it was, without its text. */
 export default defineCollector({
   name: 'configuration_files',
-  summary: 'Hashes of the configuration of the system that everybody on the machine may read.',
+  summary: 'Hashes of world-readable system configuration files.',
   intervalMs: 60_000,
   shape: {
     count: gauge('count', 'Files that were read.'),
-    files: fact<string[]>('Each file with the SHA-256 of its text.'),
+    files: fact<string[]>('SHA-256 of each file.'),
   },
   async collect({ host }) {
     const inFolders = FOLDERS.flatMap((folder) =>
@@ -56,7 +56,8 @@ export default defineCollector({
       if (text === undefined) return [];
       return [`${path} ${createHash('sha256').update(text).digest('hex')}`];
     });
-    if (files.length === 0) return notEligible('none of the usual files of /etc can be read');
+    if (files.length === 0)
+      return notEligible('no standard configuration file in /etc is readable');
     return { kind: 'data', data: { count: files.length, files } };
   },
 });

@@ -23,21 +23,23 @@ interface Usage {
  */
 export default defineOpenCollector({
   name: 'diskusage',
-  summary: 'Space and files of each mounted file system, one time per device.',
+  summary: 'Space and inode usage of mounted file systems, once per device.',
   intervalMs: 30_000,
   shape: each(
     'mount',
     group({
-      total: optional(gauge('MB', 'Size, in units of 1024² bytes.')),
-      used: optional(gauge('MB', 'In use, the reserve of root not included.')),
-      pct_used: optional(gauge('percent', 'Used of used and available together, as df counts.')),
+      total: optional(gauge('MB', 'Size in MiB.')),
+      used: optional(gauge('MB', 'Used space, excluding reserved blocks.')),
+      pct_used: optional(gauge('percent', 'Percentage used, as calculated by df.')),
       total_bytes: optional(gauge('bytes', 'Size.')),
-      used_bytes: optional(gauge('bytes', 'In use, the reserve of root not included.')),
-      available_bytes: optional(gauge('bytes', 'What an ordinary user may still write.')),
+      used_bytes: optional(gauge('bytes', 'Used space, excluding reserved blocks.')),
+      available_bytes: optional(gauge('bytes', 'Space available to unprivileged users.')),
       files_pct_used: optional(gauge('percent', 'Inodes in use; absent where they have no limit.')),
-      device: optional(fact('What is mounted, such as /dev/sda1 or server:/export.')),
+      device: optional(fact('Mounted device, such as /dev/sda1 or server:/export.')),
       type: optional(fact('The type of file system, such as ext4.')),
-      unreachable: optional(fact<boolean>('True when it did not answer within two seconds.')),
+      unreachable: optional(
+        fact<boolean>('True if the file system did not respond within two seconds.'),
+      ),
     }),
   ),
   async collect({ host }) {

@@ -7,19 +7,17 @@ import { detectHypervisor } from '../virtualisation/hypervisor';
 /** Sources: DMI, `/sys/hypervisor`, device tree, clock sources, and the marks that containers leave. */
 export default defineCollector({
   name: 'hypervisor',
-  summary:
-    'What this machine runs on: which hypervisor, in which kind of container, at which hoster.',
+  summary: 'Hypervisor, container type and hosting provider.',
   intervalMs: 600_000,
   shape: {
     hypervisor: fact('Such as kvm, vmware, hyper-v, xen, firecracker; none on bare metal.'),
     container: fact('Such as docker, lxc, kubernetes, systemd-nspawn; none outside of one.'),
-    hosting: fact(
-      'Whose machine it is, such as ec2, azure, hetzner; none without a hoster’s mark.',
-    ),
+    hosting: fact('Hosting provider, such as ec2, azure or hetzner; none if not detected.'),
     virtual: fact<boolean>('True on a hypervisor or in a container.'),
   },
   async collect({ host }) {
-    if (host.platform !== 'linux') return notEligible(`not known how to tell on ${host.platform}`);
+    if (host.platform !== 'linux')
+      return notEligible(`detection is not supported on ${host.platform}`);
     const hypervisor = detectHypervisor(host);
     const container = detectContainer(host);
     const hosting = detectHosting(host);

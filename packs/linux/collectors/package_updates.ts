@@ -2,70 +2,87 @@ import {
   defineCollector,
   missingConfiguration,
   notEligible,
+  type Outcome,
 } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
-import { fact, gauge, optional } from '@/agent/collectors/shape';
+import { fact, gauge, optional, type ValuesOf } from '@/agent/collectors/shape';
 import { STATUS_FILE } from '../debian/installed-packages';
 import { LISTS_FOLDER } from '../debian/package-lists';
 import { findPendingUpdates, type PendingUpdates } from '../debian/pending-updates';
 import { perHost } from '../per-host';
-
-type Update = {
-  readonly name: string;
-  readonly installed: string;
-  readonly candidate: string;
-  readonly security: boolean;
-};
+import {
+  apkUpdates,
+  dnfUpdates,
+  type QueriedUpdates,
+  queryOn,
+  type Update,
+  zypperUpdates,
+} from '../updates/query-updates';
 
 const APK_DATABASE = '/lib/apk/db/installed';
 const NAMES_MAX = 50;
 
+const SHAPE = {
+  installed: gauge('count', 'Packages installed.'),
+  pending: optional(gauge('count', 'Upgradable packages, excluding held and phased updates.')),
+  security: optional(gauge('count', 'Packages with a security update.')),
+  held: optional(gauge('count', 'Upgradable packages on hold.')),
+  list_age_seconds: optional(gauge('seconds', 'Time since the package lists were updated.')),
+  reboot_required: optional(fact<boolean>('True if a reboot is required.')),
+  reboot_packages: optional(fact<string[]>('Packages that require a reboot.')),
+  updates: optional(fact<Update[]>('First 50 pending updates, security updates first.')),
+  left_out: optional(fact<string[]>('Package lists that were skipped.')),
+};
+
+type Data = ValuesOf<typeof SHAPE>;
+
 /**
- * Sources: `/var/lib/dpkg/status` and the lists that apt fetched last, or the database of apk. Nothing
- * is fetched and nothing run; what the archives have published since the last `apt update` is unknown.
+ * Sources: the files of dpkg and apt, or a query of the cache of dnf, zypper or apk. Updates published
+ * since the last refresh of the package lists are unknown.
  */
 export default defineCollector({
   name: 'package_updates',
-  summary: 'Packages that wait for an update, as far as this machine itself knows.',
+  summary: 'Pending package updates according to the local package lists.',
   intervalMs: 3_600_000,
   timeoutMs: 120_000,
-  fix: 'Have the lists fetched again: apt-get update.',
-  shape: {
-    installed: gauge('count', 'Packages installed.'),
-    pending: optional(
-      gauge('count', 'Packages with a newer version, those held back not included.'),
-    ),
-    security: optional(
-      gauge('count', 'Those of them that a security archive has a newer version of.'),
-    ),
-    held: optional(
-      gauge('count', 'Packages with a newer version that an administrator holds back.'),
-    ),
-    list_age_seconds: optional(gauge('seconds', 'Since the lists of packages were last fetched.')),
-    reboot_required: optional(
-      fact<boolean>('True when an update takes effect with a restart only.'),
-    ),
-    reboot_packages: optional(fact<string[]>('The packages that ask for the restart.')),
-    updates: optional(fact<Update[]>('What is pending, security first, the first fifty of them.')),
-    left_out: optional(fact<string[]>('Lists of packages that could not be taken into account.')),
-  },
-  async collect({ host, signal }) {
+  fix: 'Update the package lists: apt-get update, dnf makecache, zypper refresh or apk update.',
+  shape: SHAPE,
+  async collect({ host, signal }): Promise<Outcome<Data>> {
     if (host.exists(STATUS_FILE)) {
       const found = await rememberedUpdates(host, signal);
       if (found.lists > 0) return { kind: 'data', data: debian(host, found) };
       return missingConfiguration(
-        `apt has no list of packages in ${LISTS_FOLDER} to compare with`,
-        'Have the lists fetched: apt-get update.',
+        `no apt package lists found in ${LISTS_FOLDER}`,
+        'Update the package lists: apt-get update.',
       );
     }
-    const apk = host.tryText(APK_DATABASE);
-    if (apk !== undefined) return { kind: 'data', data: { installed: countApk(apk) } };
-    if (host.exists('/var/lib/rpm') || host.exists('/usr/lib/sysimage/rpm')) {
-      return notEligible('rpm keeps its database in a binary file that cannot be read without rpm');
-    }
-    return notEligible(`no package database: neither ${STATUS_FILE} nor ${APK_DATABASE} exists`);
+    return queryManager(host, signal);
   },
 });
+
+async function queryManager(host: Host, signal: AbortSignal): Promise<Outcome<Data>> {
+  const query = queryOn(host, signal);
+  const apk = host.tryText(APK_DATABASE);
+  if (apk !== undefined) {
+    const found = host.exists('/sbin/apk') ? await summarize(apkUpdates(query)) : {};
+    return { kind: 'data', data: { installed: countApk(apk), ...found } };
+  }
+  const hasDnf = host.exists('/usr/bin/dnf');
+  if (!hasDnf && !host.exists('/usr/bin/zypper'))
+    return notEligible('none of dpkg, apk, dnf or zypper was found');
+  const installed = (await query('rpm', '-qa', '--queryformat', '.')).length;
+  const found = await summarize(hasDnf ? dnfUpdates(host, query) : zypperUpdates(query));
+  return { kind: 'data', data: { installed, ...found } };
+}
+
+async function summarize(result: Promise<QueriedUpdates>): Promise<Omit<Data, 'installed'>> {
+  try {
+    const { updates, security } = await result;
+    return { pending: updates.length, security, updates: mostUrgent(updates) };
+  } catch (error) {
+    return { left_out: [error instanceof Error ? error.message : String(error)] };
+  }
+}
 
 /** @param text stanzas with `P:` and the name of a package, see apk-v2(5). */
 export function countApk(text: string): number {
@@ -84,7 +101,6 @@ function debian(host: Host, found: PendingUpdates) {
   const reboot = rebootState(host);
   if (found.readableLists === 0) return { installed, ...reboot, left_out: [...found.leftOut] };
   const security = found.updates.filter((update) => update.security);
-  const rest = found.updates.filter((update) => !update.security);
   return {
     installed,
     pending: found.updates.length,
@@ -92,7 +108,7 @@ function debian(host: Host, found: PendingUpdates) {
     held: found.held,
     list_age_seconds: listAgeSeconds(host),
     ...reboot,
-    updates: [...byName(security), ...byName(rest)].slice(0, NAMES_MAX),
+    updates: mostUrgent(found.updates),
     left_out: [...found.leftOut],
   };
 }
@@ -135,6 +151,8 @@ function listAgeSeconds(host: Host): number | undefined {
   return Math.max(0, (host.wallMs() - Math.max(...times)) / 1_000);
 }
 
-function byName(updates: readonly Update[]): Update[] {
-  return updates.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+function mostUrgent(updates: readonly Update[]): Update[] {
+  return updates
+    .toSorted((a, b) => Number(b.security) - Number(a.security) || (a.name < b.name ? -1 : 1))
+    .slice(0, NAMES_MAX);
 }

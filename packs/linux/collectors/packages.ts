@@ -15,13 +15,11 @@ const LENGTH_MAX = 48_000;
  */
 export default defineCollector({
   name: 'packages',
-  summary: 'The packages that are installed, with their versions.',
+  summary: 'Installed packages and their versions.',
   intervalMs: 300_000,
   shape: {
     count: gauge('count', 'Packages installed.'),
-    installed: fact<string[]>(
-      'Name and version of each, by name, as far as there is room for them.',
-    ),
+    installed: fact<string[]>('Package names and versions, sorted by name, up to the size limit.'),
   },
   async collect({ host }) {
     const file = [STATUS_FILE, APK_DATABASE].find((path) => host.exists(path));

@@ -11,19 +11,19 @@ import { perHost } from '../per-host';
 
 const some = optional(
   group({
-    avg10: gauge('percent', 'Time in which some task waited, over ten seconds.'),
-    avg60: gauge('percent', 'Time in which some task waited, over one minute.'),
-    avg300: gauge('percent', 'Time in which some task waited, over five minutes.'),
-    waited: optional(gauge('percent', 'Time in which some task waited, since the last run.')),
+    avg10: gauge('percent', 'Time some tasks were stalled, 10-second average.'),
+    avg60: gauge('percent', 'Time some tasks were stalled, 1-minute average.'),
+    avg300: gauge('percent', 'Time some tasks were stalled, 5-minute average.'),
+    waited: optional(gauge('percent', 'Time some tasks were stalled since the last run.')),
   }),
 );
 
 const full = optional(
   group({
-    avg10: gauge('percent', 'Time in which all tasks waited, over ten seconds.'),
-    avg60: gauge('percent', 'Time in which all tasks waited, over one minute.'),
-    avg300: gauge('percent', 'Time in which all tasks waited, over five minutes.'),
-    waited: optional(gauge('percent', 'Time in which all tasks waited, since the last run.')),
+    avg10: gauge('percent', 'Time all tasks were stalled, 10-second average.'),
+    avg60: gauge('percent', 'Time all tasks were stalled, 1-minute average.'),
+    avg300: gauge('percent', 'Time all tasks were stalled, 5-minute average.'),
+    waited: optional(gauge('percent', 'Time all tasks were stalled since the last run.')),
   }),
 );
 
@@ -36,7 +36,7 @@ type Pressure = { some?: Line | undefined; full?: Line | undefined };
 /** Source: `/proc/pressure/*`, see Documentation/accounting/psi.rst of the kernel. */
 export default defineCollector({
   name: 'pressure',
-  summary: 'How much of the time tasks wait for processor, memory, disk or interrupts (PSI).',
+  summary: 'Pressure stall information (PSI) for CPU, memory, I/O and interrupts.',
   intervalMs: 10_000,
   shape: {
     cpu: optional(group({ some, full })),
@@ -78,12 +78,12 @@ function fileOf(resource: Resource): string {
 function absenceOn(host: Host): NotEligible | MissingConfiguration {
   if (isRefused(host) || isBuiltIn(host)) {
     return missingConfiguration(
-      'the kernel can measure pressure, and this is switched off',
-      'Add psi=1 to the kernel command line and restart the machine.',
+      'the kernel supports PSI, but it is disabled',
+      'Add psi=1 to the kernel command line and reboot.',
     );
   }
   return notEligible(
-    'the kernel does not measure pressure: /proc/pressure is missing or not readable; it needs Linux 4.20 built with CONFIG_PSI',
+    'PSI is unavailable: /proc/pressure is missing or unreadable; it requires Linux 4.20 built with CONFIG_PSI',
   );
 }
 

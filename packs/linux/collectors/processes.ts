@@ -17,20 +17,20 @@ type TopProcess = {
 /** Sources: `/proc/<pid>/stat` of each process, its owner for the few at the top, `/proc/stat`. */
 export default defineCollector({
   name: 'processes',
-  summary: 'How many processes there are, in which state, and which use most processor and memory.',
+  summary: 'Process counts by state, and top processes by CPU and memory.',
   intervalMs: 10_000,
   shape: {
-    count: gauge('count', 'Processes, those of the kernel included.'),
+    count: gauge('count', 'Processes, including kernel threads.'),
     threads: gauge('tasks', 'Threads of all processes.'),
-    running: gauge('count', 'Processes on a processor or ready for one.'),
-    sleeping: gauge('count', 'Processes that wait for something and can be woken.'),
-    blocked: gauge('count', 'Processes that wait for a device and cannot be interrupted (D).'),
-    zombie: gauge('count', 'Processes that ended and that their parent has not asked after.'),
+    running: gauge('count', 'Running or runnable processes.'),
+    sleeping: gauge('count', 'Processes in interruptible sleep.'),
+    blocked: gauge('count', 'Processes in uninterruptible sleep (D).'),
+    zombie: gauge('count', 'Zombie processes.'),
     stopped: gauge('count', 'Processes that were stopped by a signal or a debugger.'),
-    idle: gauge('count', 'Workers of the kernel with nothing to do (I).'),
+    idle: gauge('count', 'Idle kernel threads (I).'),
     forks: optional(gauge('per-second', 'Processes and threads started.')),
-    by_cpu: fact<TopProcess[]>('The five that use most processor, in percent of one.'),
-    by_memory: fact<TopProcess[]>('The five that hold most memory, by their resident set.'),
+    by_cpu: fact<TopProcess[]>('Top five processes by CPU usage, as a percentage of one core.'),
+    by_memory: fact<TopProcess[]>('Top five processes by resident memory.'),
   },
   async collect({ host, rate }) {
     if (host.platform !== 'linux') return notEligible(`${host.platform} has no /proc`);

@@ -6,12 +6,12 @@ type Mode = 'enforcing' | 'permissive' | 'disabled';
 /** Sources: `/sys/fs/selinux/enforce` for what is, `/etc/selinux/config` for the next boot. */
 export default defineCollector({
   name: 'selinux',
-  summary: 'Whether SELinux is on and enforces, now and after the next boot.',
+  summary: 'Current and configured SELinux mode.',
   intervalMs: 60_000,
   shape: {
     enabled: fact<boolean>('True when the kernel has loaded a policy, enforcing or not.'),
-    mode: fact<Mode>('What it does now: enforcing, permissive or disabled.'),
-    configured_mode: optional(fact('What the configuration asks for at the next boot.')),
+    mode: fact<Mode>('Current mode: enforcing, permissive or disabled.'),
+    configured_mode: optional(fact('Mode configured for the next boot.')),
     policy: optional(fact('The configured policy, such as targeted.')),
   },
   async collect({ host }) {

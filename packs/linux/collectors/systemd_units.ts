@@ -12,44 +12,54 @@ import {
   serviceTrees,
   usageOfService,
 } from '../systemd/service-groups';
+import { unitFailures } from '../systemd/unit-failures';
 
 /**
  * Sources: the control groups below `system.slice`, the links of enabled units in
- * `/etc/systemd/system`, and `/run/systemd/units`. systemd itself is not asked: see `endedServices`
- * for what that leaves unknown.
+ * `/etc/systemd/system`, and `/run/systemd/units`. Failures and restart counts come from systemctl.
  */
 export default defineCollector({
   name: 'systemd_units',
-  summary: 'The services of systemd that run, what each uses, and the enabled ones that ended.',
+  summary:
+    'Running systemd services, their resource usage, and enabled services that have stopped.',
   intervalMs: 30_000,
+  timeoutMs: 15_000,
   shape: {
-    running: gauge('count', 'Services that have processes.'),
-    enabled: gauge('count', 'Services that are started with the machine or by another unit.'),
+    running: gauge('count', 'Running services.'),
+    enabled: gauge('count', 'Services started at boot or by another unit.'),
     ended: optional(
-      gauge('count', 'Enabled services that ran since the start and have no process now.'),
+      gauge('count', 'Enabled services that failed, or stopped while the agent was running.'),
     ),
     ended_services: optional(
-      fact<string[]>('Their names: each has failed, ended or been stopped.'),
+      fact<string[]>('Names of enabled services that failed, exited or were stopped.'),
     ),
-    running_services: fact<string[]>('The names of the services that have processes.'),
+    failed_units: optional(fact<string[]>('Failed units, excluding units_ignored.')),
+    crash_looping: optional(
+      fact<string[]>(
+        'Services restarted automatically at least 3 times in 15 minutes, excluding units_ignored.',
+      ),
+    ),
+    running_services: fact<string[]>('Names of running services.'),
     services: each(
       'service',
       group({
         tasks: optional(gauge('tasks', 'Processes and threads of the service.')),
         memory_bytes: optional(gauge('bytes', 'Memory of the service, its page cache included.')),
-        cpu_percent: optional(gauge('percent', 'Processor time, in percent of one processor.')),
+        cpu_percent: optional(gauge('percent', 'CPU usage as a percentage of one core.')),
       }),
     ),
   },
-  async collect({ host, rate }) {
+  async collect({ host, rate, parameters, signal }) {
     if (!host.exists('/run/systemd/system')) {
-      return notEligible('systemd does not run this machine: /run/systemd/system does not exist');
+      return notEligible('systemd is not running: /run/systemd/system does not exist');
     }
     const trees = serviceTrees(host);
     if (trees === undefined) return notEligible('no control group file system is mounted');
     const running = runningServices(host, trees);
     const enabled = enabledServices(host);
-    const ended_services = endedServices(host, enabled, running);
+    const failures = await unitFailures(host, signal);
+    const isWatched = (name: string) => !parameters.texts('units_ignored').includes(name);
+    const ended_services = endedServices(host, enabled, running, failures?.failed ?? []);
     const services = Object.fromEntries(
       [...running].map(([name, path]) => [name, metricsOf(host, trees, path, rate)]),
     );
@@ -60,6 +70,8 @@ export default defineCollector({
         enabled: enabled.length,
         ended: ended_services?.length,
         ended_services,
+        failed_units: failures?.failed.filter(isWatched).slice(0, 50),
+        crash_looping: failures?.crashLooping.filter(isWatched).slice(0, 50),
         running_services: [...running.keys()].toSorted(),
         services,
       },

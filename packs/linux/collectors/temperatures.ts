@@ -13,18 +13,20 @@ import { perHost } from '../per-host';
  */
 export default defineCollector({
   name: 'temperatures',
-  summary: 'What the temperature sensors of processor, disks and board read.',
+  summary: 'CPU, disk and mainboard temperatures.',
   intervalMs: 30_000,
-  fix: 'Load the driver of the sensors, such as coretemp, k10temp or drivetemp.',
+  fix: 'Load a sensor driver, such as coretemp, k10temp or drivetemp.',
   shape: {
     sensors: each(
       'sensor',
       group({
-        celsius: gauge('celsius', 'What the sensor reads now.'),
-        critical_celsius: optional(gauge('celsius', 'From where on its maker fears for it.')),
+        celsius: gauge('celsius', 'Current temperature.'),
+        critical_celsius: optional(
+          gauge('celsius', 'Critical temperature specified by the manufacturer.'),
+        ),
       }),
     ),
-    ignored: fact<string[]>('Sensors that read what no machine survives, with what they read.'),
+    ignored: fact<string[]>('Sensors with implausible readings, and their values.'),
   },
   async collect({ host }) {
     const { sensors, hasUnusedSensor } = rememberedSensors(host);
@@ -33,8 +35,8 @@ export default defineCollector({
       return { kind: 'data', data };
     if (hasUnusedSensor) {
       return missingConfiguration(
-        'the processor can measure its temperature, and no driver reads it',
-        'Load the driver: modprobe coretemp; to keep it, write coretemp into /etc/modules-load.d/coretemp.conf.',
+        'the CPU has a temperature sensor, but no driver is loaded',
+        'Load the driver: modprobe coretemp. To load it at boot, add coretemp to /etc/modules-load.d/coretemp.conf.',
       );
     }
     return notEligible(

@@ -105,7 +105,7 @@ function longLength(source: Source): number {
   let length = LONG;
   for (;;) {
     const more = source.block[source.at++];
-    if (more === undefined) throw new Error('LZ4: a block is cut off');
+    if (more === undefined) throw new Error('LZ4: truncated block');
     length += more;
     if (more < 255) return length;
   }
@@ -114,7 +114,7 @@ function longLength(source: Source): number {
 function copyLiterals(source: Source, length: number, buffer: Uint8Array, end: number): number {
   const { block, at } = source;
   const stop = at + length;
-  if (stop > block.length) throw new Error('LZ4: a block is cut off');
+  if (stop > block.length) throw new Error('LZ4: truncated block');
   source.at = stop;
   if (length > LOOP_BYTES_MAX) return copy(block.subarray(at, stop), buffer, end);
   if (end + length > buffer.length) throw new Error('LZ4: a block is too long');
@@ -128,7 +128,7 @@ function copyMatch(buffer: Uint8Array, end: number, distance: number, length: nu
   let from = end - distance;
   const stop = end + length;
   if (distance === 0 || from < 0 || stop > buffer.length) {
-    throw new Error('LZ4: a match lies outside of what was read');
+    throw new Error('LZ4: match offset out of range');
   }
   if (length > LOOP_BYTES_MAX && length <= distance) {
     buffer.copyWithin(end, from, from + length);
@@ -176,7 +176,7 @@ class ByteReader {
 
   async #next(): Promise<void> {
     const next = await this.#pieces.next();
-    if (next.done === true) throw new Error('LZ4: the frame is cut off');
+    if (next.done === true) throw new Error('LZ4: truncated frame');
     this.#piece = next.value;
     this.#at = 0;
   }

@@ -37,14 +37,16 @@ export async function findPendingUpdates(host: Host, signal: AbortSignal): Promi
   const { lists, unreadable } = findPackageLists(host);
   const candidates = new Candidates(installed);
   const leftOut = [
-    ...unreadable.map((name) => `${name}: compressed in a way that is not understood`),
+    ...unreadable.map((name) => `${name}: unsupported compression`),
     ...pinFiles(host).map((path) => `${path}: its pins are not applied`),
   ];
   let bytesLeft = LIST_BYTES_MAX;
   for (const list of lists) {
     signal.throwIfAborted();
     if (bytesLeft <= 0) {
-      leftOut.push(`${list.path}: ${LIST_BYTES_MAX / 1_048_576} MiB of lists are enough`);
+      leftOut.push(
+        `${list.path}: package lists exceed the ${LIST_BYTES_MAX / 1_048_576} MiB limit`,
+      );
       continue;
     }
     try {
@@ -88,8 +90,15 @@ async function readList(
     }
   }
   const isWanted = (name: string) => candidates.concern(name);
-  for await (const stanza of stanzasOf(bounded(), isWanted)) candidates.consider(stanza, list);
+  for await (const stanza of stanzasOf(bounded(), isWanted)) {
+    if (list.isSecurity || !isPhased(stanza)) candidates.consider(stanza, list);
+  }
   return bytes;
+}
+
+/** apt holds such a version back on some hosts until its rollout completes. */
+function isPhased(stanza: string): boolean {
+  return Number(fieldOf(stanza, 'Phased-Update-Percentage') ?? 100) < 100;
 }
 
 interface Candidate {

@@ -1,4 +1,4 @@
-summary: A machine of Amazon, which is in the group ec2 too
+summary: AWS instance, also in the ec2 group
 source: hosting
 if: "{{collector.hypervisor.hosting}} == 'ec2'"
 groups: [aws]

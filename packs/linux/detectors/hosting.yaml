@@ -1,4 +1,4 @@
-summary: The hoster whose machine it is, such as ec2, azure or hetzner
+summary: Hosting provider, such as ec2, azure or hetzner
 source: hosting
 if: "{{collector.hypervisor.hosting}} != 'none'"
 groups: ["{{collector.hypervisor.hosting}}"]

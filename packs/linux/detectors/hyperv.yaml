@@ -1,4 +1,4 @@
-summary: It runs on Hyper-V
+summary: Hyper-V guest
 if: "{{collector.hypervisor.hypervisor}} == 'hyper-v'"
 groups: [hyperv]
 interval: 5m

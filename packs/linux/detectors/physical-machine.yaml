@@ -1,4 +1,4 @@
-summary: A machine of metal, and no container on one
+summary: Bare-metal host, excluding containers
 if: not {{collector.hypervisor.virtual}}
 groups: [physical]
 interval: 5m

@@ -1,4 +1,4 @@
-summary: A container of a whole system, such as lxc or openvz
+summary: System container, such as lxc or openvz
 if: "{{collector.hypervisor.container}} not in ('none', 'docker', 'podman', 'kubernetes')"
 groups: [container, "{{collector.hypervisor.container}}"]
 interval: 5m

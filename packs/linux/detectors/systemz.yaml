@@ -1,4 +1,4 @@
-summary: It runs on z/VM
+summary: z/VM guest
 if: "{{collector.hypervisor.hypervisor}} == 'z/vm'"
 groups: [systemz]
 interval: 5m

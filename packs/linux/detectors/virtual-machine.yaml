@@ -1,4 +1,4 @@
-summary: A virtual machine, whatever its hypervisor; a container on one is none
+summary: Virtual machine on any hypervisor, excluding containers
 if: "{{collector.hypervisor.hypervisor}} != 'none' and {{collector.hypervisor.container}} == 'none'"
 groups: [virtual-machine]
 interval: 5m

@@ -38,7 +38,7 @@ function parseLine(line: string): Mount | undefined {
 }
 
 /** Space, tab, newline and backslash are written as `\040`, `\011`, `\012` and `\134`, byte by byte. */
-function unescapeOctal(text: string): string {
+export function unescapeOctal(text: string): string {
   if (!text.includes('\\')) return text;
   return text.replace(/\\([0-7]{3})/g, (_, octal: string) =>
     String.fromCharCode(Number.parseInt(octal, 8)),

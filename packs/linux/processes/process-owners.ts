@@ -1,4 +1,5 @@
 import type { Host } from '@/agent/collectors/host';
+import { parseAccountFile } from '@/common/base/account-file';
 
 /** Who is who in `/etc/passwd`, which is read again when it has changed. */
 class UserNames {
@@ -55,9 +56,8 @@ export class ProcessOwners {
 /** @param text lines such as `root:x:0:0:root:/root:/bin/bash`; the first name of a number counts. */
 export function parsePasswd(text: string): Map<string, string> {
   const names = new Map<string, string>();
-  for (const line of text.split('\n')) {
-    const [name, , uid] = line.split(':', 3);
-    if (name && uid !== undefined && /^\d+$/.test(uid) && !names.has(uid)) names.set(uid, name);
+  for (const { name, id } of parseAccountFile(text, 'user')) {
+    if (!names.has(String(id))) names.set(String(id), name);
   }
   return names;
 }

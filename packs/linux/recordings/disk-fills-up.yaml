@@ -1,4 +1,4 @@
-summary: A disk that fills up while all else is well.
+summary: A disk fills up on an otherwise healthy host.
 node: web-1
 groups: [linux]
 parameters: { disk_warning: 80 }
@@ -23,7 +23,7 @@ moments:
     expect:
       checks: { disks: warning }
       alerts: ["problem: linux.disks is warning on web-1"]
-  # Just below the threshold it stays what it was.
+  # Hysteresis keeps the state just below the threshold.
   - lasts: 5m
     collected:
       diskusage:
@@ -37,4 +37,4 @@ moments:
         /srv/a.b: { pct_used: 60 }
     expect:
       checks: { disks: ok }
-      alerts: ["recovery: linux.disks is well again on web-1"]
+      alerts: ["recovery: linux.disks is OK again on web-1"]

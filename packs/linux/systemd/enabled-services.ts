@@ -1,4 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
+import { perHost } from '../per-host';
+
+const seenStarted = perHost(() => new Set<string>());
 
 const UNITS = '/etc/systemd/system';
 const FOLDERS = [UNITS, '/run/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/system'];
@@ -14,8 +17,8 @@ export function enabledServices(host: Host): string[] {
  * Enabled services that ran since the machine started and have no process now: they failed, ended or
  * were stopped. Only systemd itself knows which of these, and it does not write it to a file.
  *
- * That a service ran shows in `/run/systemd/units`, where systemd leaves a link for each unit that
- * has started a process. Services of type `oneshot` are meant to end and are left out.
+ * systemd removes a unit's link in `/run/systemd/units` when it stops, so links seen earlier are
+ * remembered. Services of type `oneshot` are meant to end and are left out.
  *
  * @returns `undefined` where systemd is too old for these links (before version 236).
  */
@@ -23,12 +26,15 @@ export function endedServices(
   host: Host,
   enabled: readonly string[],
   running: { has(name: string): boolean },
+  failed: readonly string[],
 ): string[] | undefined {
   const started = new Set(host.list('/run/systemd/units'));
   if (started.size === 0) return undefined;
-  return enabled.filter(
-    (name) => started.has(`invocation:${name}`) && !running.has(name) && isMeantToStay(host, name),
-  );
+  const ran = seenStarted(host);
+  for (const name of enabled) {
+    if (started.has(`invocation:${name}`) || failed.includes(name)) ran.add(name);
+  }
+  return enabled.filter((name) => ran.has(name) && !running.has(name) && isMeantToStay(host, name));
 }
 
 /** A unit whose file cannot be read may be of any type, and is not accused. */

@@ -1,26 +1,26 @@
+import { isNotifiable } from '@/agent/alerting/handlers/is-notifiable';
 import {
   defineHandler,
   type HandlerContext,
-  type Happening,
-} from '@/agent/handlers/define-handler';
-import { isNews } from '@/agent/handlers/is-news';
-import type { MailRequest } from '@/common/channels/channel-request';
-import { isLoopback } from '@/common/channels/loopback';
+  type HandlerEvent,
+} from '@/agent/packs/define-handler';
+import type { MailRequest } from '@/common/alerting/channels/channel-request';
+import { isLoopback } from '@/common/alerting/channels/loopback';
 import { sendMail } from '@/common/node/delivery/send-mail';
 
 /** A mail for each event that somebody wants to hear of, in the words of the pack's templates. */
 export default defineHandler({
   name: 'mail',
-  summary: 'Sends a mail to the contacts of the pack when it is enabled.',
+  summary: 'Sends an email to the configured contacts, if enabled.',
   on: ['check', 'group', 'compliance', 'node'],
   if: (happening, { parameters }) =>
     parameters.flag('enabled') &&
     parameters.texts('events').includes(happening.on) &&
-    isNews(happening, parameters.texts('severities')),
+    isNotifiable(happening, parameters.texts('severities')),
   async handle(happening, context) {
     const mail = mailOf(happening, context);
     if (mail.to.length === 0) {
-      throw new Error('Nobody gets mails: the parameter contacts of the pack mail is empty.');
+      throw new Error('No recipients: parameter mail.contacts is empty.');
     }
     const { is, response } = await sendMail(mail);
     if (is !== 'delivered') throw new Error(response);
@@ -28,7 +28,7 @@ export default defineHandler({
   },
 });
 
-function mailOf(happening: Happening, { parameters, node, wallMs, write }: HandlerContext) {
+function mailOf(happening: HandlerEvent, { parameters, node, wallMs, write }: HandlerContext) {
   const host = node.name.replace(/[^\w.-]/g, '-');
   const address = parameters.text('addr_from') || `opsbro@${host}`;
   const subject = write(parameters.text(`${happening.on}_subject_template`));
@@ -56,7 +56,7 @@ function serverOf(parameters: HandlerContext['parameters']): MailRequest['server
   return { host, port, security, user, password: parameters.text('password') };
 }
 
-function subjectOf(happening: Happening): string {
+function subjectOf(happening: HandlerEvent): string {
   if (happening.on === 'check') return happening.check.id;
   if (happening.on === 'compliance') return happening.rules.id;
   return happening.on === 'group' ? happening.change.group : happening.change.id;

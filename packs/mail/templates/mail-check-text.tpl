@@ -1,7 +1,7 @@
-{{ check.id }} on {{ node.name }} was {{ check.old_state }} and is {{ check.state }} since {{ check.since|time }}.
+{{ check.id }} on {{ node.name }} changed from {{ check.old_state }} to {{ check.state }} at {{ check.since|time }}.
 
 {{ check.output }}
 {% if check.summary %}
 
-What it looks at: {{ check.summary }}
+Description: {{ check.summary }}
 {% endif %}

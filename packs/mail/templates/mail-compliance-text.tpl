@@ -1,10 +1,10 @@
-The rules {{ compliance.id }} on {{ node.name }} were {{ compliance.old_state }} and are {{ compliance.state }} since {{ compliance.since|time }}.
+Rule set {{ compliance.id }} on {{ node.name }} changed from {{ compliance.old_state }} to {{ compliance.state }} at {{ compliance.since|time }}.
 
 {% for rule in compliance.rules %}
-{{ rule.name }}: {{ rule.state }}{% if rule.reason %} ({{ rule.reason }}){% endif %}
+{{ rule.title }}: {{ rule.state }}{% if rule.reason %} ({{ rule.reason }}){% endif %}
 
 {% endfor %}
 {% if compliance.summary %}
 
-What they want: {{ compliance.summary }}
+Description: {{ compliance.summary }}
 {% endif %}

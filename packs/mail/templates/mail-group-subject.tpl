@@ -1,1 +1,1 @@
-{{ node.name }} {{ 'is in' if group_modification == 'add' else 'has left' }} the group {{ group }}
+{{ node.name }} {{ 'joined' if group_modification == 'add' else 'left' }} group {{ group }}

@@ -1,4 +1,4 @@
-{{ node.name }} {{ 'came into' if group_modification == 'add' else 'left' }} the group {{ group }} at {{ time|time }}.
+{{ node.name }} {{ 'joined' if group_modification == 'add' else 'left' }} group {{ group }} at {{ time|time }}.
 {% if detector %}
-The detector {{ detector }} says so.
+Detector: {{ detector }}
 {% endif %}

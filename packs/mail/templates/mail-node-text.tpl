@@ -1,1 +1,1 @@
-{{ member.name }} in the zone {{ member.zone }}: {{ member.change }}{% if member.detail %} ({{ member.detail }}){% endif %}, as {{ node.name }} saw at {{ time|time }}.
+{{ member.name }} in zone {{ member.zone }}: {{ member.change }}{% if member.detail %} ({{ member.detail }}){% endif %}, observed by {{ node.name }} at {{ time|time }}.

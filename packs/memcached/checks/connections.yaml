@@ -1,4 +1,4 @@
-summary: How many of the connections that memcached accepts are open
+summary: Memcached connection usage
 if_group: memcached
 if: "{{collector.memcached.connections_percent}} >= 0"
 interval: 30s
@@ -8,6 +8,6 @@ variables:
 critical_if: "{{variables.used}} >= {{parameters.connections_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.connections_warning}}"
 ok_output: "{{variables.shown}}"
-warning_output: "{{variables.shown}} are open, {{parameters.connections_warning}} % or more; at 100 % new ones wait"
-critical_output: "{{variables.shown}} are open, {{parameters.connections_critical}} % or more; at 100 % new ones wait"
+warning_output: "{{variables.shown}} are open (threshold {{parameters.connections_warning}} %); at 100 % new connections must wait"
+critical_output: "{{variables.shown}} are open (threshold {{parameters.connections_critical}} %); at 100 % new connections must wait"
 attempts: 2

@@ -5,8 +5,9 @@ import {
 } from '@/agent/collectors/define-collector';
 import { exchange } from '@/agent/collectors/network/exchange';
 import type { ServiceAddress } from '@/agent/collectors/network/service-address';
-import { askService } from '@/agent/collectors/service/ask-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { ServiceError } from '@/agent/collectors/network/service-error';
+import { queryService } from '@/agent/collectors/service/query-service';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
 import { memcachedData, parseStats } from '../memcached-data';
@@ -14,49 +15,52 @@ import { memcachedData, parseStats } from '../memcached-data';
 /** Source: `stats` of the text protocol, see protocol.txt of memcached. */
 export default defineCollector({
   name: 'memcached',
-  summary: 'What memcached tells of its memory, connections, hits and evictions.',
+  summary: 'Memcached memory, connections, hits and evictions.',
   intervalMs: 10_000,
   shape: {
-    available: gauge('count', 'Is 1 when memcached answered, 0 when it should have and did not.'),
-    problem: optional(fact('Why it did not answer.')),
-    latency_ms: optional(gauge('ms', 'How long it took to connect and have the answer.')),
-    version: optional(fact('The version.')),
-    uptime: optional(counter('seconds', 'How long it has been running.')),
-    curr_connections: optional(gauge('count', 'Connections that are open.')),
-    max_connections: optional(gauge('count', 'Connections that it accepts at once.')),
-    connections_percent: optional(gauge('percent', 'Share of these that is open.')),
+    available: gauge(
+      'count',
+      'Set to 1 if the service responds, 0 if it is expected to but does not.',
+    ),
+    problem: optional(fact('Reason the service is unavailable.')),
+    latency_ms: optional(gauge('ms', 'Time to connect and receive the response.')),
+    version: optional(fact('Server version.')),
+    uptime: optional(counter('seconds', 'Uptime.')),
+    curr_connections: optional(gauge('count', 'Open connections.')),
+    max_connections: optional(gauge('count', 'Maximum concurrent connections.')),
+    connections_percent: optional(
+      gauge('percent', 'Open connections as a percentage of the limit.'),
+    ),
     'total_connections/s': optional(gauge('per-second', 'Connections accepted.')),
     'listen_disabled_num/s': optional(
-      gauge('per-second', 'How often it stopped accepting because all connections were in use.'),
+      gauge('per-second', 'Times the connection limit was reached.'),
     ),
-    curr_items: optional(gauge('count', 'Items that it holds.')),
-    bytes: optional(gauge('bytes', 'Memory that the items take.')),
-    limit_maxbytes: optional(gauge('bytes', 'Memory that it may use for items.')),
+    curr_items: optional(gauge('count', 'Items in the cache.')),
+    bytes: optional(gauge('bytes', 'Memory used by items.')),
+    limit_maxbytes: optional(gauge('bytes', 'Memory limit for items.')),
     memory_percent: optional(
-      gauge('percent', 'Share of that in use; a cache is meant to fill it.'),
+      gauge('percent', 'Percentage of the memory limit in use. A full cache is normal.'),
     ),
-    'cmd_get/s': optional(gauge('per-second', 'Items asked for.')),
-    'cmd_set/s': optional(gauge('per-second', 'Items stored.')),
-    'get_hits/s': optional(gauge('per-second', 'Items asked for and found.')),
-    'get_misses/s': optional(gauge('per-second', 'Items asked for and not there.')),
-    hit_percent: optional(gauge('percent', 'Share of items asked for that were found.')),
-    'evictions/s': optional(gauge('per-second', 'Items thrown out to make room.')),
-    'evicted_unfetched/s': optional(
-      gauge('per-second', 'Items thrown out that nobody had ever asked for.'),
-    ),
-    'bytes_read/s': optional(gauge('bytes/s', 'Bytes that it was sent.')),
-    'bytes_written/s': optional(gauge('bytes/s', 'Bytes that it has sent.')),
-    cpu_percent: optional(gauge('percent', 'Processor time used, of one processor.')),
+    'cmd_get/s': optional(gauge('per-second', 'Get requests.')),
+    'cmd_set/s': optional(gauge('per-second', 'Set requests.')),
+    'get_hits/s': optional(gauge('per-second', 'Cache hits.')),
+    'get_misses/s': optional(gauge('per-second', 'Cache misses.')),
+    hit_percent: optional(gauge('percent', 'Cache hit ratio.')),
+    'evictions/s': optional(gauge('per-second', 'Evicted items.')),
+    'evicted_unfetched/s': optional(gauge('per-second', 'Evicted items that were never fetched.')),
+    'bytes_read/s': optional(gauge('bytes/s', 'Bytes received.')),
+    'bytes_written/s': optional(gauge('bytes/s', 'Bytes sent.')),
+    cpu_percent: optional(gauge('percent', 'CPU usage as a percentage of one core.')),
   },
   collect({ host, parameters, rate, signal }) {
     const address = addressOf(parameters);
     const login = loginOf(parameters);
-    return askService(
+    return queryService(
       { host, parameters, signal },
       {
         watch,
         address,
-        permissionFix: 'Let the user of the agent use that socket: see the option -a of memcached.',
+        permissionFix: 'Give the agent user access to the socket: see memcached option -a.',
         async ask(limit) {
           const begunMs = host.nowMs();
           const request = `${login}stats\r\n`;
@@ -65,12 +69,18 @@ export default defineCollector({
           const refusal = REFUSAL.exec(text)?.[0];
           if (refusal !== undefined && /authenticat/.test(refusal)) {
             return missingConfiguration(
-              `memcached refuses the agent: ${refusal.slice(0, 200)}`,
-              `${setSecretFix('memcached', 'password')} The parameter user is to be set too.`,
+              `memcached denied access: ${refusal.slice(0, 200)}`,
+              `${setSecretFix('memcached', 'password')} Also set the user parameter.`,
+            );
+          }
+          if (refusal !== undefined && /^SERVER_ERROR|Too many open connections/.test(refusal)) {
+            throw new ServiceError(
+              'broken',
+              `memcached is rejecting requests: ${refusal.slice(0, 200)}`,
             );
           }
           if (refusal !== undefined)
-            throw new Error(`memcached answered: ${refusal.slice(0, 200)}`);
+            throw new Error(`memcached returned: ${refusal.slice(0, 200)}`);
           const latencyMs = host.nowMs() - begunMs;
           const data = memcachedData(parseStats(text), rate);
           return { kind: 'data', data: { available: 1, latency_ms: latencyMs, ...data } };

@@ -1,4 +1,4 @@
-summary: Memcached runs here, or is started with the machine
+summary: Memcached is running or enabled at boot
 if: >-
   not is_missing({{collector.memcached.available}})
   or (file_exists('/run/systemd/system') and file_exists('/etc/systemd/system/multi-user.target.wants/memcached.service'))

@@ -1,4 +1,4 @@
-summary: Whether this replica receives and applies what its primary does, and how far it is behind
+summary: Replication status and lag
 if_group: mysql
 if: "{{collector.mysql.replica_running}} >= 0"
 interval: 30s
@@ -7,8 +7,8 @@ variables:
 critical_if: "{{collector.mysql.replica_running}} == 0 or {{variables.lag}} >= {{parameters.replica_lag_critical}}"
 warning_if: "{{variables.lag}} >= {{parameters.replica_lag_warning}}"
 ok_output: "{{variables.lag}} s behind"
-warning_output: "{{variables.lag}} s behind, {{parameters.replica_lag_warning}} s or more"
-critical_output: "replication stands still or is far behind: {{collector.mysql.replica_problem || 'no error is told'}}"
-# A primary that restarts is back within a minute.
+warning_output: "{{variables.lag}} s behind (threshold {{parameters.replica_lag_warning}} s)"
+critical_output: "replication is stopped or lagging: {{collector.mysql.replica_problem || 'no error reported'}}"
+# Allow a minute for the primary to restart.
 for: 1m
 unknown_if_missing: false

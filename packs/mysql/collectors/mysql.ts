@@ -11,8 +11,8 @@ import {
   isThisMachine,
   type ServiceAddress,
 } from '@/agent/collectors/network/service-address';
-import { askService } from '@/agent/collectors/service/ask-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { queryService } from '@/agent/collectors/service/query-service';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
@@ -23,32 +23,38 @@ import { Refusal, type SessionOptions, withSession } from '../session';
 /** Sources: SHOW GLOBAL STATUS, SHOW GLOBAL VARIABLES and SHOW REPLICA STATUS, on a new connection. */
 export default defineCollector({
   name: 'mysql',
-  summary: 'What MariaDB or MySQL tells of its connections, queries, InnoDB and replication.',
+  summary: 'MariaDB or MySQL connections, queries, InnoDB and replication.',
   intervalMs: 10_000,
   shape: {
-    available: gauge('count', 'Is 1 when the server answered, 0 when it should have and did not.'),
-    problem: optional(fact('Why it did not answer.')),
-    latency_ms: optional(gauge('ms', 'How long it took to log in and have the answers.')),
-    product: optional(fact('MariaDB or MySQL.')),
-    version: optional(fact('The version.')),
-    read_only: optional(fact<boolean>('Whether it refuses changes, as a replica may.')),
-    uptime: optional(counter('seconds', 'How long it has been running.')),
-    max_connections: optional(gauge('count', 'Connections that it accepts at once.')),
-    threads_connected: optional(gauge('count', 'Connections that are open.')),
-    threads_running: optional(gauge('count', 'Connections that work on something now.')),
-    max_used_connections: optional(gauge('count', 'The most connections that were open at once.')),
-    connections_percent: optional(gauge('percent', 'Share of max_connections that is open.')),
-    open_files: optional(gauge('count', 'Files that are open.')),
-    open_tables: optional(gauge('count', 'Tables that are open.')),
-    innodb_buffer_pool_size: optional(gauge('bytes', 'Memory for data of InnoDB.')),
-    innodb_buffer_pool_bytes_data: optional(gauge('bytes', 'Part of it that holds data.')),
-    innodb_buffer_pool_bytes_dirty: optional(gauge('bytes', 'Part of it not yet on disk.')),
-    innodb_row_lock_current_waits: optional(gauge('count', 'Row locks that are waited for now.')),
-    innodb_history_list_length: optional(
-      gauge('count', 'Changes kept for open transactions; grows behind one that is forgotten.'),
+    available: gauge(
+      'count',
+      'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
-    buffer_pool_hit_percent: optional(gauge('percent', 'Share of reads found in memory.')),
-    'questions/s': optional(gauge('per-second', 'Statements of clients.')),
+    problem: optional(fact('Reason the service is unavailable.')),
+    missing_permission: optional(
+      fact('Data hidden from the monitoring account, and how to grant access.'),
+    ),
+    latency_ms: optional(gauge('ms', 'Time to log in and run the queries.')),
+    product: optional(fact('MariaDB or MySQL.')),
+    version: optional(fact('Server version.')),
+    read_only: optional(fact<boolean>('Whether the server is read-only.')),
+    uptime: optional(counter('seconds', 'Uptime.')),
+    max_connections: optional(gauge('count', 'Maximum concurrent connections.')),
+    threads_connected: optional(gauge('count', 'Open connections.')),
+    threads_running: optional(gauge('count', 'Active connections.')),
+    max_used_connections: optional(gauge('count', 'Peak concurrent connections.')),
+    connections_percent: optional(gauge('percent', 'Percentage of max_connections in use.')),
+    open_files: optional(gauge('count', 'Open files.')),
+    open_tables: optional(gauge('count', 'Open tables.')),
+    innodb_buffer_pool_size: optional(gauge('bytes', 'InnoDB buffer pool size.')),
+    innodb_buffer_pool_bytes_data: optional(gauge('bytes', 'Data in the buffer pool.')),
+    innodb_buffer_pool_bytes_dirty: optional(gauge('bytes', 'Dirty data in the buffer pool.')),
+    innodb_row_lock_current_waits: optional(gauge('count', 'Current row lock waits.')),
+    innodb_history_list_length: optional(
+      gauge('count', 'InnoDB history list length. Grows during long transactions.'),
+    ),
+    buffer_pool_hit_percent: optional(gauge('percent', 'Buffer pool hit ratio.')),
+    'questions/s': optional(gauge('per-second', 'Client statements.')),
     'com_select/s': optional(gauge('per-second', 'SELECT statements.')),
     'com_insert/s': optional(gauge('per-second', 'INSERT statements.')),
     'com_update/s': optional(gauge('per-second', 'UPDATE statements.')),
@@ -57,39 +63,39 @@ export default defineCollector({
     'com_rollback/s': optional(gauge('per-second', 'ROLLBACK statements.')),
     'connections/s': optional(gauge('per-second', 'Connections, successful or not.')),
     'aborted_connects/s': optional(gauge('per-second', 'Connections that failed.')),
-    'aborted_clients/s': optional(gauge('per-second', 'Clients that were gone without a word.')),
+    'aborted_clients/s': optional(
+      gauge('per-second', 'Clients that disconnected without closing the connection.'),
+    ),
     'connection_errors_max_connections/s': optional(
       gauge('per-second', 'Clients refused because max_connections was reached.'),
     ),
     'slow_queries/s': optional(gauge('per-second', 'Statements longer than long_query_time.')),
     'created_tmp_tables/s': optional(gauge('per-second', 'Temporary tables for statements.')),
     'created_tmp_disk_tables/s': optional(gauge('per-second', 'Temporary tables on disk.')),
-    'table_locks_waited/s': optional(gauge('per-second', 'Table locks that had to be waited for.')),
-    'select_full_join/s': optional(gauge('per-second', 'Joins that read whole tables.')),
-    'innodb_row_lock_waits/s': optional(
-      gauge('per-second', 'Row locks that had to be waited for.'),
-    ),
+    'table_locks_waited/s': optional(gauge('per-second', 'Table lock waits.')),
+    'select_full_join/s': optional(gauge('per-second', 'Joins with a full table scan.')),
+    'innodb_row_lock_waits/s': optional(gauge('per-second', 'Row lock waits.')),
     'innodb_buffer_pool_read_requests/s': optional(gauge('per-second', 'Reads of InnoDB pages.')),
     'innodb_buffer_pool_reads/s': optional(gauge('per-second', 'Reads that had to go to disk.')),
-    'bytes_received/s': optional(gauge('bytes/s', 'Bytes from clients.')),
-    'bytes_sent/s': optional(gauge('bytes/s', 'Bytes to clients.')),
-    wsrep_cluster_size: optional(gauge('count', 'Members of its Galera cluster.')),
-    wsrep_ready: optional(gauge('count', 'Is 1 while it takes queries as one of a cluster.')),
-    source: optional(fact('Of a replica: host and port of its primary, of several the first.')),
-    replica_running: optional(gauge('count', 'Is 1 while it receives and applies changes.')),
-    replica_problem: optional(fact('The last errors of replication.')),
+    'bytes_received/s': optional(gauge('bytes/s', 'Bytes received from clients.')),
+    'bytes_sent/s': optional(gauge('bytes/s', 'Bytes sent to clients.')),
+    wsrep_cluster_size: optional(gauge('count', 'Galera cluster size.')),
+    wsrep_ready: optional(gauge('count', 'Set to 1 if the Galera node accepts queries.')),
+    source: optional(fact("Host and port of the replica's first primary.")),
+    replica_running: optional(gauge('count', 'Set to 1 if replication is running.')),
+    replica_problem: optional(fact('Latest replication errors.')),
     seconds_behind_master: optional(
-      gauge('seconds', 'How far it is behind, of several the worst.'),
+      gauge('seconds', 'Replication lag, maximum across all primaries.'),
     ),
   },
   collect({ host, parameters, rate, signal }) {
     const address = addressOf(host, parameters);
-    return askService(
+    return queryService(
       { host, parameters, signal },
       {
         watch,
         address,
-        permissionFix: 'Let the user of the agent use that socket.',
+        permissionFix: 'Give the agent user access to the socket.',
         async ask(limit) {
           const begunMs = host.nowMs();
           const options = sessionOptions(host, parameters, address);
@@ -98,7 +104,10 @@ export default defineCollector({
           try {
             const readings = await withSession({ ...options, signal: limit }, takeReadings);
             const latencyMs = host.nowMs() - begunMs;
-            const data = mysqlData(readings, rate);
+            const data = {
+              ...mysqlData(readings, rate),
+              missing_permission: readings.replicas === undefined ? REPLICATION_HIDDEN : undefined,
+            };
             return { kind: 'data', data: { available: 1, latency_ms: latencyMs, ...data } };
           } catch (error) {
             if (error instanceof Refusal) return refused(error, parameters);
@@ -109,6 +118,9 @@ export default defineCollector({
     );
   },
 });
+
+const REPLICATION_HIDDEN =
+  'replication is not monitored: GRANT REPLICATION CLIENT (MariaDB: REPLICA MONITOR) ON *.* to the user';
 
 const watch = new ServiceWatch({
   name: 'MariaDB or MySQL',
@@ -139,7 +151,7 @@ function sessionOptions(
 /** The library compares names alone: whoever has a certificate for localhost could be any address. */
 function unproven(where: string): MissingConfiguration {
   return missingConfiguration(
-    `over TLS a server is known by the name in its certificate, and ${where} is none`,
+    `TLS requires a host name that matches the certificate, but ${where} is not a host name`,
     setParameterFix('mysql', 'host', 'db.example.org'),
   );
 }
@@ -147,7 +159,7 @@ function unproven(where: string): MissingConfiguration {
 function refused({ message }: Refusal, parameters: CollectorParameters): MissingConfiguration {
   const fix =
     parameters.text('password') === ''
-      ? `The user ${parameters.text('user')} needs a password, or has to be let in through the socket as Debian does. ${setSecretFix('mysql', 'password')}`
-      : `The password or the user is wrong. ${setSecretFix('mysql', 'password')}`;
-  return missingConfiguration(`the server refuses the agent: ${message.slice(0, 300)}`, fix);
+      ? `User ${parameters.text('user')} needs a password or socket authentication. ${setSecretFix('mysql', 'password')}`
+      : `Incorrect user name or password. ${setSecretFix('mysql', 'password')}`;
+  return missingConfiguration(`the server denied access: ${message.slice(0, 300)}`, fix);
 }

@@ -14,31 +14,31 @@ panels:
   - title: Connections
     series:
       - { metric: mysql.threads_connected, name: open }
-      - { metric: mysql.threads_running, name: at work }
+      - { metric: mysql.threads_running, name: active }
       - { metric: mysql.max_connections, name: limit }
-  - title: Connections that failed
+  - title: Aborted connections
     series:
       - { metric: mysql.aborted_connects/s, name: at login }
-      - { metric: mysql.aborted_clients/s, name: gone without a word }
-  - title: Reads found in memory
+      - { metric: mysql.aborted_clients/s, name: aborted clients }
+  - title: Buffer pool hit ratio
     series:
-      - { metric: mysql.buffer_pool_hit_percent, name: found }
+      - { metric: mysql.buffer_pool_hit_percent, name: hits }
   - title: Buffer pool
     series:
       - { metric: mysql.innodb_buffer_pool_bytes_data, name: data }
-      - { metric: mysql.innodb_buffer_pool_bytes_dirty, name: not yet on disk }
+      - { metric: mysql.innodb_buffer_pool_bytes_dirty, name: dirty }
       - { metric: mysql.innodb_buffer_pool_size, name: size }
   - title: Temporary tables
     series:
       - { metric: mysql.created_tmp_tables/s, name: all }
       - { metric: mysql.created_tmp_disk_tables/s, name: on disk }
-  - title: Locks waited for
+  - title: Lock waits
     series:
       - { metric: mysql.innodb_row_lock_waits/s, name: rows }
       - { metric: mysql.table_locks_waited/s, name: tables }
-  - title: Behind the primary
+  - title: Replication lag
     series:
-      - { metric: mysql.seconds_behind_master, name: behind }
+      - { metric: mysql.seconds_behind_master, name: lag }
   - title: Network
     series:
       - { metric: mysql.bytes_received/s, name: received }

@@ -1,4 +1,4 @@
-summary: MariaDB or MySQL runs here, or is started with the machine
+summary: MariaDB or MySQL is running or enabled at boot
 if: >-
   not is_missing({{collector.mysql.available}})
   or (file_exists('/run/systemd/system') and (file_exists('/etc/systemd/system/multi-user.target.wants/mariadb.service')

@@ -5,8 +5,8 @@ import {
 } from '@/agent/collectors/define-collector';
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import { readServiceUrl } from '@/agent/collectors/network/service-url';
-import { askService } from '@/agent/collectors/service/ask-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { queryService } from '@/agent/collectors/service/query-service';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { parseStubStatus, type StubStatus } from '../stub-status';
@@ -16,34 +16,40 @@ const watch = new ServiceWatch({ name: 'nginx', programs: ['nginx'], services: [
 /** Source: the page of ngx_http_stub_status_module. Asking it counts as one request. */
 export default defineCollector({
   name: 'nginx',
-  summary: 'Requests and connections of nginx, from its page of stub_status.',
+  summary: 'Nginx requests and connections from stub_status.',
   intervalMs: 10_000,
   shape: {
-    available: gauge('count', 'One while nginx answers, zero while it should and does not.'),
-    problem: optional(fact('Why it does not answer.')),
-    version: optional(fact('As nginx itself tells it, unless it may not (server_tokens off).')),
-    latency_ms: optional(gauge('ms', 'Until the page had come.')),
+    available: gauge(
+      'count',
+      'Set to 1 if the service responds, 0 if it is expected to but does not.',
+    ),
+    problem: optional(fact('Reason the service is unavailable.')),
+    version: optional(fact('Server version, unless hidden by server_tokens off.')),
+    latency_ms: optional(gauge('ms', 'Status page response time.')),
     connections: optional(
       group({
-        active: gauge('count', 'Connections of clients, those that wait included.'),
-        reading: gauge('count', 'Those whose request is being read.'),
-        writing: gauge('count', 'Those that an answer is being made for or sent to.'),
-        waiting: gauge('count', 'Those kept open without a request.'),
+        active: gauge('count', 'Client connections, including idle ones.'),
+        reading: gauge('count', 'Connections reading a request.'),
+        writing: gauge('count', 'Connections writing a response.'),
+        waiting: gauge('count', 'Idle keep-alive connections.'),
       }),
     ),
     accepted: optional(counter('count', 'Connections accepted since nginx was started.')),
     dropped: optional(
-      counter('count', 'Connections of those given up, for want of worker_connections mostly.'),
+      counter(
+        'count',
+        'Total dropped connections, usually because of the worker_connections limit.',
+      ),
     ),
     requests: optional(counter('count', 'Requests since nginx was started.')),
     accepted_per_second: optional(gauge('per-second', 'Connections accepted.')),
-    dropped_per_second: optional(gauge('per-second', 'Connections given up.')),
+    dropped_per_second: optional(gauge('per-second', 'Dropped connections.')),
     requests_per_second: optional(gauge('per-second', 'Requests.')),
   },
   async collect(context) {
     const { url, address } = readServiceUrl(context.parameters.text('url'), 'nginx.url');
     const permissionFix = 'Allow the agent to connect.';
-    return askService(context, {
+    return queryService(context, {
       ...{ watch, address, permissionFix },
       ask: async (signal) => {
         const beganMs = context.host.nowMs();
@@ -74,12 +80,12 @@ function metricsOf(
   };
 }
 
-const ELSEWHERE = `If the page has another address: ${setParameterFix('nginx', 'url', 'http://…')}`;
+const ELSEWHERE = `If the status page has a different URL: ${setParameterFix('nginx', 'url', 'http://…')}`;
 
 function noStatusPage(url: string, status: number) {
   const { pathname } = new URL(url);
   return missingConfiguration(
-    `nginx answers ${url} with ${status === 200 ? 'another page' : status}, not with stub_status`,
-    `In the server block that answers there (Debian: /etc/nginx/sites-available/default) write: location = ${pathname} { stub_status; access_log off; allow 127.0.0.1; allow ::1; deny all; } Then: nginx -t && systemctl reload nginx. ${ELSEWHERE}`,
+    `nginx returned ${status === 200 ? 'another page' : status} for ${url} instead of stub_status`,
+    `Add to the matching server block (Debian: /etc/nginx/sites-available/default): location = ${pathname} { stub_status; access_log off; allow 127.0.0.1; allow ::1; deny all; } Then run: nginx -t && systemctl reload nginx. ${ELSEWHERE}`,
   );
 }

@@ -25,7 +25,7 @@ panels:
         name: accepted
       - metric: nginx.dropped_per_second
         name: dropped
-  - title: Answer time
+  - title: Response time
     kind: line
     unit: ms
     series:

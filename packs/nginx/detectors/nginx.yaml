@@ -1,4 +1,4 @@
-summary: nginx runs here, or is started with the machine
+summary: nginx is running or enabled at boot
 if: >-
   not is_missing({{collector.nginx.available}})
   or (file_exists('/run/systemd/system') and file_exists('/etc/systemd/system/multi-user.target.wants/nginx.service'))

@@ -1,8 +1,8 @@
-summary: Whether a port is open that nobody allowed
+summary: Unexpected open ports
 if: "len({{parameters.allowed}}) > 0"
 interval: 60s
 variables:
   shown: "string_join({{collector.openports.unexpected}}, ', ')"
 warning_if: "len({{collector.openports.unexpected}}) > 0"
-ok_output: "no port is open but those that are allowed"
-warning_output: "open and not allowed: {{variables.shown}}"
+ok_output: "only allowed ports are open"
+warning_output: "unexpected open ports: {{variables.shown}}"

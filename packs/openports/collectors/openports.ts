@@ -18,24 +18,24 @@ import { AllowedPorts, isLoopback, type OpenPort } from '../allowed-ports';
  */
 export default defineCollector({
   name: 'openports',
-  summary: 'Ports on which this machine can be reached, who listens there, and TCP by state.',
+  summary: 'Open ports, listening processes and TCP connections by state.',
   intervalMs: 10_000,
   shape: {
-    ports: fact<number[]>('Every open port, TCP and UDP together, in order.'),
+    ports: fact<number[]>('All open TCP and UDP ports, sorted.'),
     details: group({
       tcp: fact<OpenPort[]>('Listening TCP sockets.'),
-      udp: fact<OpenPort[]>('UDP sockets that anybody may send to.'),
+      udp: fact<OpenPort[]>('Unconnected UDP sockets.'),
     }),
     unexpected: fact<string[]>(
-      'Open ports that the parameter allowed does not have; none without it.',
+      'Open ports missing from the allowed parameter. Empty if it is not set.',
     ),
-    left_out: fact<string[]>('What was not looked at, so that a crowded machine stays unharmed.'),
+    left_out: fact<string[]>('Data skipped to limit the load on a busy host.'),
     connections: optional(
       group({
-        established: gauge('count', 'TCP connections that are open.'),
-        syn_recv: gauge('count', 'TCP connections being opened from outside.'),
-        time_wait: gauge('count', 'TCP connections that are closed and kept for late packets.'),
-        close_wait: gauge('count', 'TCP connections that the other side closed and ours did not.'),
+        established: gauge('count', 'Established TCP connections.'),
+        syn_recv: gauge('count', 'TCP connections in SYN_RECV.'),
+        time_wait: gauge('count', 'TCP connections in TIME_WAIT.'),
+        close_wait: gauge('count', 'TCP connections in CLOSE_WAIT.'),
         listen: gauge('count', 'Listening TCP sockets.'),
         other: gauge('count', 'TCP connections in every other state.'),
       }),
@@ -45,7 +45,7 @@ export default defineCollector({
         used: gauge('count', 'Sockets of every kind.'),
         tcp: gauge('count', 'TCP sockets in use, those in time-wait not included.'),
         tcp_time_wait: gauge('count', 'TCP connections in time-wait.'),
-        tcp_orphaned: gauge('count', 'TCP connections that no process holds any more.'),
+        tcp_orphaned: gauge('count', 'Orphaned TCP connections.'),
         udp: gauge('count', 'UDP sockets in use.'),
       }),
     ),
@@ -116,7 +116,9 @@ function leftOut({ tcp, udp, connections }: SocketTables, searchComplete: boolea
     ...(connections === undefined ? [`connections: more than ${LINES_MAX} TCP sockets`] : []),
     ...(searchComplete
       ? []
-      : [`processes: more open files than ${LINKS_MAX}, or ${LINKS_OF_PROCESS_MAX} of one`]),
+      : [
+          `processes: more than ${LINKS_MAX} open files in total, or ${LINKS_OF_PROCESS_MAX} in one process`,
+        ]),
     ...(isLong ? [`details: more than ${PORTS_MAX} of a kind`] : []),
   ];
 }

@@ -12,7 +12,7 @@ panels:
       - metric: openports.connections.close_wait
         name: close-wait
       - metric: openports.connections.syn_recv
-        name: being opened
+        name: opening
   - title: Listening TCP sockets
     kind: number
     unit: count

@@ -1,4 +1,4 @@
-summary: Somebody said which ports may be open
+summary: A port allowlist is configured
 if: "len({{parameters.allowed}}) > 0"
 groups: [watched-ports]
 interval: 60s

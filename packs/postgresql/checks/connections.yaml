@@ -1,4 +1,4 @@
-summary: How many of the connections that the server accepts are in use
+summary: Connection usage
 if_group: postgresql
 if: "{{collector.postgresql.connections_percent}} >= 0"
 interval: 30s
@@ -8,6 +8,6 @@ variables:
 critical_if: "{{variables.used}} >= {{parameters.connections_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.connections_warning}}"
 ok_output: "{{variables.shown}}"
-warning_output: "{{variables.shown}} are in use, {{parameters.connections_warning}} % or more; at 100 % clients are refused"
-critical_output: "{{variables.shown}} are in use, {{parameters.connections_critical}} % or more; at 100 % clients are refused"
+warning_output: "{{variables.shown}} are in use (threshold {{parameters.connections_warning}} %); at 100 % clients are rejected"
+critical_output: "{{variables.shown}} are in use (threshold {{parameters.connections_critical}} %); at 100 % clients are rejected"
 attempts: 2

@@ -1,4 +1,4 @@
-summary: Whether this standby receives what its primary does, and how far it is behind
+summary: Replication status and lag
 if_group: postgresql
 if: "{{collector.postgresql.standby_receiving}} >= 0"
 interval: 30s
@@ -7,8 +7,8 @@ variables:
 critical_if: "{{variables.lag}} >= {{parameters.replica_lag_critical}}"
 warning_if: "{{variables.lag}} >= {{parameters.replica_lag_warning}} or {{collector.postgresql.standby_receiving}} == 0"
 ok_output: "{{variables.lag}} s behind"
-warning_output: "{{variables.lag}} s behind, and connected to its primary: {{collector.postgresql.standby_receiving}} (1 yes, 0 no)"
-critical_output: "{{variables.lag}} s behind, {{parameters.replica_lag_critical}} s or more"
-# A primary that restarts is back within a minute.
+warning_output: "{{variables.lag}} s behind; connected to primary: {{collector.postgresql.standby_receiving}} (1 yes, 0 no)"
+critical_output: "{{variables.lag}} s behind (threshold {{parameters.replica_lag_critical}} s)"
+# Allow a minute for the primary to restart.
 for: 2m
 unknown_if_missing: false

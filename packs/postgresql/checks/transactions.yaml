@@ -1,4 +1,4 @@
-summary: How long the oldest open transaction has been open
+summary: Age of the oldest open transaction
 if_group: postgresql
 if: "{{collector.postgresql.oldest_transaction_seconds}} >= 0"
 interval: 60s
@@ -6,4 +6,4 @@ variables:
   shown: "'%d min' % ({{collector.postgresql.oldest_transaction_seconds}} / 60)"
 warning_if: "{{collector.postgresql.oldest_transaction_seconds}} >= {{parameters.transaction_age_warning}}"
 ok_output: "the oldest transaction has been open for {{variables.shown}}"
-warning_output: "a transaction has been open for {{variables.shown}}: no vacuum removes what was deleted since (pg_stat_activity, by xact_start)"
+warning_output: "a transaction has been open for {{variables.shown}} and prevents vacuum from removing dead rows (pg_stat_activity, by xact_start)"

@@ -1,57 +1,61 @@
 import { defineCollector } from '@/agent/collectors/define-collector';
 import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
-import { askPostgresql } from '../ask-postgresql';
+import { queryPostgresql } from '../query-postgresql';
 import { postgresqlData, STATISTICS } from '../statistics';
 
 /** Sources: the views pg_stat_*, pg_replication_slots and pg_database, on a new connection. */
 export default defineCollector({
   name: 'postgresql',
-  summary: 'What PostgreSQL tells of connections, transactions, locks, replication and archiving.',
+  summary: 'PostgreSQL connections, transactions, locks, replication and archiving.',
   intervalMs: 10_000,
   shape: {
-    available: gauge('count', 'Is 1 when the server answered, 0 when it should have and did not.'),
-    problem: optional(fact('Why it did not answer.')),
-    latency_ms: optional(gauge('ms', 'How long it took to log in and have the answer.')),
-    version: optional(fact('The version.')),
-    is_standby: optional(fact<boolean>('Whether it follows a primary.')),
-    uptime: optional(counter('seconds', 'How long it has been running.')),
-    max_connections: optional(gauge('count', 'Connections that it accepts at once.')),
-    connections: optional(gauge('count', 'Connections of clients, that of the agent included.')),
-    connections_percent: optional(gauge('percent', 'Share of max_connections in use.')),
-    connections_active: optional(gauge('count', 'Connections that run a statement now.')),
-    connections_idle_in_transaction: optional(
-      gauge('count', 'Connections that hold a transaction open and do nothing.'),
+    available: gauge(
+      'count',
+      'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
-    connections_waiting_for_lock: optional(gauge('count', 'Connections that wait for a lock.')),
-    oldest_transaction_seconds: optional(
-      gauge('seconds', 'How long the oldest transaction has been open.'),
+    problem: optional(fact('Reason the service is unavailable.')),
+    missing_permission: optional(
+      fact('Data hidden from the monitoring account, and how to grant access.'),
     ),
-    xid_age: optional(gauge('count', 'Transactions since the oldest row of any database.')),
-    replicas: optional(gauge('count', 'Standbys that are connected.')),
-    replica_lag_bytes: optional(gauge('bytes', 'How far the slowest of them is behind.')),
-    slots_inactive: optional(gauge('count', 'Replication slots that nobody reads.')),
-    slot_retained_bytes: optional(
-      gauge('bytes', 'The most of the write-ahead log that a slot holds back on disk.'),
+    latency_ms: optional(gauge('ms', 'Time to log in and run the queries.')),
+    version: optional(fact('Server version.')),
+    is_standby: optional(fact<boolean>('Whether the server is a standby.')),
+    uptime: optional(counter('seconds', 'Uptime.')),
+    max_connections: optional(gauge('count', 'Maximum concurrent connections.')),
+    connections: optional(gauge('count', "Client connections, including the agent's.")),
+    connections_percent: optional(gauge('percent', 'Percentage of max_connections in use.')),
+    connections_active: optional(gauge('count', 'Active connections.')),
+    connections_idle_in_transaction: optional(gauge('count', 'Connections idle in a transaction.')),
+    connections_waiting_for_lock: optional(gauge('count', 'Connections waiting for a lock.')),
+    oldest_transaction_seconds: optional(gauge('seconds', 'Age of the oldest open transaction.')),
+    xid_age: optional(gauge('count', 'Highest transaction ID age of any database.')),
+    replicas: optional(gauge('count', 'Connected standbys.')),
+    replica_lag_bytes: optional(gauge('bytes', 'Lag of the slowest replica.')),
+    slots_inactive: optional(gauge('count', 'Inactive replication slots.')),
+    slot_retained_bytes: optional(gauge('bytes', 'Maximum WAL retained by a replication slot.')),
+    standby_receiving: optional(
+      gauge('count', 'Set to 1 if the standby is receiving WAL from its primary.'),
     ),
-    standby_receiving: optional(gauge('count', 'Is 1 while a standby receives from its primary.')),
-    standby_lag_seconds: optional(gauge('seconds', 'How far a standby is behind its primary.')),
+    standby_lag_seconds: optional(gauge('seconds', 'Replication lag of this standby.')),
     archive_failing: optional(
-      gauge('count', 'Is 1 when the last try to archive a segment failed.'),
+      gauge('count', 'Set to 1 if the last attempt to archive a segment failed.'),
     ),
     'xact_commit/s': optional(gauge('per-second', 'Transactions committed.')),
     'xact_rollback/s': optional(gauge('per-second', 'Transactions rolled back.')),
-    cache_hit_percent: optional(gauge('percent', 'Share of blocks found in its own memory.')),
+    cache_hit_percent: optional(gauge('percent', 'Cache hit ratio.')),
     'tup_returned/s': optional(gauge('per-second', 'Rows that were read.')),
     'tup_fetched/s': optional(gauge('per-second', 'Rows that were found through an index.')),
     'tup_inserted/s': optional(gauge('per-second', 'Rows inserted.')),
     'tup_updated/s': optional(gauge('per-second', 'Rows updated.')),
     'tup_deleted/s': optional(gauge('per-second', 'Rows deleted.')),
-    'deadlocks/s': optional(gauge('per-second', 'Deadlocks that it broke.')),
+    'deadlocks/s': optional(gauge('per-second', 'Deadlocks detected.')),
     'temp_bytes/s': optional(gauge('bytes/s', 'Bytes that statements wrote to temporary files.')),
-    'conflicts/s': optional(gauge('per-second', 'Statements ended on a standby by its recovery.')),
+    'conflicts/s': optional(
+      gauge('per-second', 'Queries cancelled by recovery conflicts on a standby.'),
+    ),
   },
   collect(context) {
-    return askPostgresql(context, STATISTICS, ([row = {}], latencyMs) => ({
+    return queryPostgresql(context, STATISTICS, ([row = {}], latencyMs) => ({
       available: 1,
       latency_ms: latencyMs,
       ...postgresqlData(row, context.rate),

@@ -1,6 +1,6 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { each, gauge, group } from '@/agent/collectors/shape';
-import { askPostgresql } from '../ask-postgresql';
+import { queryPostgresql } from '../query-postgresql';
 
 /** The server counts the files of a database for its size: seldom, since some have very many. */
 const SIZES = `
@@ -11,21 +11,21 @@ ORDER BY oid LIMIT 500`;
 
 export default defineCollector({
   name: 'postgresql_databases',
-  summary: 'How large each database of PostgreSQL is, and how old its oldest row.',
+  summary: 'Size and transaction ID age of each PostgreSQL database.',
   intervalMs: 600_000,
   shape: {
     databases: each(
       'database',
       group({
-        size_bytes: gauge('bytes', 'Space that it takes on disk.'),
-        xid_age: gauge('count', 'Transactions since its oldest row.'),
+        size_bytes: gauge('bytes', 'Size on disk.'),
+        xid_age: gauge('count', 'Transaction ID age.'),
       }),
     ),
   },
   async collect(context) {
-    const outcome = await askPostgresql(context, SIZES, (rows) => rows);
+    const outcome = await queryPostgresql(context, SIZES, (rows) => rows);
     if (outcome.kind !== 'data') return outcome;
-    if (!Array.isArray(outcome.data)) return notEligible('PostgreSQL does not answer');
+    if (!Array.isArray(outcome.data)) return notEligible('PostgreSQL is not responding');
     const rows: readonly Readonly<Record<string, unknown>>[] = outcome.data;
     const sizes = rows.map(({ name, size_bytes: size, xid_age: age }) => [
       String(name),

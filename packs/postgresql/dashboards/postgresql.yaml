@@ -15,16 +15,16 @@ panels:
   - title: Connections
     series:
       - { metric: postgresql.connections, name: open }
-      - { metric: postgresql.connections_active, name: at work }
+      - { metric: postgresql.connections_active, name: active }
       - { metric: postgresql.connections_idle_in_transaction, name: idle in a transaction }
       - { metric: postgresql.connections_waiting_for_lock, name: waiting for a lock }
       - { metric: postgresql.max_connections, name: limit }
-  - title: Blocks found in memory
+  - title: Cache hit ratio
     series:
-      - { metric: postgresql.cache_hit_percent, name: found }
+      - { metric: postgresql.cache_hit_percent, name: hits }
   - title: Oldest transaction
     series:
-      - { metric: postgresql.oldest_transaction_seconds, name: open for }
+      - { metric: postgresql.oldest_transaction_seconds, name: age }
   - title: Temporary files
     series:
       - { metric: postgresql.temp_bytes/s, name: written }
@@ -34,11 +34,11 @@ panels:
       - { metric: postgresql_databases.databases.size_bytes }
   - title: Replicas
     series:
-      - { metric: postgresql.replica_lag_bytes, name: the slowest is behind }
-      - { metric: postgresql.slot_retained_bytes, name: kept for a slot }
-  - title: Behind the primary
+      - { metric: postgresql.replica_lag_bytes, name: maximum lag }
+      - { metric: postgresql.slot_retained_bytes, name: retained by slots }
+  - title: Replication lag
     series:
-      - { metric: postgresql.standby_lag_seconds, name: behind }
+      - { metric: postgresql.standby_lag_seconds, name: lag }
   - title: Deadlocks
     series:
       - { metric: postgresql.deadlocks/s, name: deadlocks }

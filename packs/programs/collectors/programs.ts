@@ -4,11 +4,11 @@ import {
   notEligible,
 } from '@/agent/collectors/define-collector';
 import { describeReceived, readName } from '@/agent/collectors/listener/received-name';
-import { atMost } from '@/agent/collectors/network/at-most';
+import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
 import type { Sample } from '@/agent/collectors/report-sink';
 import { each, fact, gauge, group, received } from '@/agent/collectors/shape';
-import { messageOf } from '@/common/errors';
-import { readProgramOutput } from '../program-output';
+import { messageOf } from '@/common/base/errors';
+import { readProgramOutput, VALUES_MAX } from '../program-output';
 import { type Program, readPrograms } from '../read-programs';
 
 const AT_ONCE = 4;
@@ -17,34 +17,33 @@ interface Run {
   readonly name: string;
   readonly durationMs: number;
   readonly samples: readonly Sample[];
-  /** Why there are none. */
+  /** Why values are missing. */
   readonly problem?: string;
 }
 
 /** Numbers that nobody has written a collector for. */
 export default defineCollector({
   name: 'programs',
-  summary: 'Numbers that programs and scripts of yours print.',
+  summary: 'Metrics from custom programs and scripts.',
   intervalMs: 60_000,
   timeoutMs: 320_000,
-  fix: 'Mend the parameter programs of the pack programs: opsbro packs show programs says what it may hold.',
+  fix: 'Fix the programs.programs parameter. For its format, run: opsbro packs show programs',
   shape: {
     runs: each(
       'program',
       group({
-        values: gauge('count', 'How many numbers it printed.'),
-        duration_ms: gauge('ms', 'How long it ran.'),
+        values: gauge('count', 'Number of values returned.'),
+        duration_ms: gauge('ms', 'Run time.'),
       }),
     ),
-    failed: fact<string[]>('Programs that told no number, with the reason.'),
-    values: received('The numbers, by program and name.'),
+    failed: fact<string[]>('Programs that returned no metrics or lost values, with reasons.'),
+    values: received('Metrics by program and name.'),
   },
   async collect(context) {
     const { parameters } = context;
     const programs = readPrograms(parameters.texts('programs'));
-    if (programs.length === 0)
-      return notEligible('nobody has given the parameter programs.programs');
-    const runs = await atMost(AT_ONCE, programs, (program) => runOne(program, context));
+    if (programs.length === 0) return notEligible('parameter programs.programs is not set');
+    const runs = await mapConcurrently(AT_ONCE, programs, (program) => runOne(program, context));
     const samples = runs.flatMap((run) => run.samples);
     const told = runs.map(({ name, durationMs, samples: { length } }) => {
       return [name, { values: length, duration_ms: durationMs }] as const;
@@ -72,24 +71,40 @@ async function runOne(
   const failed = (problem: string) => ({ name, durationMs, samples: [], problem });
   if (end.is === 'failed') return failed(end.reason);
   try {
-    const samples = samplesOf(name, end.stdout);
+    const { samples, problems } = samplesOf(name, end.stdout);
+    if (problems.length > 0)
+      return { name, durationMs, samples, problem: problems.slice(0, 3).join('; ') };
     if (samples.length > 0) return { name, durationMs, samples };
     const said = end.stderr.trim().slice(0, 200);
-    return failed(`exit code ${end.code} and no number${said === '' ? '' : `: ${said}`}`);
+    return failed(`exit code ${end.code} and no metrics${said === '' ? '' : `: ${said}`}`);
   } catch (error) {
-    return failed(`it prints no JSON: ${messageOf(error).slice(0, 200)}`);
+    return failed(`invalid JSON output: ${messageOf(error).slice(0, 200)}`);
   }
 }
 
 /** Of two numbers with one name the later counts. */
-function samplesOf(program: string, output: string): Sample[] {
+function samplesOf(program: string, output: string): { samples: Sample[]; problems: string[] } {
+  const problems: string[] = [];
+  const values = readProgramOutput(output, VALUES_MAX + 1, (item) =>
+    problems.push(`ambiguous comma in ${item}`),
+  );
+  if (values.length > VALUES_MAX) problems.push(`only the first ${VALUES_MAX} values are stored`);
   const samples = new Map<string, Sample>();
-  for (const { name: printed, value, unit, kind } of readProgramOutput(output)) {
+  for (const { name: printed, value, unit, kind } of values.slice(0, VALUES_MAX)) {
     const name = readName(`${program}.${printed}`, []);
-    if (typeof name === 'string') continue;
+    const quoted = JSON.stringify(printed.slice(0, 60));
+    if (typeof name === 'string') {
+      problems.push(`the name ${quoted} is too long`);
+      continue;
+    }
+    if (samples.has(name.path)) {
+      problems.push(
+        `${quoted} overwrites ${name.path} (use unique ASCII names, quoted if they contain spaces)`,
+      );
+    }
     const help = `Printed by the program ${program}.`;
     const series = describeReceived('programs.values', name, { unit, kind, help });
     samples.set(name.path, { series, value });
   }
-  return [...samples.values()];
+  return { samples: [...samples.values()], problems };
 }

@@ -1,7 +1,10 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import type { Host } from '@/agent/collectors/host';
 import { downTargets, PROBES_TIMEOUT_MS, runProbes } from '@/agent/collectors/probe/run-probes';
+import type { Sample } from '@/agent/collectors/report-sink';
 import { counter, each, fact, gauge, group, optional, received } from '@/agent/collectors/shape';
-import { ExporterBook } from '../exporter-book';
+import { isMarker } from '@/common/metrics/series/stale-marker';
+import { ExporterRegistry } from '../exporter-registry';
 import { type ScrapeFinding, scrape } from '../scrape';
 import { readScrapeTargets } from '../scrape-targets';
 
@@ -10,35 +13,34 @@ const MIB = 1_048_576;
 /** Asks nobody but the targets, and follows no redirection. */
 export default defineCollector({
   name: 'prometheus',
-  summary: 'What exporters of Prometheus tell, such as node_exporter.',
+  summary: 'Metrics scraped from Prometheus exporters, such as node_exporter.',
   intervalMs: 15_000,
   timeoutMs: PROBES_TIMEOUT_MS,
-  fix: 'Mend the parameter targets of the pack prometheus: opsbro packs show prometheus says what it may hold.',
+  fix: 'Fix the prometheus.targets parameter. For its format, run: opsbro packs show prometheus',
   shape: {
     targets: each(
       'target',
       group({
-        up: gauge('count', 'One while it answers, zero while it does not.'),
-        problem: optional(fact('Why it is not up.')),
-        malformed: optional(
-          fact<readonly string[]>('The first lines of its answer that are none.'),
-        ),
-        duration_ms: optional(gauge('ms', 'Time until the whole answer was there.')),
-        samples: gauge('count', 'Numbers that were taken from it.'),
+        up: gauge('count', 'Set to 1 if the scrape succeeded, otherwise 0.'),
+        problem: optional(fact('Reason the target is down.')),
+        malformed: optional(fact<readonly string[]>('First invalid lines in the response.')),
+        duration_ms: optional(gauge('ms', 'Scrape duration.')),
+        samples: gauge('count', 'Samples accepted.'),
       }),
     ),
-    down: fact<string[]>('Targets that are not up, with the reason.'),
-    refused: each('reason', counter('count', 'Lines that were refused for this reason.')),
-    metrics: received('The numbers, by their names and labels there.'),
+    down: fact<string[]>('Targets that are down, with reasons.'),
+    refused: each('reason', counter('count', 'Lines rejected for this reason.')),
+    metrics: received('Scraped metrics with their original names and labels.'),
   },
   async collect(context) {
     const { host, parameters, keep } = context;
     const targets = readScrapeTargets(parameters.texts('targets'), host.hostname);
-    if (targets.length === 0)
-      return notEligible('nobody has given the parameter prometheus.targets');
+    const hasNodeMetrics = parameters.flag('node_metrics') && host.platform === 'linux';
+    if (targets.length === 0 && !hasNodeMetrics)
+      return notEligible('parameter prometheus.targets is not set');
     const perSenderMax = parameters.whole('series_max');
     const book = await keep(`${perSenderMax}`, async () =>
-      Object.assign(new ExporterBook({ perSenderMax, idleMs: 0 }), { close: () => undefined }),
+      Object.assign(new ExporterRegistry({ perSenderMax, idleMs: 0 }), { close: () => undefined }),
     );
     const bytesMax = parameters.whole('size_max') * MIB;
     const findings = await runProbes(targets, context, (target, run) =>
@@ -50,18 +52,36 @@ export default defineCollector({
       const samples = exposition === undefined ? [] : book.samples({ target, exposition }, at);
       const malformed = exposition?.malformed;
       const data = { up, problem, malformed, duration_ms: durationMs, samples: samples.length };
-      return { name: target.name, data, samples };
+      return { name: target.name, data, samples, up: book.up(target, up) };
     });
+    const own = hasNodeMetrics ? await nodeSamples(host, book) : [];
     book.forget(at.nowMs);
-    const samples = told.flatMap((each) => each.samples);
+    const scraped = [...told.flatMap((each) => each.samples), ...own];
+    // An exporter's own `up` is kept. Of targets with the same labels, one that is down wins.
+    const statuses = told.flatMap((each) => each.up).sort((a, b) => b.value - a.value);
+    const up = new Map(statuses.map((sample) => [sample.series.path, sample]));
+    for (const { series } of scraped) up.delete(series.path);
+    const samples = [...scraped, ...up.values()];
     return {
       kind: 'data',
       data: {
         targets: Object.fromEntries(told.map(({ name, data }) => [name, data])),
         down: downTargets(findings),
         refused: { ...book.refused },
-        metrics: { standing: samples, news: samples },
+        metrics: {
+          standing: samples.filter(({ value }) => !isMarker(value)),
+          news: [...samples, ...book.staleMarkers(samples)],
+        },
       },
     };
   },
 });
+
+async function nodeSamples(host: Host, registry: ExporterRegistry): Promise<Sample[]> {
+  const { readNodeMetrics } = await import('../node-metrics');
+  const labels = { job: 'node', instance: host.hostname };
+  const target = { name: 'node', url: '', labels, isWanted: () => true, timeoutMs: 0 };
+  const exposition = await readNodeMetrics(host);
+  const at = { nowMs: host.nowMs(), wallMs: host.wallMs() };
+  return [...registry.samples({ target, exposition }, at), ...registry.up(target, 1)];
+}

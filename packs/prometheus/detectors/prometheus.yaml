@@ -1,4 +1,4 @@
-summary: This machine asks exporters of Prometheus
+summary: Prometheus scrape targets are configured
 if: "len({{parameters.targets}}) > 0"
 groups: [prometheus-scrape]
 interval: 30s

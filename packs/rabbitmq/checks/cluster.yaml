@@ -1,8 +1,11 @@
-summary: Whether the cluster is in one piece
+summary: Cluster members and network partitions
 if_group: rabbitmq
 if: "{{collector.rabbitmq.partitions}} >= 0"
 interval: 30s
-critical_if: "{{collector.rabbitmq.partitions}} > 0"
-ok_output: "no member is cut off"
-critical_output: "this node is cut off from {{collector.rabbitmq.partitions}} members, and both parts go on by themselves: restart the nodes of the smaller part"
+variables:
+  down: "string_join({{collector.rabbitmq.members_down}}, ', ') or 'none'"
+# Only Mnesia reports partitions. With Khepri, a partitioned member appears as not running.
+critical_if: "{{collector.rabbitmq.partitions}} > 0 or len({{collector.rabbitmq.members_down}}) > 0"
+ok_output: "no network partitions"
+critical_output: "stopped or unreachable: {{variables.down}}; partitioned from {{collector.rabbitmq.partitions}} members; see rabbitmqctl cluster_status"
 attempts: 2

@@ -4,14 +4,14 @@ panels:
   - title: Messages
     kind: area
     series:
-      - { metric: rabbitmq.messages_ready, name: waiting }
-      - { metric: rabbitmq.messages_unacknowledged, name: taken and not confirmed }
-  - title: Messages a second
+      - { metric: rabbitmq.messages_ready, name: ready }
+      - { metric: rabbitmq.messages_unacknowledged, name: unacknowledged }
+  - title: Message rates
     series:
       - { metric: rabbitmq.publish/s, name: published }
       - { metric: rabbitmq.deliver_get/s, name: delivered }
-      - { metric: rabbitmq.ack/s, name: confirmed }
-      - { metric: rabbitmq.redeliver/s, name: delivered again }
+      - { metric: rabbitmq.ack/s, name: acknowledged }
+      - { metric: rabbitmq.redeliver/s, name: redelivered }
   - title: Queues by messages
     kind: bar
     series:
@@ -29,7 +29,7 @@ panels:
     series:
       - { metric: rabbitmq.disk_free, name: free }
       - { metric: rabbitmq.disk_free_limit, name: limit }
-  - title: Lost for want of a queue
+  - title: Unroutable messages
     series:
       - { metric: rabbitmq.drop_unroutable/s, name: dropped }
-      - { metric: rabbitmq.return_unroutable/s, name: given back }
+      - { metric: rabbitmq.return_unroutable/s, name: returned }

@@ -1,4 +1,4 @@
-summary: RabbitMQ runs here, or is started with the machine
+summary: RabbitMQ is running or enabled at boot
 if: >-
   not is_missing({{collector.rabbitmq.available}})
   or (file_exists('/run/systemd/system') and file_exists('/etc/systemd/system/multi-user.target.wants/rabbitmq-server.service'))

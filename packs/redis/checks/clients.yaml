@@ -1,4 +1,4 @@
-summary: How many of the clients that Redis lets in are connected
+summary: Redis client connection usage
 if_group: redis
 if: "{{collector.redis.clients_percent}} >= 0"
 interval: 30s
@@ -8,6 +8,6 @@ variables:
 critical_if: "{{variables.used}} >= {{parameters.clients_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.clients_warning}}"
 ok_output: "{{variables.shown}}"
-warning_output: "{{variables.shown}} are connected, {{parameters.clients_warning}} % or more"
-critical_output: "{{variables.shown}} are connected, {{parameters.clients_critical}} % or more"
+warning_output: "{{variables.shown}} are connected (threshold {{parameters.clients_warning}} %)"
+critical_output: "{{variables.shown}} are connected (threshold {{parameters.clients_critical}} %)"
 attempts: 2

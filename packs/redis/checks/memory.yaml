@@ -1,6 +1,6 @@
-summary: How full the memory is that Redis may use, where it refuses writes once it is full
+summary: Redis memory usage with the noeviction policy
 if_group: redis
-# A cache that drops old keys is meant to be full.
+# A cache that evicts keys is expected to be full.
 if: "{{collector.redis.memory_percent}} >= 0 and {{collector.redis.maxmemory_policy}} == 'noeviction'"
 interval: 30s
 variables:
@@ -10,6 +10,6 @@ critical_if: "{{variables.used}} >= {{parameters.memory_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.memory_warning}}"
 recover_if: "{{variables.used}} < {{parameters.memory_warning}} - 3"
 ok_output: "{{variables.shown}} % of maxmemory is used"
-warning_output: "{{variables.shown}} % of maxmemory is used, {{parameters.memory_warning}} % or more; at 100 % writes are refused"
-critical_output: "{{variables.shown}} % of maxmemory is used, {{parameters.memory_critical}} % or more; at 100 % writes are refused"
+warning_output: "{{variables.shown}} % of maxmemory is used (threshold {{parameters.memory_warning}} %); at 100 % writes are rejected"
+critical_output: "{{variables.shown}} % of maxmemory is used (threshold {{parameters.memory_critical}} %); at 100 % writes are rejected"
 attempts: 2

@@ -1,8 +1,8 @@
-summary: Whether Redis can write its data to disk
+summary: Redis persistence status
 if_group: redis
 if: "{{collector.redis.persistence_ok}} >= 0"
 interval: 30s
 critical_if: "{{collector.redis.persistence_ok}} == 0"
-ok_output: "the last writing to disk went well"
-critical_output: "the last writing to disk failed: see the log of Redis for why; until one goes well it refuses to change data, unless told otherwise"
+ok_output: "the last save succeeded"
+critical_output: "the last save failed: see the Redis log; by default Redis rejects writes until a save succeeds"
 attempts: 2

@@ -1,12 +1,12 @@
-summary: Whether this replica is connected to its primary
+summary: Replica connection to the primary
 if_group: redis
 if: "{{collector.redis.master_link_up}} >= 0"
 interval: 10s
 critical_if: "{{collector.redis.master_link_up}} == 0"
 warning_if: "{{collector.redis.master_last_io_seconds_ago}} >= {{parameters.replica_silence_warning}}"
 ok_output: "connected to {{collector.redis.master}}"
-warning_output: "nothing was heard of {{collector.redis.master}} for {{collector.redis.master_last_io_seconds_ago}} s"
+warning_output: "no data from {{collector.redis.master}} for {{collector.redis.master_last_io_seconds_ago}} s"
 critical_output: "the connection to {{collector.redis.master}} is down"
-# A primary that restarts is back within a minute.
+# Allow a minute for the primary to restart.
 for: 1m
 unknown_if_missing: false

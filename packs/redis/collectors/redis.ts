@@ -7,8 +7,9 @@ import {
 import type { Host } from '@/agent/collectors/host';
 import { exchange } from '@/agent/collectors/network/exchange';
 import type { ServiceAddress } from '@/agent/collectors/network/service-address';
-import { askService } from '@/agent/collectors/service/ask-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { ServiceError } from '@/agent/collectors/network/service-error';
+import { queryService } from '@/agent/collectors/service/query-service';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
@@ -22,34 +23,32 @@ import { commandText, parseReplies, type Reply } from '../protocol/resp';
  */
 export default defineCollector({
   name: 'redis',
-  summary:
-    'What Redis or Valkey tells of its memory, clients, commands, replication and persistence.',
+  summary: 'Redis or Valkey memory, clients, commands, replication and persistence.',
   intervalMs: 10_000,
   shape: {
-    available: gauge('count', 'Is 1 when Redis answered, 0 when it should have and did not.'),
-    problem: optional(fact('Why it did not answer.')),
-    latency_ms: optional(gauge('ms', 'How long it took to connect and have the answer.')),
-    version: optional(fact('The version.')),
-    role: optional(fact('Whether it is a master or a slave, in the words of Redis.')),
-    mode: optional(fact('Whether it is standalone, a sentinel, or part of a cluster.')),
-    maxmemory_policy: optional(fact('What it does when maxmemory is reached.')),
-    master: optional(fact('Of a replica: host and port of its primary.')),
-    uptime_in_seconds: optional(counter('seconds', 'How long it has been running.')),
-    connected_clients: optional(
-      gauge('count', 'Clients that are connected, replicas not counted.'),
+    available: gauge(
+      'count',
+      'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
-    blocked_clients: optional(gauge('count', 'Clients that wait for data, such as in BLPOP.')),
-    maxclients: optional(gauge('count', 'Clients that it lets in at once.')),
-    clients_percent: optional(gauge('percent', 'Share of maxclients that is connected.')),
-    used_memory: optional(gauge('bytes', 'Memory that it has allocated.')),
-    used_memory_rss: optional(gauge('bytes', 'Memory that it takes from the machine.')),
-    used_memory_peak: optional(gauge('bytes', 'The most memory that it has had allocated.')),
-    maxmemory: optional(gauge('bytes', 'What it may use for data; 0 for no limit of its own.')),
-    memory_percent: optional(gauge('percent', 'Share of maxmemory in use, where there is one.')),
-    mem_fragmentation_ratio: optional(
-      gauge('ratio', 'Memory taken from the machine for each byte in use.'),
-    ),
-    total_system_memory: optional(gauge('bytes', 'Memory of the machine.')),
+    problem: optional(fact('Reason the service is unavailable.')),
+    latency_ms: optional(gauge('ms', 'Time to connect and receive the response.')),
+    version: optional(fact('Server version.')),
+    role: optional(fact('Role reported by Redis: master or slave.')),
+    mode: optional(fact('Server mode: standalone, sentinel or cluster.')),
+    maxmemory_policy: optional(fact('Eviction policy when maxmemory is reached.')),
+    master: optional(fact("Host and port of the replica's primary.")),
+    uptime_in_seconds: optional(counter('seconds', 'Uptime.')),
+    connected_clients: optional(gauge('count', 'Connected clients, excluding replicas.')),
+    blocked_clients: optional(gauge('count', 'Clients in a blocking call such as BLPOP.')),
+    maxclients: optional(gauge('count', 'Maximum concurrent connections.')),
+    clients_percent: optional(gauge('percent', 'Percentage of maxclients in use.')),
+    used_memory: optional(gauge('bytes', 'Allocated memory.')),
+    used_memory_rss: optional(gauge('bytes', 'Resident memory.')),
+    used_memory_peak: optional(gauge('bytes', 'Peak allocated memory.')),
+    maxmemory: optional(gauge('bytes', 'Memory limit for data. 0 means unlimited.')),
+    memory_percent: optional(gauge('percent', 'Percentage of maxmemory in use, if set.')),
+    mem_fragmentation_ratio: optional(gauge('ratio', 'Ratio of resident to allocated memory.')),
+    total_system_memory: optional(gauge('bytes', 'Total system memory.')),
     keys: optional(gauge('count', 'Keys of all databases.')),
     expires: optional(gauge('count', 'Keys that have a time to live.')),
     databases: optional(each('database', group({ keys: gauge('count', 'Keys of the database.') }))),
@@ -58,41 +57,39 @@ export default defineCollector({
     'rejected_connections/s': optional(
       gauge('per-second', 'Connections refused because of maxclients.'),
     ),
-    'total_error_replies/s': optional(gauge('per-second', 'Commands answered with an error.')),
-    'expired_keys/s': optional(gauge('per-second', 'Keys removed at the end of their time.')),
-    'evicted_keys/s': optional(gauge('per-second', 'Keys removed to stay below maxmemory.')),
-    'keyspace_hits/s': optional(gauge('per-second', 'Keys that were asked for and found.')),
-    'keyspace_misses/s': optional(gauge('per-second', 'Keys that were asked for and not there.')),
-    hit_percent: optional(gauge('percent', 'Share of keys asked for that were found.')),
-    'total_net_input_bytes/s': optional(gauge('bytes/s', 'Bytes that it was sent.')),
-    'total_net_output_bytes/s': optional(gauge('bytes/s', 'Bytes that it has sent.')),
-    cpu_percent: optional(gauge('percent', 'Processor time used, of one processor.')),
-    loading: optional(gauge('count', 'Is 1 while it reads its data from disk after a start.')),
-    rdb_changes_since_last_save: optional(
-      gauge('count', 'Changes that a crash would lose if only snapshots are kept.'),
-    ),
-    rdb_last_save_age_seconds: optional(gauge('seconds', 'How old the last snapshot is.')),
+    'total_error_replies/s': optional(gauge('per-second', 'Error replies.')),
+    'expired_keys/s': optional(gauge('per-second', 'Expired keys.')),
+    'evicted_keys/s': optional(gauge('per-second', 'Keys evicted because of maxmemory.')),
+    'keyspace_hits/s': optional(gauge('per-second', 'Cache hits.')),
+    'keyspace_misses/s': optional(gauge('per-second', 'Cache misses.')),
+    hit_percent: optional(gauge('percent', 'Cache hit ratio.')),
+    'total_net_input_bytes/s': optional(gauge('bytes/s', 'Bytes received.')),
+    'total_net_output_bytes/s': optional(gauge('bytes/s', 'Bytes sent.')),
+    cpu_percent: optional(gauge('percent', 'CPU usage as a percentage of one core.')),
+    loading: optional(gauge('count', 'Set to 1 while loading data from disk.')),
+    rdb_changes_since_last_save: optional(gauge('count', 'Changes since the last snapshot.')),
+    rdb_last_save_age_seconds: optional(gauge('seconds', 'Age of the last snapshot.')),
     persistence_ok: optional(
-      gauge('count', 'Is 0 when the last snapshot or writing of the log failed, else 1.'),
+      gauge('count', 'Set to 0 if the last RDB save or AOF write failed, otherwise 1.'),
     ),
-    connected_slaves: optional(gauge('count', 'Replicas that are connected to it.')),
-    replica_lag_bytes: optional(gauge('bytes', 'How far its slowest replica is behind.')),
+    connected_slaves: optional(gauge('count', 'Connected replicas.')),
+    replica_lag_bytes: optional(gauge('bytes', 'Lag of the slowest replica.')),
     master_link_up: optional(
-      gauge('count', 'Of a replica: 1 while it is connected to its primary.'),
+      gauge('count', 'Set to 1 if the replica is connected to its primary.'),
     ),
     master_last_io_seconds_ago: optional(
-      gauge('seconds', 'Of a replica: how long it has heard nothing of its primary.'),
+      gauge('seconds', 'Time since the replica last received data from its primary.'),
     ),
   },
   collect({ host, parameters, rate, signal }) {
     const address = addressOf(host, parameters);
     const login = loginOf(parameters);
-    return askService(
+    return queryService(
       { host, parameters, signal },
       {
         watch,
         address,
-        permissionFix: 'Let the user of the agent use that socket: add it to the group redis.',
+        permissionFix: 'Add the agent user to the redis group to give it access to the socket.',
         async ask(limit) {
           const begunMs = host.nowMs();
           const request = `${login}${commandText('INFO')}`;
@@ -142,22 +139,24 @@ function isEnd(replies: readonly Reply[], wanted: number): boolean {
 export function refused(replies: readonly Reply[], hasPassword: boolean): MissingConfiguration {
   const first = replies.find((reply) => 'refusal' in reply);
   const refusal = first === undefined || !('refusal' in first) ? '' : first.refusal;
-  const said = `Redis refuses the agent: ${refusal.slice(0, 200)}`;
+  const said = `Redis denied access: ${refusal.slice(0, 200)}`;
   if (/^DENIED/.test(refusal)) {
     return missingConfiguration(
       said,
       'Bind Redis to an address that the agent can use, or give it a password.',
     );
   }
-  if (/^ERR max/.test(refusal)) throw new Error(said);
+  if (/^(?:ERR max|BUSY|LOADING|MASTERDOWN)/.test(refusal)) {
+    throw new ServiceError('broken', `Redis is rejecting requests: ${refusal.slice(0, 200)}`);
+  }
   if (/^NOPERM/.test(refusal)) {
-    return missingConfiguration(said, 'Let the user run it, in Redis: ACL SETUSER <user> +info.');
+    return missingConfiguration(said, 'Grant the permission in Redis: ACL SETUSER <user> +info.');
   }
   if (/without any password configured/.test(refusal)) {
     return missingConfiguration(said, setParameterFix('redis', 'password', "''"));
   }
   if (/^(?:NOAUTH|WRONGPASS|ERR invalid password)/.test(refusal)) {
-    const what = hasPassword ? 'the password is wrong' : 'it wants a password';
+    const what = hasPassword ? 'incorrect password' : 'password required';
     return missingConfiguration(`${said} (${what})`, setSecretFix('redis', 'password'));
   }
   throw new Error(said);

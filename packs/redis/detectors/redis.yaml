@@ -1,4 +1,4 @@
-summary: Redis or Valkey runs here, or is started with the machine
+summary: Redis or Valkey is running or enabled at boot
 if: >-
   not is_missing({{collector.redis.available}})
   or (file_exists('/run/systemd/system') and (file_exists('/etc/systemd/system/multi-user.target.wants/redis-server.service')

@@ -1,4 +1,4 @@
-summary: A store that stops answering, and is back full.
+summary: Redis stops responding, then recovers with full memory.
 node: db-1
 groups: [linux]
 moments:
@@ -19,7 +19,7 @@ moments:
       groups: [redis]
       checks: { answers: ok, clients: ok, memory: ok, persistence: ok, replication: elsewhere }
       alerts: []
-  # One answer may be lost.
+  # One failed request is tolerated.
   - lasts: 10s
     collected:
       redis: { available: 0, problem: connect ECONNREFUSED 127.0.0.1:6379 }

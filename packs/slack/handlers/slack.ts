@@ -1,24 +1,24 @@
-import { defineHandler, type Happening } from '@/agent/handlers/define-handler';
-import { isNews } from '@/agent/handlers/is-news';
-import { postJson } from '@/common/channels/channel-request';
-import { slackRefusal } from '@/common/channels/kinds/slack';
+import { isNotifiable } from '@/agent/alerting/handlers/is-notifiable';
+import { defineHandler, type HandlerEvent } from '@/agent/packs/define-handler';
+import { postJson } from '@/common/alerting/channels/channel-request';
+import { slackRefusal } from '@/common/alerting/channels/kinds/slack';
 import { sendHttp } from '@/common/node/delivery/send-http';
 
 /** A message for each event that somebody wants to hear of, in the words of the pack's templates. */
 export default defineHandler({
   name: 'slack',
-  summary: 'Writes to the Slack channel of the pack when it is enabled, or in its group.',
+  summary: 'Posts to the configured Slack channel, if enabled for this host or its group.',
   on: ['check', 'group', 'compliance', 'node'],
   if: (happening, { parameters, node }) =>
     (parameters.flag('enabled') || node.groups.includes(parameters.text('enabled_if_group'))) &&
     parameters.texts('events').includes(happening.on) &&
-    isNews(happening, parameters.texts('severities')),
+    isNotifiable(happening, parameters.texts('severities')),
   async handle(happening, { parameters, variables, wallMs, write }) {
     const { SLACK_TOKEN = '' } = variables;
     const token = parameters.text('token') || SLACK_TOKEN;
     if (token === '') {
       throw new Error(
-        'Slack wants a token: set the parameter token of the pack slack, or the variable SLACK_TOKEN.',
+        'Missing Slack token. Set the slack.token parameter or the SLACK_TOKEN environment variable.',
       );
     }
     const channel = parameters.text('channel');
@@ -35,7 +35,7 @@ export default defineHandler({
       { clock: { wallMs: () => wallMs }, fetch: globalThis.fetch },
     );
     if (is !== 'delivered') throw new Error(response);
-    return `told ${channel}`;
+    return `notified ${channel}`;
   },
 });
 
@@ -50,7 +50,7 @@ const COLOURS: Readonly<Record<string, string>> = {
   compliant: 'good',
 };
 
-function colourOf(happening: Happening): string {
+function colourOf(happening: HandlerEvent): string {
   if (happening.on === 'check') return COLOURS[happening.check.state] ?? '#808080';
   if (happening.on === 'compliance') return COLOURS[happening.rules.state] ?? '#808080';
   return happening.on === 'node' && happening.change.change === 'died' ? 'danger' : 'good';

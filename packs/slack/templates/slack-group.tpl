@@ -1,1 +1,1 @@
-*{{ node.name }}* {{ 'came into' if group_modification == 'add' else 'left' }} the group *{{ group }}*
+*{{ node.name }}* {{ 'joined' if group_modification == 'add' else 'left' }} group *{{ group }}*

@@ -1,1 +1,1 @@
-*{{ member.name }}* {{ member.change }}, as {{ node.name }} sees it
+*{{ member.name }}* {{ member.change }}, observed by {{ node.name }}

@@ -1,10 +1,10 @@
-summary: How many logins by password fail
+summary: Failed password logins
 if_group: sshd
 if: "{{parameters.failed_logins_warning}} > 0"
 interval: 60s
 variables:
   shown: "'%.1f' % {{collector.sshd.failed_logins_per_minute}}"
 warning_if: "{{collector.sshd.failed_logins_per_minute}} >= {{parameters.failed_logins_warning}}"
-ok_output: "{{variables.shown}} logins a minute fail"
-warning_output: "{{variables.shown}} logins a minute fail, {{parameters.failed_logins_warning}} or more for ten minutes: lastb shows who tries"
+ok_output: "{{variables.shown}} failed logins per minute"
+warning_output: "{{variables.shown}} failed logins per minute (threshold {{parameters.failed_logins_warning}} for ten minutes): see lastb"
 for: 10m

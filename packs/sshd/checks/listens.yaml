@@ -1,9 +1,9 @@
-summary: Whether the SSH server listens
+summary: SSH server availability
 if_group: sshd
-# Where it is installed and not meant to run, nobody misses it.
+# Skip hosts where sshd is installed but not expected to run.
 if: "{{collector.sshd.available}} >= 0"
 interval: 60s
 critical_if: "{{collector.sshd.available}} == 0"
-ok_output: "sshd listens on its port ({{collector.sshd.ports}})"
-critical_output: "nothing listens on port {{collector.sshd.ports}}, where the SSH server should: systemctl status ssh says why"
+ok_output: "sshd is listening on port {{collector.sshd.ports}}"
+critical_output: "sshd is not listening on port {{collector.sshd.ports}}: see systemctl status ssh"
 attempts: 2

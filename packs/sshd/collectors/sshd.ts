@@ -1,6 +1,6 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
-import { ServiceWatch } from '@/agent/collectors/service/service-signs';
+import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
 import { listeningPorts } from '../../linux/sockets/listening';
 import { accessOf } from '../access';
@@ -16,33 +16,33 @@ import { readServerConfig } from '../server-config';
  */
 export default defineCollector({
   name: 'sshd',
-  summary: 'Whether the SSH server listens, its public host keys, and who it lets in.',
+  summary: 'SSH server availability, public host keys and authentication settings.',
   intervalMs: 60_000,
   shape: {
     available: optional(
-      gauge('count', 'One while something listens on its port, zero while it should and does not.'),
+      gauge('count', 'Set to 1 if the SSH port is listening, 0 if it is expected to but is not.'),
     ),
-    version: optional(fact('Version of the package openssh-server, where dpkg keeps it.')),
+    version: optional(fact('Version of the openssh-server package (dpkg only).')),
     host_rsa_key_pub: optional(fact('The public RSA host key, type and key without the comment.')),
-    host_dsa_key_pub: optional(fact('The public DSA host key; no SSH since 7.0 should have one.')),
+    host_dsa_key_pub: optional(fact('The public DSA host key. Deprecated since OpenSSH 7.0.')),
     host_ecdsa_key_pub: optional(fact('The public ECDSA host key.')),
     host_ed25519_key_pub: optional(fact('The public Ed25519 host key.')),
-    fingerprints: fact<KeyFingerprint[]>('The host keys as clients show them.'),
-    ports: optional(fact<number[]>('The ports that sshd_config names; 22 when it names none.')),
+    fingerprints: fact<KeyFingerprint[]>('Host key fingerprints.'),
+    ports: optional(fact<number[]>('Ports from Port and ListenAddress. Default: 22.')),
     permit_root_login: optional(
       fact('Whether root may log in; prohibit-password: with a key only.'),
     ),
-    password_authentication: optional(fact<boolean>('Whether a password is enough to log in.')),
-    pubkey_authentication: optional(fact<boolean>('Whether a key is enough to log in.')),
-    permit_empty_passwords: optional(fact<boolean>('Whether an empty password is one.')),
-    x11_forwarding: optional(fact<boolean>('Whether programs may show windows at the client.')),
-    max_auth_tries: optional(fact<number>('Tries that one connection has.')),
-    allow_users: optional(fact<string[]>('Who alone may log in; all may when it is empty.')),
-    allow_groups: optional(fact<string[]>('Whose members alone may log in.')),
+    password_authentication: optional(fact<boolean>('Whether password authentication is enabled.')),
+    pubkey_authentication: optional(fact<boolean>('Whether public key authentication is enabled.')),
+    permit_empty_passwords: optional(fact<boolean>('Whether empty passwords are permitted.')),
+    x11_forwarding: optional(fact<boolean>('Whether X11 forwarding is enabled.')),
+    max_auth_tries: optional(fact<number>('Maximum authentication attempts per connection.')),
+    allow_users: optional(fact<string[]>('Users allowed to log in. Empty allows all.')),
+    allow_groups: optional(fact<string[]>('Groups allowed to log in.')),
     failed_logins: optional(
-      counter('count', 'Logins by password that failed since /var/log/btmp was last rotated.'),
+      counter('count', 'Failed password logins since /var/log/btmp was last rotated.'),
     ),
-    failed_logins_per_minute: optional(gauge('count', 'The same, for each minute.')),
+    failed_logins_per_minute: optional(gauge('count', 'Failed password logins per minute.')),
   },
   async collect({ host, rate }) {
     const keys = readHostKeys(host);
@@ -50,15 +50,16 @@ export default defineCollector({
     if (known.length === 0 && !host.exists('/etc/ssh/sshd_config')) {
       return notEligible('no SSH server: /etc/ssh has neither sshd_config nor a host key');
     }
-    const settings = readServerConfig(host);
-    const access = settings === undefined ? undefined : accessOf(settings);
+    const config = await readServerConfig(host);
+    const access = config && accessOf(config.settings);
     const failed = failedLogins(host);
     const perSecond = failed === undefined ? undefined : rate('failed', failed);
     return {
       kind: 'data',
       data: {
         ...keys,
-        ...access,
+        // An unreadable include could override any authentication setting.
+        ...(config?.isComplete ? access : access && { ports: access.ports }),
         available: access === undefined ? undefined : await availability(host, access.ports),
         version: await packageVersion(host),
         fingerprints: known.map(fingerprintOf),

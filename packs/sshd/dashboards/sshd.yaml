@@ -1,11 +1,11 @@
 title: SSH server
 if_group: sshd
 panels:
-  - title: Listens
+  - title: Listening
     kind: number
     series:
       - metric: sshd.available
-  - title: Failed logins a minute
+  - title: Failed logins per minute
     kind: line
     unit: count
     series:

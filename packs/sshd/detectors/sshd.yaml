@@ -1,4 +1,4 @@
-summary: The machine has an SSH server
+summary: An SSH server is installed
 if: "file_exists('/etc/ssh/sshd_config')"
 groups: [sshd]
 interval: 60s

@@ -11,17 +11,16 @@ import { StatsdWindow } from '../statsd-window';
 /** Each run is a flush: it tells what has come since the one before. */
 export default defineCollector({
   name: 'statsd',
-  summary:
-    'What programs send to statsd on this machine: counters, gauges, timers, sets, histograms.',
+  summary: 'Received StatsD counters, gauges, timers, sets and histograms.',
   intervalMs: 10_000,
-  fix: 'See who has the port with ss -lunp, or what is wrong with a parameter with opsbro packs show statsd.',
+  fix: 'Check the port with ss -lunp and the parameters with opsbro packs show statsd.',
   shape: {
     ...LISTENER_SHAPE,
-    counters: received('Sum and rate of what was counted.'),
-    gauges: received('The latest value of each.'),
-    timers: received('How long things took, in milliseconds.'),
-    sets: received('How many different values there were.'),
-    histograms: received('How values were spread.'),
+    counters: received('Counter totals and rates.'),
+    gauges: received('Latest gauge values.'),
+    timers: received('Timer statistics in milliseconds.'),
+    sets: received('Unique values per set.'),
+    histograms: received('Histogram statistics.'),
   },
   async collect({ host, parameters, groups, keep, rate }) {
     const reason = whyNotListening('statsd', { parameters, groups });

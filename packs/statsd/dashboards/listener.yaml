@@ -2,11 +2,11 @@ title: Statsd listener
 if_group: statsd
 panels:
   - title: Lines
-    help: What was refused, and why, stands with the collector statsd.
+    help: See the statsd collector for rejected lines and reasons.
     series:
-      - { metric: statsd.taken/s, name: taken }
-      - { metric: statsd.refused/s, name: refused }
+      - { metric: statsd.taken/s, name: accepted }
+      - { metric: statsd.refused/s, name: rejected }
   - title: Senders
-    help: Addresses that sent something within ten seconds.
+    help: Addresses that sent data in the last 10 seconds.
     series:
       - { metric: statsd.senders, name: senders }

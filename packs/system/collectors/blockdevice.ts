@@ -5,11 +5,11 @@ import { wholeDevices } from '../block-devices';
 
 const DEVICE = group({
   size: gauge('bytes', 'Size of the whole device.'),
-  vendor: optional(fact('Who made it.')),
-  model: optional(fact('What the maker calls it.')),
-  rotational: optional(fact<boolean>('Whether it has turning platters.')),
-  volume: optional(fact('What LVM or the encryption calls it, such as vg0-home.')),
-  raid: optional(fact('Level of the RAID that it is, such as raid1.')),
+  vendor: optional(fact('Vendor.')),
+  model: optional(fact('Model.')),
+  rotational: optional(fact<boolean>('Whether the disk is rotational.')),
+  volume: optional(fact('Device mapper name, such as vg0-home.')),
+  raid: optional(fact('RAID level, such as raid1.')),
 });
 
 /**
@@ -18,7 +18,7 @@ const DEVICE = group({
  */
 export default defineOpenCollector({
   name: 'blockdevice',
-  summary: 'Size, maker and model of each disk, and of each volume and RAID made of disks.',
+  summary: 'Size, vendor and model of disks, volumes and RAID arrays.',
   intervalMs: 60_000,
   shape: each('disk', DEVICE),
   async collect({ host }) {

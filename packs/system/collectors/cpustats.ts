@@ -2,22 +2,21 @@ import { type CollectContext, defineOpenCollector } from '@/agent/collectors/def
 import { each, gauge, group, optional } from '@/agent/collectors/shape';
 import { wholeNumbers } from '../whole-numbers';
 
-const share = (doing: string) =>
-  gauge('percent', `Share of time that the processor spent ${doing}.`);
+const share = (doing: string) => gauge('percent', `Percentage of CPU time spent ${doing}.`);
 
 /**
  * The ten shares of one processor add up to 100. The kernel counts the time of guests once more as
  * user and nice time; here it is taken out of those, as mpstat(1) does.
  */
 const SHARES = group({
-  '%user': share('in programs'),
+  '%user': share('in user mode'),
   '%system': share('in the kernel'),
-  '%idle': share('with nothing to do'),
-  '%nice': optional(share('in programs of low priority')),
-  '%iowait': optional(share('with nothing to do but wait for disks')),
+  '%idle': share('idle'),
+  '%nice': optional(share('in user mode at low priority (nice)')),
+  '%iowait': optional(share('waiting for I/O')),
   '%irq': optional(share('on interrupts')),
-  '%softirq': optional(share('on what interrupts put off')),
-  '%steal': optional(share('ready to run while the hypervisor ran another machine')),
+  '%softirq': optional(share('on soft interrupts')),
+  '%steal': optional(share('waiting for the hypervisor (steal)')),
   '%guest': optional(share('running virtual machines')),
   '%guest_nice': optional(share('running virtual machines of low priority')),
 });
@@ -25,7 +24,7 @@ const SHARES = group({
 /** Source: `/proc/stat`, see proc_stat(5). */
 export default defineOpenCollector({
   name: 'cpustats',
-  summary: 'What each processor, and all of them together, spent its time on since the last run.',
+  summary: 'CPU time by mode since the last run, per CPU and in total.',
   intervalMs: 10_000,
   shape: each('cpu', SHARES),
   async collect({ host, rate }) {

@@ -6,9 +6,9 @@ const DIRECTORY = '/sys/class/dmi/id';
 /** Source: `/sys/class/dmi/id`, what the firmware says of the machine (SMBIOS). */
 export default defineOpenCollector({
   name: 'dmidecode',
-  summary: 'Maker, model, version and serial numbers of the machine, its board and its firmware.',
+  summary: 'Vendor, model, version and serial numbers of the system, mainboard and firmware.',
   intervalMs: 3_600_000,
-  shape: each('field', fact('As the firmware gives it; serial numbers only root may read.')),
+  shape: each('field', fact('Value reported by the firmware. Serial numbers require root.')),
   async collect({ host }) {
     const fields: Record<string, string> = {};
     for (const name of host.list(DIRECTORY)) {
@@ -17,7 +17,9 @@ export default defineOpenCollector({
       if (value !== undefined && value !== '') fields[name] = value;
     }
     if (Object.keys(fields).length === 0) {
-      return notEligible(`${DIRECTORY} has nothing: a container, or firmware without SMBIOS`);
+      return notEligible(
+        `${DIRECTORY} is empty: this is a container, or the firmware has no SMBIOS`,
+      );
     }
     return { kind: 'data', data: fields };
   },

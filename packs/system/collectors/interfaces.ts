@@ -4,20 +4,19 @@ import { counter, each, fact, group, optional } from '@/agent/collectors/shape';
 import { isOwnInterface } from '../network-interfaces';
 
 const INTERFACE = group({
-  state: optional(fact('Whether it works, in the words of RFC 2863 such as up, down, dormant.')),
-  carrier: optional(fact<boolean>('Whether a cable or a radio link is there.')),
-  carrier_changes: optional(counter('count', 'How often the link came or went since boot.')),
+  state: optional(fact('Operational state (RFC 2863), such as up, down or dormant.')),
+  carrier: optional(fact<boolean>('Whether a carrier is detected.')),
+  carrier_changes: optional(counter('count', 'Carrier changes since boot.')),
   mac: optional(fact('Hardware address.')),
-  mtu: optional(fact<number>('Largest packet, in bytes.')),
+  mtu: optional(fact<number>('MTU in bytes.')),
   speed: optional(fact<number>('Speed of the link, in Mbit/s.')),
-  addresses: fact<readonly string[]>('IP addresses with the length of their prefix.'),
+  addresses: fact<readonly string[]>('IP addresses in CIDR notation.'),
 });
 
 /** Source: `/sys/class/net`, see Documentation/ABI/testing/sysfs-class-net of the kernel. */
 export default defineOpenCollector({
   name: 'interfaces',
-  summary:
-    'State, link, hardware address and IP addresses of each network interface of the machine itself.',
+  summary: "State, link, MAC address and IP addresses of the host's network interfaces.",
   intervalMs: 30_000,
   shape: each('interface', INTERFACE),
   async collect({ host }) {
@@ -29,7 +28,7 @@ export default defineOpenCollector({
     const interfaces = [...names]
       .filter((name) => isOwnInterface(name) && name !== 'bonding_masters')
       .map((name) => [name, describe(host, name, addresses)] as const);
-    if (interfaces.length === 0) return notEligible('there is no interface except the loopback');
+    if (interfaces.length === 0) return notEligible('no network interface other than loopback');
     return { kind: 'data', data: Object.fromEntries(interfaces) };
   },
 });

@@ -10,15 +10,15 @@ import { wholeNumbers } from '../whole-numbers';
 
 const DISK = group({
   'reads/s': gauge('per-second', 'Reads finished.'),
-  'reads_merged/s': gauge('per-second', 'Reads that were joined with a neighbour before.'),
+  'reads_merged/s': gauge('per-second', 'Merged reads.'),
   'writes/s': gauge('per-second', 'Writes finished.'),
-  'writes_merged/s': gauge('per-second', 'Writes that were joined with a neighbour before.'),
+  'writes_merged/s': gauge('per-second', 'Merged writes.'),
   'read_bytes/s': gauge('bytes/s', 'Read from the disk.'),
   'write_bytes/s': gauge('bytes/s', 'Written to the disk.'),
-  'util%': gauge('percent', 'Share of time in which the disk had something to do.'),
-  read_await_ms: gauge('ms', 'How long a read took on average, waiting included; 0 without reads.'),
-  write_await_ms: gauge('ms', 'How long a write took on average, waiting included; 0 without any.'),
-  queue: gauge('count', 'Requests waiting or under way on average.'),
+  'util%': gauge('percent', 'Percentage of time the disk was busy.'),
+  read_await_ms: gauge('ms', 'Average read latency, including queue time. 0 without reads.'),
+  write_await_ms: gauge('ms', 'Average write latency, including queue time. 0 without writes.'),
+  queue: gauge('count', 'Average queue length, including requests in progress.'),
   'discards/s': optional(gauge('per-second', 'Discards finished (TRIM).')),
   'discard_bytes/s': optional(gauge('bytes/s', 'Discarded.')),
   'flushes/s': optional(gauge('per-second', 'Flushes of the write cache finished.')),
@@ -27,7 +27,7 @@ const DISK = group({
 /** Source: `/proc/diskstats`, see Documentation/admin-guide/iostats.rst of the kernel. */
 export default defineOpenCollector({
   name: 'iostats',
-  summary: 'Reads, writes, waiting times and use of each whole disk since the last run.',
+  summary: 'Reads, writes, latency and utilisation per disk since the last run.',
   intervalMs: 10_000,
   shape: each('disk', DISK),
   async collect({ host, rate }) {

@@ -4,32 +4,32 @@ import { counter, gauge, open, optional } from '@/agent/collectors/shape';
 /** Sources: `/proc/stat` and `/proc/vmstat`, see proc_stat(5) and proc_vmstat(5). */
 export default defineOpenCollector({
   name: 'kernelstats',
-  summary: 'The counters of the kernel: switches, interrupts, new processes, pages, faults.',
+  summary: 'Kernel counters: context switches, interrupts, forks, paging and page faults.',
   intervalMs: 10_000,
   shape: open(
     {
       intr: optional(counter('count', 'Interrupts since boot.')),
       softirq: optional(counter('count', 'Soft interrupts since boot.')),
-      ctxt: counter('count', 'Switches from one task to another since boot.'),
-      btime: gauge('seconds', 'When the machine started, in seconds since 1970.'),
+      ctxt: counter('count', 'Context switches since boot.'),
+      btime: gauge('seconds', 'Boot time as a Unix timestamp.'),
       processes: counter('count', 'Processes and threads created since boot.'),
-      procs_running: optional(gauge('tasks', 'Tasks that run or could run.')),
-      procs_blocked: optional(gauge('tasks', 'Tasks that wait for a disk.')),
-      nr_free_pages: optional(gauge('pages', 'Pages that hold nothing.')),
+      procs_running: optional(gauge('tasks', 'Runnable tasks.')),
+      procs_blocked: optional(gauge('tasks', 'Tasks blocked on I/O.')),
+      nr_free_pages: optional(gauge('pages', 'Free pages.')),
       pgpgin: optional(counter('kB', 'Read from disks since boot.')),
       pgpgout: optional(counter('kB', 'Written to disks since boot.')),
       pswpin: optional(counter('pages', 'Pages read back from swap since boot.')),
       pswpout: optional(counter('pages', 'Pages written to swap since boot.')),
       pgfault: optional(counter('count', 'Page faults since boot.')),
-      pgmajfault: optional(counter('count', 'Page faults since boot that had to wait for a disk.')),
-      oom_kill: optional(counter('count', 'Processes killed since boot for want of memory.')),
-      'ctxt/s': optional(gauge('per-second', 'Switches from one task to another.')),
+      pgmajfault: optional(counter('count', 'Major page faults since boot.')),
+      oom_kill: optional(counter('count', 'OOM kills since boot.')),
+      'ctxt/s': optional(gauge('per-second', 'Context switches.')),
       'intr/s': optional(gauge('per-second', 'Interrupts.')),
       'processes/s': optional(gauge('per-second', 'Processes and threads created.')),
       'pgfault/s': optional(gauge('per-second', 'Page faults.')),
-      'pgmajfault/s': optional(gauge('per-second', 'Page faults that had to wait for a disk.')),
+      'pgmajfault/s': optional(gauge('per-second', 'Major page faults.')),
     },
-    gauge('count', 'As the line of this name in /proc/stat or /proc/vmstat.'),
+    gauge('count', 'Field of the same name in /proc/stat or /proc/vmstat.'),
   ),
   async collect({ host, rate }) {
     if (host.platform !== 'linux') return notEligible(`${host.platform} has no /proc/stat`);
@@ -46,7 +46,9 @@ export default defineOpenCollector({
     }
     const { ctxt, btime, processes } = stats;
     if (ctxt === undefined || btime === undefined || processes === undefined) {
-      throw new Error('/proc/stat: expected lines "ctxt", "btime" and "processes", found not all');
+      throw new Error(
+        '/proc/stat: expected lines "ctxt", "btime" and "processes", but some are missing',
+      );
     }
     return { kind: 'data', data: Object.assign(stats, { ctxt, btime, processes }) };
   },

@@ -1,25 +1,26 @@
 import { defineOpenCollector } from '@/agent/collectors/define-collector';
+import type { Host } from '@/agent/collectors/host';
 import { gauge, open, optional } from '@/agent/collectors/shape';
 
 /** Source: `/proc/meminfo`, see proc_meminfo(5). Its keys are kept, in lower case. */
 export default defineOpenCollector({
   name: 'memory',
-  summary: 'Memory and swap: totals, what is in use, and everything the kernel says about it.',
+  summary: 'Memory and swap totals, usage and kernel statistics.',
   intervalMs: 10_000,
   shape: open(
     {
-      phys_total: gauge('kB', 'Memory that the kernel can use.'),
-      phys_free: gauge('kB', 'Memory that programs can still get without swapping.'),
-      phys_used: gauge('percent', 'Share of memory that programs cannot get any more.'),
+      phys_total: gauge('kB', 'Total usable memory.'),
+      phys_free: gauge('kB', 'Memory available without swapping.'),
+      phys_used: gauge('percent', 'Percentage of memory in use, excluding reclaimable memory.'),
       swap_total: optional(gauge('kB', 'Size of all swap areas.')),
-      swap_free: optional(gauge('kB', 'Swap that holds nothing.')),
-      swap_used: optional(gauge('percent', 'Share of swap that holds something; 0 without swap.')),
+      swap_free: optional(gauge('kB', 'Free swap.')),
+      swap_used: optional(gauge('percent', 'Percentage of swap in use. 0 without swap.')),
       hugepages_total: optional(gauge('count', 'Huge pages in the pool.')),
-      hugepages_free: optional(gauge('count', 'Huge pages in the pool that nobody has.')),
-      hugepages_rsvd: optional(gauge('count', 'Huge pages promised, and not given yet.')),
-      hugepages_surp: optional(gauge('count', 'Huge pages beyond the size of the pool.')),
+      hugepages_free: optional(gauge('count', 'Free huge pages.')),
+      hugepages_rsvd: optional(gauge('count', 'Reserved huge pages.')),
+      hugepages_surp: optional(gauge('count', 'Surplus huge pages.')),
     },
-    gauge('kB', 'As the line of this name in /proc/meminfo, see proc_meminfo(5).'),
+    gauge('kB', 'Field of the same name in /proc/meminfo. See proc_meminfo(5).'),
   ),
   async collect({ host }) {
     if (host.portable !== undefined) {
@@ -27,7 +28,7 @@ export default defineOpenCollector({
       return { kind: 'data', data: physical(total / 1_024, free / 1_024) };
     }
     const meminfo = parseMeminfo(host.readText('/proc/meminfo'));
-    const available = meminfo.memavailable ?? estimateAvailable(meminfo);
+    const available = (meminfo.memavailable ?? estimateAvailable(meminfo)) + reclaimableArcKb(host);
     return {
       kind: 'data',
       data: { ...meminfo, ...physical(meminfo.memtotal ?? 0, available), ...swap(meminfo) },
@@ -69,6 +70,19 @@ export function parseMeminfo(text: string): Record<string, number> {
 function estimateAvailable(meminfo: Record<string, number>): number {
   const { memfree = 0, buffers = 0, cached = 0, sreclaimable = 0, shmem = 0 } = meminfo;
   return memfree + Math.max(0, buffers + cached + sreclaimable - shmem);
+}
+
+/** The ZFS cache shrinks to `c_min` under pressure, but MemAvailable does not include it. */
+function reclaimableArcKb(host: Host): number {
+  const path = '/proc/spl/kstat/zfs/arcstats';
+  if (!host.exists(path)) return 0;
+  // With lxcfs, meminfo describes the container, while the cache belongs to its host.
+  if (host.tryText('/proc/self/mountinfo')?.includes(' /proc/meminfo ')) return 0;
+  const text = host.tryText(path) ?? '';
+  const bytes =
+    Number(/^size\s+\d+\s+(\d+)/m.exec(text)?.[1]) -
+    Number(/^c_min\s+\d+\s+(\d+)/m.exec(text)?.[1]);
+  return bytes > 0 ? Math.floor(bytes / 1_024) : 0;
 }
 
 function physical(totalKb: number, availableKb: number) {

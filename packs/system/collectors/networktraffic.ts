@@ -40,7 +40,7 @@ const INTERFACE = group({
 /** Source: `/proc/net/dev`, see proc_pid_net(5). */
 export default defineOpenCollector({
   name: 'networktraffic',
-  summary: 'Bytes, packets, errors and drops of each network interface of the machine itself.',
+  summary: 'Bytes, packets, errors and drops per host network interface.',
   intervalMs: 10_000,
   shape: each('interface', INTERFACE),
   async collect({ host, rate }) {
@@ -48,7 +48,7 @@ export default defineOpenCollector({
       host.portable === undefined
         ? parseNetDev(host.readText('/proc/net/dev'))
         : portableTraffic(await host.portable.interfaces());
-    if (traffic.size === 0) return notEligible('there is no interface except the loopback');
+    if (traffic.size === 0) return notEligible('no network interface other than loopback');
 
     const data: Record<string, InterfaceTraffic> = {};
     for (const [name, counters] of traffic) {
@@ -104,7 +104,7 @@ export function parseNetDev(text: string): Map<string, InterfaceCounters> {
   const interfaces = new Map<string, InterfaceCounters>();
   const [, heading, ...lines] = text.split('\n');
   if (heading === undefined || !heading.includes('|bytes')) {
-    throw new Error('/proc/net/dev: expected two lines of heading, found none');
+    throw new Error('/proc/net/dev: expected two header lines, found none');
   }
   for (const line of lines) {
     if (line === '') continue;

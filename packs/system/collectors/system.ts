@@ -7,39 +7,39 @@ import { parseDefaultInterface, pickAddresses } from '../own-addresses';
 import { countProcessors, type Processors, readProcessors } from '../processors';
 
 const LINUX = group({
-  distribution: fact('The distribution in one word, such as debian or rhel.'),
-  version: optional(fact('Its version, such as 12 or 22.04.')),
-  id: optional(fact('Its code name, such as bookworm.')),
-  major_version: optional(fact<number>('The first number of its version.')),
-  minor_version: optional(fact<number>('The second number of its version.')),
-  pretty_name: optional(fact('Its name for people.')),
+  distribution: fact('Distribution ID, such as debian or rhel.'),
+  version: optional(fact('Distribution version, such as 12 or 22.04.')),
+  id: optional(fact('Distribution code name, such as bookworm.')),
+  major_version: optional(fact<number>('Major version.')),
+  minor_version: optional(fact<number>('Minor version.')),
+  pretty_name: optional(fact('Distribution display name.')),
 });
 
 /** Sources: `/etc/os-release`, `/proc/cpuinfo`, `/proc/uptime`, uname(2) and the addresses. */
 export default defineCollector({
   name: 'system',
-  summary: 'What the machine is: names, operating system, kernel, processors, addresses, uptime.',
+  summary: 'Host names, operating system, kernel, CPUs, addresses and uptime.',
   intervalMs: 60_000,
   shape: {
-    hostname: fact('The name it gives itself.'),
-    fqdn: fact('The same with its domain, where /etc/hosts knows it.'),
+    hostname: fact('Host name.'),
+    fqdn: fact('Fully qualified domain name, if listed in /etc/hosts.'),
     os: group({
       name: fact('Family of the operating system, such as linux or windows.'),
-      platform: fact('As programs name the platform, such as linux or win32.'),
+      platform: fact('Platform identifier, such as linux or win32.'),
       linux: optional(LINUX),
     }),
     kernel: fact('Release of the kernel.'),
-    architecture: fact('Kind of processor, as uname -m says it.'),
-    cpu_count: optional(gauge('count', 'Processors that run now, threads counted.')),
-    cpu_model_name: fact('What the maker calls the processor.'),
-    cpu_mhz: optional(fact<number>('Clock the processor is made for, or had at the first look.')),
-    user: fact('Who the agent runs as.'),
-    uid: fact<number>('The number of that user.'),
-    gid: fact<number>('The number of the main group of that user.'),
-    public_ip: optional(fact('An own address that the whole Internet could reach.')),
-    local_ip: optional(fact('The address that its own network knows.')),
-    boot_id: optional(fact('Another one after every start of the machine.')),
-    uptime_seconds: optional(gauge('seconds', 'How long it has been running.')),
+    architecture: fact('CPU architecture (uname -m).'),
+    cpu_count: optional(gauge('count', 'Online logical CPUs.')),
+    cpu_model_name: fact('CPU model.'),
+    cpu_mhz: optional(fact<number>('Nominal CPU frequency, or the first one measured.')),
+    user: fact('User that runs the agent.'),
+    uid: fact<number>('UID of the agent user.'),
+    gid: fact<number>('Primary GID of the agent user.'),
+    public_ip: optional(fact('Public IP address of the host.')),
+    local_ip: optional(fact('Local IP address of the host.')),
+    boot_id: optional(fact('Boot ID. Changes on every boot.')),
+    uptime_seconds: optional(gauge('seconds', 'Uptime.')),
   },
   async collect({ host }) {
     const { model, mhz } = await processorsOf(host);
@@ -54,7 +54,7 @@ export default defineCollector({
         os: { name: osName(host.platform), platform: host.platform, linux },
         kernel: host.release,
         architecture: host.arch,
-        cpu_count: countProcessors(host),
+        cpu_count: host.portable?.cpuCount?.() ?? countProcessors(host),
         cpu_model_name: model,
         cpu_mhz: mhz,
         user: host.user.name,
@@ -63,7 +63,7 @@ export default defineCollector({
         public_ip: publicIp,
         local_ip: localIp,
         boot_id: host.tryText('/proc/sys/kernel/random/boot_id')?.trim(),
-        uptime_seconds: uptimeOf(host),
+        uptime_seconds: host.portable?.uptimeSeconds?.() ?? uptimeOf(host),
       },
     };
   },

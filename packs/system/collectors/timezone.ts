@@ -6,11 +6,11 @@ import { offsetSeconds } from '../zone-rule';
 /** Sources: the link `/etc/localtime`, see localtime(5), else `/etc/timezone` and older files. */
 export default defineCollector({
   name: 'timezone',
-  summary: 'The time zone of the machine, and how far it is from UTC now.',
+  summary: 'Host time zone and current UTC offset.',
   intervalMs: 3_600_000,
   shape: {
     timezone: fact('Name of the zone, such as Europe/Paris.'),
-    utc_offset_seconds: optional(fact<number>('How much its clocks are ahead of UTC now.')),
+    utc_offset_seconds: optional(fact<number>('Current UTC offset.')),
   },
   async collect({ host }) {
     const rule = parseZoneFile(host.tryText('/etc/localtime') ?? '');

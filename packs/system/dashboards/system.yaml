@@ -1,12 +1,12 @@
-title: Machine
+title: Host
 panels:
-  - title: Processors
+  - title: CPU
     kind: area
     series:
-      - { metric: cpustats.%user, labels: { cpu: cpu_all }, name: programs }
-      - { metric: cpustats.%system, labels: { cpu: cpu_all }, name: kernel }
-      - { metric: cpustats.%iowait, labels: { cpu: cpu_all }, name: waiting for disks }
-      - { metric: cpustats.%steal, labels: { cpu: cpu_all }, name: taken by the hypervisor }
+      - { metric: cpustats.%user, labels: { cpu: cpu_all }, name: user }
+      - { metric: cpustats.%system, labels: { cpu: cpu_all }, name: system }
+      - { metric: cpustats.%iowait, labels: { cpu: cpu_all }, name: iowait }
+      - { metric: cpustats.%steal, labels: { cpu: cpu_all }, name: steal }
   - title: Memory
     series:
       - { metric: memory.phys_used, name: memory }
@@ -25,6 +25,6 @@ panels:
     series:
       - { metric: iostats.read_bytes/s }
       - { metric: iostats.write_bytes/s }
-  - title: Disks at work
+  - title: Disk utilisation
     series:
       - { metric: "iostats.util%" }

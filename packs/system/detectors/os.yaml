@@ -1,4 +1,4 @@
-summary: The family of the operating system, such as linux
+summary: Operating system family, such as linux
 if: "{{collector.system.os.name}} != ''"
 groups: ["{{collector.system.os.name}}"]
 interval: 60s

@@ -7,15 +7,15 @@ export default definePackFunction({
   name: 'within_hours',
   group: 'time',
   summary:
-    'Whether the time of day is between two others; the night when the second is the earlier.',
+    'Whether the current time is within a range. Spans midnight if the end is before the start.',
   parameters: [
-    { name: 'first', kind: 'text', help: 'Such as 22:00; that minute is within.' },
-    { name: 'last', kind: 'text', help: 'Such as 06:00; that minute is not.' },
+    { name: 'first', kind: 'text', help: 'Start time, inclusive, such as 22:00.' },
+    { name: 'last', kind: 'text', help: 'End time, exclusive, such as 06:00.' },
     {
       name: 'zone',
       kind: 'text',
       default: '',
-      help: 'A time zone such as Europe/Paris; that of the machine when empty.',
+      help: 'Time zone, such as Europe/Paris. Defaults to the host time zone.',
     },
   ],
   returns: 'True or False',
@@ -49,6 +49,6 @@ function minutesAt(wallMs: number, zone: string): number {
     const [hours = '', minutes = ''] = parts.split(':');
     return Number(hours) * 60 + Number(minutes);
   } catch {
-    throw new Error(`there is no time zone ${zone.slice(0, 60)}`);
+    throw new Error(`unknown time zone ${zone.slice(0, 60)}`);
   }
 }

@@ -1,4 +1,4 @@
-summary: Whether every target accepts connections
+summary: TCP port availability
 if: "len({{parameters.targets}}) > 0"
 interval: 30s
 variables:

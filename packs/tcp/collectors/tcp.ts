@@ -1,4 +1,5 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
 import { hostAndPort, readTargets } from '@/agent/collectors/probe/probe-target';
 import {
   downTargets,
@@ -14,28 +15,34 @@ import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 /** Connects and hangs up; nothing is sent. */
 export default defineCollector({
   name: 'tcp',
-  summary: 'Whether TCP ports accept connections from this machine, and how fast.',
+  summary: 'TCP port availability and connect time.',
   intervalMs: 30_000,
   timeoutMs: PROBES_TIMEOUT_MS,
-  fix: 'Mend the parameter targets of the pack tcp: opsbro packs show tcp says what it may hold.',
+  fix: 'Fix the tcp.targets parameter. For its format, run: opsbro packs show tcp',
   shape: {
     targets: each(
       'target',
       group({
-        up: gauge('count', 'One while it accepts connections, and says what it should.'),
-        problem: optional(fact('Why it is not up.')),
-        address: optional(fact('The address that its name leads to.')),
-        dns_ms: optional(gauge('ms', 'Time to look the name up.')),
-        connect_ms: optional(gauge('ms', 'Time to connect, once the address was known.')),
+        up: gauge(
+          'count',
+          'Set to 1 if the target accepts connections and sends the expected banner.',
+        ),
+        problem: optional(fact('Reason the target is down.')),
+        address: optional(fact('Resolved IP address.')),
+        dns_ms: optional(gauge('ms', 'DNS lookup time.')),
+        connect_ms: optional(gauge('ms', 'Connect time, excluding DNS lookup.')),
       }),
     ),
-    down: fact<string[]>('Targets that are not up, with the reason.'),
-    slow: fact<string[]>('Targets that took longer than they may, with the time.'),
+    down: fact<string[]>('Targets that are down, with reasons.'),
+    slow: fact<string[]>('Slow targets, with response times.'),
   },
   async collect(context) {
     const { parameters } = context;
-    const targets = readTcpTargets(parameters.texts('targets'), parameters.number('slow_ms'));
-    if (targets.length === 0) return notEligible('nobody has given the parameter tcp.targets');
+    const { targets, invalid } = partitionTargets(parameters.texts('targets'), (line) =>
+      readTcpTargets([line], parameters.number('slow_ms')),
+    );
+    if (targets.length + invalid.length === 0)
+      return notEligible('parameter tcp.targets is not set');
     const findings = await runProbes(targets, context, probeTcp);
     const told = [...findings].map(([{ name }, finding]) => {
       const { up, problem, times }: Partial<TcpFinding> & typeof finding = finding;
@@ -46,7 +53,7 @@ export default defineCollector({
       kind: 'data',
       data: {
         targets: Object.fromEntries(told),
-        down: downTargets(findings),
+        down: [...invalid, ...downTargets(findings)],
         slow: slowTargets<TcpFinding>(findings, ({ times }) =>
           times?.connectMs === undefined ? undefined : times.connectMs + (times.dnsMs ?? 0),
         ),

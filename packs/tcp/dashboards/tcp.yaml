@@ -6,12 +6,12 @@ panels:
     unit: count
     series:
       - metric: tcp.targets.up
-  - title: Connection
+  - title: Connect time
     kind: line
     unit: ms
     series:
       - metric: tcp.targets.connect_ms
-  - title: Look-up of the name
+  - title: DNS lookup
     kind: line
     unit: ms
     series:

@@ -1,4 +1,4 @@
-summary: This machine sends probes of tcp
+summary: TCP probes are configured
 if: "len({{parameters.targets}}) > 0"
 groups: [tcp-probe]
 interval: 30s

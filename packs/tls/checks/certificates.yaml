@@ -1,4 +1,4 @@
-summary: Whether certificates are trusted, of the right name, and valid for long enough
+summary: Certificate trust, host name and expiry
 if: "len({{parameters.targets}}) > 0"
 interval: 5m
 variables:
@@ -6,7 +6,7 @@ variables:
   expiring: "string_join({{collector.tls.expiring}}, '; ')"
 critical_if: "len({{collector.tls.bad}}) > 0"
 warning_if: "len({{collector.tls.expiring}}) > 0"
-ok_output: "all certificates are good for {{parameters.warning_days}} days or more"
-warning_output: "to be renewed soon: {{variables.expiring}}"
+ok_output: "all certificates are valid for at least {{parameters.warning_days}} days"
+warning_output: "expiring soon: {{variables.expiring}}"
 critical_output: "{{variables.bad}}"
 attempts: 2

@@ -1,4 +1,5 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
 import {
   downTargets,
   PROBES_TIMEOUT_MS,
@@ -7,7 +8,7 @@ import {
 } from '@/agent/collectors/probe/run-probes';
 import { probeTls, type TlsFinding } from '@/agent/collectors/probe/tls-probe';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
-import { certificateFaults } from '../certificate-faults';
+import { certificateErrors } from '../certificate-errors';
 import { readTlsTargets } from '../tls-targets';
 
 const DAY_MS = 86_400_000;
@@ -15,37 +16,43 @@ const DAY_MS = 86_400_000;
 /** Shakes hands and hangs up; nothing else is sent. */
 export default defineCollector({
   name: 'tls',
-  summary: 'Certificates of servers as they show them to this machine.',
+  summary: 'TLS certificates presented by the targets.',
   intervalMs: 300_000,
   timeoutMs: PROBES_TIMEOUT_MS,
-  fix: 'Mend the parameter targets of the pack tls: opsbro packs show tls says what it may hold.',
+  fix: 'Fix the tls.targets parameter. For its format, run: opsbro packs show tls',
   shape: {
     targets: each(
       'target',
       group({
-        up: gauge('count', 'One while there is a handshake, whatever the certificate is worth.'),
-        problem: optional(fact('Why it is not up.')),
-        handshake_ms: optional(gauge('ms', 'Time to look up, connect and shake hands.')),
-        days_left: optional(
-          gauge('count', 'Days that it is still valid for; below zero once not.'),
+        up: gauge(
+          'count',
+          'Set to 1 if the handshake succeeded, regardless of certificate validity.',
         ),
-        trusted: optional(gauge('count', 'One when somebody who is trusted has signed it.')),
-        name_matches: optional(gauge('count', 'One when it is for the name that was asked for.')),
-        protocol: optional(fact('The version of TLS that both agreed on.')),
-        subject: optional(fact('Whom it is for.')),
-        issuer: optional(fact('Who signed it.')),
-        valid_to: optional(fact('Until when it is valid, in UTC.')),
-        fingerprint: optional(fact('SHA-256 of it.')),
+        problem: optional(fact('Reason the target is down.')),
+        handshake_ms: optional(gauge('ms', 'Time for DNS lookup, connect and handshake.')),
+        days_left: optional(gauge('count', 'Days until expiry. Negative if expired.')),
+        trusted: optional(gauge('count', 'Set to 1 if the certificate is signed by a trusted CA.')),
+        name_matches: optional(
+          gauge('count', 'Set to 1 if the certificate matches the host name.'),
+        ),
+        protocol: optional(fact('Negotiated TLS version.')),
+        subject: optional(fact('Certificate subject.')),
+        issuer: optional(fact('Certificate issuer.')),
+        valid_to: optional(fact('Expiry time in UTC.')),
+        fingerprint: optional(fact('SHA-256 fingerprint.')),
       }),
     ),
-    down: fact<string[]>('Targets without a handshake, with the reason.'),
-    bad: fact<string[]>('What visitors are warned of, or will be within critical_days.'),
-    expiring: fact<string[]>('Certificates to be renewed within warning_days.'),
+    down: fact<string[]>('Targets whose handshake failed, with reasons.'),
+    bad: fact<string[]>('Certificates that are invalid or expire within critical_days.'),
+    expiring: fact<string[]>('Certificates that expire within warning_days.'),
   },
   async collect(context) {
     const { host, parameters } = context;
-    const targets = readTlsTargets(parameters.texts('targets'), host);
-    if (targets.length === 0) return notEligible('nobody has given the parameter tls.targets');
+    const { targets, invalid } = partitionTargets(parameters.texts('targets'), (line) =>
+      readTlsTargets([line], host),
+    );
+    if (targets.length + invalid.length === 0)
+      return notEligible('parameter tls.targets is not set');
     const findings = await runProbes(targets, context, probeTls);
     const wallMs = host.wallMs();
     const told = [...findings].map(
@@ -55,8 +62,8 @@ export default defineCollector({
       kind: 'data',
       data: {
         targets: Object.fromEntries(told),
-        down: downTargets(findings),
-        ...certificateFaults(findings, {
+        down: [...invalid, ...downTargets(findings)],
+        ...certificateErrors(findings, {
           wallMs,
           warningDays: parameters.number('warning_days'),
           criticalDays: parameters.number('critical_days'),

@@ -11,7 +11,7 @@ panels:
     unit: count
     series:
       - metric: tls.targets.trusted
-  - title: Handshake
+  - title: TLS handshake
     kind: line
     unit: ms
     series:

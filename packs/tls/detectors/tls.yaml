@@ -1,4 +1,4 @@
-summary: This machine sends probes of tls
+summary: TLS probes are configured
 if: "len({{parameters.targets}}) > 0"
 groups: [tls-probe]
 interval: 30s

@@ -6,9 +6,9 @@
 /** Zones that stand in one another; this machine's own agent is in the one at the top. */
 export const DEMO_ZONES = [
   { name: 'default', note: '', parent: null },
-  { name: 'paris', note: 'Shop and its databases', parent: 'default' },
-  { name: 'lyon', note: 'The other half of the shop', parent: 'default' },
-  { name: 'lab', note: 'Tried here before Paris gets it', parent: 'paris' },
+  { name: 'paris', note: 'Primary site: shop and databases', parent: 'default' },
+  { name: 'lyon', note: 'Secondary site', parent: 'default' },
+  { name: 'lab', note: 'Staging for Paris', parent: 'paris' },
 ];
 
 const PLACES = ['paris', 'lyon', 'lab'];

@@ -8,9 +8,9 @@ const INTERVAL = '20s';
 
 /** Role, its group, what it is for. */
 const ROLES = [
-  ['website', 'web', 'What visitors see'],
-  ['orders', 'shop | queue', 'Takes orders and works them off'],
-  ['database', 'db', 'Keeps what was ordered'],
+  ['website', 'web', 'Public website'],
+  ['orders', 'shop | queue', 'Order processing'],
+  ['database', 'db', 'Order database'],
 ];
 
 /**
@@ -28,14 +28,14 @@ export function writeDemoPack(directory) {
   writeFileSync(join(directory, 'agent.yaml'), `collectors:\n${collectors.join('\n')}\n`);
   writeFileSync(
     join(pack, 'pack.yaml'),
-    'name: demo\nversion: 1.0.0\nsummary: What the demonstration makes fail now and then.\n',
+    'name: demo\nversion: 1.0.0\nsummary: Checks and roles for simulated incidents.\n',
   );
   writeFileSync(
     join(pack, 'checks/orders.yaml'),
-    `summary: Orders are taken. It fails for a while, again and again, because this is a demo.
+    `summary: Order processing. The demo makes this check fail periodically.
 critical_if: "file_exists('${redFile(directory)}')"
-critical_output: no order was taken for a minute
-ok_output: orders are taken
+critical_output: No orders processed in the last minute
+ok_output: Orders are being processed
 `,
   );
   for (const [name, group, summary] of ROLES) {
@@ -59,9 +59,9 @@ function redFile(directory) {
 }
 
 function collectorNames() {
-  const packs = join(root, 'packs');
+  const packs = join(root, 'dist/agent/packs');
   return readdirSync(packs, { recursive: true, encoding: 'utf8' }).flatMap((path) => {
-    const [, name] = /^[^/]+\/collectors\/([a-z0-9_]+)\.ts$/.exec(path) ?? [];
+    const [, name] = /^[^/]+\/collectors\/([a-z0-9_]+)\.mjs$/.exec(path) ?? [];
     return name === undefined ? [] : [name];
   });
 }

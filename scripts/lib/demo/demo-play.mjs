@@ -8,7 +8,7 @@ export const INCIDENT_MS = 60_000;
 
 /**
  * @typedef {object} Seams
- * @property {(words: string) => void} tell a line for whoever watches the terminal
+ * @property {(words: string) => void} log a line for whoever watches the terminal
  * @property {(delayMs: number, act: () => void) => () => void} after
  * @property {(told: { isPlaying: boolean, happening: Happening[] }) => void} show as it is now
  */
@@ -43,8 +43,8 @@ export class DemoPlay {
   play(isWanted) {
     if (isWanted === this.#isPlaying) return;
     this.#isPlaying = isWanted;
-    const { tell } = this.#seams;
-    tell(isWanted ? 'things happen by themselves again' : 'nothing happens by itself any more');
+    const { log } = this.#seams;
+    log(isWanted ? 'Automatic incidents resumed' : 'Automatic incidents paused');
     this.#show();
   }
 
@@ -66,17 +66,17 @@ export class DemoPlay {
   #happen({ subject, words, endsMs, begin, end }) {
     const agent = this.#nextAgent();
     if (agent === undefined) return;
-    const { tell } = this.#seams;
+    const { log } = this.#seams;
     const name = subject ?? agent.name;
     this.#happening.set(agent, {
       nodeId: subject === undefined ? agent.nodeId : null,
       name,
       words,
     });
-    tell(`${name} ${words}`);
+    log(`${name} ${words}`);
     this.#show();
     Promise.resolve(begin(agent)).catch((error) => {
-      tell(`${name} did not: ${/** @type {Error} */ (error).message}`);
+      log(`Failed to simulate an incident on ${name}: ${/** @type {Error} */ (error).message}`);
     });
     this.#later(endsMs, () => {
       end(agent);

@@ -17,14 +17,14 @@ export class Demo {
 
   /** @param {DemoOptions & { server: import('../server-process.mjs').ServerProcess }} options */
   async start(options) {
-    await stage('demonstration', async (say) => {
+    await stage('demo', async (say) => {
       for await (const agent of startDemoFleet({ ...options, say })) {
         this.#agents.push(agent);
         if (this.#isOver) return;
       }
     });
     if (this.#isOver) return;
-    tellFleet(this.#agents);
+    printFleet(this.#agents);
     const play = playOn(this.#agents, options.server);
     this.#play = play;
     options.server.onWish((wish) => {
@@ -46,7 +46,7 @@ export class Demo {
  */
 function playOn(agents, server) {
   return new DemoPlay(agents, {
-    tell(words) {
+    log(words) {
       const time = new Date().toTimeString().slice(0, 8);
       process.stdout.write(`  ${time}  ${words}\n`);
     },
@@ -59,10 +59,10 @@ function playOn(agents, server) {
 }
 
 /** @param {readonly import('./demo-fleet.mjs').DemoAgent[]} agents */
-function tellFleet(agents) {
+function printFleet(agents) {
   const bytes = agents.reduce((sum, agent) => sum + agent.memoryBytes(), 0);
-  const memory = bytes === 0 ? '' : `, with ${Math.round(bytes / 1_000_000)} MB`;
+  const memory = bytes === 0 ? '' : `, using ${Math.round(bytes / 1_000_000)} MB of memory`;
   process.stdout.write(
-    `\n  ${agents.length} agents on this machine play a fleet${memory}. Every minute something happens:\n\n`,
+    `\n  ${agents.length} demo agents are running on this host${memory}. One incident is simulated every minute:\n\n`,
   );
 }

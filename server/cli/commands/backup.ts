@@ -1,23 +1,27 @@
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { AppError } from '@/common/errors';
-import { formatBytes } from '@/common/format';
-import { createBackupFiles } from '../../backups/backup-files';
-import { isNobodyThere } from '../../console/console-request';
-import { MIGRATIONS_DIRECTORY } from '../../db/migrate';
-import { madeAtText } from '../../db/transfer/backup-format';
-import { checkBackup } from '../../db/transfer/check-backup';
-import { keyPieces } from '../../db/transfer/key-files';
-import { openPostgresTransfer } from '../../db/transfer/postgres-transfer-session';
-import { digestDatabase, readDatabase } from '../../db/transfer/read-database';
-import { type Restored, restoreDirectory, restorePostgres } from '../../db/transfer/restore';
-import { withKeys } from '../../db/transfer/stream-parts';
-import { copyFileWhole, writeBackup } from '../../db/transfer/write-backup';
-import { VERSION } from '../../version';
-import { closing, type PlaceOptions } from '../cli-places';
+import { AppError } from '@/common/base/errors';
+import { formatBytes } from '@/common/base/format';
+import { VERSION } from '@/common/base/version';
+import { isNotListening } from '@/server/api/console/console-request';
+import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
+import { madeAtText } from '@/server/db/transfer/backup-format';
+import { checkBackup } from '@/server/db/transfer/check-backup';
+import { keyPieces } from '@/server/db/transfer/key-files';
+import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
+import { digestDatabase, readDatabase } from '@/server/db/transfer/read-database';
+import { withKeys } from '@/server/db/transfer/stream-parts';
+import { copyFileWhole, writeBackup } from '@/server/db/transfer/write-backup';
+import { createBackupFiles } from '@/server/platform/backups/backup-files';
+import {
+  type Restored,
+  restoreDirectory,
+  restorePostgres,
+} from '@/server/platform/backups/restore';
+import { closing, type LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, DATABASE_URL_FILE, type JsonOption } from '../cli-tools';
 
-type Options = PlaceOptions & JsonOption;
+type Options = LocationOptions & JsonOption;
 
 interface BackupOptions extends Options {
   readonly to?: string;
@@ -26,22 +30,15 @@ interface BackupOptions extends Options {
 
 /** `backup`, `restore` and `check`. */
 export function addBackupCommands(program: Command, tools: CliTools): void {
-  commandOf(program, 'backup', 'Write everything to one file, also while the server runs.')
-    .option('--to <file>', 'Where to; else the folder of backups.')
-    .option(
-      '--no-keys',
-      "Leave the server's keys out: agents will not know what is restored of it.",
-    )
+  commandOf(program, 'backup', 'Create a backup, online or offline.')
+    .option('--to <file>', 'Output file. Default: the backup directory.')
+    .option('--no-keys', 'Omit the server keys. Agents will not trust a server restored from it.')
     .option(...DATABASE_URL_FILE)
     .action((options: BackupOptions) => backup(tools, options));
-  commandOf(program, 'restore <file>', 'Make a database of a backup; the one before is kept.')
+  commandOf(program, 'restore <file>', 'Restore a backup, keeping the previous database.')
     .option(...DATABASE_URL_FILE)
     .action((file: string, options: Options) => restore(tools, file, options));
-  commandOf(
-    program,
-    'check [file]',
-    'Read a backup, or the whole database, and say whether it is whole.',
-  )
+  commandOf(program, 'check [file]', 'Verify a backup or the database.')
     .option(...DATABASE_URL_FILE)
     .action((file: string | undefined, options: Options) => check(tools, file, options));
 }
@@ -56,9 +53,11 @@ async function backup(tools: CliTools, options: BackupOptions): Promise<void> {
   const { file, sizeBytes } = (await byServer(tools, options)) ?? (await byHand(tools, options));
   out.done();
   if (options.json) return out.json({ file, sizeBytes, keys: options.keys });
-  out.line(`Written: ${file}, ${formatBytes(sizeBytes)}.`);
+  out.line(`Wrote ${file}, ${formatBytes(sizeBytes)}.`);
   if (options.keys) {
-    out.line("It holds the server's keys: whoever reads it can pose as this server. Keep it so.");
+    out.line(
+      'It contains the server keys, which allow impersonating this server. Store it securely.',
+    );
   }
 }
 
@@ -69,10 +68,10 @@ async function byServer(tools: CliTools, options: BackupOptions): Promise<Writte
   try {
     await client.pid();
   } catch (error) {
-    if (isNobodyThere(error)) return undefined;
+    if (isNotListening(error)) return undefined;
     throw error;
   }
-  out.step('the server writes the backup');
+  out.step('the server is writing the backup');
   const { name, sizeBytes } = await client.api.backups.create.mutate({ withKeys: options.keys });
   const { directory } = await client.api.backups.state.query();
   const made = join(directory, name);
@@ -80,7 +79,7 @@ async function byServer(tools: CliTools, options: BackupOptions): Promise<Writte
   const file = resolve(options.to);
   out.step(`copying it to ${file}`);
   await copyFileWhole(made, file);
-  out.step('the server restores it for a test; the file is whole already');
+  out.step('backup complete, running a test restore');
   const rows = await client.api.backups.settled.query();
   const verified = rows.find((row) => row.name === name)?.verified;
   if (verified?.ok === false) {
@@ -146,17 +145,15 @@ function tellRestored(
     out.json({ madeAtMs: header.madeAtMs, rows, tables, kept, keys });
     return;
   }
-  out.line(`Restored ${rows} rows of ${madeAtText(header)}; every table was compared.`);
-  for (const name of kept) out.line(`What was there before is kept as ${name}.`);
-  if (keys.length === 0) out.line('No keys were restored: those that are there stay.');
-  out.line(
-    'Everybody must sign in again; open join tokens and all API tokens are revoked. Look at',
-  );
-  out.line('users and nodes: who was disabled or removed, and what was shut out, after the backup');
-  out.line('was made, is back.');
+  out.line(`Restored ${rows} rows from ${madeAtText(header)}; all tables verified.`);
+  for (const name of kept) out.line(`The previous data is kept as ${name}.`);
+  if (keys.length === 0) out.line('No keys were restored. The existing keys are unchanged.');
+  out.line('All users must sign in again. Join tokens and API tokens are revoked. Review users');
+  out.line('and nodes: any that were disabled, removed or revoked after the backup');
+  out.line('are active again.');
   if (isShared) {
     out.line('Other servers of this database: move the file "server/audit.head" of their data');
-    out.line('directory away before they start, since it tells of the log that was replaced.');
+    out.line('directory away before they start, because it refers to the replaced audit log.');
   }
 }
 
@@ -180,7 +177,7 @@ async function check(tools: CliTools, file: string | undefined, options: Options
     sha256.slice(0, 16),
   ]);
   out.table(['table', 'rows', 'sha-256'], short);
-  out.line(made === undefined ? 'Every row could be read.' : `Whole and undamaged, of ${made}.`);
+  out.line(made === undefined ? 'All rows are readable.' : `The backup from ${made} is intact.`);
 }
 
 async function checkFile({ out }: CliTools, file: string) {

@@ -1,26 +1,26 @@
 import type { Command } from 'commander';
-import { confirmedText } from '@/common/domain/fleet-pause';
-import type { PlaceOptions } from '../cli-places';
+import { confirmedText } from '@/common/compliance/fleet-pause';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
 
-type Options = PlaceOptions & JsonOption;
+type Options = LocationOptions & JsonOption;
 
 /** `compliance …`: the kill switch of the fleet. */
 export function addComplianceCommands(program: Command, tools: CliTools): void {
-  const topic = topicOf(program, 'compliance', 'Stop and resume changes by rules on all nodes.');
-  commandOf(topic, 'pause', 'Let no rule change any node from now on; they go on looking.')
-    .argument('<reason>', 'Why, for whoever wonders later.')
+  const topic = topicOf(program, 'compliance', 'Pause or resume changes on all nodes.');
+  commandOf(topic, 'pause', 'Pause changes on all nodes. Auditing continues.')
+    .argument('<reason>', 'Reason, recorded in the history.')
     .action(async (reason: string, options: Options) => {
       await tools.client(options).api.compliance.pause.mutate({ reason });
       await status(tools, options);
     });
-  commandOf(topic, 'resume', 'Let rules change nodes again where their owners allow it.').action(
+  commandOf(topic, 'resume', "Resume changes, subject to each node's allowlist.").action(
     async (options: Options) => {
       await tools.client(options).api.compliance.resume.mutate();
       await status(tools, options);
     },
   );
-  commandOf(topic, 'status', 'Say whether the fleet is paused, and who has confirmed it.').action(
+  commandOf(topic, 'status', 'Show the pause status and node confirmations.').action(
     (options: Options) => status(tools, options),
   );
 }
@@ -37,6 +37,6 @@ async function status({ client, out }: CliTools, options: Options): Promise<void
   if (pause !== null || confirmed < nodes) out.line(`${confirmedText(view)}.`);
   if (confirmed === nodes) return;
   const more = nodes - confirmed > unconfirmed.length ? ' and others' : '';
-  out.line(`Not yet: ${unconfirmed.map(({ name }) => name).join(', ')}${more}.`);
-  out.line('Look again with "opsbro server compliance status".');
+  out.line(`Pending: ${unconfirmed.map(({ name }) => name).join(', ')}${more}.`);
+  out.line('Check progress with "opsbro server compliance status".');
 }

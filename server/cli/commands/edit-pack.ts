@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
-import type { PackEditDraft } from '@/common/domain/pack-revision';
-import type { ParameterValue } from '@/common/domain/parameter';
-import { AppError } from '@/common/errors';
-import { lineDifference } from '@/common/line-difference';
-import type { PackEdit } from '@/common/pack-edits/pack-edit';
-import type { PlaceOptions } from '../cli-places';
+import { AppError } from '@/common/base/errors';
+import { lineDifference } from '@/common/base/line-difference';
+import type { ParameterValue } from '@/common/base/parameter';
+import type { PackEdit } from '@/common/packs/edits/pack-edit';
+import type { PackEditDraft } from '@/common/packs/pack-revision';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
 import { type PlanOptions, planOf, withPlan } from './rollout';
 
-interface Options extends PlaceOptions, JsonOption, PlanOptions {
+interface Options extends LocationOptions, JsonOption, PlanOptions {
   readonly scope: string;
   readonly reason?: string;
   readonly dryRun?: boolean;
@@ -19,40 +19,38 @@ export function addEditCommands(packs: Command, tools: CliTools): void {
   const scoped = (topic: Command, path: string, summary: string) =>
     commandOf(topic, path, summary).requiredOption(
       '--scope <scope>',
-      'Whose packs: global, or those of a zone as in zone:lyon.',
+      'Scope: global, or a zone such as zone:lyon.',
     );
   const command = (path: string, summary: string, topic = packs) =>
     withPlan(
       scoped(topic, path, summary)
-        .option('--reason <text>', 'Why, for the history.')
-        .option('--dry-run', 'Show what would change, and hand out nothing.'),
+        .option('--reason <text>', 'Reason, recorded in the history.')
+        .option('--dry-run', 'Preview changes without deploying.'),
     );
   const run = (edit: PackEdit, options: Options) => editPack(tools, edit, options);
-  command(
-    'overload <pack> [file]',
-    'Lay a file of a pack over the shipped one, to change it.',
-  ).action((pack: string, file: string | undefined, options: Options) =>
-    run({ does: 'overload', pack, ...(file !== undefined && { file }) }, options),
+  command('overload <pack> [file]', 'Override a file of a built-in pack.').action(
+    (pack: string, file: string | undefined, options: Options) =>
+      run({ does: 'overload', pack, ...(file !== undefined && { file }) }, options),
   );
-  command('set <pack> <value...>', 'Give parameters of a pack other values: port=6380.').action(
+  command('set <pack> <value...>', 'Set pack parameters, such as port=6380.').action(
     (pack: string, values: string[], options: Options) =>
       run({ does: 'set', pack, values }, options),
   );
-  command('copy <pack> <name>', 'Make a pack of your own from what another one defines.').action(
+  command('copy <pack> <name>', "Copy a pack's definitions to a new pack.").action(
     (pack: string, name: string, options: Options) => run({ does: 'copy', pack, name }, options),
   );
-  command('promote <pack>', 'Give all nodes what the nodes of a zone have.')
-    .requiredOption('--from <scope>', 'Whose: a zone as in zone:lyon.')
+  command('promote <pack>', "Promote a zone's pack to the global scope.")
+    .requiredOption('--from <scope>', 'Source zone, such as zone:lyon.')
     .action((pack: string, options: Options & { readonly from: string }) =>
       run({ does: 'promote', pack, from: options.from }, options),
     );
-  command('delete <pack>', 'Take away what the server lays over a pack.').action(
+  command('delete <pack>', "Delete the server's overrides of a pack.").action(
     (pack: string, options: Options) => run({ does: 'delete', pack }, options),
   );
-  const parameters = topicOf(packs, 'parameters', 'What packs are told for all nodes or a zone.');
+  const parameters = topicOf(packs, 'parameters', 'Manage global and zone pack parameters.');
   command(
     'set <pack> <name> [value]',
-    'Set one; without a value, leave it to the levels below.',
+    'Set a parameter. Omit the value to inherit it.',
     parameters,
   ).action((pack: string, name: string, value: string | undefined, options: Options) =>
     run(
@@ -62,13 +60,12 @@ export function addEditCommands(packs: Command, tools: CliTools): void {
       options,
     ),
   );
-  scoped(parameters, 'get <pack>', 'Say what is set, and what holds without it.').action(
+  scoped(parameters, 'get <pack>', 'Show configured and inherited values.').action(
     (pack: string, options: Options) => listParameters(tools, pack, options),
   );
-  command(
-    'update <pack>',
-    'Merge what is new in the shipped pack into what was changed here.',
-  ).action((pack: string, options: Options) => run({ does: 'update', pack }, options));
+  command('update <pack>', 'Merge built-in pack updates into the overrides.').action(
+    (pack: string, options: Options) => run({ does: 'update', pack }, options),
+  );
 }
 
 async function listParameters(
@@ -80,7 +77,7 @@ async function listParameters(
   if (options.json) return out.json(fields);
   const shown = (value: ParameterValue | null) => (value === null ? '' : JSON.stringify(value));
   out.table(
-    ['parameter', 'set here', 'without it', 'what it is for'],
+    ['parameter', 'set here', 'inherited', 'description'],
     fields.map(({ name, isSecret, isSet, own, inherited, help }) => {
       return [name, isSecret && isSet ? 'secret' : shown(own), shown(inherited), help];
     }),
@@ -91,7 +88,7 @@ async function editPack(tools: CliTools, edit: PackEdit, options: Options): Prom
   const { client, out } = tools;
   const { scope, reason, json, dryRun = false } = options;
   if (!dryRun && reason === undefined) {
-    throw new AppError('INVALID', 'Say why with --reason, or look first with --dry-run.');
+    throw new AppError('INVALID', 'Specify --reason, or preview with --dry-run.');
   }
   const draft = await client(options).api.packs.edit.mutate({ scope, edit });
   if (json !== true) for (const line of linesOf(draft, dryRun)) out.line(line);
@@ -100,7 +97,7 @@ async function editPack(tools: CliTools, edit: PackEdit, options: Options): Prom
   const revision = draft.changes.length === 0 ? draft.base : await push(tools, draft, options);
   if (json) out.json({ scope, revision });
   else if (revision !== draft.base) {
-    out.line(`Revision ${revision} of ${scope}. Who runs it: opsbro packs nodes`);
+    out.line(`Revision ${revision} of ${scope}. Status: opsbro packs nodes`);
   }
 }
 
@@ -113,7 +110,7 @@ async function push(
   if (conflicts.length > 0) {
     throw new AppError(
       'CONFLICT',
-      `Both sides changed the same lines of ${conflicts.join(', ')}. Settle them on the page of the pack, or write the files and push them; nothing was handed out.`,
+      `Merge conflict in ${conflicts.join(', ')}. Resolve it on the pack page, or edit and push the files. Nothing was deployed.`,
     );
   }
   const { revision } = await client(options).api.packs.push.mutate({
@@ -132,5 +129,5 @@ function linesOf({ changes, before, notes }: PackEditDraft, isWhole: boolean): s
     const lines = isWhole && text !== null ? lineDifference(was, text) : [];
     return [`${verb} ${path}`, ...lines.map((line) => `  ${SIGNS[line.is]} ${line.text}`)];
   });
-  return [...files, ...notes, ...(changes.length === 0 ? ['There is nothing to change.'] : [])];
+  return [...files, ...notes, ...(changes.length === 0 ? ['No changes.'] : [])];
 }

@@ -1,10 +1,10 @@
 import { type Command, InvalidArgumentError } from 'commander';
-import { ENROLMENT_MS_MIN } from '@/common/domain/enrolment';
-import { DURATION_FORM, formatDuration, parseDuration } from '@/common/duration';
-import type { PlaceOptions } from '../cli-places';
+import { DURATION_FORM, formatDuration, parseDuration } from '@/common/base/duration';
+import { ENROLMENT_MS_MIN } from '@/common/fleet/enrolment';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
 
-type Options = PlaceOptions & JsonOption;
+type Options = LocationOptions & JsonOption;
 
 interface CreateOptions extends Options {
   readonly note?: string;
@@ -18,31 +18,31 @@ interface CreateOptions extends Options {
 
 /** `join-token …` and `keys …`. */
 export function addEnrolmentCommands(program: Command, tools: CliTools): void {
-  const tokens = topicOf(program, 'join-token', 'What lets a machine in.');
-  commandOf(tokens, 'create', 'Print a join string, for "opsbro agent join" on another machine.')
-    .option('--note <text>', 'What it is for.')
-    .option('--expires <duration>', 'How long it is good: 1h, if nothing is said.', duration)
-    .option('--uses <count>', 'How many machines it lets in: 1, if nothing is said.', count)
-    .option('--group <name>', 'A group that they belong to; may be repeated.', collect)
-    .option('--zone <name>', 'Their zone.')
-    .option('--address-range <range>', 'Where they must come from, such as 10.0.0.0/8.')
-    .option('--needs-approval', 'An admin must let each of them in.')
+  const tokens = topicOf(program, 'join-token', 'Manage join tokens.');
+  commandOf(tokens, 'create', 'Print a join string for "opsbro agent join" on another host.')
+    .option('--note <text>', 'Description.')
+    .option('--expires <duration>', 'Lifetime. Default: 1h.', duration)
+    .option('--uses <count>', 'Maximum number of hosts. Default: 1.', count)
+    .option('--group <name>', 'Group to assign. Repeatable.', collect)
+    .option('--zone <name>', 'Zone to assign.')
+    .option('--address-range <range>', 'Allowed source addresses, such as 10.0.0.0/8.')
+    .option('--needs-approval', 'Require admin approval for each host.')
     .action((options: CreateOptions) => create(tools, options));
   commandOf(tokens, 'list', 'List the tokens, without their secrets.').action((options: Options) =>
     list(tools, options),
   );
-  commandOf(tokens, 'revoke <id>', 'Let nobody else in with a token.').action(
+  commandOf(tokens, 'revoke <id>', 'Revoke a join token.').action(
     async (tokenId: string, options: Options) => {
       await tools.client(options).api.enrolment.revokeToken.mutate({ tokenId });
       if (options.json) return tools.out.json({ tokenId });
-      tools.out.line(`The token ${tokenId} lets nobody in any more.`);
+      tools.out.line(`Revoked token ${tokenId}.`);
     },
   );
-  const keys = topicOf(program, 'keys', 'The keys by which agents know this server.');
-  commandOf(keys, 'show', 'Say which keys there are.').action((options: Options) =>
+  const keys = topicOf(program, 'keys', 'Manage server identity keys.');
+  commandOf(keys, 'show', 'List server keys.').action((options: Options) =>
     showKeys(tools, options),
   );
-  commandOf(keys, 'rotate', 'Make a new key, which the old one vouches for.').action(
+  commandOf(keys, 'rotate', 'Create a new key, signed by the old one.').action(
     async (options: Options) => {
       const { api } = tools.client(options);
       await api.enrolment.rotateServerKey.mutate();
@@ -86,10 +86,10 @@ async function showKeys(tools: CliTools, options: Options): Promise<void> {
     .api.enrolment.keys.query();
   if (options.json) return tools.out.json({ fingerprint, keys, tls, agentsOnOldKey });
   tools.out.table(
-    ['fingerprint', 'state', 'made'],
+    ['fingerprint', 'state', 'created'],
     keys.map((key) => [key.fingerprint, key.state, new Date(key.createdMs).toISOString()]),
   );
-  tools.out.line(`Agents that know an old key only: ${agentsOnOldKey}.`);
+  tools.out.line(`Agents still on an old key: ${agentsOnOldKey}.`);
 }
 
 function duration(text: string): number {
@@ -102,7 +102,7 @@ function duration(text: string): number {
 
 function count(text: string): number {
   if (/^[1-9]\d{0,4}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('expected a whole number from 1');
+  throw new InvalidArgumentError('Expected a positive integer.');
 }
 
 function collect(text: string, before: readonly string[] = []): readonly string[] {

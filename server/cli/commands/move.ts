@@ -1,25 +1,25 @@
 import type { Command } from 'commander';
-import { AppError } from '@/common/errors';
-import { inspectDataDirectory } from '../../db/data-directory';
-import { MIGRATIONS_DIRECTORY } from '../../db/migrate';
-import type { Filled } from '../../db/transfer/fill-database';
-import { assertNoServers, moveToDirectory, moveToPostgres } from '../../db/transfer/move';
-import { openPgliteSession } from '../../db/transfer/pglite-session';
-import { openPostgresTransfer } from '../../db/transfer/postgres-transfer-session';
-import { VERSION } from '../../version';
-import { closing, type PlaceOptions } from '../cli-places';
+import { AppError } from '@/common/base/errors';
+import { VERSION } from '@/common/base/version';
+import { inspectDataDirectory } from '@/server/db/data-directory';
+import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
+import type { Filled } from '@/server/db/transfer/fill-database';
+import { openPgliteSession } from '@/server/db/transfer/pglite-session';
+import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
+import { assertNoServers, moveToDirectory, moveToPostgres } from '@/server/platform/backups/move';
+import { closing, type LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, DATABASE_URL_FILE, type JsonOption } from '../cli-tools';
 
-interface MoveOptions extends PlaceOptions, JsonOption {
+interface MoveOptions extends LocationOptions, JsonOption {
   readonly toPostgres?: boolean;
   readonly fromPostgres?: boolean;
 }
 
 /** `move`: from the embedded database to a PostgreSQL, and back. */
 export function addMoveCommand(program: Command, tools: CliTools): void {
-  commandOf(program, 'move', 'Copy everything between the embedded database and a PostgreSQL.')
-    .option('--to-postgres', 'From the data directory into an empty database of a PostgreSQL.')
-    .option('--from-postgres', 'From a PostgreSQL into a data directory without a database.')
+  commandOf(program, 'move', 'Migrate to or from PostgreSQL.')
+    .option('--to-postgres', 'Migrate the embedded database to an empty PostgreSQL database.')
+    .option('--from-postgres', 'Migrate from PostgreSQL to a data directory without a database.')
     .option(...DATABASE_URL_FILE)
     .action((options: MoveOptions) => move(tools, options));
 }
@@ -27,7 +27,7 @@ export function addMoveCommand(program: Command, tools: CliTools): void {
 async function move(tools: CliTools, options: MoveOptions): Promise<void> {
   const { out, places, clock, actor } = tools;
   if (options.toPostgres === options.fromPostgres) {
-    throw new AppError('INVALID', 'Say which way: --to-postgres or --from-postgres.');
+    throw new AppError('INVALID', 'Specify --to-postgres or --from-postgres.');
   }
   const moving = {
     by: actor,
@@ -46,7 +46,10 @@ async function move(tools: CliTools, options: MoveOptions): Promise<void> {
         return await moveToDirectory(postgres, directory, moving);
       }
       if (inspectDataDirectory(directory) === 'missing') {
-        throw new AppError('NOT_FOUND', `There is no database in ${directory}; name it by --data.`);
+        throw new AppError(
+          'NOT_FOUND',
+          `No database found in ${directory}; specify the data directory with --data.`,
+        );
       }
       const embedded = await openPgliteSession(directory);
       return await closing(embedded, (session) => moveToPostgres(session, postgres, moving));
@@ -68,13 +71,13 @@ function tellPeople(
   toPostgres: boolean,
 ): void {
   out.table(
-    ['table', 'rows', 'sha-256, the same on both sides'],
+    ['table', 'rows', 'sha-256 (verified)'],
     [...tables].map(([name, digest]) => [name, String(digest.rows), digest.sha256.slice(0, 16)]),
   );
-  out.line(`Moved ${rows} rows; the source is as it was.`);
+  out.line(`Moved ${rows} rows; the source is unchanged.`);
   out.line(
     toPostgres
       ? 'Start the server with DATABASE_URL from now on; its keys stay in the data directory.'
-      : 'Start the server without DATABASE_URL from now on, and with the folder server/keys that it had: agents know it by that.',
+      : 'Start the server without DATABASE_URL from now on. Keep its server/keys folder, which agents use to authenticate it.',
   );
 }

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { RECORDINGS } from '@/common/domain/pack-recording';
-import { type PackDraft, type PackFileText, packFilePath } from '@/common/domain/pack-revision';
-import { AppError } from '@/common/errors';
-import type { ConsoleClient } from '../../console/console-client';
+import { AppError } from '@/common/base/errors';
+import { RECORDINGS } from '@/common/packs/pack-recording';
+import { type PackDraft, type PackFileText, packFilePath } from '@/common/packs/pack-revision';
+import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { CliOutput } from '../cli-output';
 
 /**
@@ -23,7 +23,9 @@ export async function draftOf(
     .map((path): PackFileText => ({ path, text: readFileSync(join(folder, path), 'utf8') }));
   const left = paths.filter((path) => !wanted.some((file) => file.path === path));
   if (left.length > 0) {
-    out?.line(`Not pushed, since only definitions and texts are: ${left.join(', ')}.`);
+    out?.line(
+      `Skipped, because only definitions and text files can be pushed: ${left.join(', ')}.`,
+    );
   }
   const changes = [
     ...wanted.filter(({ path, text }) => textIn(present.files, path) !== text),
@@ -32,7 +34,7 @@ export async function draftOf(
       .map(({ path }) => ({ path, text: null })),
   ];
   if (changes.length > 0) return { scope, base: present.revision, changes };
-  throw new AppError('CONFLICT', `${folder} holds what is handed out already.`);
+  throw new AppError('CONFLICT', `${folder} is already deployed.`);
 }
 
 function textIn(files: readonly PackFileText[], path: string): string | undefined {

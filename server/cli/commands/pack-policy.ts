@@ -1,12 +1,12 @@
 import { type Command, InvalidArgumentError } from 'commander';
-import { frozenBy, type RolloutPolicy } from '@/common/domain/rollout-policy';
-import { formatDuration } from '@/common/duration';
-import { AppError } from '@/common/errors';
-import type { PlaceOptions } from '../cli-places';
+import { formatDuration } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
+import { frozenBy, type RolloutPolicy } from '@/common/packs/rollout-policy';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
 import { durationArgument } from '../duration-argument';
 
-type Options = PlaceOptions & JsonOption;
+type Options = LocationOptions & JsonOption;
 
 interface FreezeOptions extends Options {
   readonly from?: number;
@@ -17,37 +17,33 @@ interface FreezeOptions extends Options {
 
 /** `packs policy …`: when packs may change, and by how many people. */
 export function addPolicyCommands(packs: Command, tools: CliTools): void {
-  const policy = topicOf(packs, 'policy', 'When packs may change, and by how many people.');
-  commandOf(
-    policy,
-    'show',
-    'Say whether a second person has to agree, and when all is frozen.',
-  ).action((options: Options) => show(tools, options));
-  commandOf(
-    policy,
-    'approval <on|off>',
-    'Whether a second person has to agree to each push.',
-  ).action((wanted: string, options: Options) => {
-    if (wanted !== 'on' && wanted !== 'off') {
-      throw new AppError('INVALID', `Expected on or off, found ${wanted}.`);
-    }
-    return change(tools, options, (before) => ({ ...before, needsApproval: wanted === 'on' }));
-  });
-  commandOf(policy, 'freeze <name>', 'Let no wave begin for a time.')
-    .requiredOption('--for <duration>', 'How long it lasts.', durationArgument)
-    .option('--from <time>', 'When it begins, as in 2026-12-24T12:00Z; now without it.', time)
-    .option('--rule <rule>', 'When it comes again, as calendars write it: FREQ=WEEKLY;BYDAY=FR.')
-    .option('--time-zone <zone>', 'By whose clocks it comes again.', 'UTC')
+  const policy = topicOf(packs, 'policy', 'Manage approvals and change freezes.');
+  commandOf(policy, 'show', 'Show the approval policy and change freezes.').action(
+    (options: Options) => show(tools, options),
+  );
+  commandOf(policy, 'approval <on|off>', 'Require a second user to approve each push.').action(
+    (wanted: string, options: Options) => {
+      if (wanted !== 'on' && wanted !== 'off') {
+        throw new AppError('INVALID', `Expected on or off, found ${wanted}.`);
+      }
+      return change(tools, options, (before) => ({ ...before, needsApproval: wanted === 'on' }));
+    },
+  );
+  commandOf(policy, 'freeze <name>', 'Create a change freeze, during which no wave starts.')
+    .requiredOption('--for <duration>', 'Duration.', durationArgument)
+    .option('--from <time>', 'Start time, such as 2026-12-24T12:00Z. Default: now.', time)
+    .option('--rule <rule>', 'Recurrence rule, such as FREQ=WEEKLY;BYDAY=FR.')
+    .option('--time-zone <zone>', 'Time zone of the recurrence.', 'UTC')
     .action((name: string, options: FreezeOptions) =>
       change(tools, options, (before) => frozen(before, name, options, tools.clock.wallMs())),
     );
-  commandOf(policy, 'unfreeze <name>', 'Take a freeze away.').action(
+  commandOf(policy, 'unfreeze <name>', 'Delete a change freeze.').action(
     (name: string, options: Options) =>
       change(tools, options, (before) => {
         const freezes = before.freezes.filter((each) => each.name !== name);
         if (freezes.length < before.freezes.length) return { ...before, freezes };
         const names = before.freezes.map((each) => each.name).join(', ') || 'none';
-        throw new AppError('NOT_FOUND', `No freeze is called ${name}; there are: ${names}.`);
+        throw new AppError('NOT_FOUND', `Change freeze ${name} not found. Available: ${names}.`);
       }),
   );
 }
@@ -80,14 +76,12 @@ async function show({ client, clock, out }: CliTools, options: Options): Promise
   if (options.json) return out.json(policy);
   const { needsApproval, freezes } = policy;
   out.line(
-    needsApproval
-      ? 'A second person has to agree to each push.'
-      : 'Whoever pushes needs nobody else.',
+    needsApproval ? 'Each push requires approval by a second user.' : 'Pushes require no approval.',
   );
   out.line(`Now: ${frozenBy(policy, clock.wallMs()) ?? 'not frozen'}.`);
   if (freezes.length === 0) return;
   out.table(
-    ['freeze', 'begins', 'lasts', 'comes again'],
+    ['freeze', 'start', 'duration', 'recurrence'],
     freezes.map(({ name, startsMs, durationMs, recurrence }) => [
       ...[name, new Date(startsMs).toISOString(), formatDuration(durationMs)],
       recurrence === null ? 'never' : `${recurrence.rule}, ${recurrence.timeZone}`,
@@ -98,5 +92,5 @@ async function show({ client, clock, out }: CliTools, options: Options): Promise
 function time(text: string): number {
   const atMs = Date.parse(text);
   if (!Number.isNaN(atMs)) return atMs;
-  throw new InvalidArgumentError('expected a time such as 2026-12-24T12:00Z.');
+  throw new InvalidArgumentError('Expected a time such as 2026-12-24T12:00Z.');
 }

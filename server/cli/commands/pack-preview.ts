@@ -1,10 +1,10 @@
-import { type FleetPreview, isNoChange, type PackPreview } from '@/common/domain/pack-preview';
-import { formatPlural } from '@/common/format';
-import type { PlaceOptions } from '../cli-places';
+import { formatPlural } from '@/common/base/format';
+import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
+import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../cli-tools';
 import { draftOf } from './pack-folder';
 
-interface Options extends PlaceOptions, JsonOption {
+interface Options extends LocationOptions, JsonOption {
   readonly scope: string;
 }
 
@@ -26,25 +26,25 @@ function linesOf({ answers, silent }: FleetPreview): string[] {
       const names = nodes.map(({ name }) => name).join(', ');
       return [`${formatPlural(nodes.length, 'node')} (${names}):`, ...changesOf(preview)];
     }),
-    ...silent.map(({ name, reason }) => `${name}: not known. ${reason}`),
+    ...silent.map(({ name, reason }) => `${name}: unknown. ${reason}`),
   ];
 }
 
 function changesOf(preview: PackPreview): string[] {
-  if (isNoChange(preview)) return ['  nothing would change'];
+  if (isNoChange(preview)) return ['  no changes'];
   const { faults, checks, rules, unknown } = preview;
   return [
-    ...faults.map((fault) => `  it would refuse it: ${fault}`),
+    ...faults.map((fault) => `  would be rejected: ${fault}`),
     ...checks.map(({ check, before, after, output }) =>
       `  check ${check}: ${before} → ${after} ${output}`.trimEnd(),
     ),
     ...rules.flatMap(({ rules: file, rule, before, after, reason, changes }) => [
       `  rule ${file}, ${rule}: ${before} → ${after} ${reason}`.trimEnd(),
       ...changes.flatMap(({ text, diff, refusal }) => [
-        `    ${text}${refusal === '' ? '' : ` (not made: ${refusal})`}`,
+        `    ${text}${refusal === '' ? '' : ` (blocked: ${refusal})`}`,
         ...(diff === '' ? [] : diff.split('\n').map((line) => `      ${line}`)),
       ]),
     ]),
-    ...unknown.map((what) => `  not known: ${what}`),
+    ...unknown.map((what) => `  unknown: ${what}`),
   ];
 }

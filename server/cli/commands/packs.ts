@@ -1,19 +1,19 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { AppError } from '@/common/errors';
-import type { PlaceOptions } from '../cli-places';
+import { AppError } from '@/common/base/errors';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
 import { revisionArgument } from '../revision-argument';
 import { addEditCommands } from './edit-pack';
-import { sourceOf } from './folder-source';
 import { draftOf, editedSince } from './pack-folder';
 import { addPolicyCommands } from './pack-policy';
 import { previewFolder } from './pack-preview';
 import { addRecordCommand } from './record-pack';
 import { addRolloutCommands, type PlanOptions, planOf, withPlan } from './rollout';
 
-interface Options extends PlaceOptions, JsonOption {
+interface Options extends LocationOptions, JsonOption {
   readonly scope: string;
 }
 
@@ -27,35 +27,35 @@ interface PushOptions extends ReasonOptions {
 
 /** `packs …`: what the server hands out to all nodes, or to those of a zone. */
 export function addPackCommands(program: Command, tools: CliTools): void {
-  const packs = topicOf(program, 'packs', 'The packs that this server hands out to nodes.');
+  const packs = topicOf(program, 'packs', 'Deploy packs to nodes.');
   const command = (path: string, summary: string) =>
     commandOf(packs, path, summary).option(
       '--scope <scope>',
-      'Whose packs: global, or those of a zone as in zone:lyon.',
+      'Scope: global, or a zone such as zone:lyon.',
       'global',
     );
   const change = (path: string, summary: string) =>
-    command(path, summary).requiredOption('--reason <text>', 'Why, for the history.');
+    command(path, summary).requiredOption('--reason <text>', 'Reason, recorded in the history.');
   withPlan(
-    change('push <folder>', 'Hand out what a folder of packs holds, and nothing else.').option(
+    change('push <folder>', 'Deploy a folder of packs, replacing the current set.').option(
       '--replace',
-      'Put back what was edited on the server since.',
+      'Overwrite edits made on the server.',
     ),
   ).action((folder: string, options: PushOptions) => push(tools, folder, options));
-  command('preview <folder>', 'Ask every node what a push of a folder would change there.').action(
+  command('preview <folder>', 'Preview the effect of a push on every node.').action(
     (folder: string, options: Options) => previewFolder(tools, folder, options),
   );
-  command('pull <folder>', 'Write what is handed out into a folder, to edit or to compare.').action(
+  command('pull <folder>', 'Download the deployed packs to a folder.').action(
     (folder: string, options: Options) => pull(tools, folder, options),
   );
-  command('history', 'Say who changed what, when and why.').action((options: Options) =>
+  command('history', 'Show the revision history.').action((options: Options) =>
     history(tools, options),
   );
-  command('nodes', 'Say which node runs which revision, and what was refused.').action(
-    (options: Options) => nodes(tools, options),
+  command('nodes', 'Show active and rejected revisions by node.').action((options: Options) =>
+    nodes(tools, options),
   );
-  withPlan(change('rollback', 'Hand out the files of an earlier revision again.'))
-    .argument('<revision>', 'Its number; 0 takes everything away.', revisionArgument)
+  withPlan(change('rollback', 'Roll back to an earlier revision.'))
+    .argument('<revision>', 'Revision number. 0 removes all deployed packs.', revisionArgument)
     .action((revision: number, options: ReasonOptions) => rollback(tools, revision, options));
   addEditCommands(packs, tools);
   addRecordCommand(packs, tools);
@@ -70,7 +70,7 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
   const draft = await draftOf({ api, ...(!options.json && { out: tools.out }) }, folder, scope);
   const edited = replace ? [] : await editedSince(api, draft);
   if (edited.length > 0) {
-    const message = `Edited on the server since the last push of a folder: ${edited.join(', ')}. Have it in the folder with "opsbro packs pull", or put it back with --replace.`;
+    const message = `Edited on the server since the last push of a folder: ${edited.join(', ')}. Download the edits with "opsbro packs pull", or overwrite them with --replace.`;
     throw new AppError('CONFLICT', message);
   }
   const source = sourceOf(folder);
@@ -85,7 +85,7 @@ async function rollback(tools: CliTools, revision: number, options: ReasonOption
   const [newest] = await api.packs.history.query({ scope });
   const base = newest?.number ?? 0;
   const pushed = await api.packs.restore.mutate({ scope, base, revision, reason, rollout });
-  told(tools, options, pushed, `as ${revision} was`);
+  told(tools, options, pushed, `restored from ${revision}`);
 }
 
 function told(
@@ -98,8 +98,8 @@ function told(
   else {
     const next =
       planOf(plan) === undefined
-        ? 'Who runs it: opsbro packs nodes'
-        : 'How far it is: opsbro packs rollout status';
+        ? 'Status: opsbro packs nodes'
+        : 'Progress: opsbro packs rollout status';
     out.line(`Revision ${revision} of ${scope}, ${what}. ${next}`);
   }
 }
@@ -113,7 +113,7 @@ async function pull(tools: CliTools, folder: string, options: Options): Promise<
     writeFileSync(target, text, { mode: 0o600 });
   }
   if (json) return tools.out.json({ scope, revision, files: files.length });
-  tools.out.line(`${files.length} files of revision ${revision} are in ${folder}.`);
+  tools.out.line(`Downloaded ${files.length} files of revision ${revision} to ${folder}.`);
 }
 
 async function history(tools: CliTools, options: Options): Promise<void> {
@@ -121,7 +121,7 @@ async function history(tools: CliTools, options: Options): Promise<void> {
   const rows = await tools.client(options).api.packs.history.query({ scope });
   if (json) return tools.out.json(rows);
   tools.out.table(
-    ['revision', 'when', 'who', 'why', 'files'],
+    ['revision', 'time', 'author', 'reason', 'files'],
     rows.map(({ number, createdMs, author, reason, changed }) => [
       ...[String(number), new Date(createdMs).toISOString(), author, reason],
       changed.map(({ path, change }) => `${change} ${path}`).join(', '),
@@ -134,10 +134,35 @@ async function nodes(tools: CliTools, options: Options): Promise<void> {
   const rows = await tools.client(options).api.packs.nodes.query({ scope });
   if (json) return tools.out.json(rows);
   tools.out.table(
-    ['node', 'runs', 'refused', 'why'],
+    ['node', 'active', 'rejected', 'reason'],
     rows.map(({ name, revision, refused, reason }) => [
       ...[name, revision === 0 ? 'none' : String(revision)],
       ...[refused === 0 ? '' : String(refused), reason],
     ]),
   );
+}
+
+/**
+ * How a folder of packs is called in the history: `a1b2c3d4e5f6 of our-packs` in a repository of git, with
+ * a word on what is not committed; else by its name.
+ */
+function sourceOf(folder: string): string {
+  const top = git(folder, 'rev-parse', '--show-toplevel');
+  const commit = git(folder, 'rev-parse', '--short=12', 'HEAD');
+  if (top === undefined || commit === undefined) return basename(resolve(folder)) || folder;
+  const isCommitted = git(folder, 'status', '--porcelain', '--', '.') === '';
+  return `${commit} of ${basename(top)}${isCommitted ? '' : ', with changes'}`;
+}
+
+/** @returns nothing where there is no git, or no repository */
+function git(folder: string, ...words: readonly string[]): string | undefined {
+  try {
+    const said = execFileSync('git', ['-C', folder, ...words], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
+    return said.trim();
+  } catch {
+    return undefined;
+  }
 }

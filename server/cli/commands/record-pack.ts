@@ -3,15 +3,15 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { stringify } from 'yaml';
-import { RECORDINGS, type RecordedNow } from '@/common/domain/pack-recording';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
-import type { ConsoleClient } from '../../console/console-client';
-import type { PlaceOptions } from '../cli-places';
+import { RECORDINGS, type RecordedNow } from '@/common/packs/pack-recording';
+import type { ConsoleClient } from '@/server/api/console/console-client';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption } from '../cli-tools';
 import { durationArgument } from '../duration-argument';
 
-interface Options extends PlaceOptions, JsonOption {
+interface Options extends LocationOptions, JsonOption {
   readonly folder: string;
   readonly for: number;
   readonly every: number;
@@ -24,12 +24,12 @@ const LAST_MS = 600_000;
 
 /** `packs record`: what a pack goes by on a node, as a file that `packs test` replays. */
 export function addRecordCommand(packs: Command, tools: CliTools): void {
-  commandOf(packs, 'record', 'Write down what a pack goes by on a node, for "opsbro packs test".')
-    .argument('<node>', 'Its name, or its id.')
-    .argument('<pack>', 'A pack that it has.')
-    .option('--folder <folder>', 'The folder of packs beside whose files it shall lie.', 'packs')
-    .option('--for <duration>', 'Go on for so long; one moment without it.', durationArgument, 0)
-    .option('--every <duration>', 'How often then.', durationArgument, 30_000)
+  commandOf(packs, 'record', 'Record a pack\'s inputs on a node for "opsbro packs test".')
+    .argument('<node>', 'Node name or ID.')
+    .argument('<pack>', 'Pack name.')
+    .option('--folder <folder>', 'Pack folder to store the recording in.', 'packs')
+    .option('--for <duration>', 'Recording duration. Default: one snapshot.', durationArgument, 0)
+    .option('--every <duration>', 'Snapshot interval.', durationArgument, 30_000)
     .action((node: string, pack: string, options: Options) => record(tools, node, pack, options));
 }
 
@@ -61,7 +61,7 @@ async function record(
   writeNew(path, text);
   if (options.json) return out.json({ path, moments: heard.length });
   out.line(
-    `${path} is written. "opsbro packs test ${pack} --folder ${options.folder} --accept" adds what the pack makes of it.`,
+    `Wrote ${path}. Run "opsbro packs test ${pack} --folder ${options.folder} --accept" to add the expected results.`,
   );
 }
 
@@ -88,14 +88,11 @@ async function findNode(api: Api, asked: string) {
   if (only !== undefined && another === undefined) return only;
   if (another !== undefined) {
     const ids = named.map(({ id }) => id).join(', ');
-    throw new AppError(
-      'CONFLICT',
-      `Several nodes are called ${asked}: name one by its id: ${ids}.`,
-    );
+    throw new AppError('CONFLICT', `Node name ${asked} is ambiguous. Use an ID: ${ids}.`);
   }
   const near = rows.map(({ name }) => name).slice(0, 5);
-  const hint = near.length === 0 ? '' : ` There are ${near.join(', ')}.`;
-  throw new AppError('NOT_FOUND', `There is no node ${asked}.${hint}`);
+  const hint = near.length === 0 ? '' : ` Available: ${near.join(', ')}.`;
+  throw new AppError('NOT_FOUND', `Node ${asked} not found.${hint}`);
 }
 
 function fileName(node: string): string {
@@ -108,6 +105,6 @@ function writeNew(path: string, text: string): void {
     writeFileSync(path, text, { flag: 'wx' });
   } catch (error) {
     if (!hasErrno(error, 'EEXIST')) throw error;
-    throw new AppError('CONFLICT', `${path} is there already; rename it, or remove it.`);
+    throw new AppError('CONFLICT', `${path} already exists; rename it, or remove it.`);
   }
 }

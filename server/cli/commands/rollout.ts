@@ -1,13 +1,28 @@
 import type { Command } from 'commander';
-import { isOpen, type RolloutPlan, type RolloutView, rolloutPlan } from '@/common/domain/rollout';
-import { formatDuration } from '@/common/duration';
-import { AppError } from '@/common/errors';
-import type { PlaceOptions } from '../cli-places';
+import { formatDuration } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
+import {
+  isOpen,
+  ROLLOUT_STATE_LABELS,
+  type RolloutNodeState,
+  type RolloutPlan,
+  type RolloutView,
+  rolloutPlan,
+} from '@/common/packs/rollout';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
 import { durationArgument } from '../duration-argument';
 import { revisionArgument } from '../revision-argument';
 
-interface Options extends PlaceOptions, JsonOption {
+const NODE_STATE_LABELS: Readonly<Record<RolloutNodeState, string>> = {
+  failed: 'failed',
+  queued: 'queued',
+  handed: 'sent',
+  taken: 'applied',
+  expired: 'expired',
+};
+
+interface Options extends LocationOptions, JsonOption {
   readonly scope: string;
 }
 
@@ -15,6 +30,7 @@ interface Options extends PlaceOptions, JsonOption {
 export interface PlanOptions {
   readonly waves?: string;
   readonly hold?: number;
+  readonly offlineTimeout?: number;
   readonly away?: number;
 }
 
@@ -22,19 +38,17 @@ type Act = 'pause' | 'resume';
 
 /** `packs rollout …`: what goes out wave by wave. */
 export function addRolloutCommands(packs: Command, tools: CliTools): void {
-  const rollout = topicOf(packs, 'rollout', 'A revision of packs on its way through the fleet.');
+  const rollout = topicOf(packs, 'rollout', 'Manage rollouts.');
   const command = (path: string, summary: string) =>
     commandOf(rollout, path, summary).option(
       '--scope <scope>',
-      'Whose packs: global, or those of a zone as in zone:lyon.',
+      'Scope: global, or a zone such as zone:lyon.',
       'global',
     );
-  command('status', 'Say how far it is, and what it waits for.').action((options: Options) =>
-    status(tools, options),
-  );
+  command('status', 'Show rollout progress.').action((options: Options) => status(tools, options));
   const acts: readonly [Act, string][] = [
-    ['pause', 'Let no further node have it.'],
-    ['resume', 'Go on with one that was paused.'],
+    ['pause', 'Pause the rollout.'],
+    ['resume', 'Resume the rollout.'],
   ];
   for (const [act, summary] of acts) {
     command(act, summary).action(async (options: Options) => {
@@ -43,27 +57,28 @@ export function addRolloutCommands(packs: Command, tools: CliTools): void {
       await status(tools, options);
     });
   }
-  command('approve', 'Agree to what somebody else pushed.')
-    .argument('<revision>', 'Its number, as you looked at it.', revisionArgument)
+  command('approve', "Approve another user's push.")
+    .argument('<revision>', 'Revision number that you reviewed.', revisionArgument)
     .action(async (revision: number, options: Options) => {
       const { scope } = options;
       await tools.client(options).api.rollouts.approve.mutate({ scope, revision });
       await status(tools, options);
     });
-  command('abort', 'Take it back from whoever has it.')
-    .requiredOption('--reason <text>', 'Why, for the history.')
+  command('abort', 'Abort the rollout and roll back.')
+    .requiredOption('--reason <text>', 'Reason, recorded in the history.')
     .action(async (options: Options & { readonly reason: string }) => {
       const { scope, reason } = options;
       await tools.client(options).api.rollouts.abort.mutate({ scope, reason });
       await status(tools, options);
     });
-  withPlan(command('edit', 'Change the waves that are not out yet, and the times.')).action(
+  withPlan(command('edit', 'Edit the remaining waves and timing.')).action(
     async (options: Options & PlanOptions) => {
       const { scope } = options;
       const { api } = tools.client(options);
       const [last] = await api.rollouts.list.query({ scope });
       const plan = planOf(options, last?.plan);
-      if (plan === undefined) throw new AppError('INVALID', 'Give --waves, --hold or --away.');
+      if (plan === undefined)
+        throw new AppError('INVALID', 'Specify --waves, --hold or --offline-timeout.');
       await api.rollouts.edit.mutate({ scope, plan });
       await status(tools, options);
     },
@@ -72,21 +87,19 @@ export function addRolloutCommands(packs: Command, tools: CliTools): void {
 
 export function withPlan(command: Command): Command {
   return command
-    .option(
-      '--waves <list>',
-      'Who gets it after whom: "1, 10%, all", and also zones and groups, as in "zone:lyon, linux & !db, all".',
-    )
+    .option('--waves <list>', 'Waves, such as "1, 10%, all" or "zone:lyon, linux & !db, all".')
     .option(
       '--hold <duration>',
-      'How long all must be well before the next wave.',
+      'Time that nodes must stay healthy before the next wave.',
       durationArgument,
     )
-    .option('--away <duration>', 'How long a node that is away is waited for.', durationArgument);
+    .option('--offline-timeout <duration>', 'Time to wait for offline nodes.', durationArgument)
+    .option('--away <duration>', 'Alias of --offline-timeout.', durationArgument);
 }
 
 /** Nothing where none of it was asked for. @param before what holds for the rest */
 export function planOf(
-  { waves, hold, away }: PlanOptions,
+  { waves, hold, offlineTimeout, away = offlineTimeout }: PlanOptions,
   before: Partial<RolloutPlan> = {},
 ): RolloutPlan | undefined {
   if (waves === undefined && hold === undefined && away === undefined) return undefined;
@@ -98,8 +111,8 @@ export function planOf(
   });
   if (data !== undefined) return data;
   const [issue] = error.issues;
-  const part = issue?.path[0] === 'waves' ? `wave ${Number(issue.path[1] ?? 0) + 1}` : 'the times';
-  throw new AppError('INVALID', `Not a way to go out: ${part}: ${issue?.message}`);
+  const part = issue?.path[0] === 'waves' ? `wave ${Number(issue.path[1] ?? 0) + 1}` : 'timing';
+  throw new AppError('INVALID', `Invalid rollout plan: ${part}: ${issue?.message}`);
 }
 
 async function status({ client, out }: CliTools, options: Options): Promise<void> {
@@ -107,20 +120,25 @@ async function status({ client, out }: CliTools, options: Options): Promise<void
   const rollouts = await client(options).api.rollouts.list.query({ scope });
   if (json) return out.json(rollouts);
   const [last] = rollouts;
-  if (last === undefined) return out.line(`No packs for ${scope} ever went out in waves.`);
+  if (last === undefined) return out.line(`No rollouts for ${scope}.`);
   out.line(summaryOf(last));
   if (last.reason !== '') out.line(last.reason);
   out.table(
-    ['wave', 'node', 'state', 'why'],
-    last.nodes.map(({ wave, name, state, reason }) => [String(wave), name, state, reason]),
+    ['wave', 'node', 'state', 'reason'],
+    last.nodes.map(({ wave, name, state, reason }) => [
+      String(wave),
+      name,
+      NODE_STATE_LABELS[state],
+      reason,
+    ]),
   );
   for (const { name, rule, text } of last.undoings) out.line(`${name}: ${rule}: ${text}`);
 }
 
 function summaryOf({ revision, scope, state, wave, plan, heldMs, ...rest }: RolloutView): string {
   const reached = `${rest.nodes.length} of ${rest.fleet} nodes`;
-  const what = `Revision ${revision} of ${scope} is ${state}: ${reached}`;
+  const what = `Revision ${revision} of ${scope} is ${ROLLOUT_STATE_LABELS[state]}: ${reached}`;
   if (!isOpen(state) || wave === 0) return `${what}.`;
-  const held = `well for ${formatDuration(heldMs)} of ${formatDuration(plan.holdMs)}`;
+  const held = `healthy for ${formatDuration(heldMs)} of ${formatDuration(plan.holdMs)}`;
   return `${what}, wave ${wave} (${plan.waves[wave - 1] ?? 'all'}) of ${plan.waves.join(', ')}; ${held}.`;
 }

@@ -1,22 +1,22 @@
 import type { Command } from 'commander';
-import { AppError } from '@/common/errors';
-import { formatBytes } from '@/common/format';
-import type { PlaceOptions } from '../cli-places';
+import { AppError } from '@/common/base/errors';
+import { formatBytes } from '@/common/base/format';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
 
-type Options = PlaceOptions & JsonOption;
+type Options = LocationOptions & JsonOption;
 
 /** `status`, `setup-link` and `audit verify`. */
 export function addStatusCommands(program: Command, tools: CliTools): void {
-  commandOf(program, 'status', 'Say how the server of this machine is doing.').action(
-    (options: Options) => status(tools, options),
+  commandOf(program, 'status', 'Show server status.').action((options: Options) =>
+    status(tools, options),
   );
-  commandOf(program, 'setup-link', 'Print a link for the first account, good for an hour.').action(
+  commandOf(program, 'setup-link', 'Print a setup link, valid for one hour.').action(
     (options: Options) => setUpLink(tools, options),
   );
-  const audit = topicOf(program, 'audit', 'The log of every change.');
-  commandOf(audit, 'verify', 'Follow the audit log from its first row to its last.').action(
-    (options: Options) => verifyAudit(tools, options),
+  const audit = topicOf(program, 'audit', 'Inspect the audit log.');
+  commandOf(audit, 'verify', "Verify the audit log's hash chain.").action((options: Options) =>
+    verifyAudit(tools, options),
   );
 }
 
@@ -34,7 +34,7 @@ async function status(tools: CliTools, options: Options): Promise<void> {
   for (const problem of health.problems) out.line(`  ${problem}`);
   const size = database.sizeBytes === null ? '' : `, ${formatBytes(database.sizeBytes)}`;
   out.line(`  database: ${database.version}${size}`);
-  out.line(`  agents connected: ${ingest.agentsConnected}, samples taken: ${ingest.samples}`);
+  out.line(`  agents connected: ${ingest.agentsConnected}, samples ingested: ${ingest.samples}`);
   const last = backups.lastOkMs;
   out.line(`  last backup: ${last === null ? 'none yet' : new Date(last).toISOString()}`);
 }
@@ -44,7 +44,7 @@ async function setUpLink(tools: CliTools, options: Options): Promise<void> {
   if (link === undefined) {
     throw new AppError(
       'CONFLICT',
-      'This server has accounts already; for a forgotten password see "opsbro server users reset-link".',
+      'This server already has accounts. To reset a password, run "opsbro server users reset-link".',
     );
   }
   if (options.json) tools.out.json({ link });
@@ -55,11 +55,11 @@ async function verifyAudit(tools: CliTools, options: Options): Promise<void> {
   const { out } = tools;
   const verdict = await tools.client(options).api.audit.verify.query();
   if (options.json) out.json(verdict);
-  else if (verdict.ok) out.line(`All ${verdict.entries} rows are as they were written.`);
+  else if (verdict.ok) out.line(`All ${verdict.entries} rows are intact.`);
   if (verdict.ok) return;
   const where =
     verdict.fault === null
-      ? 'it does not reach as far as this server wrote down outside of the database'
+      ? 'it ends before the position recorded outside the database'
       : `row ${verdict.fault.seq}: ${verdict.fault.what}`;
-  throw new AppError('CONFLICT', `The audit log is not as it was written: ${where}.`);
+  throw new AppError('CONFLICT', `Audit log verification failed: ${where}.`);
 }

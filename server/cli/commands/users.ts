@@ -1,30 +1,32 @@
 import type { Command } from 'commander';
-import { AppError } from '@/common/errors';
-import type { ConsoleClient } from '../../console/console-client';
-import type { PlaceOptions } from '../cli-places';
+import { AppError } from '@/common/base/errors';
+import type { ConsoleClient } from '@/server/api/console/console-client';
+import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
+import { addCreateAdminCommand } from './create-admin';
 
-type Options = PlaceOptions & JsonOption;
+type Options = LocationOptions & JsonOption;
 
 /** `users list`, `users reset-link` and `users unlock`: the ways back in for who is locked out. */
 export function addUserCommands(program: Command, tools: CliTools): void {
-  const users = topicOf(program, 'users', 'Accounts.');
+  const users = topicOf(program, 'users', 'Manage user accounts.');
+  addCreateAdminCommand(users, tools);
   commandOf(users, 'list', 'List the accounts.').action((options: Options) => list(tools, options));
-  commandOf(users, 'reset-link <email>', 'Print a link to choose a new password with.').action(
+  commandOf(users, 'reset-link <email>', 'Print a password reset link.').action(
     async (email: string, options: Options) => {
       const { api } = tools.client(options);
-      const userId = await idOf(api, email);
+      const userId = await userIdOf(api, email);
       const { link, expiresMs } = await api.users.resetLink.mutate({ userId });
       if (options.json) return tools.out.json({ link, expiresMs });
       tools.out.line(link);
     },
   );
-  commandOf(users, 'unlock <email>', 'Forget the failed tries that locked somebody out.').action(
+  commandOf(users, 'unlock <email>', 'Unlock an account after failed sign-ins.').action(
     async (email: string, options: Options) => {
       const { api } = tools.client(options);
-      await api.users.unlock.mutate({ userId: await idOf(api, email) });
+      await api.users.unlock.mutate({ userId: await userIdOf(api, email) });
       if (options.json) return tools.out.json({ email });
-      tools.out.line(`${email} may try again.`);
+      tools.out.line(`Unlocked ${email}.`);
     },
   );
 }
@@ -43,12 +45,9 @@ async function list(tools: CliTools, options: Options): Promise<void> {
   );
 }
 
-async function idOf(api: ConsoleClient['api'], email: string): Promise<string> {
+export async function userIdOf(api: ConsoleClient['api'], email: string): Promise<string> {
   const users = await api.users.list.query();
   const found = users.find((user) => user.email.toLowerCase() === email.toLowerCase());
   if (found !== undefined) return found.id;
-  throw new AppError(
-    'NOT_FOUND',
-    `Nobody has the address ${email}; see "opsbro server users list".`,
-  );
+  throw new AppError('NOT_FOUND', `User ${email} not found; see "opsbro server users list".`);
 }

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
-import type { Clock } from '@/common/clock';
-import { VERSION } from '../../version';
+import type { Clock } from '@/common/base/clock';
+import { VERSION } from '@/common/base/version';
 import { dataDirectoryMajor, POSTGRESQL_MAJOR } from '../data-directory';
 import { keptName, swapFolders } from '../transfer/directory-swap';
 import { runTransferProcess } from '../transfer/transfer-process';
@@ -28,7 +28,7 @@ export async function adoptOlderMajor(options: AdoptOptions): Promise<void> {
   if (major === undefined || Number(major) >= Number(POSTGRESQL_MAJOR)) return;
   removeStaleTakeOvers(directory);
   const draft = takeOverDraft(directory, process.pid);
-  onProgress(`taking over the database of PostgreSQL ${major}`);
+  onProgress(`upgrading the PostgreSQL ${major} database`);
   await runTransferProcess(
     {
       kind: 'take-over',
@@ -39,9 +39,9 @@ export async function adoptOlderMajor(options: AdoptOptions): Promise<void> {
       program: VERSION,
       madeAtMs: clock.wallMs(),
     },
-    { onStep: (step) => onProgress(`taking over the database of PostgreSQL ${major}: ${step}`) },
+    { onStep: (step) => onProgress(`upgrading the PostgreSQL ${major} database: ${step}`) },
   );
   const kept = keptName(directory, major, clock.wallMs());
   swapFolders(directory, [{ fresh: basename(draft), place: basename(directory), kept }]);
-  onProgress(`the database of PostgreSQL ${major} is kept as ${kept}`);
+  onProgress(`the PostgreSQL ${major} database is kept as ${kept}`);
 }

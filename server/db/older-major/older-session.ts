@@ -1,4 +1,4 @@
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { pgliteSession } from '../transfer/pglite-session';
 import type { TransferSession } from '../transfer/transfer-session';
 
@@ -17,7 +17,7 @@ export async function openOlderSession(directory: string, major: string): Promis
   } catch (cause) {
     throw new AppError(
       'UNREACHABLE',
-      `PostgreSQL ${major} does not open the copy of its database in ${directory}: ${messageOf(cause)}.`,
+      `PostgreSQL ${major} failed to open the database copy in ${directory}: ${messageOf(cause)}.`,
       { cause },
     );
   }
@@ -34,12 +34,12 @@ async function load() {
   } catch (cause) {
     throw new AppError(
       'UNREACHABLE',
-      'The database was made by PostgreSQL 17, and the package that reads it is not installed. Install it with "npm install --no-save pglite-17@npm:@electric-sql/pglite@0.4.6" in the folder of OpsBro, then start again; nothing was changed.',
+      'The database was created by PostgreSQL 17, and the package that reads it is not installed. Install it with "npm install --no-save pglite-17@npm:@electric-sql/pglite@0.4.6" in the OpsBro folder, then start again; nothing was changed.',
       { cause },
     );
   }
 }
 
 function unknownMajor(major: string): string {
-  return `The database was made by PostgreSQL ${major}, which this version of OpsBro cannot take over; start the version that made it, make a backup there, and restore that.`;
+  return `The database was created by PostgreSQL ${major}, which this version of OpsBro cannot upgrade; back it up with the version that created it, then restore that backup.`;
 }

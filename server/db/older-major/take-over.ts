@@ -1,8 +1,9 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { moveDatabase } from '@/server/db/transfer/copy-database';
 import { syncTree } from '../create-data-directory';
+import type { MoveOptions } from '../transfer/copy-database';
 import { openFreshDatabase } from '../transfer/fresh-database';
-import { type MoveOptions, moveDatabase } from '../transfer/move';
 import { assertMajor, openOlderSession } from './older-session';
 
 export interface TakeOverOptions extends MoveOptions {
@@ -24,7 +25,7 @@ export async function takeOver(options: TakeOverOptions): Promise<{ readonly row
   const { directory, draft, major, onStep } = options;
   assertMajor(major);
   const copy = `${draft}.reading`;
-  onStep(`copying the database of PostgreSQL ${major}`);
+  onStep(`copying the PostgreSQL ${major} database`);
   cpSync(directory, copy, { recursive: true });
   rmSync(join(copy, 'postmaster.pid'), { force: true });
   try {

@@ -36,6 +36,6 @@ export async function checkBackup(
       tables.set(piece.name, { rows: piece.rows, sha256: piece.sha256 });
     }
   }
-  if (header === undefined) throw new Error('a backup without a header was read to its end');
+  if (header === undefined) throw new Error('the backup has no header');
   return { header, tables, rows, files };
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { writeFileAtomic } from '@/common/node/atomic-file';
 import { syncDirectory } from '../durable-node-fs';
 
@@ -65,7 +65,7 @@ function readPlan(path: string): readonly Swap[] {
   } catch (cause) {
     throw new AppError(
       'INVALID',
-      `${path} is not readable as the plan of an interrupted restore; remove it after a look at the folders beside it.`,
+      `Invalid plan of an interrupted restore in ${path}. Inspect the adjacent folders, then remove it.`,
       { cause },
     );
   }

@@ -1,4 +1,4 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { migrate, readMigrations } from '../migrate';
 import type { BackupHeader, Piece, TableDigest } from './backup-format';
 import { loadDatabase } from './load-database';
@@ -55,7 +55,7 @@ function assertSame(
     if (expected === undefined && got?.rows === 0) continue;
     throw new AppError(
       'INVALID',
-      `The table ${table} in ${name} has ${got?.rows ?? 'no'} rows that differ from the ${expected?.rows ?? 0} of the source; nothing was put into use.`,
+      `The table ${table} in ${name} has ${got?.rows ?? 'no'} rows that differ from the ${expected?.rows ?? 0} of the source; the copy was not activated.`,
     );
   }
 }

@@ -1,4 +1,4 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import type { Piece, SequenceState, TableDigest } from './backup-format';
 import { createRowCodec, type RowCodec } from './row-line';
 import { quoteName, readTableShapes, type TableShape } from './table-shape';
@@ -46,7 +46,7 @@ async function assertEmpty(session: TransferSession, shapes: readonly TableShape
     if (rows.length === 0) continue;
     throw new AppError(
       'CONFLICT',
-      `The database at ${session.name} is not empty: its table ${name} has rows. Name an empty one.`,
+      `The database at ${session.name} is not empty: its table ${name} has rows. Specify an empty database.`,
     );
   }
 }
@@ -106,7 +106,7 @@ class Loader {
     if (JSON.stringify(target?.columns) !== JSON.stringify(table.columns)) {
       throw new AppError(
         'INVALID',
-        `The table ${table.name} does not have the columns that this version of OpsBro knows; restore with the version that wrote the backup.`,
+        `The columns of table ${table.name} do not match this version of OpsBro; restore with the version that wrote the backup.`,
       );
     }
     this.#table = { name: table.name, codec: createRowCodec(table), insert: insertOf(table) };
@@ -115,7 +115,7 @@ class Loader {
 
   async #write(lines: readonly string[]): Promise<void> {
     const table = this.#table;
-    if (table === undefined) throw new Error('rows came before their table');
+    if (table === undefined) throw new Error('rows precede their table header');
     const columns = table.codec.toColumns(lines);
     await this.#session.query(table.insert, columns);
     this.#rows += lines.length;

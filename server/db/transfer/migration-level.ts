@@ -1,4 +1,4 @@
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import type { Migration } from '../migrate';
 import { type BackupHeader, madeAtText } from './backup-format';
 
@@ -24,14 +24,14 @@ export function levelOf(header: BackupHeader, known: readonly Migration[]): stri
   if (last !== undefined && missing === undefined) return last;
   throw new AppError(
     'CONFLICT',
-    `The backup of ${madeAtText(header)} lacks the migration ${missing?.name ?? known[0]?.name}; no version of OpsBro wrote that.`,
+    `The backup of ${madeAtText(header)} lacks the migration ${missing?.name ?? known[0]?.name} and matches no version of OpsBro.`,
   );
 }
 
 function newer(header: BackupHeader, name: string): string {
-  return `The backup of ${madeAtText(header)} was made by OpsBro ${header.program} with the migration ${name}, which this version does not know; restore it with that version or a newer one.`;
+  return `The backup of ${madeAtText(header)} was created by OpsBro ${header.program} with the migration ${name}, which is unknown to this version; restore it with that version or a newer one.`;
 }
 
 function edited(header: BackupHeader, name: string): string {
-  return `The migration ${name} of the backup of ${madeAtText(header)} is not the one that this version has; restore it with OpsBro ${header.program}.`;
+  return `The migration ${name} in the backup of ${madeAtText(header)} differs from this version's; restore it with OpsBro ${header.program}.`;
 }

@@ -6,6 +6,7 @@ import { removeStalePidFile } from '../data-directory';
 import { DurableNodeFS } from '../durable-node-fs';
 import { onCrash, openPglite } from '../pglite-open';
 import type { StatementResult } from '../thread-message';
+import { assertNotTruncated } from '../truncation-check';
 import type { TransferSession } from './transfer-session';
 
 /**
@@ -20,6 +21,10 @@ export async function openPgliteSession(directory: string): Promise<TransferSess
   const pglite = await openPglite(new DurableNodeFS(directory), { wasm, onLog: () => undefined });
   onCrash(pglite, (reason) => {
     throw new Error(`PostgreSQL crashed: ${reason}`);
+  });
+  await assertNotTruncated(pglite).catch(async (error: unknown) => {
+    await pglite.close();
+    throw error;
   });
   return pgliteSession(pglite, directory);
 }

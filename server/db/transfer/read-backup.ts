@@ -2,7 +2,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { createGunzip } from 'node:zlib';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import {
   type ControlLine,
   controlLine,
@@ -54,11 +54,11 @@ class BackupState {
   }
 
   assertEnded(): void {
-    if (this.#place !== 'ended') throw damaged(this.#path, 'it is cut off');
+    if (this.#place !== 'ended') throw damaged(this.#path, 'it is truncated');
   }
 
   #takeRows(lines: readonly string[]): Piece {
-    if (this.#table === undefined) throw damaged(this.#path, 'rows stand outside of a table');
+    if (this.#table === undefined) throw damaged(this.#path, 'it has rows outside a table');
     this.#table.hash.update(`${lines.join('\n')}\n`);
     this.#table.rows += lines.length;
     return { kind: 'rows', lines };
@@ -77,7 +77,7 @@ class BackupState {
   }
 
   #advance({ kind }: ControlLine): void {
-    if (this.#place === 'ended') throw damaged(this.#path, 'there is something behind its end');
+    if (this.#place === 'ended') throw damaged(this.#path, 'it has trailing data');
     const isFirst = this.#place === 'start';
     if (isFirst !== (kind === 'opsbro-backup')) throw noBackup(this.#path);
     this.#place = kind === 'end' ? 'ended' : 'inside';
@@ -87,12 +87,12 @@ class BackupState {
     const table = this.#table;
     this.#table = undefined;
     if (table?.rows === rows && table.hash.digest('hex') === sha256) return;
-    throw damaged(this.#path, `the rows of ${table?.name} are not those that were written`);
+    throw damaged(this.#path, `checksum mismatch in table ${table?.name}`);
   }
 
   #assertWhole(sha256: string): void {
     if (this.#whole.digest('hex') === sha256) return;
-    throw damaged(this.#path, 'it is not what was written');
+    throw damaged(this.#path, 'file checksum mismatch');
   }
 }
 
@@ -101,12 +101,12 @@ function parseControl(path: string, text: string, isFirst: boolean): ControlLine
   try {
     value = JSON.parse(text);
   } catch {
-    throw isFirst ? noBackup(path) : damaged(path, 'a line is no JSON');
+    throw isFirst ? noBackup(path) : damaged(path, 'a line is not valid JSON');
   }
   assertFormat(path, value);
   const line = controlLine.safeParse(value);
   if (line.success) return line.data;
-  throw isFirst ? noBackup(path) : damaged(path, 'it holds a line that no backup has');
+  throw isFirst ? noBackup(path) : damaged(path, 'it contains an unexpected line');
 }
 
 function assertFormat(path: string, value: unknown): void {
@@ -114,7 +114,7 @@ function assertFormat(path: string, value: unknown): void {
   if (kind !== 'opsbro-backup' || format === FORMAT || typeof format !== 'number') return;
   throw new AppError(
     'INVALID',
-    `${path} is of format ${format}, this version of OpsBro reads ${FORMAT}; restore it with the version that wrote it.`,
+    `${path} uses format ${format}, this version of OpsBro reads ${FORMAT}; restore it with the version that wrote it.`,
   );
 }
 
@@ -137,16 +137,16 @@ async function* lineGroups(path: string): AsyncGenerator<string[]> {
     rest = [last];
     restLength = last.length;
   }
-  if (restLength > 0) throw damaged(path, 'it is cut off');
+  if (restLength > 0) throw damaged(path, 'it is truncated');
 }
 
 function noBackup(path: string): AppError {
-  return new AppError('INVALID', `${path} is no backup of OpsBro.`);
+  return new AppError('INVALID', `${path} is not an OpsBro backup.`);
 }
 
 function damaged(path: string, what: string): AppError {
   return new AppError(
     'INVALID',
-    `The backup ${path} cannot be used: ${what}. Nothing was changed; take another one.`,
+    `The backup ${path} cannot be used: ${what}. Nothing was changed; use another backup.`,
   );
 }

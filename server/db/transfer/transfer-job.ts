@@ -36,10 +36,10 @@ export const transferJob = z.discriminatedUnion('kind', [
 export type TransferJob = z.infer<typeof transferJob>;
 
 /** What it says on its standard output, one JSON line each; `done` or `failed` is the last. */
-export const transferNews = z.discriminatedUnion('kind', [
+export const transferEvent = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('step'), step: z.string() }),
   z.strictObject({ kind: z.literal('done'), rows: z.number(), sizeBytes: z.number() }),
   z.strictObject({ kind: z.literal('failed'), code: z.string(), message: z.string() }),
 ]);
 
-export type TransferNews = z.infer<typeof transferNews>;
+export type TransferEvent = z.infer<typeof transferEvent>;

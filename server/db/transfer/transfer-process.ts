@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { AppError, type ErrorCode } from '@/common/errors';
+import { AppError, type ErrorCode } from '@/common/base/errors';
 import { builtScript } from '../built-script';
-import { type TransferJob, type TransferNews, transferNews } from './transfer-job';
+import { type TransferEvent, type TransferJob, transferEvent } from './transfer-job';
 
 export interface TransferProcessOptions {
   readonly onStep?: (step: string) => void;
@@ -44,17 +44,17 @@ export async function runTransferProcess(
   ]);
   if (answer?.kind === 'done') return { rows: answer.rows, sizeBytes: answer.sizeBytes };
   if (answer?.kind === 'failed') throw new AppError(answer.code as ErrorCode, answer.message);
-  const reason = complaints.trim().split('\n').at(-1) || `it ended with ${ended.join(' ')}`;
-  throw new AppError('UNREACHABLE', `The process for the ${job.kind} gave no answer: ${reason}.`);
+  const reason = complaints.trim().split('\n').at(-1) || `it exited with ${ended.join(' ')}`;
+  throw new AppError('UNREACHABLE', `The ${job.kind} process returned no result: ${reason}.`);
 }
 
 async function lastNews(
   output: NodeJS.ReadableStream,
   onStep: (step: string) => void,
-): Promise<TransferNews | undefined> {
-  let last: TransferNews | undefined;
+): Promise<TransferEvent | undefined> {
+  let last: TransferEvent | undefined;
   for await (const line of createInterface({ input: output })) {
-    const news = transferNews.safeParse(JSON.parse(line));
+    const news = transferEvent.safeParse(JSON.parse(line));
     if (!news.success) continue;
     last = news.data;
     if (last.kind === 'step') onStep(last.step);

@@ -1,7 +1,7 @@
 import { rmSync, statSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
-import { AppError, messageOf } from '@/common/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { takeOver } from '../older-major/take-over';
 import { checkBackup } from './check-backup';
 import { fillDatabase } from './fill-database';
@@ -12,7 +12,7 @@ import { openPostgresTransfer } from './postgres-transfer-session';
 import { readBackup } from './read-backup';
 import { readDatabase } from './read-database';
 import { withKeys } from './stream-parts';
-import { type TransferJob, type TransferNews, transferJob } from './transfer-job';
+import { type TransferEvent, type TransferJob, transferJob } from './transfer-job';
 import { writeBackup } from './write-backup';
 
 // The other end of `runTransferProcess`: one line with the job comes in, lines with news go out.
@@ -89,7 +89,7 @@ function tellStep(step: string): void {
   if (steps % STEP_EVERY === 1) say({ kind: 'step', step });
 }
 
-function say(news: TransferNews, then: () => void = () => undefined): void {
+function say(news: TransferEvent, then: () => void = () => undefined): void {
   process.stdout.write(`${JSON.stringify(news)}\n`, then);
 }
 

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { hasErrno, unlinkIfThere } from '@/common/node/atomic-file';
 import { syncDirectory } from '../durable-node-fs';
 import type { ControlLine, Piece } from './backup-format';
@@ -62,7 +62,7 @@ async function writeFileWhole(path: string, fill: (sink: Sink) => Promise<void>)
 function fullDisk(path: string, cause: unknown): AppError {
   return new AppError(
     'BUSY',
-    `${path} was not written: its disk is full. Free some space, or choose another place.`,
+    `Failed to write ${path}: the disk is full. Free some space, or choose another location.`,
     { cause },
   );
 }

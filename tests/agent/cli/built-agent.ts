@@ -1,9 +1,9 @@
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { socketPath } from '@/agent/local-api/socket-path';
+import { socketPath } from '@/agent/api/local/socket-path';
 
 const ROOT = join(import.meta.dirname, '../../..');
 
@@ -23,8 +23,9 @@ export class BuiltAgent {
   through: readonly string[] = [];
   readonly #running = new Set<ChildProcess>();
 
+  /** Copies the agent that `npm run build` made. */
   build(): this {
-    execFileSync('node', ['scripts/build-agent.mjs', join(this.directory, 'built')], { cwd: ROOT });
+    cpSync(join(ROOT, 'dist/agent'), join(this.directory, 'built'), { recursive: true });
     return this;
   }
 

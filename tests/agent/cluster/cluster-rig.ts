@@ -2,14 +2,14 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createClusterApi } from '@/agent/api/local/create-cluster-api';
 import { Cluster } from '@/agent/cluster/cluster';
 import { gossipDirectory } from '@/agent/cluster/create-cluster';
-import type { OwnFacts } from '@/agent/cluster/own-facts';
+import { openIdentity } from '@/agent/cluster/identity';
+import type { LocalMetadata } from '@/agent/cluster/local-metadata';
 import { systemGossip } from '@/agent/cluster/system-gossip';
 import { type GossipChoice, resolveGossip } from '@/agent/config/gossip-settings';
-import { createClusterApi } from '@/agent/local-api/create-cluster-api';
-import { openIdentity } from '@/agent/uplink/identity';
-import { NO_CHECKS } from '@/common/domain/check-counts';
+import { NO_CHECKS } from '@/common/base/check-counts';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
 import { QuietLog } from '../../support/quiet-log';
@@ -24,7 +24,7 @@ export class ClusterRig {
   /** A part that has not started; the same name is the same member. */
   create(
     name: string,
-    own: Partial<GossipChoice> & { zone?: string; facts?: Partial<OwnFacts> } = {},
+    own: Partial<GossipChoice> & { zone?: string; facts?: Partial<LocalMetadata> } = {},
   ) {
     const { zone = '', facts, ...choice } = own;
     const dataDirectory = join(this.directory, name);

@@ -1,6 +1,6 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, test } from 'vitest';
-import { listeningOf, shownAddresses } from '@/agent/cluster/listening';
+import { advertisedAddresses, listeningOf } from '@/agent/cluster/listening';
 
 describe('where an agent listens', () => {
   test('without a key on this machine alone, with one everywhere; the port may be another', () => {
@@ -35,35 +35,37 @@ describe('what it advertises', () => {
   };
 
   test('listening everywhere, the addresses of the machine that mean something to others', () => {
-    expect(shownAddresses({ advertise: null }, '[::]:7000', interfaces)).toEqual([
+    expect(advertisedAddresses({ advertise: null }, '[::]:7000', interfaces)).toEqual([
       '192.0.2.7:7000',
       '198.51.100.7:7000',
       '[2001:db8::7]:7000',
     ]);
-    expect(shownAddresses({ advertise: null }, '0.0.0.0:7000', interfaces)).toEqual([
+    expect(advertisedAddresses({ advertise: null }, '0.0.0.0:7000', interfaces)).toEqual([
       '192.0.2.7:7000',
       '198.51.100.7:7000',
     ]);
   });
 
   test('never an unspecified one, also on a machine without a network', () => {
-    expect(shownAddresses({ advertise: null }, '[::]:7000', { lo: interfaces.lo })).toEqual([
+    expect(advertisedAddresses({ advertise: null }, '[::]:7000', { lo: interfaces.lo })).toEqual([
       '127.0.0.1:7000',
     ]);
   });
 
   test('at most four', () => {
     const many = { eth0: [1, 2, 3, 4, 5, 6].map((last) => card(`192.0.2.${last}`)) };
-    expect(shownAddresses({ advertise: null }, '0.0.0.0:7000', many)).toHaveLength(4);
+    expect(advertisedAddresses({ advertise: null }, '0.0.0.0:7000', many)).toHaveLength(4);
   });
 
   test('listening on one address, that; and what was configured before all', () => {
-    expect(shownAddresses({ advertise: null }, '192.0.2.7:7000', interfaces)).toEqual([
+    expect(advertisedAddresses({ advertise: null }, '192.0.2.7:7000', interfaces)).toEqual([
       '192.0.2.7:7000',
     ]);
     const advertise = { host: '203.0.113.9', port: null };
-    expect(shownAddresses({ advertise }, '[::]:7000', interfaces)).toEqual(['203.0.113.9:7000']);
-    expect(shownAddresses({ advertise: { ...advertise, port: 9 } }, '[::]:7000', {})).toEqual([
+    expect(advertisedAddresses({ advertise }, '[::]:7000', interfaces)).toEqual([
+      '203.0.113.9:7000',
+    ]);
+    expect(advertisedAddresses({ advertise: { ...advertise, port: 9 } }, '[::]:7000', {})).toEqual([
       '203.0.113.9:9',
     ]);
   });

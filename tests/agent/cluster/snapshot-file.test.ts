@@ -2,11 +2,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { broadcastBytes } from '@/agent/cluster/gossip/codec/broadcast-codec';
+import type { RememberedMember, Snapshot } from '@/agent/cluster/gossip/gossip-deps';
 import { SnapshotFile } from '@/agent/cluster/snapshot-file';
-import { newsBytes } from '@/agent/gossip/codec/news-codec';
-import type { RememberedMember, Snapshot } from '@/agent/gossip/gossip-deps';
-import type { MemberChange } from '@/common/domain/member';
-import { seededRandom } from '@/common/random';
+import { seededRandom } from '@/common/base/random';
+import type { MemberChange } from '@/common/fleet/member';
 import { GossipSamples } from '../../support/gossip-samples';
 import { memberIdOf } from '../../support/member-view';
 import { QuietLog } from '../../support/quiet-log';
@@ -60,8 +60,8 @@ test('what was saved is there for the next run, signatures and all, for its owne
   await saved(snapshot);
   const read = open().load();
   expect(read).toEqual(snapshot);
-  expect(read?.members.map(({ news }) => newsBytes(news))).toEqual(
-    snapshot.members.map(({ news }) => newsBytes(news)),
+  expect(read?.members.map(({ news }) => broadcastBytes(news))).toEqual(
+    snapshot.members.map(({ news }) => broadcastBytes(news)),
   );
   expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(readdirSync(directory)).toEqual(['members.json']);
@@ -90,7 +90,7 @@ test.each(['', '{', '[]', '{"version":2}', '\0\0\0'])(
   (text) => {
     writeFileSync(path, text);
     expect(open().load()).toBeUndefined();
-    expect(JSON.stringify(log.lines)).toContain('unusable');
+    expect(JSON.stringify(log.lines)).toContain('invalid stored member');
   },
 );
 
@@ -101,13 +101,13 @@ test('one damaged member is left out and told; the others stay', async () => {
   stored.members.push({ state: 'alive' }, null, 5);
   writeFileSync(path, JSON.stringify(stored));
   expect(open().load()?.members).toEqual([snapshot.members[0], snapshot.members[2]]);
-  expect(JSON.stringify(log.lines)).toContain('kept members are unusable');
+  expect(JSON.stringify(log.lines)).toContain('invalid stored members');
 });
 
 test('a disk that takes nothing costs a warning and nothing else', async () => {
   rmSync(directory, { recursive: true });
   await saved(snapshot);
-  expect(JSON.stringify(log.lines)).toContain('the list of members is not stored');
+  expect(JSON.stringify(log.lines)).toContain('failed to save the member list');
 });
 
 test.each([0, 32, 33, 1_000])('a history of %i changes comes back as it was', async (length) => {

@@ -2,13 +2,18 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { sealOf } from '@/agent/gossip/codec/id-bytes';
-import { deriveKey, type FrameHead, type Purpose, sealFrame } from '@/agent/transport/frame';
-import { parseKeyFile, writeKeyFile, type ZoneKeys } from '@/agent/transport/key-file';
-import { Keyring } from '@/agent/transport/keyring';
-import { recordBytes } from '@/agent/transport/record-reader';
-import { parseSocketAddress } from '@/agent/transport/socket-address';
-import { makeZoneKeyText } from '@/agent/transport/zone-key';
+import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import {
+  deriveKey,
+  encryptFrame,
+  type FrameHead,
+  type Purpose,
+} from '@/agent/cluster/transport/frame';
+import { parseKeyFile, writeKeyFile, type ZoneKeys } from '@/agent/cluster/transport/key-file';
+import { Keyring } from '@/agent/cluster/transport/keyring';
+import { recordBytes } from '@/agent/cluster/transport/record-reader';
+import { parseSocketAddress } from '@/agent/cluster/transport/socket-address';
+import { makeZoneKeyText } from '@/agent/cluster/transport/zone-key';
 import { ClusterRig, type RiggedMember, stateOf } from './cluster-rig';
 
 const WITHIN = { timeout: 20_000, interval: 50 };
@@ -56,7 +61,8 @@ async function deafen(to: RiggedMember, as: RiggedMember, forgery: Forgery): Pro
   const place = parseSocketAddress(addressOf(to));
   if (key === undefined || place === undefined) throw new Error('no key, or no address');
   const head = { keyId: key.id, seal: sealOf(as.nodeId), ...forgery(wireOf(as).epoch.valueMs) };
-  const frame = (purpose: Purpose) => sealFrame(deriveKey(key, purpose, head), head, Buffer.of(9));
+  const frame = (purpose: Purpose) =>
+    encryptFrame(deriveKey(key, purpose, head), head, Buffer.of(9));
   const socket = createSocket('udp4');
   await new Promise((resolve) => socket.send(frame('datagram'), place.port, place.host, resolve));
   socket.close();

@@ -199,13 +199,13 @@ const NONSENSE: readonly [string, Spec, unknown, string][] = [
     'a date as a fact',
     anyFact,
     { ports: new Date(0) },
-    'load.ports: expected a fact that JSON can hold, found an object (Date)',
+    'load.ports: expected a JSON-serialisable fact, found an object (Date)',
   ],
   [
     'a function in a fact',
     anyFact,
     { ports: [1, Math.sin] },
-    'load.ports.1: expected a fact that JSON can hold, found a function',
+    'load.ports.1: expected a JSON-serialisable fact, found a function',
   ],
   ['a fact without end', anyFact, { ports: circle }, 'expected a fact at most 16 levels deep'],
   [

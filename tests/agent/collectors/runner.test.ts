@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Outcome } from '@/agent/collectors/define-collector';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
-import { collectorStatus } from '@/common/domain/collector';
+import { collectorStatus } from '@/common/fleet/collector';
 import { parametersOf } from '../../support/collector-parameters';
 import { bench, fake, good, MINUTE, SECOND } from './runner-bench';
 
@@ -231,7 +231,7 @@ describe('what the sink is told', () => {
     let broken = false;
     const { clock, told, runner } = bench([
       fake('disk', () => {
-        if (broken) throw new Error('no answer');
+        if (broken) throw new Error('no response');
         return good();
       }),
     ]);
@@ -244,7 +244,7 @@ describe('what the sink is told', () => {
     broken = false;
     await clock.advance(10 * SECOND);
     expect(told.events.map(({ kind, text }) => [kind, text])).toEqual([
-      ['collector-state', 'collector disk went from ok to error: no answer'],
+      ['collector-state', 'collector disk went from ok to error: no response'],
       ['collector-state', 'collector disk went from error to ok'],
     ]);
     expect(told.statuses.map(({ state }) => state)).toEqual(['ok', 'error', 'ok']);
@@ -297,7 +297,10 @@ describe('what the sink is told', () => {
     await clock.advance(10 * SECOND);
 
     expect(told.events.map(({ kind, text }) => [kind, text])).toEqual([
-      ['clock-jumped', 'wall clock went back by 2 h: it was set, or the machine slept'],
+      [
+        'clock-jumped',
+        'wall clock went back by 2 h: the time was changed, or the host was suspended',
+      ],
     ]);
     const [first, second] = told.batches;
     expect(second?.atMs).toBeLessThan(first?.atMs ?? 0);
@@ -510,7 +513,7 @@ describe('other collectors while it runs', () => {
     expect(told.statuses.at(-1)).toMatchObject({
       collector: 'gone',
       state: 'not-eligible',
-      reason: 'no pack has it any more',
+      reason: 'no longer provided by any pack',
     });
   });
 });

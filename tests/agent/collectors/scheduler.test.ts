@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Scheduler } from '@/agent/collectors/scheduler';
-import { seededRandom } from '@/common/random';
+import { seededRandom } from '@/common/base/random';
 import { FakeClock } from '../../support/fake-clock';
 
 const SECOND = 1_000;

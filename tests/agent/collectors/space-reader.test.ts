@@ -38,9 +38,7 @@ test('a file system that does not answer is given up after two seconds, by name'
   const clock = new FakeClock();
   const reader = createSpaceReader(clock, fileSystems('/mnt/dead').ask);
   const space = reader.read('/mnt/dead');
-  const failure = expect(space).rejects.toThrow(
-    'Cannot read /mnt/dead: it has not answered for 2 s',
-  );
+  const failure = expect(space).rejects.toThrow('Cannot read /mnt/dead: no response for 2 s');
   await clock.advance(2_000);
   await failure;
 });
@@ -49,11 +47,11 @@ test('a file system that hangs is not asked again until it has answered', async 
   const clock = new FakeClock();
   const { ask, asked, revive } = fileSystems('/mnt/dead');
   const reader = createSpaceReader(clock, ask);
-  const first = expect(reader.read('/mnt/dead')).rejects.toThrow('has not answered');
+  const first = expect(reader.read('/mnt/dead')).rejects.toThrow('no response for');
   await clock.advance(10_000);
   await first;
 
-  await expect(reader.read('/mnt/dead')).rejects.toThrow('it has not answered for 10 s');
+  await expect(reader.read('/mnt/dead')).rejects.toThrow('no response for 10 s');
   expect(asked).toEqual(['/mnt/dead']);
 
   revive('/mnt/dead');
@@ -77,7 +75,7 @@ test('dead file systems never take the last thread: the fourth waits and says fo
   const reader = createSpaceReader(clock, ask);
   const lost = Promise.allSettled(dead.map((path) => reader.read(path)));
   const fourth = expect(reader.read('/home')).rejects.toThrow(
-    'Cannot read /home: it has to wait for /mnt/a, /mnt/b, /mnt/c, which do not answer',
+    'Cannot read /home: blocked by unresponsive mounts: /mnt/a, /mnt/b, /mnt/c',
   );
   await clock.advance(2_000);
   await Promise.all([lost, fourth]);

@@ -58,10 +58,17 @@ test('a missing file says its path and that it does not exist', () => {
   expect(host.readLink(path)).toBeUndefined();
 });
 
-test.skipIf(process.getuid?.() === 0)('a file that is not ours says so', () => {
+test('a file that is not ours says so', () => {
   const path = file('secret', 'secret');
   chmodSync(path, 0);
-  expect(() => host.readText(path)).toThrow('the agent has no permission');
+  // Root may read any file, so it reads as the user nobody.
+  const isRoot = process.getuid?.() === 0;
+  if (isRoot) process.seteuid?.(65_534);
+  try {
+    expect(() => host.readText(path)).toThrow('permission denied');
+  } finally {
+    if (isRoot) process.seteuid?.(0);
+  }
 });
 
 test('a directory is no text, and a pipe in place of a file holds nobody up', () => {

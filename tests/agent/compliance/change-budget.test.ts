@@ -22,14 +22,14 @@ test('ten changes a minute, and the rest in the next one, also after a restart',
   const budget = open();
   for (let at = 0; at < 10; at++) budget.record(write(`/${at}`), 0);
   for (const each of [budget, open()]) {
-    expect(each.refusal(write('/x'), MINUTE_MS - 1)).toContain('10 changes were made');
+    expect(each.refusal(write('/x'), MINUTE_MS - 1)).toContain('limit of 10 changes');
     expect(each.refusal(write('/x'), MINUTE_MS)).toBeUndefined();
   }
 });
 
 test('a service is interrupted once in ten minutes, however often the agent starts', () => {
   open().record(stop, 0);
-  expect(open().refusal(stop, 9 * MINUTE_MS)).toContain('left alone for 10 minutes');
+  expect(open().refusal(stop, 9 * MINUTE_MS)).toContain('the minimum interval is 10 minutes');
   expect(open().interruption(stop, 10 * MINUTE_MS - 1)).toContain('service ssh was interrupted');
   expect(open().refusal(stop, 10 * MINUTE_MS)).toBeUndefined();
 });

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { compileRules, judgeRules } from '@/agent/compliance/compiled-rules';
+import { compileRules, validateRules } from '@/agent/compliance/compiled-rules';
 import { RULE_TYPES } from '@/agent/compliance/rule-types';
-import { language } from '../checks/check-file';
+import { language } from '../monitoring/checks/check-file';
 import { ruleFile } from './compliance-rig';
 
 const OWN = `
@@ -68,18 +68,18 @@ rule:
 test.each([
   [
     OWN.replaceAll('file-rights', 'file-right'),
-    /no type of rules is file-right; did you mean file-rights/,
+    /unknown rule type file-right; did you mean file-rights/,
   ],
-  [OWN.replace('/etc/passwd', 'passwd'), /file-rights\.file: expected a whole path/],
+  [OWN.replace('/etc/passwd', 'passwd'), /file-rights\.file: expected an absolute path/],
   [OWN.replace('0644', '888'), /file-rights\.permissions: expected .*, found 888/],
-  [OWN.replace('owner: root,', 'owners: root,'), /owners is not known here; did you mean owner/],
+  [OWN.replace('owner: root,', 'owners: root,'), /owners is not a known key; did you mean owner/],
   [OWN.replace('mode: enforce', 'mode: fix'), /mode: /],
-  [OWN.replace("logger -t rules 'was mended'", 'a | b'), /an unquoted \| needs a shell/],
+  [OWN.replace("logger -t rules 'was mended'", 'a | b'), /an unquoted \| requires a shell/],
   [OWN.replace('== ', '== == '), /yaml:if: if: column/],
   ['summary: x', /expected either rule or rules/],
   ['summary: x\nrule: {name: y}', /a rule needs a type/],
 ])('a file that is wrong is refused with its place: %#', (text, fault) => {
-  expect(judgeRules(language)(ruleFile('x', text))).toMatch(fault);
+  expect(validateRules(language)(ruleFile('x', text))).toMatch(fault);
 });
 
 test.each(['0644', '0640', '0600', '0755', '0750', '0700', '0777', '0775', '0664', '0400', '0555'])(

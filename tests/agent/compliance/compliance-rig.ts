@@ -1,19 +1,19 @@
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { openIdentity } from '@/agent/cluster/identity';
+import { KeyValues } from '@/agent/cluster/kv/key-values';
 import type { CompliancePack } from '@/agent/compliance/compliance';
 import { type ComplianceOptions, openCompliance } from '@/agent/compliance/open-compliance';
-import { clusterFacts } from '@/agent/expression/cluster-facts';
-import { createMachineFacts } from '@/agent/expression/machine-facts';
-import { KeyValues } from '@/agent/kv/key-values';
+import { clusterFacts } from '@/agent/monitoring/expression/cluster-facts';
+import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
 import type { PackFile } from '@/agent/packs/pack-tree';
-import { openIdentity } from '@/agent/uplink/identity';
-import type { ComplianceReport } from '@/common/domain/compliance';
-import type { MemberView } from '@/common/domain/member';
-import { seededRandom } from '@/common/random';
+import { seededRandom } from '@/common/base/random';
+import type { ComplianceReport } from '@/common/compliance/compliance';
+import type { MemberView } from '@/common/fleet/member';
 import { FakeClock } from '@/tests/support/fake-clock';
 import { QuietLog } from '@/tests/support/quiet-log';
-import { language, surroundings } from '../checks/check-file';
-import { idOf, viewOf } from '../telling/small-cluster';
+import { idOf, viewOf } from '../api/reporting/small-cluster';
+import { language, surroundings } from '../monitoring/checks/check-file';
 import { SmallMachine } from './small-machine';
 
 /** A file as the loader of packs hands it out. */

@@ -23,7 +23,8 @@ test('an audit of every type of rule finds what drifted and changes nothing, wha
   rig.load({ all: DRIFTED });
   const before = snapshot(rig.machine.root);
   const rules = await rig.run('all');
-  expect(rules.map(({ type }) => type)).toEqual(RULE_TYPES.map(({ name }) => name));
+  const linuxTypes = RULE_TYPES.map(({ name }) => name).filter((name) => name !== 'registry');
+  expect(rules.map(({ type }) => type)).toEqual(linuxTypes);
   for (const rule of rules) expect(rule).toMatchObject({ state: 'drifted', changes: [] });
   expect(snapshot(rig.machine.root)).toEqual(before);
 });
@@ -40,9 +41,9 @@ test('what drifted is fixed once, and its commands run after the change alone', 
 });
 
 test.each([
-  ['', 'does not allow file-content to change it'],
-  ['enforce: [file-content]\n', 'does not allow changes of /etc/motd'],
-  ['enforce: [file-content]\nfiles: [/etc/ssh/]\n', 'does not allow changes of /etc/motd'],
+  ['', 'file-content is not allowed to change this host'],
+  ['enforce: [file-content]\n', 'changes to /etc/motd are not allowed'],
+  ['enforce: [file-content]\nfiles: [/etc/ssh/]\n', 'changes to /etc/motd are not allowed'],
   ['enforce: all\n', 'ceiling.yaml:1:1: enforce: expected a list'],
 ])('without a yes of the owner nothing is changed: %j', async (ceiling, reason) => {
   rig = new ComplianceRig(ceiling);
@@ -57,7 +58,7 @@ test('a ceiling that others may write to does not count', async () => {
   rig = new ComplianceRig();
   rig.machine.put('/owner/ceiling.yaml', 'enforce: ["*"]\nfiles: [/]\n', 0o666);
   rig.load({ motd: motd('enforce') });
-  expect((await rig.run('motd'))[0]?.reason).toContain('does not count, since others may write');
+  expect((await rig.run('motd'))[0]?.reason).toContain('is ignored because other users can write');
 });
 
 test('a pause holds for the next change, over a restart, and the owner’s own file outranks all', async () => {
@@ -68,7 +69,7 @@ test('a pause holds for the next change, over a restart, and the owner’s own f
   expect(rig.start().pause.reason()).toContain('ada');
   rig.open.pause.resume();
   writeFileSync(rig.machine.at('/owner/force-audit'), '');
-  expect((await rig.run('motd'))[0]?.reason).toContain('force-audit is there');
+  expect((await rig.run('motd'))[0]?.reason).toContain('force-audit exists');
   expect(rig.machine.text('/etc/motd')).toBeUndefined();
 });
 
@@ -82,7 +83,7 @@ test('two rules that want one file otherwise are named and stopped', async () =>
   const reasons = async () =>
     [...(await rig.run('a')), ...(await rig.run('b'))].map(({ reason }) => reason).join();
   const fight =
-    '/etc/motd was changed again and again and is only looked at now: test.a: file-content and test.b: file-content want it otherwise';
+    'remediation loop on /etc/motd, now audit-only: test.a: file-content and test.b: file-content conflict';
   expect(await reasons()).toContain(fight);
   const plan = await rig.open.compliance.plan();
   expect(plan.flatMap(({ planned }) => planned)).toMatchObject([{ refusal: expect.any(String) }]);
@@ -115,7 +116,7 @@ test('a change is taken back, unless somebody changed the file since', async () 
   await rig.open.enforcer.undo(undone);
   expect(rig.machine.text('/etc/motd')).toBe('Welcome.\n');
   rig.machine.put('/etc/motd', 'by a person');
-  await expect(rig.open.enforcer.undo(id)).rejects.toThrow('changed by somebody else');
+  await expect(rig.open.enforcer.undo(id)).rejects.toThrow('modified by another process');
   expect(readdirSync(rig.machine.at('/etc')).sort()).toEqual(['group', 'motd', 'passwd']);
 });
 
@@ -127,7 +128,7 @@ test('rights are taken back while they are those that a rule gave', async () => 
   });
   const [id = ''] = (await rig.run('key'))[0]?.changes ?? [];
   chmodSync(rig.machine.at('/etc/key'), 0o600);
-  await expect(rig.open.enforcer.undo(id)).rejects.toThrow('was given other rights since');
+  await expect(rig.open.enforcer.undo(id)).rejects.toThrow('have changed since');
   chmodSync(rig.machine.at('/etc/key'), 0o640);
   await rig.open.enforcer.undo(id);
   expect(rig.machine.mode('/etc/key')).toBe(0o644);
@@ -179,7 +180,7 @@ rules:
   rig.load({ original: text }, 'compliance');
   const rules = await rig.run('original');
   expect(rules.map(({ state }) => state)).toEqual(['fixed', 'not-eligible', 'error', 'unknown']);
-  expect(rules[3]?.reason).toBe('third before it failed');
+  expect(rules[3]?.reason).toBe('skipped because third failed');
   const states = ['first', 'Original', 'none'].map((name) => rig.open.compliance.stateOf(name));
   expect(states).toEqual(['FIXED', 'ERROR', undefined]);
   expect([rig.machine.text('/etc/a'), rig.machine.text('/etc/b')]).toEqual([undefined, 'debian']);

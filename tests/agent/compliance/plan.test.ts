@@ -41,7 +41,7 @@ test('a plan says what keeps a change from being made', async () => {
   rig.load({ look: motd('audit'), mend: motd('enforce') });
   const plan = await rig.open.compliance.plan();
   expect(plan.map(({ planned }) => planned[0]?.refusal)).toEqual([
-    'these rules only look: mode: audit',
-    'this machine does not allow file-line to change it; its owner would add it to enforce',
+    'these rules are audit-only (mode: audit)',
+    'file-line is not allowed to change this host; add it to enforce in the allowlist',
   ]);
 });

@@ -1,4 +1,4 @@
-import { runPlugin } from '@/agent/checks/plugin-process';
+import { runPlugin } from '@/agent/platform/plugin-process';
 import { systemClock } from '@/common/node/system-clock';
 
 /** Runs a program of the machine that the test runs on. */

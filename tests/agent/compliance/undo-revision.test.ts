@@ -49,7 +49,7 @@ test('what a rule changed that is gone is as it was, once, and its service reads
   expect(others).toEqual([]);
   expect(event).toMatchObject({ rules: 'test.ours', rule: 'text', to: 'not-eligible' });
   expect(event?.text).toMatch(
-    /^revision 2 of global was taken back: \/etc\/a is as it was; .*reload again$/,
+    /^revision 2 of global was rolled back: restore \/etc\/a; .*reload again$/,
   );
   expect(rig.machine.text('/etc/a')).toBe('before');
   expect(rig.machine.text('/ran')).toBe('onetwobefore');
@@ -117,7 +117,7 @@ test('what a person changed since, and what the owner does not allow any more, i
   const events = await undo(0);
   expect(events.map(({ to }) => to)).toEqual(['error', 'error']);
   expect(events.map(({ text }) => text).join()).toMatch(
-    /\/srv\/b is as it was: this machine does not allow/,
+    /failed to restore \/srv\/b: .* not allowed/,
   );
   expect([rig.machine.text('/etc/a'), rig.machine.names('/srv')]).toEqual(['mine', ['a', 'b']]);
 });

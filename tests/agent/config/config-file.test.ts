@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ConfigError } from '@/agent/config/config-error';
 import { ConfigFile } from '@/agent/config/config-file';
-import { settingHelps } from '@/agent/config/setting-help';
+import { settingHelps } from '@/agent/config/effective-settings';
 
 let directory: string;
 let path: string;
@@ -76,13 +76,13 @@ test('what does not fit is refused, and the file stays as it was', () => {
   expect(attempt((file) => file.set('nmae', 'x'))).toThrow('did you mean name?');
   expect(attempt((file) => file.set('logLevel', 'loud'))).toThrow('logLevel: expected one of');
   expect(attempt((file) => file.set('__proto__.x', 'y'))).toThrow('is not a setting');
-  expect(attempt((file) => file.add('groups', 'two words'))).toThrow('names of groups');
+  expect(attempt((file) => file.add('groups', 'two words'))).toThrow('group names');
   expect(text()).toBe('name: box\n');
 });
 
 test('a link, a list and a text that is no YAML are not edited', () => {
   writeFileSync(path, '- a\n');
-  expect(() => new ConfigFile(path)).toThrow(`${path}: expected keys with values`);
+  expect(() => new ConfigFile(path)).toThrow(`${path}: expected a mapping`);
   writeFileSync(path, 'outbox: 5\n');
   expect(() => new ConfigFile(path).set('outbox.maxAge', '1d')).toThrow(ConfigError);
   writeFileSync(path, 'a: [\n');

@@ -92,16 +92,16 @@ test('a plain "no" turns gossip off, and seeds may be one text', () => {
 });
 
 test.each<[Parameters<typeof load>[0], string]>([
-  [{ file: 'zone: Paris\n' }, 'line 1: zone: expected the name of a zone: lower-case letters'],
   [
-    { file: 'gossip:\n  listen: everywhere\n' },
-    'line 2: gossip.listen: expected an address of this machine',
+    { file: 'zone: Paris\n' },
+    'line 1: zone: expected a zone name of at most 64 characters: lower-case letters',
   ],
+  [{ file: 'gossip:\n  listen: everywhere\n' }, 'line 2: gossip.listen: expected a local address'],
+  [{ file: 'gossip: { advertise: 0.0.0.0 }\n' }, 'gossip.advertise: expected a reachable address'],
   [
-    { file: 'gossip: { advertise: 0.0.0.0 }\n' },
-    'gossip.advertise: expected an address that others',
+    { file: 'gossip: { advertise: "[::]:6768" }\n' },
+    'gossip.advertise: expected a reachable address',
   ],
-  [{ file: 'gossip: { advertise: "[::]:6768" }\n' }, 'gossip.advertise: expected an address that'],
   [{ file: 'gossip: { seed: 192.0.2.1 }\n' }, 'gossip.seed is not a setting; did you mean seeds?'],
   [
     { variables: { GOSSIP_PROFILE: 'moon' } },

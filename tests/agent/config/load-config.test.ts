@@ -52,6 +52,13 @@ describe('where settings come from', () => {
       outbox: { bytes: 64 * 1_048_576, ageMs: 7 * 86_400_000 },
       store: { enabled: true, bytes: 128 * 2 ** 20 },
       kv: { writers: [] },
+      packSync: { enabled: false, programs: false, shareLocal: false, globalKey: '' },
+      raft: { enabled: false },
+      exec: { allow: [], masterKeyFile: '' },
+      logs: { units: [], files: [] },
+      dns: expect.objectContaining({ enabled: false, address: '127.0.0.1' }),
+      websocket: expect.objectContaining({ enabled: false, address: '127.0.0.1', origins: [] }),
+      nagios: expect.objectContaining({ enabled: false }),
     });
   });
 
@@ -104,7 +111,7 @@ describe('a mistake names where it was made, the key and the form', () => {
   test.each([
     ['name: web\nlogLevel: loud\n', 'agent.yaml line 2: logLevel: expected one of debug, info'],
     [
-      'collectors:\n  sshd:\n    interval: 10\n',
+      'collectors:\n  sshd:\n    interval: 0\n',
       'line 3: collectors.sshd.interval: expected a duration such as 10s',
     ],
     [
@@ -120,18 +127,15 @@ describe('a mistake names where it was made, the key and the form', () => {
       'outbox: { maxBytes: 12 parsecs }\n',
       'outbox.maxBytes: expected a size such as 64MiB, at least 1MB, found "12 parsecs"',
     ],
-    ['slack: { botToken: hunter22 }\n', 'expected a token that begins with xoxb-'],
+    ['slack: { botToken: hunter22 }\n', 'expected a token starting with xoxb-'],
     ['http: { port: 70000 }\n', 'http.port: expected a port from 1 to 65535, found 70000'],
-    ['http: { address: db1 }\n', 'http.address: expected an address of this machine'],
+    ['http: { address: db1 }\n', 'http.address: expected a local address'],
     ['http: { names: ["db1:80"] }\n', 'http.names: expected at most 64 host names without a port'],
-    ['collectors: [sshd]\n', 'line 1: collectors: expected keys with values'],
-    ['collectors:\n  SSH-D: {}\n', 'collectors.SSH-D: expected the name of a collector'],
+    ['collectors: [sshd]\n', 'line 1: collectors: expected a mapping'],
+    ['collectors:\n  SSH-D: {}\n', 'collectors.SSH-D: expected a collector name'],
     ['name: [\n', 'agent.yaml line'],
-    ['just words\n', 'agent.yaml: expected keys with values'],
-    [
-      'server: ws://example.org\n',
-      'server: expected empty, or the address of a server such as wss://',
-    ],
+    ['just words\n', 'agent.yaml: expected a mapping'],
+    ['server: ws://example.org\n', 'server: expected empty, or a server URL such as wss://'],
   ])('file %j', (file, words) => {
     expect(() => load({ file })).toThrow(ConfigError);
     expect(() => load({ file })).toThrow(words);
@@ -154,7 +158,7 @@ describe('a mistake names where it was made, the key and the form', () => {
 
   test.each<[ConfigFlags, string]>([
     [{ logLevel: 'loud' }, 'The flag --log-level: logLevel: expected one of'],
-    [{ server: 'example.org' }, 'The flag --server: server: expected empty, or the address'],
+    [{ server: 'example.org' }, 'The flag --server: server: expected empty, or a server URL'],
     [
       { collector: ['sshd=5'] },
       'The flag --collector: expected a setting such as diskusage.interval=30s',

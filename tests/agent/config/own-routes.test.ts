@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { nodeConditions } from '@/agent/alerts/node-conditions';
-import { ownPlan } from '@/agent/alerts/own-plan';
+import { standalonePlan } from '@/agent/alerting/fallback/create-fallback-alerting';
+import { nodeConditions } from '@/agent/alerting/fallback/node-conditions';
 import { alertSettings, resolveAlerts } from '@/agent/config/alert-settings';
-import { compileMatcher } from '@/common/alerting/matcher';
+import { compileMatcher } from '@/common/alerting/engine/matcher';
 import { viewOf } from '../../support/member-view';
 
 const CONFIGURATION = `
@@ -17,7 +17,7 @@ routes:
 `;
 
 test('the routes of a configuration may have hours', () => {
-  const { routes } = ownPlan(resolveAlerts([alertSettings.parse(parse(CONFIGURATION))]), {
+  const { routes } = standalonePlan(resolveAlerts([alertSettings.parse(parse(CONFIGURATION))]), {
     sourceName: 'db-1',
     roles: [],
   });
@@ -31,7 +31,7 @@ test('the routes of a configuration may have hours', () => {
 
 test('the routes of a configuration may go by what members play', () => {
   const text = CONFIGURATION.replace(/hours: .*/, 'roles: [db.*]');
-  const { routes } = ownPlan(resolveAlerts([alertSettings.parse(parse(text))]), {
+  const { routes } = standalonePlan(resolveAlerts([alertSettings.parse(parse(text))]), {
     sourceName: 'db-1',
     roles: [],
   });
@@ -49,8 +49,8 @@ test('the routes of a configuration may go by what members play', () => {
 });
 
 test.each([
-  ['Europe/Paris', 'Europe/Pairs', 'number 1: hours: There is no time zone "Europe/Pairs"'],
-  ['08:00', '8 am', 'number 1: hours: from: expected a time from 00:00 to 23:59, such as 08:00'],
+  ['Europe/Paris', 'Europe/Pairs', 'route 1: hours: Unknown time zone "Europe/Pairs"'],
+  ['08:00', '8 am', 'route 1: hours: from: expected a time from 00:00 to 23:59, such as 08:00'],
 ])('%s written as %s is refused with what to write', (right, wrong, words) => {
   const { error } = alertSettings.safeParse(parse(CONFIGURATION.replace(right, wrong)));
   expect(error?.issues[0]?.message).toContain(words);
@@ -65,7 +65,7 @@ routes:
   - { to: [ops], steps: [{ after: 15m, to: [boss] }], repeat: 1h }
 `;
   const read = (changed = text) => resolveAlerts([alertSettings.parse(parse(changed))]);
-  const { routes, channels } = ownPlan(read(), { sourceName: 'web-1', roles: [] });
+  const { routes, channels } = standalonePlan(read(), { sourceName: 'web-1', roles: [] });
   expect(routes).toMatchObject([
     {
       steps: [
@@ -79,6 +79,6 @@ routes:
     { severity: 'unknown', tellsRecovery: true, hourlyMax: 60 },
     { severity: 'critical', tellsRecovery: false, hourlyMax: 4 },
   ]);
-  expect(() => read(text.replace('to: [boss]', 'to: [chief]'))).toThrow('chief is none of the');
+  expect(() => read(text.replace('to: [boss]', 'to: [chief]'))).toThrow('unknown channel chief');
   expect(() => read(text.replace('critical', 'awful'))).toThrow(/boss: severity: /);
 });

@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { loadCollectors } from '@/agent/packs/collector-loader';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
-import { collectorStatus } from '@/common/domain/collector';
+import { collectorStatus } from '@/common/fleet/collector';
 
 let packs: string;
 beforeEach(() => {
@@ -16,7 +16,7 @@ afterEach(() => rmSync(packs, { recursive: true, force: true }));
 
 async function loadPacks(path: string): Promise<PackedCollector[]> {
   const places = [{ level: 'core', path }] as const;
-  return loadCollectors(loadPackTree({ places, memory: new PackMemory(), judges: {} }));
+  return loadCollectors(loadPackTree({ places, memory: new LastGoodCache(), judges: {} }));
 }
 
 function write(path: string, text: string): void {
@@ -60,7 +60,7 @@ describe('what is broken takes nothing else with it, and says which file is wron
     ['does not parse', 'export default {', 'x.mjs: '],
     ['throws when loaded', 'throw new Error("no such module here");', 'x.mjs: no such module here'],
     ['exports nothing', 'export const a = 1;', 'expected a default export made by defineCollector'],
-    ['has another name', source('y'), 'name: expected "x", as the file is called, found "y"'],
+    ['has another name', source('y'), 'name: expected "x" to match the file name, found "y"'],
     ['runs too often', source('x', 'intervalMs: 10'), 'intervalMs: Too small'],
     ['cannot run', source('x', 'collect: 7'), 'collect: a function'],
   ])('a collector that %s', async (_, text, words) => {
@@ -76,12 +76,12 @@ describe('what is broken takes nothing else with it, and says which file is wron
   test.each([
     [
       'name: other\nversion: 1.0.0\nsummary: A pack.\n',
-      'name: expected "one", as the directory is called',
+      'name: expected "one" to match the directory name',
     ],
-    ['name: one\nsummary: A pack.\n', 'pack.yaml:1:1: version is missing; expected a text.'],
+    ['name: one\nsummary: A pack.\n', 'pack.yaml:1:1: version is missing; expected a string.'],
     [
       'name: one\nversion: 1.0.0\nsummary: A pack.\nkeyword: x\n',
-      'pack.yaml:4:1: keyword is not known here; did you mean keywords.',
+      'pack.yaml:4:1: keyword is not a known key; did you mean keywords.',
     ],
     ['name: [\n', 'pack.yaml:2:1: '],
   ])('a manifest %j', async (text, words) => {

@@ -2,19 +2,18 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createLanguage } from '@/agent/expression/evaluator';
 import { type LoadedFunction, loadFunctions } from '@/agent/packs/function-loader';
-import { packJudges } from '@/agent/packs/pack-judges';
-import type { PackPlace } from '@/agent/packs/pack-places';
+import type { PackLocation } from '@/agent/packs/pack-locations';
 import { PackStore } from '@/agent/packs/pack-store';
-import { describeFunctions } from '@/common/expression/function-table';
+import { packValidators } from '@/agent/runtime/pack-validators';
+import { createLanguage, describeFunctions } from '@/common/expression/function-table';
 import { functionsMarkdown } from '@/common/expression/functions-markdown';
 import { shown, surroundings } from '../../common/expression/evaluator';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 
 let directory: string;
-let places: PackPlace[];
+let places: PackLocation[];
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'opsbro-functions-'));
@@ -66,8 +65,8 @@ describe('a function in one file of a pack', () => {
 
   test.each([
     ['throws', "run() { throw new Error('the shop is closed'); }", /double: the shop is closed/],
-    ['gives a function', 'run: () => () => 1', /gave what no JSON can say/],
-    ['gives itself', 'run() { const x = []; x.push(x); return x; }', /gave too much/],
+    ['gives a function', 'run: () => () => 1', /cannot be serialised as JSON/],
+    ['gives itself', 'run() { const x = []; x.push(x); return x; }', /returned too much data/],
   ])('that %s is a fault of the expression', async (_, body, words) => {
     write('core/shop/functions/double.mjs', double(body));
     const { functions } = await loadFunctions(places);
@@ -92,7 +91,11 @@ describe('a function in one file of a pack', () => {
 
 describe('a function that is wrong is told with its file, and the others load', () => {
   test.each([
-    ['has another name', double().replace("'double'", "'treble'"), /expected double, as the file/],
+    [
+      'has another name',
+      double().replace("'double'", "'treble'"),
+      /expected double to match the file/,
+    ],
     ['has neither run nor ask', `export default { name: 'double', ${header} };`, /run or ask/],
     ['exports nothing', 'export const x = 1;', /expected a default export/],
     ['is no JavaScript', 'export default {', /parse|Unexpected/],
@@ -111,7 +114,7 @@ describe('a function that is wrong is told with its file, and the others load', 
     write('core/shop/functions/len.mjs', double().replace("'double'", "'len'"));
     const { functions, faults } = await loadFunctions(places);
     expect(functions).toEqual([]);
-    expect(faults[0]?.message).toMatch(/len is a function of the language itself/);
+    expect(faults[0]?.message).toMatch(/len is a built-in function/);
   });
 });
 
@@ -119,7 +122,7 @@ test('a check may use the function of a pack; when that breaks, the version befo
   write('core/shop/functions/double.mjs', double());
   write('core/shop/checks/twice.yaml', 'summary: Twice.\ncritical_if: double(2) > 3\n');
   const clock = new FakeClock();
-  const store = new PackStore({ clock, log: new QuietLog(), places, judges: packJudges });
+  const store = new PackStore({ clock, log: new QuietLog(), places, judges: packValidators });
   const first = await store.open();
   expect(first.tree.faults).toEqual([]);
   expect(first.tree.packs[0]?.files.checks.map(({ name }) => name)).toEqual(['twice']);
@@ -127,7 +130,7 @@ test('a check may use the function of a pack; when that breaks, the version befo
   await store.reload();
   const again = await loadFunctions(places, first.functions);
   expect(again.functions.map((each) => each.function.name)).toEqual(['double']);
-  expect(again.faults[0]?.message).toMatch(/The version before stays in force/);
+  expect(again.faults[0]?.message).toMatch(/The previous version stays active/);
 });
 
 const shipped = await loadFunctions([{ level: 'core', path: 'packs' }]);
@@ -136,10 +139,10 @@ test('the functions of the shipped packs load', () => {
   expect(shipped.faults).toEqual([]);
 });
 
-test('the handbook has every function: opsbro evaluator list --markdown writes it anew', () => {
+test('the reference lists every function', () => {
   const language = createLanguage(shipped.functions.map((each) => each.function));
   const text = functionsMarkdown(describeFunctions(language.functions.values()));
-  expect(readFileSync('FUNCTIONS.md', 'utf8')).toBe(text);
+  expect(readFileSync('docs/reference/functions.md', 'utf8')).toBe(text);
 });
 
 test.each(shipped.functions.flatMap((each) => each.function.examples))(

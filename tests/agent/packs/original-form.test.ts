@@ -73,7 +73,7 @@ test('one of its parameters is overridden under the name of the pack or of its d
 test('a file without the word above all others is refused with its place', () => {
   bench.write('global/vmware/monitoring/role.yml', 'interval: 10s\nif_group: linux\n');
   expect(bench.faults()).toEqual([
-    'global/vmware/monitoring/role.yml:1:1: expected the key check or service above all others.',
+    'global/vmware/monitoring/role.yml:1:1: expected the top-level key check or service.',
   ]);
 });
 

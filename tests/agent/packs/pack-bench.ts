@@ -1,21 +1,21 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
-import type { PackPlace } from '@/agent/packs/pack-places';
-import type { Pack, PackFileJudges } from '@/agent/packs/pack-tree';
-import { PACK_LEVELS } from '@/common/domain/pack';
+import type { PackLocation } from '@/agent/packs/pack-locations';
+import type { Pack, PackFileValidators } from '@/agent/packs/pack-tree';
+import { PACK_LEVELS } from '@/common/base/pack';
 
 /** Four levels of packs in a directory that is gone after the test. */
 export class PackBench implements Disposable {
   readonly root = mkdtempSync(join(tmpdir(), 'opsbro-levels-'));
-  readonly memory = new PackMemory();
-  readonly places: readonly PackPlace[] = PACK_LEVELS.map((level) => ({
+  readonly memory = new LastGoodCache();
+  readonly places: readonly PackLocation[] = PACK_LEVELS.map((level) => ({
     level,
     path: join(this.root, level),
   }));
-  judges: PackFileJudges = {};
+  judges: PackFileValidators = {};
 
   constructor() {
     for (const { path } of this.places) mkdirSync(path);

@@ -50,25 +50,22 @@ describe('parameters are laid over one another name by name', () => {
   });
 
   test.each([
-    ['prot: 6380', '1:1: prot is no parameter of the pack redis; did you mean port.'],
-    ['port: high', '1:1: port: expected a whole number from 1 to 65535, found "high".'],
-    ['\nport: 70000', '2:1: port: expected a whole number from 1 to 65535, found 70000.'],
-    ['port: 6.5', '1:1: port: expected a whole number from 1 to 65535, found 6.5.'],
-    [
-      'host: 7',
-      '1:1: host: expected a text (in quotes when it looks like something else), found 7.',
-    ],
-    ['- port', '1:1: expected names of parameters with values.'],
+    ['prot: 6380', '1:1: prot is not a parameter of the pack redis; did you mean port.'],
+    ['port: high', '1:1: port: expected an integer from 1 to 65535, found "high".'],
+    ['\nport: 70000', '2:1: port: expected an integer from 1 to 65535, found 70000.'],
+    ['port: 6.5', '1:1: port: expected an integer from 1 to 65535, found 6.5.'],
+    ['host: 7', '1:1: host: expected a string (quoted if it looks like another type), found 7.'],
+    ['- port', '1:1: expected a mapping of parameter names to values.'],
     ['port: [', '2:1: Flow sequence'],
     [
       'more: { type: whole, default: 1, help: x }',
       '1:9: more.type: expected one of int, float, bool, string, strings, found "whole".',
     ],
-    ['more: { type: int, default: 1, hlep: x }', 'hlep is not known here; did you mean help.'],
-    ['more: { type: int, default: 1 }', '1:1: more.help is missing; expected a text.'],
+    ['more: { type: int, default: 1, hlep: x }', 'hlep is not a known key; did you mean help.'],
+    ['more: { type: int, default: 1 }', '1:1: more.help is missing; expected a string.'],
     [
       'more: { type: int, default: x, help: y }',
-      '1:20: more.default: expected a whole number, found "x".',
+      '1:20: more.default: expected an integer, found "x".',
     ],
   ])('%j is refused with its place, and the weaker level holds', (text, words) => {
     bench.write('local/redis/parameters.yaml', `${text}\n`);
@@ -85,7 +82,7 @@ describe('parameters are laid over one another name by name', () => {
       'password: { type: string, default: "", help: Of the server., secret: true }\n',
     );
     bench.write('local/redis/parameters.yaml', 'password: 42424242\n');
-    expect(bench.faults()[0]).toContain('expected a text');
+    expect(bench.faults()[0]).toContain('expected a string');
     expect(bench.faults()[0]).not.toContain('42424242');
   });
 });
@@ -121,7 +118,7 @@ describe('files are laid over one another whole', () => {
   test('a switch of something that is not there is told, with what was probably meant', () => {
     bench.write('local/redis/checks/memroy.yaml', 'enabled: false\n');
     expect(bench.faults()).toEqual([
-      'local/redis/checks/memroy.yaml:1:1: there is no memroy among the checks of the pack redis that this could switch; did you mean memory.',
+      'local/redis/checks/memroy.yaml:1:1: cannot enable or disable memroy: not found among the checks of the pack redis; did you mean memory.',
     ]);
   });
 
@@ -134,7 +131,7 @@ describe('files are laid over one another whole', () => {
   test('an overload of a pack that is not there says which was probably meant', () => {
     bench.write('local/rediss/parameters.yaml', 'port: 1\n');
     expect(bench.faults()).toEqual([
-      'local/rediss: there is no pack rediss that this could overload; did you mean redis. A pack of its own has a pack.yaml.',
+      'local/rediss: no pack rediss to override; did you mean redis. A new pack needs a pack.yaml.',
     ]);
   });
 
@@ -154,8 +151,8 @@ test('roles that need one another in a circle are told at each of them', () => {
   bench.write('core/redis/roles/main.yaml', role('web.shop'));
   bench.write('core/redis/roles/other.yaml', role('web.shop'));
   expect(bench.faults()).toEqual([
-    'core/redis/roles/main.yaml:3:1: needs: redis.main needs web.shop, which needs redis.main: take one of these away.',
-    'core/web/roles/shop.yaml:3:1: needs: web.shop needs redis.main, which needs web.shop: take one of these away.',
+    'core/redis/roles/main.yaml:3:1: needs: redis.main needs web.shop, which needs redis.main: remove one of these dependencies.',
+    'core/web/roles/shop.yaml:3:1: needs: web.shop needs redis.main, which needs web.shop: remove one of these dependencies.',
   ]);
   bench.write('local/redis/roles/main.yaml', role('[]'));
   expect(bench.faults()).toEqual([]);
@@ -170,7 +167,7 @@ describe('what was good stays in force while its file is wrong', () => {
       bench.write('local/redis/parameters.yaml', text);
 
       expect(bench.faults()[0]).toMatch(
-        /parameters\.yaml:1:\d.* The version before stays in force\.$/,
+        /parameters\.yaml:1:\d.* The previous version stays active\.$/,
       );
       expect(parameter('port')).toMatchObject({ value: 6380, level: 'local' });
       bench.write('local/redis/parameters.yaml', 'port: 7000\n');
@@ -190,8 +187,8 @@ describe('what was good stays in force while its file is wrong', () => {
     bench.write('core/redis/pack.yaml', 'name: redis\n');
 
     expect(bench.faults()).toEqual([
-      'core/redis/pack.yaml:1:1: version is missing; expected a text. The version before stays in force.',
-      'core/redis/checks/alive.yaml:1:1: wrong. The version before stays in force.',
+      'core/redis/pack.yaml:1:1: version is missing; expected a string. The previous version stays active.',
+      'core/redis/checks/alive.yaml:1:1: wrong. The previous version stays active.',
     ]);
     expect(bench.only().files.checks[0]?.document).toEqual({ interval: '5s' });
   });

@@ -64,7 +64,7 @@ test('a changed collector is loaded anew; a broken one leaves the version before
   const broken = ready(await next());
   expect(broken.collector.summary).toBe('The second.');
   expect(broken.fault).toContain('redis.mjs: ');
-  expect(lines.filter(({ message }) => message === 'a pack is wrong')).toHaveLength(1);
+  expect(lines.filter(({ message }) => message === 'invalid pack')).toHaveLength(1);
 });
 
 test('nothing is read again while nothing changes', async () => {
@@ -97,13 +97,11 @@ test('core packs that vanish leave in force what was, and say so', async () => {
   await packs.reload();
   packs.stop();
   expect(told).toBe(0);
-  expect(lines.at(-1)?.message).toContain('those before stay in force');
+  expect(lines.at(-1)?.message).toContain('keeping the previous ones');
 });
 
 test('a parameter of another type or name is the fault of the collector, and is said so', async () => {
   const { parameters } = ready(await store().packs.open());
-  expect(() => parameters.text('port')).toThrow(
-    /port of the pack redis is of the type int, not string/,
-  );
+  expect(() => parameters.text('port')).toThrow(/port of the pack redis has type int, not string/);
   expect(() => parameters.whole('prot')).toThrow(/has no parameter prot\. Did you mean port\?/);
 });

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { loneClusterFacts } from '@/agent/expression/cluster-facts';
-import { createEvaluator } from '@/agent/expression/evaluator';
-import { createMachineFacts } from '@/agent/expression/machine-facts';
+import { standaloneClusterFacts } from '@/agent/monitoring/expression/cluster-facts';
+import { createEvaluator } from '@/agent/monitoring/expression/evaluator';
+import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
 import { parameterScope } from '@/agent/packs/parameter-scope';
-import { seededRandom } from '@/common/random';
+import { seededRandom } from '@/common/base/random';
 import { FakeClock } from '../../support/fake-clock';
 import { PackBench } from './pack-bench';
 
@@ -33,7 +33,7 @@ function evaluator() {
     clock: new FakeClock(),
     random: seededRandom(1),
     host: createMachineFacts({
-      cluster: loneClusterFacts({ static: () => [], all: () => [] }, () => false),
+      cluster: standaloneClusterFacts({ static: () => [], all: () => [] }, () => false),
       environment: {},
     }),
     collectors: { names: () => [], report: () => undefined, data: () => undefined },
@@ -64,6 +64,6 @@ test('without a pack parameters are missing, and that is the reason given', asyn
   const { outcome } = await evaluator().evaluate('{{parameters.memory_warning}}');
   expect(outcome).toMatchObject({
     is: 'missing',
-    reason: expect.stringContaining('no pack was named'),
+    reason: expect.stringContaining('parameters require a pack'),
   });
 });

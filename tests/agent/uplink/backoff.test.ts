@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Backoff } from '@/agent/uplink/backoff';
-import { type Random, seededRandom } from '@/common/random';
+import { type Random, seededRandom } from '@/common/base/random';
 
 const always = (value: number): Random => ({ next: () => value });
 const delays = (backoff: Backoff, count: number, refused: boolean) =>

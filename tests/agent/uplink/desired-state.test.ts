@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { DesiredState } from '@/common/domain/desired-state';
+import type { DesiredState } from '@/common/fleet/desired-state';
 import { UplinkRig } from './uplink-rig';
 
 let rig: UplinkRig;
@@ -32,7 +32,7 @@ describe('the desired state', () => {
     await rig.until('it is confirmed', () => rig.server.reports.length === 1);
     expect(rig.server.reports[0]).toMatchObject({
       appliedRevision: 3,
-      events: [{ kind: 'desired-state-applied', text: 'runs revision 3 of the desired state' }],
+      events: [{ kind: 'desired-state-applied', text: 'applied revision 3 of the desired state' }],
     });
     expect(JSON.parse(readFileSync(join(rig.directory, 'desired-state.json'), 'utf8'))).toEqual(
       wanted,

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { standingOf } from '../../server/monitoring/told';
+import { standingOf } from '../../server/monitoring/reported';
 import { UplinkRig } from './uplink-rig';
 
 let rig: UplinkRig;
@@ -41,14 +41,14 @@ test('a server that was put back to an earlier day is told everything again', as
 test('a server of the protocol before is spared what it does not know, until it was updated', async () => {
   rig.server.protocol = 2;
   const { uplink, asked } = await listening();
-  uplink.sink.check(standingOf('a.b'), []);
+  uplink.sink.add('checks', standingOf('a.b'));
   await rig.report(uplink, 1);
   await rig.until('it is there', () => rig.server.samples.length === 1);
   expect(rig.server.reports.flatMap(({ checks }) => checks)).toEqual([]);
   rig.server.protocol = 3;
   await reconnect(uplink);
   expect(asked.times).toBe(1);
-  uplink.sink.check(standingOf('a.b'), []);
+  uplink.sink.add('checks', standingOf('a.b'));
   await rig.report(uplink, 2);
   await rig.until('it is there', () => rig.server.samples.length === 2);
   expect(rig.server.reports.flatMap(({ checks }) => checks)).toMatchObject([{ check: 'a.b' }]);

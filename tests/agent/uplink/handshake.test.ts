@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { meetServer } from '@/agent/uplink/meet-server';
+import { authenticateServer } from '@/agent/uplink/authenticate-server';
 import { connectServer } from '@/agent/uplink/server-link';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { PROTOCOL } from '@/common/protocol/version';
 import { EMPTY_REPORT } from '../../support/empty-report';
 import { UplinkRig } from './uplink-rig';
@@ -37,7 +37,7 @@ describe('a session', () => {
     const [proof] = rig.server.sessions;
     await rig.stop(uplink);
     const link = connectServer(`${rig.server.url.replace('http', 'ws')}/agent`, rig.clock);
-    await meetServer(link, [rig.server.fingerprint], rig.clock);
+    await authenticateServer(link, [rig.server.fingerprint], rig.clock);
     if (proof === undefined) throw new Error('no session was opened');
     await expect(link.open(proof)).rejects.toThrow('The signature is wrong.');
     link.close(new AppError('UNREACHABLE', 'done'));
@@ -69,7 +69,7 @@ describe('a session', () => {
     rig.server.protocol = 0;
     const uplink = rig.run();
     await rig.untilInTime('it is refused', () => uplink.status().state === 'refused');
-    expect(uplink.status().reason).toMatch(/speaks protocol 0, .* update the server\.$/);
+    expect(uplink.status().reason).toMatch(/uses protocol 0, .* update the server\.$/);
     await rig.stop(uplink);
   });
 
@@ -79,7 +79,7 @@ describe('a session', () => {
     await rig.connected(uplink);
     const { clockSkewMs } = uplink.status();
     expect(Math.abs((clockSkewMs ?? 0) - 3_600_000)).toBeLessThan(60_000);
-    expect(rig.log.lines.some(({ message }) => message.startsWith('clock differs'))).toBe(true);
+    expect(rig.log.lines.some(({ message }) => message.startsWith('clock skew'))).toBe(true);
     await rig.stop(uplink);
   });
 });

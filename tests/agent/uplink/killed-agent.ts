@@ -1,7 +1,7 @@
 import { argv, stdout } from 'node:process';
-import { openIdentity } from '@/agent/uplink/identity';
+import { openIdentity } from '@/agent/cluster/identity';
 import { createUplink } from '@/agent/uplink/uplink';
-import type { Clock } from '@/common/clock';
+import type { Clock } from '@/common/base/clock';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
 import { QuietLog } from '../../support/quiet-log';

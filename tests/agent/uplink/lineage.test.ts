@@ -2,8 +2,8 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { isEndorsed, memberIdOf, newestKeyOf } from '@/agent/gossip/key-lineage';
-import { adoptNextKey, makeNextKey, openIdentity, openLineage } from '@/agent/uplink/identity';
+import { isEndorsed, memberIdOf, newestKeyOf } from '@/agent/cluster/gossip/key-lineage';
+import { adoptNextKey, makeNextKey, openIdentity, openLineage } from '@/agent/cluster/identity';
 
 let directory: string;
 beforeEach(() => {
@@ -62,9 +62,9 @@ test('a node whose first keys nobody can tell is told so, and what to do', () =>
   changeKey();
   changeKey();
   forget();
-  expect(() => lineage()).toThrow(/lineage\.json does not lead from the first key .* rekey/);
+  expect(() => lineage()).toThrow(/lineage\.json does not link this node's first key .* rekey/);
   changeKey();
-  expect(() => lineage()).toThrow(/does not lead/);
+  expect(() => lineage()).toThrow(/does not link/);
 });
 
 test('a damaged file is as none', () => {

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { seededRandom } from '@/common/base/random';
 import type { Report } from '@/common/protocol/report';
-import { seededRandom } from '@/common/random';
 import { upTo } from '../../support/up-to';
 import { drain, FIRST, OutboxRig, SECOND, samplesIn } from './outbox-rig';
 import { seriesOf } from './series-of';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Outbox } from '@/agent/uplink/outbox/outbox';
 import { OUTBOX_LIMITS, type OutboxLimits } from '@/agent/uplink/outbox/outbox-limits';
-import type { AgentEvent } from '@/common/domain/timeline';
+import type { AgentEvent } from '@/common/fleet/timeline';
 import type { Report } from '@/common/protocol/report';
 import { frameLength, packFrame } from '@/common/protocol/sample-frame';
 import { EMPTY_REPORT } from '../../support/empty-report';

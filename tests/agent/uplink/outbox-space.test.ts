@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { floorBytes } from '@/agent/uplink/outbox/disk-floor';
 import { upTo } from '../../support/up-to';
@@ -72,7 +73,7 @@ describe('a disk that gets short', () => {
         .sort(),
     ).toEqual(upTo(6));
     expect(outbox.untoldLoss).toBeNull();
-    expect(rig.log.lines.map(({ message }) => message)).toContain('disk has space again');
+    expect(rig.log.lines.map(({ message }) => message)).toContain('disk space recovered');
   });
 
   test('takes no more memory than the limit, the oldest samples going first', () => {
@@ -97,3 +98,15 @@ describe('a disk that gets short', () => {
     expect(outbox.status.reports).toBe(10);
   });
 });
+
+test.each(['events', 'checkEvents', 'groupChanges', 'memberChanges', 'ruleEvents'])(
+  'on a nearly full disk, a report with %s is written, and one with only samples is not',
+  (section) => {
+    const outbox = rig.open(FIRST);
+    rig.freeBytes = floorBytes(rig) - 1;
+    outbox.append(rig.report(1), []);
+    expect(existsSync(rig.path(FIRST))).toBe(false);
+    outbox.append({ ...rig.report(2), [section]: [started] }, []);
+    expect(rig.segmentFiles()).toHaveLength(1);
+  },
+);

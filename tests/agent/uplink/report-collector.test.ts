@@ -3,12 +3,12 @@ import { newEpoch } from '@/agent/uplink/epoch';
 import { EpochState } from '@/agent/uplink/epoch-state';
 import { ReportCollector } from '@/agent/uplink/report-collector';
 import { SlotTable } from '@/agent/uplink/slot-table';
+import { seededRandom } from '@/common/base/random';
 import { REPORT_LIMITS, type Report, report as reportSchema } from '@/common/protocol/report';
 import { frameLength } from '@/common/protocol/sample-frame';
 import { sessionProof } from '@/common/protocol/session';
 import { wire } from '@/common/protocol/wire';
-import { seededRandom } from '@/common/random';
-import { changeOf, checkDocument, standingOf } from '../../server/monitoring/told';
+import { changeOf, checkDocument, standingOf } from '../../server/monitoring/reported';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 import { upTo } from '../../support/up-to';
@@ -59,11 +59,12 @@ test('whatever comes, each report is within the limits that the server holds to'
     const check = `test.c${number}`;
     const explanationJson = JSON.stringify(['x'.repeat(16_000)]);
     const event = changeOf(check, 'ok', 'critical', 'x'.repeat(4_000));
-    collector.check(standingOf(check, { state: 'critical', explanationJson }), [event]);
+    collector.add('checkEvents', event);
+    collector.add('checks', standingOf(check, { state: 'critical', explanationJson }));
   }
   for (const number of upTo(600)) {
-    collector.document(checkDocument(`test.c${number}`, { summary: 'x'.repeat(500) }));
-    collector.groupChange({
+    collector.add('documents', checkDocument(`test.c${number}`, { summary: 'x'.repeat(500) }));
+    collector.add('groupChanges', {
       atMs: number,
       change: 'added',
       group: 'g',
@@ -91,8 +92,9 @@ test('whatever comes, each report is within the limits that the server holds to'
 test('the newest word on a check or a document stands for those before it', () => {
   const collector = collectorOf();
   for (const state of ['ok', 'warning', 'critical'] as const) {
-    collector.check(standingOf('a.b', { state }), [changeOf('a.b', 'ok', state)]);
-    collector.document(checkDocument('a.b', { summary: state }));
+    collector.add('checkEvents', changeOf('a.b', 'ok', state));
+    collector.add('checks', standingOf('a.b', { state }));
+    collector.add('documents', checkDocument('a.b', { summary: state }));
   }
   collector.stop();
   expect(reports).toMatchObject([
@@ -105,10 +107,11 @@ test('what happened to a check is told within a tenth of a second, whatever else
   const collector = collectorOf();
   collector.samples(1, [{ series: seriesOf('cpu'), value: 1 }]);
   await clock.advance(300);
-  collector.check(standingOf('a.b', { state: 'ok' }), []);
+  collector.add('checks', standingOf('a.b', { state: 'ok' }));
   await clock.advance(150);
   expect(reports).toEqual([]);
-  collector.check(standingOf('a.b', { state: 'critical' }), [changeOf('a.b', 'ok', 'critical')]);
+  collector.add('checkEvents', changeOf('a.b', 'ok', 'critical'));
+  collector.add('checks', standingOf('a.b', { state: 'critical' }));
   await clock.advance(100);
   expect(reports).toMatchObject([{ checks: [{ state: 'critical' }] }]);
   await clock.advance(5_000);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { upTo } from '../../support/up-to';
 import { UplinkRig } from './uplink-rig';
 
@@ -161,7 +161,7 @@ describe('reports', () => {
     await rig.connected(uplink);
     await rig.report(uplink, 1);
     await rig.untilInTime('it was refused', () =>
-      rig.log.lines.some(({ message }) => message === 'report not taken'),
+      rig.log.lines.some(({ message }) => message === 'report rejected'),
     );
     busy = false;
     await rig.untilInTime('it is there', () => rig.server.samples.length === 1);
@@ -183,7 +183,7 @@ describe('reports', () => {
     expect(uplink.status().state).toBe('connected');
     await rig.clock.advance(1);
     await rig.until('it is given up', () => uplink.status().state === 'waiting');
-    expect(uplink.status().reason).toMatch(/no answer to "report" within 10 s/);
+    expect(uplink.status().reason).toMatch(/did not respond to "report" within 10 s/);
     await rig.stop(uplink);
   });
 

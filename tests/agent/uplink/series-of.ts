@@ -1,4 +1,4 @@
-import type { SeriesDescription } from '@/common/domain/metric';
+import type { SeriesDescription } from '@/common/base/metric';
 
 export function seriesOf(metric: string): SeriesDescription {
   return { metric, labels: {}, path: metric, unit: 'count', kind: 'gauge', help: '' };

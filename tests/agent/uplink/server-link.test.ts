@@ -41,9 +41,9 @@ describe('a connection', () => {
     const link = connectServer(await serverThatAnswers(frame), new FakeClock());
     await link.opened;
     const asked = link.challenge(ASKED);
-    await expect(asked).rejects.toThrow('The server sent what is no answer');
+    await expect(asked).rejects.toThrow('Invalid server response');
     expect((await link.ended).code).toBe('UNREACHABLE');
-    await expect(link.challenge(ASKED)).rejects.toThrow('The server sent what is no answer');
+    await expect(link.challenge(ASKED)).rejects.toThrow('Invalid server response');
   });
 
   test('is refused a challenge of another shape', async () => {
@@ -81,7 +81,7 @@ describe('a connection', () => {
     const link = connectServer(`ws://127.0.0.1:${port}`, new FakeClock());
     await expect(link.opened).rejects.toThrow();
     expect((await link.ended).message).toBe(
-      `The server, or a proxy before it, refused the connection with ${said}`,
+      `The server or its proxy refused the connection with ${said}`,
     );
   });
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openCompliance } from '@/agent/compliance/open-compliance';
-import { createLanguage } from '@/agent/expression/evaluator';
+import { seededRandom } from '@/common/base/random';
+import { createLanguage } from '@/common/expression/function-table';
 import { scopeOf } from '@/common/expression/scope';
 import { systemClock } from '@/common/node/system-clock';
-import { seededRandom } from '@/common/random';
 import { rulePack } from '@/tests/agent/compliance/compliance-rig';
 import { QuietLog } from '@/tests/support/quiet-log';
 

@@ -1,4 +1,4 @@
-import type { SeriesDescription } from '@/common/domain/metric';
+import type { SeriesDescription } from '@/common/base/metric';
 
 /** Ten samples of each of these make 5 samples a second of an agent that reports every ten seconds. */
 export const SERIES_PER_AGENT = 50;

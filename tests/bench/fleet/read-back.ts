@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { NO_SAMPLES, type Samples } from '@/common/metrics/series/samples';
 import { systemClock } from '@/common/node/system-clock';
-import { NO_SAMPLES, type Samples } from '@/common/series/samples';
 import type { Database } from '@/server/db/database';
-import { createSampleStore, type SampleStore } from '@/server/metrics/sample-store';
+import { createSampleStore, type SampleStore } from '@/server/metrics/storage/sample-store';
 import { QuietLog } from '../../support/quiet-log';
 import type { Acknowledged } from './fleet-process';
 import { fleetValue, metricOf, SERIES_PER_AGENT } from './fleet-values';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServerLink } from '@/agent/uplink/server-link';
+import { HOUR_MS } from '@/common/metrics/series/roll-up';
 import { systemClock } from '@/common/node/system-clock';
 import { REPORT_LIMITS, type Report } from '@/common/protocol/report';
 import { packFrame } from '@/common/protocol/sample-frame';
-import { HOUR_MS } from '@/common/series/roll-up';
 import { fleetValue, REPORT_EVERY_MS, SERIES_PER_AGENT, seriesOf } from './fleet-values';
 import { type FleetServer, SimulatedLink } from './simulated-link';
 

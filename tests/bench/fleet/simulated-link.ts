@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { authenticateServer } from '@/agent/uplink/authenticate-server';
 import { Backoff } from '@/agent/uplink/backoff';
 import { newEpoch } from '@/agent/uplink/epoch';
-import { meetServer } from '@/agent/uplink/meet-server';
-import { connectServer, type ReportAnswer, type ServerLink } from '@/agent/uplink/server-link';
-import { AppError } from '@/common/errors';
+import { connectServer, type ReportResponse, type ServerLink } from '@/agent/uplink/server-link';
+import { AppError } from '@/common/base/errors';
 import { newPrivateKey, signerOf } from '@/common/node/ed25519';
 import { nodeIdOf } from '@/common/node/node-id';
 import { systemClock } from '@/common/node/system-clock';
@@ -60,12 +60,12 @@ export class SimulatedLink {
   }
 
   /** @throws {AppError} when the connection ended */
-  send(report: Report): Promise<ReportAnswer> {
+  send(report: Report): Promise<ReportResponse> {
     if (this.#link === undefined) throw new AppError('UNREACHABLE', 'not connected');
     return this.#link.report(report);
   }
 
-  report(frames: SampleFrame[], atMs: number): Promise<ReportAnswer> {
+  report(frames: SampleFrame[], atMs: number): Promise<ReportResponse> {
     return this.send(this.reportOf(frames, atMs));
   }
 
@@ -74,7 +74,11 @@ export class SimulatedLink {
   }
 
   async #prove(link: ServerLink, serverKey: string): Promise<void> {
-    const { protocol, nonces, clockSkewMs } = await meetServer(link, [serverKey], systemClock);
+    const { protocol, nonces, clockSkewMs } = await authenticateServer(
+      link,
+      [serverKey],
+      systemClock,
+    );
     const claim = {
       ...{ publicKey: this.publicKey, epoch: this.epoch, ticket: this.#ticket },
       ...{ machineId: this.#name, hostname: this.#name, agentVersion: 'bench', bootId: 'bench' },

@@ -5,7 +5,7 @@
  *     node gossip-process.mjs <name> <host> <folder> <plain|lan>
  */
 import { createInterface } from 'node:readline';
-import { LAN } from '@/agent/gossip/config';
+import { LAN } from '@/agent/cluster/gossip/config';
 import { PLAIN_SWIM } from '../../simulation/plain-swim';
 import { openRealGossip } from '../../support/real-gossip';
 

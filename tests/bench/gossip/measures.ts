@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Random, seededRandom } from '@/common/random';
+import { type Random, seededRandom } from '@/common/base/random';
 import { memoryBytes, runSeconds } from '../process-meter';
 import type { Kind, Member } from './fleet';
 import { type Sent, sent } from './sent';

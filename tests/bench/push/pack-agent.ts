@@ -1,13 +1,13 @@
-import { verifiedOrder } from '@/agent/packs/pushed/verify-order';
+import { verifiedDeployment } from '@/agent/uplink/pushed-packs/verify-deployment';
 import type { ServerLink } from '@/agent/uplink/server-link';
-import type { PackPreview } from '@/common/domain/pack-preview';
 import { hashOfText } from '@/common/node/text-hash';
+import type { PackPreview } from '@/common/packs/pack-preview';
+import { requestEnvelope } from '@/common/protocol/agent-request';
 import {
-  FILES_ASKED_MAX,
-  type PackOrders,
-  type SignedPackOrder,
-} from '@/common/protocol/pack-orders';
-import { askedQuestion } from '@/common/protocol/question';
+  FILES_REQUESTED_MAX,
+  type PackDeployments,
+  type SignedPackDeployment,
+} from '@/common/protocol/pack-deployments';
 import { seriesOf } from '../fleet/fleet-values';
 import { type FleetServer, SimulatedLink } from '../fleet/simulated-link';
 
@@ -38,20 +38,20 @@ export class PackAgent {
   async connect(server: FleetServer): Promise<void> {
     const link = await this.link.open(server);
     await link.announce({ epoch: this.link.epoch, series: [{ slot: 0, ...seriesOf(0) }] });
-    link.packs((said) => void this.#take(said as PackOrders, link, server.serverKey));
+    link.packs((said) => void this.#take(said as PackDeployments, link, server.serverKey));
     link.questions((asked) => {
-      const { id } = askedQuestion.parse(asked);
+      const { id } = requestEnvelope.parse(asked);
       void link.answer({ id, answer: { is: 'json', json: JSON.stringify(NO_CHANGE) } });
     });
     this.isConnected = true;
   }
 
-  async #take({ global }: PackOrders, link: ServerLink, pin: string): Promise<void> {
+  async #take({ global }: PackDeployments, link: ServerLink, pin: string): Promise<void> {
     if (global === null) return;
     const order = this.#verified(global, pin);
     const missing = order.files.map(({ sha256 }) => sha256).filter((one) => !this.#known.has(one));
     while (missing.length > 0) {
-      const texts = await link.packTexts(missing.slice(0, FILES_ASKED_MAX));
+      const texts = await link.packTexts(missing.slice(0, FILES_REQUESTED_MAX));
       const startedMs = performance.now();
       for (const [at, hash] of missing.splice(0, texts.length).entries()) {
         const text = texts[at] ?? '';
@@ -65,7 +65,7 @@ export class PackAgent {
     await link.packsTaken({ scopes: [taken] });
   }
 
-  #verified(signed: SignedPackOrder, pin: string) {
+  #verified(signed: SignedPackDeployment, pin: string) {
     const around = {
       pins: [pin],
       scope: 'global',
@@ -74,7 +74,7 @@ export class PackAgent {
       isHandedOn: false,
     };
     const startedMs = performance.now();
-    const order = verifiedOrder(signed, around);
+    const order = verifiedDeployment(signed, around);
     this.#costs.verifyMs += performance.now() - startedMs;
     this.#costs.orders += 1;
     this.#costs.bytes += signed.text.length;

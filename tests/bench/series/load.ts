@@ -1,4 +1,4 @@
-import { packWriteRequest } from '@/server/prometheus/pack-write-request';
+import { packWriteRequest } from '@/server/metrics/prometheus/pack-write-request';
 import { hostOf, nameOf, Walks } from './walks';
 
 /** Samples of some hosts, one for each series every ten seconds. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { systemClock } from '@/common/node/system-clock';
 import { openDatabase } from '@/server/db/open-database';
-import { createSampleStore } from '@/server/metrics/sample-store';
+import { createSampleStore } from '@/server/metrics/storage/sample-store';
 import { QuietLog } from '../../support/quiet-log';
 import { startBenchServer } from '../bench-server';
 import { firstAccount, tokenOf } from '../first-account';

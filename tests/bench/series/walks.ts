@@ -1,4 +1,4 @@
-import { seededRandom } from '@/common/random';
+import { seededRandom } from '@/common/base/random';
 
 const GROUPS = [
   'cpu',

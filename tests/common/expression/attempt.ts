@@ -1,4 +1,4 @@
-import { ExpressionError } from '@/common/expression/fault';
+import { ExpressionError } from '@/common/expression/errors';
 import { toJson } from '@/common/expression/json';
 import { Meter } from '@/common/expression/limits';
 import { createProgram } from '@/common/expression/program';

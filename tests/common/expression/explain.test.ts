@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type ExplanationPaint, explanationText } from '@/common/expression/explain-text';
-import type { Surroundings } from '@/common/expression/frame';
+import type { EvaluationContext } from '@/common/expression/frame';
 import { fromJson } from '@/common/expression/json';
 import { createProgram } from '@/common/expression/program';
 import { scopeOf, treeScope } from '@/common/expression/scope';
@@ -8,7 +8,7 @@ import { FakeClock } from '../../support/fake-clock';
 import { LANGUAGE, surroundings } from './evaluator';
 
 const clock = new FakeClock();
-const around: Surroundings = {
+const around: EvaluationContext = {
   ...surroundings(),
   clock,
   scope: scopeOf({
@@ -49,7 +49,7 @@ test('what was not needed is marked, and what is missing says why', async () => 
     '├─ ({{parameters.critical}} > 1 or {{collector.redis.up}}) = True',
     '│  ├─ {{parameters.critical}} > 1 = True',
     '│  │  └─ {{parameters.critical}} = 90  ← parameter, pack linux, level zone',
-    '│  └─ {{collector.redis.up}}  (not needed)',
+    '│  └─ {{collector.redis.up}}  (not evaluated)',
     '└─ not {{collector.x.y}} = missing: collector has no value “x”',
     '   └─ {{collector.x.y}} = missing: collector has no value “x”',
   ]);
@@ -57,8 +57,8 @@ test('what was not needed is marked, and what is missing says why', async () => 
 
 test('a failure stands at its operation, with the values that led to it', async () => {
   expect(await linesOf('1 + ({{parameters.critical}} < {{collector.memory}})')).toEqual([
-    '1 + ({{parameters.critical}} < {{collector.memory}}) = failed below',
-    '└─ ({{parameters.critical}} < {{collector.memory}}) = failed: column 5: a number < a dict: these two have no order.',
+    '1 + ({{parameters.critical}} < {{collector.memory}}) = subexpression failed',
+    '└─ ({{parameters.critical}} < {{collector.memory}}) = failed: column 5: a number < a dict: these values cannot be compared.',
     '   ├─ {{parameters.critical}} = 90  ← parameter, pack linux, level zone',
     "   └─ {{collector.memory}} = {'phys_used': 94.2}  ← percent, collector memory, 3 s ago, pack system",
   ]);

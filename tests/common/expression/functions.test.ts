@@ -52,7 +52,7 @@ test('a pack adds a function in one definition', () => {
     name: 'double',
     group: 'basic',
     summary: 'Twice a number.',
-    parameters: [{ name: 'number', kind: 'number', help: 'The number.' }],
+    parameters: [{ name: 'number', kind: 'number', help: 'The numeric ID.' }],
     returns: 'a number',
     examples: [['double(2)', '4']],
     run: ({ number }) => number * 2,
@@ -60,7 +60,7 @@ test('a pack adds a function in one definition', () => {
   const functions = functionTable([...FUNCTIONS, double]);
   const program = createProgram('double(number=4.5) + len([1])', { functions, roots: ROOTS });
   expect(reprOf(program.evaluate(surroundings()), new Meter())).toBe('10');
-  expect(() => functionTable([double, double])).toThrow('There are two functions double.');
+  expect(() => functionTable([double, double])).toThrow('Duplicate function double.');
 });
 
 test('chance and time stay the same within one evaluation that asks the machine', async () => {

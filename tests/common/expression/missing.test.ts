@@ -112,13 +112,13 @@ describe('a missing value', () => {
       '{{collector.memory.phys_usd}}',
       'collector.memory has no value “phys_usd”; did you mean phys_used?',
     ],
-    ['{{collector.memory.phys_used.a}}', 'collector.memory.phys_used has nothing below it'],
-    ['{{collector.list.9}}', 'collector.list is a list of 3, without 9'],
-    ['{{collector.mongodb.*.none}}', 'nothing in collector.mongodb fits *.none'],
-    ['{{configuration.zone}}', 'nothing here has configuration'],
+    ['{{collector.memory.phys_used.a}}', 'collector.memory.phys_used has no nested values'],
+    ['{{collector.list.9}}', 'collector.list is a list of length 3 and has no item 9'],
+    ['{{collector.mongodb.*.none}}', 'nothing in collector.mongodb matches *.none'],
+    ['{{configuration.zone}}', 'configuration is not available here'],
     ['{{collector.__proto__.x}}', 'collector has no value “__proto__”'],
     ['{{collector.memory.constructor}}', 'collector.memory has no value “constructor”'],
-    ['{{collector.list.length}}', 'collector.list is a list of 3, without length'],
+    ['{{collector.list.length}}', 'collector.list is a list of length 3 and has no item length'],
   ])('%s says why: %s', (expression, reason) => {
     expect(reasonOf(expression)).toBe(reason);
   });

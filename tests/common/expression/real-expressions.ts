@@ -1,4 +1,4 @@
-import type { Json } from '@/common/json';
+import type { Json } from '@/common/base/json';
 
 /** What a machine's collectors and a pack's parameters say; no agent, so the machine is not asked. */
 export const REAL_DATA: Readonly<Record<string, Json>> = {
@@ -22,7 +22,7 @@ export const REAL_DATA: Readonly<Record<string, Json>> = {
 
 const NO_AGENT = (name: string) => ({
   is: 'missing',
-  reason: `${name} asks a machine, and there is no agent here`,
+  reason: `${name} requires host access and can only run on an agent`,
 });
 
 /** From the packs of the original, and the forms that its users asked for. */

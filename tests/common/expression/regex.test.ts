@@ -18,10 +18,10 @@ test.each([
 });
 
 test.each([
-  ['[', 'the pattern is wrong: '],
-  ['(?=a)b', 'the pattern is wrong: '],
-  ['(a)\\1', 'the pattern is wrong: '],
-  ['a'.repeat(257), 'a pattern has at most 256 characters.'],
+  ['[', 'invalid pattern: '],
+  ['(?=a)b', 'invalid pattern: '],
+  ['(a)\\1', 'invalid pattern: '],
+  ['a'.repeat(257), 'a pattern can have at most 256 characters.'],
   ['(a{0,100}){0,100}', 'it repeats up to 10000 times; at most 1000 are allowed'],
   ['a{900}b{900}', 'it repeats up to 1800 times'],
 ])('%.30s is refused', (pattern, words) => {
@@ -54,7 +54,9 @@ describe('time grows with the text alone', () => {
 
   test('a pattern of many states is not held against a long text', () => {
     const long = `regexp_match('.{500}a{400}', 'a' * 60000)`;
-    expect(() => shown(long, around)).toThrow('the pattern is too large for so long a text.');
+    expect(() => shown(long, around)).toThrow(
+      'the pattern is too large for a string of this length.',
+    );
   });
 
   test('a pattern is compiled once', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { installCommand } from '@/common/protocol/install-command';
 import { formatJoinString, parseJoinString } from '@/common/protocol/join-string';
-import { oneLiner } from '@/common/protocol/one-liner';
 import { transcript } from '@/common/protocol/transcript';
 
 const seed = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
@@ -26,11 +26,11 @@ describe('a join string that cannot be used says why, and never quotes the secre
   test.each([
     ['', 'it is empty'],
     ['ops2.x', 'does not begin with "ops1."'],
-    [whole.slice(0, -8), 'cut off'],
-    [whole.replace('@', ''), 'cut off'],
-    [whole.replace('7788', '0'), 'its port is not from 1 to 65535'],
-    [whole.replace('7788', '70000'), 'its port is not from 1 to 65535'],
-    [`${whole}/x`, 'cut off'],
+    [whole.slice(0, -8), 'truncated'],
+    [whole.replace('@', ''), 'truncated'],
+    [whole.replace('7788', '0'), 'the port must be from 1 to 65535'],
+    [whole.replace('7788', '70000'), 'the port must be from 1 to 65535'],
+    [`${whole}/x`, 'truncated'],
   ])('%j', (text, why) => {
     expect(() => parseJoinString(text)).toThrow(why);
     const secret = whole.split('.')[2] ?? '';
@@ -56,11 +56,11 @@ describe('a join string that cannot be used says why, and never quotes the secre
 
 test('the one-liner runs nothing before its last word, and has the secret in no argument of curl', () => {
   const joinString = formatJoinString(JOIN);
-  const line = oneLiner({ origin: 'https://192.0.2.7:7788', spkiPin: 'cGlu', joinString });
+  const line = installCommand({ origin: 'https://192.0.2.7:7788', spkiPin: 'cGlu', joinString });
   expect(line).toBe(
     `(curl -fsSk --pinnedpubkey 'sha256//cGlu' 'https://192.0.2.7:7788/install.sh' && echo "opsbro_join '${joinString}'") | sudo sh`,
   );
-  const trusted = oneLiner({ origin: 'https://ops.example.org', spkiPin: null, joinString });
+  const trusted = installCommand({ origin: 'https://ops.example.org', spkiPin: null, joinString });
   expect(trusted).not.toMatch(/-k|pinned/);
 });
 

@@ -31,7 +31,7 @@ export async function makeFirstAccount(
   if (stepMsMax !== undefined) page.setDefaultTimeout(stepMsMax);
   await page.goto(launched.setUpLink);
   await page.getByLabel('Name').fill(ada.name);
-  await page.getByLabel('E-mail').fill(ada.email);
+  await page.getByLabel('Email').fill(ada.email);
   await page.getByLabel('Password', { exact: true }).fill(ada.password);
   await page.keyboard.press('Enter');
   await page.getByRole('heading', { name: 'Overview' }).waitFor();

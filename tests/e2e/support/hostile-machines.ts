@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FactValue } from '@/common/domain/fact';
-import { storable } from '@/common/domain/text';
+import type { FactValue } from '@/common/base/fact';
+import { storable } from '@/common/base/text';
 import type { EnrolmentFacts } from '@/common/protocol/enrolment';
-import { Machine } from '../../server/enrolment/machine';
+import { Machine } from '../../server/ingest/enrolment/machine';
 import { seriesOf, statusOf } from '../../server/ingest/test-agent';
 import type { PersonApi } from './person-api';
 
@@ -133,7 +133,7 @@ class HostileMachine extends Machine {
       if (performance.now() > endMs) throw new Error(JSON.stringify(this.uplink.status()));
       await sleep(50);
     }
-    const refused = this.log.lines.filter(({ message }) => message === 'report not taken');
+    const refused = this.log.lines.filter(({ message }) => message === 'report rejected');
     if (refused.length > 0) throw new Error(JSON.stringify(refused[0]));
   }
 }

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
-import { socketPath } from '@/agent/local-api/socket-path';
-import type { ResultState } from '@/common/domain/check';
+import { socketPath } from '@/agent/api/local/socket-path';
+import type { ResultState } from '@/common/base/check-state';
 import type { Launched } from './launched';
 import { until } from './visitor';
 

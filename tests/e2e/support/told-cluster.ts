@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { MemberState } from '@/common/domain/member';
+import type { MemberState } from '@/common/fleet/member';
 import { nodeIdOf } from '@/common/node/node-id';
 import { systemClock } from '@/common/node/system-clock';
 import type { Database } from '@/server/db/database';

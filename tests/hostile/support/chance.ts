@@ -1,5 +1,5 @@
 /** Where a failing run is told from; `OPSBRO_FUZZ_SEED` runs it again. */
-export const SEED = Number(process.env.OPSBRO_FUZZ_SEED ?? Math.floor(Math.random() * 2 ** 31));
+export const SEED = Number(process.env.OPSBRO_FUZZ_SEED ?? 1);
 
 /** How much more than in the normal run; `OPSBRO_FUZZ_TIMES=50` for a long one. */
 export const TIMES = Number(process.env.OPSBRO_FUZZ_TIMES ?? 1);

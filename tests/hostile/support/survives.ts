@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { timeLimit } from '../../support/time-limit';
 import type { Victim } from './open-victim';
 
 const MIB = 1024 * 1024;
@@ -8,7 +9,7 @@ const PAUSE_MS = 20;
  * What a client may wait beside an attack. One that holds up the server does so for much longer; a
  * machine that is busy with other tests does not.
  */
-const WAIT_MS_MAX = 10_000;
+const WAIT_MS_MAX = timeLimit(2_000);
 
 /**
  * Runs an attack beside a client that means well, and demands that the server lives, that nothing

@@ -2,9 +2,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openConsoleServer } from '@/server/console/console-server';
+import { openConsoleServer } from '@/server/api/console/console-server';
 import { createLauncherLink } from '@/server/launcher-link';
-import { addNodes } from '../../server/nodes/fleet';
+import { addNodes } from '../../server/fleet/nodes/fleet';
 import { apiToken } from '../../support/api-token';
 import { quietLog } from '../../support/test-database';
 import { startTestServer } from '../../support/test-server';

@@ -1,15 +1,18 @@
+import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { must } from './run';
 
-/** What runs services in it. */
-export type RootKind = 'systemd' | 'init' | 'openrc';
+/** The init system. `ssh` is systemd with OpenSSH and sudo. */
+export type RootKind = 'systemd' | 'init' | 'openrc' | 'ssh';
 
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
 const INIT: Record<RootKind, readonly string[]> = {
   systemd: ['systemd', 'systemd-sysv'],
+  ssh: ['openssh-server', 'sudo'],
   init: ['sysvinit-core'],
   openrc: ['sysvinit-core'],
 };
@@ -25,8 +28,21 @@ export async function debianRoot(kind: RootKind): Promise<string> {
   mkdirSync(CACHE, { recursive: true });
   const draft = `${directory}.draft`;
   rmSync(draft, { recursive: true, force: true });
-  const packages = [...INIT[kind], ...ALWAYS].join(',');
-  await must('debootstrap', '--variant=minbase', `--include=${packages}`, 'bookworm', draft);
+  // On a loaded machine, these steps take longer than `must` allows.
+  const patiently = promisify(execFile);
+  if (kind === 'ssh') {
+    await patiently('cp', ['-a', await debianRoot('systemd'), draft]);
+    const install = ['apt-get', 'install', '-y', '--no-install-recommends', ...INIT.ssh];
+    await patiently('chroot', [draft, ...install]);
+  } else {
+    const packages = [...INIT[kind], ...ALWAYS].join(',');
+    await patiently('debootstrap', [
+      '--variant=minbase',
+      `--include=${packages}`,
+      'bookworm',
+      draft,
+    ]);
+  }
   if (kind === 'openrc') {
     // It takes the place of sysv-rc, which debootstrap alone cannot say.
     const install = ['apt-get', 'install', '-y', '--no-install-recommends', 'openrc'];

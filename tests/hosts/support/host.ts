@@ -119,6 +119,7 @@ async function inside(container: ChildProcess, script: string): Promise<Ran> {
 /** What says that an init has started all that it starts. */
 const UP: Record<RootKind, string> = {
   systemd: 'systemctl is-system-running | grep -qE "running|degraded"',
+  ssh: 'systemctl is-active ssh',
   init: 'runlevel | grep -q " [2-5]$"',
   openrc: '[ "$(cat /run/openrc/softlevel)" = default ] && runlevel | grep -q " [2-5]$"',
 };

@@ -1,23 +1,23 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { IssuedEnrolmentToken } from '@/common/domain/enrolment';
-import type { NodeRow } from '@/common/domain/node';
+import type { IssuedEnrolmentToken } from '@/common/fleet/enrolment';
+import type { NodeRow } from '@/common/fleet/node';
 import { systemClock } from '@/common/node/system-clock';
-import { createAgentApi } from '@/server/http/agent-api';
-import { sendText } from '@/server/http/answers';
-import { createClientAddress } from '@/server/http/client-address';
-import { createHandlers } from '@/server/http/handlers';
-import { createHttpServer } from '@/server/http/http-server';
-import { listen } from '@/server/http/listen';
-import { createHostRule } from '@/server/http/origin';
-import { createPeopleApi } from '@/server/http/people-api';
-import { openTls } from '@/server/http/tls-keeper';
-import { createTlsPort } from '@/server/http/tls-port';
-import { acceptUpgrades } from '@/server/http/upgrades';
-import { createAgentFiles } from '@/server/install/agent-files';
-import { createInstallHandler } from '@/server/install/install-handler';
-import { createCaller } from '@/server/trpc/app-router';
+import { createCaller } from '@/server/api/app-router';
+import { createAgentApi } from '@/server/api/http/agent-api';
+import { createHandlers } from '@/server/api/http/handlers';
+import { createHttpServer } from '@/server/api/http/http-server';
+import { listen } from '@/server/api/http/listen';
+import { createHostRule } from '@/server/api/http/origin';
+import { sendText } from '@/server/api/http/responses';
+import { openTls } from '@/server/api/http/tls-manager';
+import { createTlsPort } from '@/server/api/http/tls-port';
+import { acceptUpgrades } from '@/server/api/http/upgrades';
+import { createUserApi } from '@/server/api/http/user-api';
+import { createAgentFiles } from '@/server/api/install/agent-files';
+import { createInstallHandler } from '@/server/api/install/install-handler';
+import { createClientAddress } from '@/server/platform/client-address';
 import { wireServices } from '@/server/wire-services';
 import { openTestDatabase, quietLog } from '../../support/test-database';
 import { actorFor, admin, CHEAP_PASSWORDS } from '../../support/test-server';
@@ -59,7 +59,7 @@ export async function startHostsServer(
     version: '0.0.0-test',
     connections: () => ({ agents: agents.sockets.clients.size, pages: 0 }),
   });
-  const people = createPeopleApi(wired.services, log);
+  const people = createUserApi(wired.services, log);
   const agents = createAgentApi(wired.sessions, log, { hasOwnCertificate: true, addressOf });
   const stopWatching = acceptUpgrades(http.server, {
     ...{ hosts, addressOf, clock, log, development: undefined },

@@ -1,4 +1,4 @@
-import type { MemberView } from '@/common/domain/member';
+import type { MemberView } from '@/common/fleet/member';
 import type { GossipHost } from '../../lab/support/gossip-hosts';
 
 /** What stands in what: two zones beside one another, in a third, in a fourth. */

@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { seededRandom } from '@/common/random';
+import { seededRandom } from '@/common/base/random';
 import { spread } from '../goal';
 import { ATTACKER, FRESH, ITEM, OLD, put, SECRET, type Standing } from './race-ground';
 

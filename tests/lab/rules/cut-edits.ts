@@ -38,7 +38,7 @@ export function lacksCutEdits(): string | undefined {
   return lacksLoopDisk() ?? (existsSync('/usr/bin/strace') ? undefined : 'needs strace');
 }
 
-/** C6: an agent is killed as it enters a system call of an edit, each in turn, and the power goes too. */
+/** An agent is killed as it enters a system call of an edit, each in turn, and the power goes too. */
 export async function runCutEdits(options: CutEditsOptions): Promise<Finding[]> {
   const { folder, random, say } = options;
   const program = await buildRuleKeeper(folder, new URL('./editor-program.ts', import.meta.url));

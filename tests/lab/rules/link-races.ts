@@ -19,7 +19,7 @@ const HANG_MS = 30_000;
 /** A race goes on for so much longer until it has shown something, as on a busy machine. */
 const OVERTIME_MS = 60_000;
 
-/** C7: root works in the directory of a user who swaps what is in it, and the directory itself. */
+/** Root works in the directory of a user who swaps what is in it, and the directory itself. */
 export async function runLinkRaces(options: LinkRacesOptions): Promise<Finding[]> {
   const source = new URL('./attacker-program.ts', import.meta.url);
   const program = await buildRuleKeeper(options.folder, source);

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { createWriteStream, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createLocalClient, type LocalClient } from '@/agent/local-api/local-client';
-import { socketPath } from '@/agent/local-api/socket-path';
-import { writeKeyFile } from '@/agent/transport/key-file';
+import { createLocalClient, type LocalClient } from '@/agent/api/local/local-client';
+import { socketPath } from '@/agent/api/local/socket-path';
+import { writeKeyFile } from '@/agent/cluster/transport/key-file';
 import v8Flags from '@/agent/v8-flags.json';
-import type { MemberState } from '@/common/domain/member';
+import type { MemberState } from '@/common/fleet/member';
 import { openSwitch, type Switch } from './switch';
 
 const START_MS_MAX = 180_000;

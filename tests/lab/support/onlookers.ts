@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
-import type { MembershipEvidence } from '@/common/domain/membership-view';
-import { type NodeState, nodeState } from '@/common/domain/node';
-import { type Client, createClient } from '@/server/client/create-client';
+import type { MembershipEvidence } from '@/common/fleet/membership-view';
+import { type NodeState, nodeState } from '@/common/fleet/node';
+import { type Client, createClient } from '@/server/api/client/create-client';
 import { openBrowser, openPage } from '../../e2e/support/browser';
 import { makeFirstAccount } from '../../e2e/support/dashboard';
 import { personApi } from '../../e2e/support/person-api';

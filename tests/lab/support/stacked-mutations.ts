@@ -1,4 +1,4 @@
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
 
 type Below = (end: number) => number;
 /** Works in place. @returns how many of the bytes count afterwards */

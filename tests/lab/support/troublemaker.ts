@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
 import type { DemoAgent } from '../../../scripts/lib/demo/demo-fleet.mjs';
 import { between, spread } from '../goal';
 import type { PlayedFleet } from './played-fleet';

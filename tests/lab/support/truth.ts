@@ -1,4 +1,4 @@
-import type { NodeState } from '@/common/domain/node';
+import type { NodeState } from '@/common/fleet/node';
 
 /**
  * What is true of an agent. `up`: it runs, and its server hears it. `unheard`: it runs, but its way to

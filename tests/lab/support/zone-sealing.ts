@@ -1,6 +1,6 @@
-import { KeySealing } from '@/agent/transport/key-sealing';
-import { Keyring } from '@/agent/transport/keyring';
-import { ReplayGuard } from '@/agent/transport/replay-guard';
+import { KeyCipher } from '@/agent/cluster/transport/key-cipher';
+import { Keyring } from '@/agent/cluster/transport/keyring';
+import { ReplayGuard } from '@/agent/cluster/transport/replay-guard';
 
 /** Zone and key of the members that `openRealGossip` makes. */
 export const ZONE = 'default';
@@ -15,9 +15,9 @@ export function sealingOf(
   seal: Uint8Array,
   keyring = zoneRing(),
   guard = new ReplayGuard(undefined),
-): KeySealing {
+): KeyCipher {
   const epoch = { valueMs: 1_700_000_000_000 };
-  return new KeySealing({ keyring, seal: Buffer.from(seal).toString('hex'), epoch, guard });
+  return new KeyCipher({ keyring, seal: Buffer.from(seal).toString('hex'), epoch, guard });
 }
 
 /** For what is missing only where there is no key. */

@@ -73,7 +73,7 @@ describe('the checks of apache', () => {
     expect(await judgeShipped('apache.answers', workers(74, 1))).toMatchObject({ state: 'ok' });
     expect(await judgeShipped('apache.workers', workers(74, 1))).toMatchObject({
       state: 'ok',
-      output: '74 workers wait for a request, 1 have one',
+      output: '74 idle workers, 1 busy',
     });
   });
 
@@ -82,10 +82,10 @@ describe('the checks of apache', () => {
       state: 'warning',
       output: expect.stringContaining('all 150 workers'),
     });
-    const gone = { data: { apache: { available: 0, problem: 'nothing listens there' } } };
+    const gone = { data: { apache: { available: 0, problem: 'connection refused' } } };
     expect(await judgeShipped('apache.answers', gone)).toMatchObject({
       state: 'critical',
-      output: 'Apache does not answer: nothing listens there',
+      output: 'Apache is not responding: connection refused',
     });
     expect(await judgeShipped('apache.workers', gone)).toMatchObject({
       state: 'not for this machine',

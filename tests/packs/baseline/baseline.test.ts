@@ -1,17 +1,17 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { RULE_TYPES } from '@/agent/compliance/rule-types';
-import { createLanguage } from '@/agent/expression/evaluator';
-import { packJudges } from '@/agent/packs/pack-judges';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
-import { readCompliance } from '@/common/domain/read-compliance';
+import { packValidators } from '@/agent/runtime/pack-validators';
+import { readCompliance } from '@/common/compliance/read-compliance';
+import { createLanguage } from '@/common/expression/function-table';
 import { SmallMachine } from '../../agent/compliance/small-machine';
 
 const { packs, faults } = loadPackTree({
   places: [{ level: 'core', path: join(import.meta.dirname, '../../../packs') }],
-  memory: new PackMemory(),
-  judges: packJudges(createLanguage()),
+  memory: new LastGoodCache(),
+  judges: packValidators(createLanguage()),
 });
 const files = packs.find(({ name }) => name === 'baseline')?.files.compliance ?? [];
 const rules = files.flatMap((file) => {
@@ -22,6 +22,7 @@ const rules = files.flatMap((file) => {
 test('there are some sixty rules; each only looks, and says in words why it is there', () => {
   expect(faults.filter(({ pack }) => pack === 'baseline')).toEqual([]);
   expect(rules.length).toBeGreaterThanOrEqual(60);
+  expect(new Set(rules.flatMap(({ title }) => title ?? [])).size).toBe(rules.length);
   for (const { mode, name, type, why } of rules) {
     expect([mode, name === type]).toEqual(['audit', false]);
     expect(why).toMatch(/^[A-Z].+\.$/);
@@ -32,8 +33,18 @@ test.each([
   [
     'Only root is root',
     '/etc/passwd',
-    ['toor:x:0:0::/:/bin/sh', 'r:x:0:0::/:/bin/sh', 'rooted:x:0:0::/:/bin/sh'],
-    ['root:x:0:0:root:/root:/bin/sh', 'me:x:1000:0::/:/bin/sh'],
+    [
+      'toor:x:00:0::/:/bin/sh',
+      'toor:x:0:0::/:/bin/sh',
+      'r:x:0:0::/:/bin/sh',
+      'rooted:x:0:0::/:/bin/sh',
+    ],
+    [
+      '#toor:x:0:0::/:/bin/sh',
+      ' root:x:0:0::/:/bin/sh',
+      'root:x:0:0:root:/root:/bin/sh',
+      'me:x:1000:0::/:/bin/sh',
+    ],
   ],
   [
     'Every account has a password, or none can',
@@ -44,20 +55,25 @@ test.each([
   [
     'Passwords are in the file for them',
     '/etc/passwd',
-    ['me:$6$abc:1000:0::/:/bin/sh'],
+    ['me::1000:0::/:/bin/sh', 'me:xyAjYtmfRYx/.:1000:0::/:/bin/sh', 'me:$6$abc:1000:0::/:/bin/sh'],
     ['me:x:1000:0::/:/bin/sh', 'nobody:*:65534:0::/:/bin/sh'],
   ],
   [
     'Root comes with a key, if at all',
     '/etc/ssh/sshd_config',
-    ['PermitRootLogin yes', 'permitrootlogin  YES'],
+    [
+      'PermitRootLogin yes',
+      'PermitRootLogin yes # for now',
+      'PermitRootLogin yes\r',
+      'permitrootlogin  YES',
+    ],
     ['#PermitRootLogin yes', 'PermitRootLogin prohibit-password'],
   ],
   [
     'No broken checksums',
     '/etc/ssh/sshd_config',
     ['MACs hmac-sha2-256,hmac-md5'],
-    ['MACs hmac-sha2-256-etm@openssh.com'],
+    ['MACs -hmac-md5*', 'MACs hmac-sha2-256-etm@openssh.com'],
   ],
 ])('%s', async (name, path, wrong, right) => {
   const rule = rules.find((each) => each.name === name);

@@ -76,9 +76,9 @@ describe('dns', () => {
   });
 
   test.each([
-    ['knows no such name', 3, /there is no such name\)$/],
-    ['fails', 2, /the server failed\)$/],
-    ['refuses', 5, /the server refused\)$/],
+    ['knows no such name', 3, /name not found\)$/],
+    ['fails', 2, /server failure\)$/],
+    ['refuses', 5, /query refused\)$/],
   ])('a server that %s is told as that', async (_, code, reason) => {
     await using server = await nameServer([], code);
     expect(await probe(`shop.example server=${server.at} name=shop`)).toMatchObject({
@@ -90,7 +90,7 @@ describe('dns', () => {
   test('a server that says nothing is given up after the time-out', async () => {
     await using server = await nameServer([], 0, true);
     expect(await probe(`shop.example server=${server.at} timeout=200ms name=shop`)).toMatchObject({
-      down: [`shop (A of shop.example asked of ${server.at}: no answer came in time)`],
+      down: [`shop (A of shop.example via ${server.at}: request timed out)`],
     });
   });
 

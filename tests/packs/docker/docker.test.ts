@@ -27,7 +27,8 @@ async function engine(answer: (path: string) => unknown, status = 200) {
   const asked: string[] = [];
   const server = createServer((request, response) => {
     asked.push(`${request.method} ${request.url}`);
-    const found = answer(request.url ?? '');
+    response.setHeader('api-version', '1.41');
+    const found = answer(request.url?.replace('/v1.41', '') ?? '');
     response.statusCode = found === undefined ? 404 : status;
     response.end(JSON.stringify(found ?? { message: 'no such thing' }));
   });
@@ -71,6 +72,17 @@ describe('docker', () => {
       },
     });
     expect(recorded.asked.every((line) => line.startsWith('GET '))).toBe(true);
+  });
+
+  test('reads Podman health from the inspect response, using versioned paths', async () => {
+    const inspect = { RestartCount: 0, State: { Health: { Status: 'unhealthy' } } };
+    await using podman = await engine((path) => (path.endsWith('/json') ? inspect : RECORD[path]));
+    const host = hostWith(
+      { '/run/podman/podman.sock': '' },
+      { links: { [socket]: '/run/podman/podman.sock' } },
+    );
+    expect(await dataOf(host)).toMatchObject({ unhealthy: ['sick', 'web'] });
+    expect(podman.asked.filter((line) => !line.includes('/v1.41/'))).toEqual(['GET /_ping']);
   });
 
   test('counts processor time in shares of one processor, and speeds of networks', async () => {
@@ -133,7 +145,7 @@ describe('docker', () => {
     await using _ = await engine(() => 'hello');
     expect(await dataOf(hostWith(RUNNING))).toEqual({
       available: 0,
-      problem: 'the engine answered /info with 200 and no data',
+      problem: 'the engine returned 200 without data for /info',
     });
   });
 
@@ -141,7 +153,7 @@ describe('docker', () => {
     await using _ = await engine(() => 'no', 403);
     expect(await collectWith(parameters, docker, hostWith(RUNNING))).toMatchObject({
       kind: 'missing-configuration',
-      reason: expect.stringContaining('/info with 403'),
+      reason: expect.stringContaining('403 for /info'),
       fix: expect.stringContaining('GET /info and /containers'),
     });
   });
@@ -162,11 +174,7 @@ describe('docker', () => {
     const port = typeof address === 'object' ? address?.port : 0;
     try {
       const url = `http://127.0.0.1:${port}/engine/`;
-      const outcome = await collectWith(
-        packParameters('docker', { url }),
-        docker,
-        hostWith(RUNNING),
-      );
+      const outcome = await collectWith(packParameters('docker', { url }), docker, hostWith({}));
       expect(outcome).toMatchObject({ data: { available: 1, images: 1 } });
     } finally {
       server.close();
@@ -211,14 +219,9 @@ describe('the checks of docker', () => {
 
   test.each([
     ['containers', { unhealthy: ['sick'] }, 'critical', /^unhealthy: sick;/],
-    ['containers', { restarting: ['a', 'b'] }, 'warning', /^started again and again: a, b;/],
-    ['memory', { nearly_full: ['web'] }, 'warning', /95 % .* use: web;/],
-    [
-      'answers',
-      { available: 0, problem: 'nothing listens there' },
-      'critical',
-      /nothing listens there$/,
-    ],
+    ['containers', { restarting: ['a', 'b'] }, 'warning', /^restart loop: a, b;/],
+    ['memory', { nearly_full: ['web'] }, 'warning', /95 % of the memory limit: web;/],
+    ['answers', { available: 0, problem: 'connection refused' }, 'critical', /connection refused$/],
   ])('%s of %o is %s', async (id, data, state, output) => {
     expect(await judgeShipped(`docker.${id}`, at(data))).toMatchObject({
       state,

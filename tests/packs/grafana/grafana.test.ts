@@ -107,9 +107,9 @@ test('what is missing, and a token that is not accepted, is said; no secret is',
   const refused = await bench.run();
   expect(refused).toMatchObject({
     state: 'missing-configuration',
-    reason: 'Grafana answered with 401',
+    reason: 'Grafana returned HTTP 401',
   });
   expect(JSON.stringify([refused, bench.told])).not.toContain('glsa_1');
   bench.use(packParameters('grafana', { ...given(api.url), server: '' }));
-  expect(await bench.run()).toMatchObject({ reason: 'the parameter grafana.server is missing' });
+  expect(await bench.run()).toMatchObject({ reason: 'parameter grafana.server is not set' });
 });

@@ -98,7 +98,7 @@ describe('haproxy', () => {
   test('that answers something else does not count as one that answers', async () => {
     await using _ = await replay('Permission denied\n', socket);
     expect(await collectWith(parameters, haproxy, hostWith(RUNNING))).toMatchObject({
-      data: { available: 0, problem: `${socket} answered something else than HAProxy does` },
+      data: { available: 0, problem: `${socket} did not return an HAProxy response` },
     });
   });
 });
@@ -124,7 +124,7 @@ describe('the checks of haproxy', () => {
     const both = at({ servers_down, backends_down: ['shop'] });
     expect(await judgeShipped('haproxy.servers', both)).toMatchObject({
       state: 'critical',
-      output: 'nobody answers for the backend shop; down: shop/web-2',
+      output: 'no server available for backend shop; down: shop/web-2',
     });
   });
 

@@ -15,6 +15,7 @@ import { makeCertificate } from '../../support/test-certificate';
 import { judgeShipped } from '../shipped-check';
 
 const machine = createSystemHost(systemClock);
+const context = { host: machine, parameters: packParameters('http') };
 
 interface Told {
   readonly targets: Readonly<Record<string, Record<string, unknown>>>;
@@ -86,11 +87,11 @@ describe('http', () => {
   });
 
   test.each([
-    ['/missing', /it answered with 404\)$/],
-    ['/ok expect=301', /it answered with 200\)$/],
-    ['/ok contains=broken', /its answer of 11 bytes has no "broken"\)$/],
-    ['/silent timeout=100ms', /did not answer in time\)$/],
-    ['/round follow=2 expect=200', /it answered with 302\)$/],
+    ['/missing', /returned HTTP 404\)$/],
+    ['/ok expect=301', /returned HTTP 200\)$/],
+    ['/ok contains=broken', /the response \(11 bytes\) does not contain "broken"\)$/],
+    ['/silent timeout=100ms', /timed out\)$/],
+    ['/round follow=2', /too many redirects/],
   ])('%s is down, with the reason', async (words, reason) => {
     await using server = await serving(site);
     const { down, targets } = await probe(`http://127.0.0.1:${server.port}${words} name=shop`);
@@ -134,7 +135,7 @@ describe('http', () => {
       `http://127.0.0.1:${server.port}/ok name=here`,
     );
     expect(targets).toMatchObject({ gone: { up: 0 }, here: { up: 1 } });
-    expect(down).toEqual(['gone (cannot talk to http://127.0.0.1:1/: nothing listens there)']);
+    expect(down).toEqual(['gone (cannot connect to http://127.0.0.1:1/: connection refused)']);
   });
 
   test('of a certificate that is not trusted says so, unless it may be any', async () => {
@@ -145,11 +146,7 @@ describe('http', () => {
     const url = `https://localhost:${server.port}/ok`;
     const { targets, down } = await probe(`${url} name=strict`, `${url} name=any verify=no`);
     expect(targets.strict).toMatchObject({ up: 0 });
-    expect(down).toEqual([
-      expect.stringMatching(
-        /^strict \(.*nobody whom the agent trusts vouches for its certificate\)$/,
-      ),
-    ]);
+    expect(down).toEqual([expect.stringMatching(/^strict \(.*its certificate is not trusted\)$/)]);
     expect(targets.any).toMatchObject({ up: 1, status: 200, tls_ms: expect.any(Number) });
   });
 
@@ -170,21 +167,27 @@ describe('http', () => {
 
 describe('a target of http', () => {
   test.each([
-    ['shop.example', /expected an address such as https:/],
-    ['ftp://shop.example/', /expected an address/],
-    ['https://me:hush@shop.example/', /a password in it/],
+    ['shop.example', /expected a URL such as https:/],
+    ['ftp://shop.example/', /expected a URL/],
+    ['https://me:hush@shop.example/', /must not contain a password/],
     ['https://shop/ expect=2xx', /expect=2xx: expected statuses such as/],
     ['https://shop/ expect=300-200', /expected statuses/],
     ['https://shop/ follow=many', /at most 10/],
     ['https://shop/ verify=maybe', /expected yes or no/],
     ['https://shop/ timeout=1h', /at most 8s/],
   ])('%s is refused', (text, sentence) => {
-    expect(() => readHttpTargets([text], 0)).toThrow(sentence);
-    expect(() => readHttpTargets([text], 0)).toThrow(/^The parameter http\.targets, target 1 /);
+    expect(() => readHttpTargets([text], 0, context)).toThrow(sentence);
+    expect(() => readHttpTargets([text], 0, context)).toThrow(
+      /^The parameter http\.targets, target 1 /,
+    );
   });
 
   test('is called by host and path, and never by its query', () => {
-    const names = readHttpTargets(['https://a.example/?q=1', 'http://b.example:81/x/y?z=1'], 0);
+    const names = readHttpTargets(
+      ['https://a.example/?q=1', 'http://b.example:81/x/y?z=1'],
+      0,
+      context,
+    );
     expect(names.map(({ name }) => name)).toEqual(['a.example', 'b.example:81/x/y']);
   });
 
@@ -213,10 +216,10 @@ describe('the checks of http', () => {
   test('are quiet while all is well, and name what is not', async () => {
     expect(await judgeShipped('http.answers', at({}))).toMatchObject({ state: 'ok' });
     expect(await judgeShipped('http.slow', at({}))).toMatchObject({ state: 'ok' });
-    const down = ['shop (it answered with 500)', 'mail (nothing listens there)'];
+    const down = ['shop (returned HTTP 500)', 'mail (connection refused)'];
     expect(await judgeShipped('http.answers', at({ down }))).toEqual({
       state: 'critical',
-      output: 'down: shop (it answered with 500); mail (nothing listens there)',
+      output: 'down: shop (returned HTTP 500); mail (connection refused)',
     });
     const slow = ['shop (2 s, 1 s or more)'];
     expect(await judgeShipped('http.slow', at({ slow }))).toEqual({

@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { compileCheck, judgeCheck } from '@/agent/checks/compiled-check';
-import { createLanguage } from '@/agent/expression/evaluator';
+import { compileCheck, validateCheck } from '@/agent/monitoring/checks/compiled-check';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
 import { parameterScope } from '@/agent/packs/parameter-scope';
-import { resolveCheck } from '@/common/checks/evaluate-check';
-import { surroundings } from '@/tests/agent/checks/check-file';
+import { createLanguage } from '@/common/expression/function-table';
+import { resolveCheck } from '@/common/monitoring/evaluate-check';
+import { surroundings } from '@/tests/agent/monitoring/checks/check-file';
 
 const language = createLanguage();
 const tree = loadPackTree({
   places: [{ level: 'core', path: 'packs' }],
-  memory: new PackMemory(),
-  judges: { checks: judgeCheck(language) },
+  memory: new LastGoodCache(),
+  judges: { checks: validateCheck(language) },
 });
 
 test('the shipped packs have no faults', () => {
@@ -31,8 +31,12 @@ function machine(used: number) {
 
 describe('the checks of the pack linux', () => {
   const pack = tree.packs.find(({ name }) => name === 'linux');
-  const files = pack?.files.checks ?? [];
-  if (pack === undefined || files.length !== 4) throw new Error('the pack linux has four checks');
+  const files =
+    pack?.files.checks.filter(({ name }) =>
+      ['cpu', 'disks', 'load-average', 'memory'].includes(name),
+    ) ?? [];
+  if (pack === undefined || files.length !== 4)
+    throw new Error('the pack linux has four usage checks');
   const parameters = parameterScope(pack);
 
   const judge = (file: (typeof files)[number], data: ReturnType<typeof machine> | object) => {
@@ -52,7 +56,7 @@ describe('the checks of the pack linux', () => {
     async (file) => {
       const found = await judge(file, machine(99.5));
       expect(found.state).toBe('critical');
-      expect(found.output).toMatch(/(99\.5|9\.95) .+ (99|97|95|5) .*or more/);
+      expect(found.output).toMatch(/(99\.5|9\.95) .+ \(threshold (99|97|95|5)( %)?\)/);
     },
   );
 

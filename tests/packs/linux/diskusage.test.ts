@@ -151,7 +151,7 @@ describe('diskusage', () => {
       ...hostWith({ '/proc/self/mountinfo': text }),
       async space(path: string) {
         if (path === '/') return space;
-        throw new HostFileError(path, { cause: new Error('it has not answered for 2 s') });
+        throw new HostFileError(path, { cause: new Error('no response for 2 s') });
       },
     };
     const data = await dataFrom<Record<string, object>>(diskusage, host);

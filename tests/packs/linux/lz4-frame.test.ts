@@ -69,7 +69,7 @@ describe('an LZ4 frame', () => {
 
   test('that is cut off is refused, wherever it is cut', async () => {
     for (const length of [0, 3, 5, 9, 40, LINKED.length - 9]) {
-      await expect(unpack(LINKED.subarray(0, length), 64)).rejects.toThrow('cut off');
+      await expect(unpack(LINKED.subarray(0, length), 64)).rejects.toThrow('truncated');
     }
   });
 

@@ -5,7 +5,8 @@ import type { Collector } from '@/agent/collectors/define-collector';
 import { flatten } from '@/agent/collectors/flatten';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { systemClock } from '@/common/node/system-clock';
-import { collectFrom, recordedHost, recordedHostNames } from '../../support/recorded-host';
+import { packParameters } from '../../support/pack-parameters';
+import { collectWith, recordedHost, recordedHostNames } from '../../support/recorded-host';
 
 const FOLDER = fileURLToPath(new URL('../../../packs/linux/collectors/', import.meta.url));
 
@@ -17,13 +18,14 @@ async function linuxCollectors(): Promise<Collector[]> {
 }
 
 const collectors = await linuxCollectors();
+const parameters = packParameters('linux');
 const pairs = recordedHostNames().flatMap((machine) =>
   collectors.map((collector) => ({ machine, name: collector.name, collector })),
 );
 
 test.each(pairs)('$name gives on $machine what it promises', async ({ machine, collector }) => {
   const host = recordedHost(machine);
-  const outcome = await collectFrom(collector, host, host.later(10_000));
+  const outcome = await collectWith(parameters, collector, host, host.later(10_000));
   if (outcome.kind === 'data') {
     const { samples, facts } = flatten(collector.name, collector.shape, outcome.data);
     expect(samples.length > 0 || facts !== null).toBe(true);
@@ -36,7 +38,7 @@ test.each(pairs)('$name gives on $machine what it promises', async ({ machine, c
 test.each(collectors)(
   '$name gives on this very machine what it promises',
   async (collector) => {
-    const outcome = await collectFrom(collector, createSystemHost(systemClock));
+    const outcome = await collectWith(parameters, collector, createSystemHost(systemClock));
     if (outcome.kind !== 'data') expect(outcome.reason).toMatch(/\S{3}/);
     else expect(() => flatten(collector.name, collector.shape, outcome.data)).not.toThrow();
   },

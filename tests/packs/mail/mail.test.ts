@@ -51,7 +51,7 @@ test('a check that changes is a mail to the contacts, one that does not is none'
   expect(mails[0]).toContain('Subject: linux.disks is critical on web-1');
   expect(mails[0]).toContain('To: ops@example.org');
   expect(mails[0]).toMatch(/From: .*<bro@example\.org>/);
-  expect(mails[0]).toContain('was ok and is critical since 2026-01-01 00:00:00 UTC.');
+  expect(mails[0]).toContain('changed from ok to critical at 2026-01-01 00:00:00 UTC.');
   expect(mails[0]).toContain('/ is at 97 %');
   expect(mails[1]).toContain('Subject: linux.disks is ok on web-1');
 });
@@ -69,7 +69,7 @@ test('only the severities and events that somebody chose are told', async () => 
   await handlers.done(3);
   expect(mails.map((mail) => /^Subject: (.*)$/m.exec(mail)?.[1]?.trim())).toEqual([
     'linux.disks is critical on web-1',
-    'web-1 is in the group web',
+    'web-1 joined group web',
     'db-1 died',
   ]);
 });

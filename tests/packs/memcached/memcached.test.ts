@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { ParameterValue } from '@/common/domain/parameter';
+import type { ParameterValue } from '@/common/base/parameter';
 import memcached from '@/packs/memcached/collectors/memcached';
 import { memcachedData, parseStats } from '@/packs/memcached/memcached-data';
-import { surroundings } from '../../agent/checks/check-file';
+import { surroundings } from '../../agent/monitoring/checks/check-file';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
 import { collectWith, hostWith } from '../../support/recorded-host';
@@ -53,7 +53,7 @@ test('statistics become memory, connections and rates, and quiet checks', async 
   });
   const checks = verdicts(Object(outcome).data);
   expect(await checks.groups()).toEqual(['memcached']);
-  expect(await checks.check('answers')).toMatch(/^ok: memcached 1\.6\.18 answers in/);
+  expect(await checks.check('answers')).toMatch(/^ok: memcached 1\.6\.18 responded in/);
   expect(await checks.check('connections')).toBe('ok: 1 of 1024 connections');
 });
 
@@ -68,7 +68,7 @@ test('nearly all connections in use are critical', async () => {
   const text = RECORDED.replace('curr_connections 1', 'curr_connections 1000');
   const data = memcachedData(parseStats(text), () => undefined);
   expect(await verdicts({ available: 1, ...data }).check('connections')).toMatch(
-    /^critical: 1000 of 1024 connections are open, 95 % or more/,
+    /^critical: 1000 of 1024 connections are open \(threshold 95 %\)/,
   );
 });
 
@@ -86,7 +86,7 @@ test.each(['CLIENT_ERROR unauthenticated', 'CLIENT_ERROR authentication failure'
 );
 
 test('what is no memcached is an error that says what it said', async () => {
-  await expect(told('ERROR\r\n')).rejects.toThrow('memcached answered: ERROR');
+  await expect(told('ERROR\r\n')).rejects.toThrow('memcached returned: ERROR');
   expect(parseStats('STAT\r\nSTAT a\r\nfoo b c\r\nSTAT x y z')).toEqual(
     new Map([
       ['a', ''],

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { Kept } from '@/agent/collectors/kept';
+import { OpenResources } from '@/agent/collectors/open-resources';
 import mysql from '@/packs/mysql/collectors/mysql';
 import { mysqlData } from '@/packs/mysql/mysql-data';
 import { replicaQuery } from '@/packs/mysql/queries';
-import { surroundings } from '../../agent/checks/check-file';
+import { surroundings } from '../../agent/monitoring/checks/check-file';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
 import { collectWith, hostWith } from '../../support/recorded-host';
@@ -94,7 +94,7 @@ test('one of several sources that stands still is critical, with its error', asy
   const data = told({ replicas: [row, { ...broken, Seconds_Behind_Master: null }] });
   expect(data).toMatchObject({ replica_running: 0, seconds_behind_master: 0 });
   expect(await check('replication', data)).toBe(
-    "critical: replication stands still or is far behind: Duplicate entry '1'",
+    "critical: replication is stopped or lagging: Duplicate entry '1'",
   );
 });
 
@@ -104,7 +104,7 @@ test('a replica that is behind warns, and is critical when it is far behind', as
       replicas: recorded.replicas.map((row) => ({ ...row, Seconds_Behind_Master: seconds })),
     });
   expect(await check('replication', behind(299))).toBe('ok: 299 s behind');
-  expect(await check('replication', behind(300))).toBe('warning: 300 s behind, 300 s or more');
+  expect(await check('replication', behind(300))).toBe('warning: 300 s behind (threshold 300 s)');
   expect(await check('replication', behind(4_000))).toMatch(/^critical: /);
 });
 
@@ -159,12 +159,12 @@ test('a server that hangs is given up when the time is, and its connection close
     parameters: packParameters('mysql', { port: mute.port, socket: '', password: 'x' }),
     groups: new Set(),
     rate: () => undefined,
-    keep: new Kept().keep,
+    keep: new OpenResources().keep,
     signal: controller.signal,
   });
   expect(outcome).toEqual({
     kind: 'data',
-    data: { available: 0, problem: `127.0.0.1:${mute.port} did not answer in time` },
+    data: { available: 0, problem: `127.0.0.1:${mute.port} timed out` },
   });
   await closed;
 });

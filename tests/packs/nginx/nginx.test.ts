@@ -55,7 +55,7 @@ describe('nginx', () => {
     const outcome = await collectWith(at(server.port), nginx, hostWith({}));
     expect(outcome).toMatchObject({
       kind: 'not-eligible',
-      reason: expect.stringMatching(/^no nginx here/),
+      reason: expect.stringMatching(/^nginx not found/),
     });
     expect(server.connections).toBe(0);
   });
@@ -85,7 +85,7 @@ describe('nginx', () => {
     expect(await judgeShipped('nginx.answers', { data })).toMatchObject({
       state: 'critical',
       output: expect.stringMatching(
-        /^nginx does not answer: cannot talk to .*nothing listens there$/,
+        /^nginx is not responding: cannot connect to .*connection refused$/,
       ),
     });
   });
@@ -123,7 +123,7 @@ describe('the checks of nginx', () => {
   test('are quiet on a server at ease', async () => {
     expect(await judgeShipped('nginx.answers', nginxData({}))).toMatchObject({
       state: 'ok',
-      output: 'nginx answers in 1.3 ms',
+      output: 'nginx responded in 1.3 ms',
     });
     const dropped = nginxData({ dropped_per_second: 0 });
     expect(await judgeShipped('nginx.dropped', dropped)).toMatchObject({ state: 'ok' });
@@ -134,7 +134,7 @@ describe('the checks of nginx', () => {
     const dropped = nginxData({ dropped_per_second: 2.5 });
     expect(await judgeShipped('nginx.dropped', dropped)).toMatchObject({
       state: 'warning',
-      output: expect.stringMatching(/2\.5 connections a second.*worker_connections/),
+      output: expect.stringMatching(/2\.5 connections per second.*worker_connections/),
     });
   });
 

@@ -27,7 +27,7 @@ describe('an allowed port', () => {
     'is not %j, and the sentence names it',
     (text) => {
       expect(() => new AllowedPorts(['22', text])).toThrow(
-        `openports.allowed has ${JSON.stringify(text)}: expected a port`,
+        `Invalid entry ${JSON.stringify(text)} in openports.allowed: expected a port`,
       );
     },
   );

@@ -15,6 +15,6 @@ test('it is quiet while nothing else is open, and names what is', async () => {
   expect(await found([], ['22'])).toMatchObject({ state: 'ok' });
   expect(await found(['tcp/80 of nginx', 'udp/53 of dnsmasq'], ['22'])).toMatchObject({
     state: 'warning',
-    output: 'open and not allowed: tcp/80 of nginx, udp/53 of dnsmasq',
+    output: 'unexpected open ports: tcp/80 of nginx, udp/53 of dnsmasq',
   });
 });

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { Kept } from '@/agent/collectors/kept';
+import { OpenResources } from '@/agent/collectors/open-resources';
 import postgresql from '@/packs/postgresql/collectors/postgresql';
 import databases from '@/packs/postgresql/collectors/postgresql_databases';
 import { postgresqlData } from '@/packs/postgresql/statistics';
-import { surroundings } from '../../agent/checks/check-file';
+import { surroundings } from '../../agent/monitoring/checks/check-file';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
 import { collectWith, hostWith } from '../../support/recorded-host';
@@ -52,17 +52,17 @@ test('a standby tells how it stands with its primary', async () => {
   );
   expect(await check('replication', { ...row, wal_receivers: '0' })).toMatch(/^warning: /);
   expect(await check('replication', { ...row, standby_lag_seconds: '7200.5' })).toBe(
-    'critical: 7200.5 s behind, 3600 s or more',
+    'critical: 7200.5 s behind (threshold 3600 s)',
   );
 });
 
 test.each([
   ['connections', { connections: '96' }, /^critical: 96 of 100 connections are in use/],
-  ['slots', { slot_retained_bytes: '20000000000' }, /^warning: 20\.0 GB are kept/],
+  ['slots', { slot_retained_bytes: '20000000000' }, /^warning: 20\.0 GB retained/],
   ['transactions', { oldest_transaction_seconds: '36000.2' }, /^warning: .* for 600 min/],
-  ['wraparound', { xid_age: 1_200_000_000 }, /^warning: 55\.9 % of all transaction numbers/],
-  ['wraparound', { xid_age: 2_000_000_000 }, /^critical: 93\.1 % of all transaction numbers/],
-  ['archiving', { archive_failing: 1 }, /^critical: archive_command fails/],
+  ['wraparound', { xid_age: 1_200_000_000 }, /^warning: 55\.9 % of transaction IDs used/],
+  ['wraparound', { xid_age: 2_000_000_000 }, /^critical: 93\.1 % of transaction IDs used/],
+  ['archiving', { archive_failing: 1 }, /^critical: archive_command is failing/],
 ] as const)('the check %s sees %o', async (name, changes, verdict) => {
   expect(await check(name, { ...recorded('primary'), ...changes })).toMatch(verdict);
 });
@@ -118,12 +118,12 @@ test('a server that hangs is given up when the time is, and its connection close
     }),
     groups: new Set(),
     rate: () => undefined,
-    keep: new Kept().keep,
+    keep: new OpenResources().keep,
     signal: controller.signal,
   });
   expect(outcome).toEqual({
     kind: 'data',
-    data: { available: 0, problem: `127.0.0.1:${mute.port} did not answer in time` },
+    data: { available: 0, problem: `127.0.0.1:${mute.port} timed out` },
   });
   await closed;
 });

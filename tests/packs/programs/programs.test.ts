@@ -41,15 +41,40 @@ test('one that fails says why, and the others go on', async () => {
   expect(values['programs.values.fine.a']).toBe(1);
   expect(failed).toEqual([
     expect.stringMatching(/^gone: .*ENOENT/),
-    'slow: no answer within 1 s',
-    expect.stringMatching(/^mute: exit code 2 and no number: .*No such file/),
-    expect.stringMatching(/^bent: it prints no JSON: /),
+    'slow: timed out after 1 s',
+    expect.stringMatching(/^mute: exit code 2 and no metrics: .*No such file/),
+    expect.stringMatching(/^bent: invalid JSON output: /),
+  ]);
+});
+
+test('decimal commas, comma separators, TiB and quoted numbers are read', async () => {
+  const { values } = await collected(
+    'a=/bin/echo "OK | time=0,25s;;;0,0 users=20, disk=3MB, used=2TiB"',
+    `b=/bin/echo '{"waiting":"12"}'`,
+  );
+  expect(values).toMatchObject({
+    'programs.values.a.time': 0.25,
+    'programs.values.a.users': 20,
+    'programs.values.a.disk': 3e6,
+    'programs.values.a.used': 2 ** 41,
+    'programs.values.b.waiting': 12,
+  });
+});
+
+test('lost values are reported', async () => {
+  const { failed } = await collected(
+    'a=/bin/echo in mails=5 out mails=9',
+    `b=/bin/echo '${JSON.stringify(Array(250).fill(1))}'`,
+  );
+  expect(failed).toEqual([
+    expect.stringContaining('a: "mails" overwrites'),
+    'b: only the first 200 values are stored',
   ]);
 });
 
 test.each([
-  ['/bin/queue', 'expected a name, = and a command'],
-  ['queue=cat /x | wc -l', 'an unquoted | needs a shell'],
+  ['/bin/queue', 'expected name=command'],
+  ['queue=cat /x | wc -l', 'an unquoted | requires a shell'],
 ])('%s is refused in words', async (text, words) => {
   await expect(collected(text)).rejects.toThrow(words);
 });

@@ -2,10 +2,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
-import { asMetricName } from '@/common/promql/metric-labels';
+import { asLabelName, asMetricName } from '@/common/metrics/promql/metric-labels';
+import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marker';
 import prometheus from '@/packs/prometheus/collectors/prometheus';
 import { listenerBench } from '../../agent/collectors/listener/listener-bench';
 import { packParameters } from '../../support/pack-parameters';
+import { hostWith } from '../../support/recorded-host';
 import { judgeShipped } from '../shipped-check';
 
 /** An exporter whose answer a test can change. */
@@ -59,13 +61,75 @@ test('numbers keep their names and labels, with those of the target as Prometheu
         help: 'Requests.',
       },
     },
+    {
+      value: toStoredValue(Number.NaN),
+      series: expect.objectContaining({ metric: 'prometheus.metrics.rest_seconds' }),
+    },
+    { value: 1, series: expect.objectContaining({ metric: 'prometheus.metrics.up' }) },
   ]);
   expect(asMetricName('prometheus.metrics.http_requests_total')).toBe('http_requests_total');
   expect(bench.values()).toMatchObject({
-    'prometheus.refused.not_finite': 1,
+    'prometheus.refused.not_finite': 0,
     'prometheus.targets.shop.up': 1,
-    'prometheus.targets.shop.samples': 1,
+    'prometheus.targets.shop.samples': 2,
   });
+});
+
+test('a failed scrape writes up = 0', async () => {
+  using exporter = await exporting('a 1');
+  exporter.answer.status = 500;
+  using bench = asking([`${exporter.port} job=shop keep=a`]);
+  await bench.run();
+  const up = bench.told.batches[0]?.samples.filter(
+    ({ series }) => series.metric === 'prometheus.metrics.up',
+  );
+  expect(up).toMatchObject([{ value: 0, series: { labels: { job: 'shop' } } }]);
+});
+
+test('a series that disappears gets one stale marker, unless it has its own timestamps', async () => {
+  using exporter = await exporting('a 1\nb 2');
+  using bench = asking([`${exporter.port} job=shop`]);
+  const staleAfter = async (change: Partial<typeof exporter.answer>) => {
+    Object.assign(exporter.answer, change);
+    await bench.run();
+    const { samples = [] } = bench.told.batches.at(-1) ?? {};
+    return samples
+      .filter(({ value }) => value === STALE_MARKER)
+      .map(({ series }) => asMetricName(series.metric));
+  };
+  expect(await staleAfter({})).toEqual([]);
+  const atMs = bench.told.batches[0]?.atMs;
+  expect(await staleAfter({ text: `a 1\nc 3 ${atMs}` })).toEqual(['b']);
+  expect(bench.values()['prometheus.targets.shop.samples']).toBe(2);
+  expect(await staleAfter({ status: 500 })).toEqual(['a']);
+  expect(await staleAfter({})).toEqual([]);
+  expect(Object.values(bench.values())).not.toContain(STALE_MARKER);
+});
+
+test('node_metrics reports the host under the names of node_exporter, without a target', async () => {
+  const host = hostWith({ '/proc/stat': 'cpu0 1 2 3 400 5 6 7 8 9 10\n' });
+  using bench = listenerBench(
+    { ...prometheus, collect: (context) => prometheus.collect({ ...context, host }) },
+    packParameters('prometheus', { node_metrics: true }),
+  );
+  expect(await bench.run()).toMatchObject({ state: 'ok' });
+  expect(bench.told.batches[0]?.samples.map(({ series }) => series)).toContainEqual(
+    expect.objectContaining({
+      metric: 'prometheus.metrics.node_cpu_seconds_total',
+      kind: 'counter',
+      labels: { cpu: '0', mode: 'idle', job: 'node', instance: expect.any(String) },
+    }),
+  );
+  expect(bench.values()['prometheus.refused.malformed']).toBe(0);
+});
+
+test('valid label names are unchanged', () => {
+  expect(['_a', 'b_', 'c-d', 'node'].map(asLabelName)).toEqual([
+    '_a',
+    'b_',
+    'c_d',
+    'exported_node',
+  ]);
 });
 
 test('what is too much is refused and counted, and what was there before goes on', async () => {
@@ -81,12 +145,12 @@ test('what is too much is refused and counted, and what was there before goes on
   });
   exporter.answer.text = 'a 1\n'.repeat(300_000);
   await bench.run();
-  expect(Object(bench.facts()).down).toEqual([expect.stringMatching(/answered more than 1048576/)]);
+  expect(Object(bench.facts()).down).toEqual([expect.stringMatching(/returned more than 1048576/)]);
 });
 
 test.each([
-  ['a 1', 'application/openmetrics-text; version=1.0.0', 'cut off'],
-  ['<html>', 'text/html', "not in Prometheus' text format: <html>"],
+  ['a 1', 'application/openmetrics-text; version=1.0.0', 'truncated response'],
+  ['<html>', 'text/html', 'not in Prometheus text format: <html>'],
 ])('%s as %s is no answer', async (text, type, words) => {
   using exporter = await exporting(text, type);
   using bench = asking([`${exporter.port} job=x`]);
@@ -97,8 +161,8 @@ test.each([
 
 test.each([
   ['ftp://x', 'expected a port such as 9100'],
-  ['http://me:secret@x', 'would be told to everybody'],
-  ['9100 drop=(a+)+', 'expected names of metrics'],
+  ['http://me:secret@x', 'must not contain a password'],
+  ['9100 drop=(a+)+', 'expected comma-separated metric names'],
 ])('the target %s is refused in words', async (target, words) => {
   using bench = asking([target]);
   expect(await bench.run()).toMatchObject({
@@ -114,8 +178,8 @@ test('the check names who does not answer', async () => {
       parameters: { targets: ['9100'] },
     });
   expect(await judge([])).toMatchObject({ state: 'ok' });
-  expect(await judge(['9100 (nothing listens there)'])).toEqual({
+  expect(await judge(['9100 (connection refused)'])).toEqual({
     state: 'critical',
-    output: 'down: 9100 (nothing listens there)',
+    output: 'down: 9100 (connection refused)',
   });
 });

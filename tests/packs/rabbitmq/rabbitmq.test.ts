@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import rabbitmq from '@/packs/rabbitmq/collectors/rabbitmq';
-import { surroundings } from '../../agent/checks/check-file';
+import { surroundings } from '../../agent/monitoring/checks/check-file';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
 import { collectWith, hostWith } from '../../support/recorded-host';
@@ -33,7 +33,9 @@ async function told(listener: RequestListener) {
 function answers(change: (text: string) => string = (text) => text): RequestListener {
   return ({ url = '' }, response) => {
     const name = /^\/api\/(overview|node|queue)/.exec(url)?.[1] ?? '';
-    response.end(change(recorded(name === 'queue' ? 'queues' : name)));
+    if (url.startsWith('/api/nodes?'))
+      response.end(change('[{"name": "rabbit@mq2", "running": true}]'));
+    else response.end(change(recorded(name === 'queue' ? 'queues' : name)));
   };
 }
 
@@ -84,9 +86,10 @@ test('three answers become queues, messages, memory and the cluster, and quiet c
 test.each([
   ['alarms', '"disk_free_alarm": false', '"disk_free_alarm": true', /^critical: .*disk alarm 1/],
   ['cluster', '"partitions": []', '"partitions": ["rabbit@mq2"]', /^critical: .* from 1 members/],
+  ['cluster', '"running": true', '"running": false', /^critical: .*unreachable: rabbit@mq2/],
   ['queues', '"messages": 3', '"messages": 25000', /^warning: work has 25000 messages/],
   ['queues', '"messages": 3', '"messages": 250000', /^critical: work has 250000 messages/],
-  ['files', '"fd_used": 39', '"fd_used": 19000', /^warning: 95\.0 % of its files are open/],
+  ['files', '"fd_used": 39', '"fd_used": 19000', /^warning: 95\.0 % of file descriptors in use/],
 ])('the check %s sees %s become %s', async (name, from, to, verdict) => {
   const outcome = await told(answers((text) => text.replaceAll(from, to)));
   expect(await verdicts(outcome).check(name)).toMatch(verdict);
@@ -126,7 +129,7 @@ test.each([401, 403])(
     });
     expect(outcome).toMatchObject({
       kind: 'missing-configuration',
-      reason: 'RabbitMQ refuses the user guest: Login failed',
+      reason: 'RabbitMQ denied access to user guest: Login failed',
     });
     expect(JSON.stringify(outcome)).not.toContain('cret');
   },
@@ -140,7 +143,7 @@ test.each([
   const outcome = told((_request, response) => {
     response.writeHead(status, { location: 'http://127.0.0.1:1/' }).end(body);
   });
-  await expect(outcome).rejects.toThrow(/^http:\/\/127\.0\.0\.1:\d+ answered .* to overview$/);
+  await expect(outcome).rejects.toThrow(/^http:\/\/127\.0\.0\.1:\d+ returned .* for overview$/);
 });
 
 test('an Erlang of another program is no RabbitMQ', async () => {

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { ParameterValue } from '@/common/domain/parameter';
+import type { ParameterValue } from '@/common/base/parameter';
 import redis from '@/packs/redis/collectors/redis';
 import { infoData } from '@/packs/redis/info-data';
 import { parseInfo } from '@/packs/redis/protocol/info';
 import { commandText, parseReplies } from '@/packs/redis/protocol/resp';
-import { surroundings } from '../../agent/checks/check-file';
+import { surroundings } from '../../agent/monitoring/checks/check-file';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
 import { collectWith, hostWith } from '../../support/recorded-host';
@@ -59,7 +59,7 @@ test('a primary tells its memory, clients, keys and replicas', async () => {
   });
   const checks = verdicts(Object(outcome).data);
   expect(await checks.groups()).toEqual(['redis']);
-  expect(await checks.check('answers')).toMatch(/^ok: redis 7\.0\.15 answers in/);
+  expect(await checks.check('answers')).toMatch(/^ok: redis 7\.0\.15 responded in/);
   expect(await checks.check('memory')).toMatch(/^ok: [12]\.\d % of maxmemory/);
   expect(await checks.check('replication')).toBe('not for this machine');
 });
@@ -81,7 +81,7 @@ test('a replica without its primary, and a disk that is full, are critical', asy
     .replace('rdb_last_bgsave_status:ok', 'rdb_last_bgsave_status:err');
   const checks = verdicts({ available: 1, ...infoData(parseInfo(text), NOW) });
   expect(await checks.check('replication')).toMatch(/^critical: the connection to 127/);
-  expect(await checks.check('persistence')).toMatch(/^critical: the last writing to disk failed/);
+  expect(await checks.check('persistence')).toMatch(/^critical: the last save failed/);
 });
 
 const NOW = { rate: () => undefined, wallMs: 1_800_000_000_000 };
@@ -92,9 +92,7 @@ test('a primary that says nothing is told before the connection breaks', async (
     'master_last_io_seconds_ago:75',
   );
   const checks = verdicts({ available: 1, ...infoData(parseInfo(text), NOW) });
-  expect(await checks.check('replication')).toBe(
-    'warning: nothing was heard of 127.0.0.1:21401 for 75 s',
-  );
+  expect(await checks.check('replication')).toBe('warning: no data from 127.0.0.1:21401 for 75 s');
 });
 
 test('how far replicas are behind is the distance of the slowest', () => {
@@ -146,5 +144,5 @@ test('what is no answer of Redis, or only a part of one, is no data', async () =
   expect(commandText('AUTH', 'pä\r\nss')).toBe('*2\r\n$4\r\nAUTH\r\n$7\r\npä\r\nss\r\n');
   await using web = await smallServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   const parameters = packParameters('redis', { port: web.port });
-  await expect(collectWith(parameters, redis, host)).rejects.toThrow('Redis refuses the agent');
+  await expect(collectWith(parameters, redis, host)).rejects.toThrow('Redis denied access');
 });

@@ -13,7 +13,7 @@ test('a check that changes is written to the channel, in its colour, and calls n
   await handlers.open({ enabled: true, api: slack.url });
   handlers.tell(checkRan('ok', 'critical', 'full <!channel> & more'));
   handlers.tell(groupAdded('web'));
-  expect(await handlers.done(1)).toMatchObject({ state: 'ok', text: 'told #alerts' });
+  expect(await handlers.done(1)).toMatchObject({ state: 'ok', text: 'notified #alerts' });
   const [message, ...more] = slack.written;
   expect(more).toEqual([]);
   expect(message).toMatchObject({ channel: '#alerts', attachments: [{ color: 'danger' }] });
@@ -37,8 +37,8 @@ test('what stands in the way is said in words that help', async () => {
   using handlers = new ShippedHandlers('slack');
   await handlers.open({ enabled: true, api: slack.url });
   handlers.tell(checkRan('ok', 'critical', ''));
-  expect((await handlers.done(1)).text).toMatch(/set the parameter token of the pack slack/);
+  expect((await handlers.done(1)).text).toMatch(/Set the slack\.token parameter/);
   await handlers.open({ enabled: true, api: slack.url, token: 'xoxb-wrong' });
   handlers.tell(checkRan('ok', 'critical', ''));
-  expect((await handlers.done(2)).text).toMatch(/Slack does not know this token/);
+  expect((await handlers.done(2)).text).toMatch(/Slack rejected the token/);
 });

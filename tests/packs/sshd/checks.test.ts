@@ -13,7 +13,7 @@ describe('the check listens', () => {
   test('is critical when nothing does, and says on which port', async () => {
     expect(await judgeShipped('sshd.listens', sshd({ available: 0 }))).toMatchObject({
       state: 'critical',
-      output: expect.stringMatching(/nothing listens on port 22.*systemctl status ssh/),
+      output: expect.stringMatching(/sshd is not listening on port 22.*systemctl status ssh/),
     });
   });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { accessOf } from '@/packs/sshd/access';
 import sshd from '@/packs/sshd/collectors/sshd';
 import { fingerprintOf, parsePublicKey } from '@/packs/sshd/host-keys';
-import { parseServerConfig, readServerConfig } from '@/packs/sshd/server-config';
+import { readServerConfig } from '@/packs/sshd/server-config';
 import { collectFrom, dataFrom, hostWith, recordedHost } from '../../support/recorded-host';
 import { movingHost } from '../linux/moving-host';
 
@@ -124,9 +124,13 @@ describe('a public key', () => {
   });
 });
 
+async function settingsOf(text: string) {
+  return (await readServerConfig(hostWith({ '/etc/ssh/sshd_config': text })))?.settings ?? [];
+}
+
 describe('the settings', () => {
-  test('come from included files where they are included, and the first wins', () => {
-    const settings = readServerConfig(
+  test('come from included files where they are included, and the first wins', async () => {
+    const config = await readServerConfig(
       hostWith({
         '/etc/ssh/sshd_config':
           'Include /etc/ssh/sshd_config.d/*.conf\nPort 22\nPermitRootLogin yes\n',
@@ -135,15 +139,15 @@ describe('the settings', () => {
         '/etc/ssh/sshd_config.d/30-ignored.conf.bak': 'Port 1\n',
       }),
     );
-    expect(accessOf(settings ?? [])).toMatchObject({
+    expect(accessOf(config?.settings ?? [])).toMatchObject({
       ports: [22],
       permit_root_login: 'no',
       password_authentication: false,
     });
   });
 
-  test('an include that is relative is looked for beside the main file', () => {
-    const settings = readServerConfig(
+  test('an include that is relative is looked for beside the main file', async () => {
+    const config = await readServerConfig(
       hostWith({
         '/etc/ssh/sshd_config': 'Include extra/a.conf extra/b?.conf\n',
         '/etc/ssh/extra/a.conf': 'Port 2200\n',
@@ -151,26 +155,26 @@ describe('the settings', () => {
         '/etc/ssh/extra/b11.conf': 'Port 2202\n',
       }),
     );
-    expect(accessOf(settings ?? []).ports).toEqual([2200, 2201]);
+    expect(accessOf(config?.settings ?? []).ports).toEqual([2200, 2201]);
   });
 
-  test('files that include themselves or one another come to an end', () => {
-    const settings = readServerConfig(
+  test('files that include themselves or one another come to an end', async () => {
+    const config = await readServerConfig(
       hostWith({
         '/etc/ssh/sshd_config': 'Port 22\nInclude /etc/ssh/sshd_config /etc/ssh/sshd_config\n',
       }),
     );
-    expect(settings?.length).toBeLessThan(1_000);
+    expect(config?.settings.length).toBeLessThan(1_000);
   });
 
-  test('what stands behind a Match is not for everybody', () => {
+  test('what stands behind a Match is not for everybody', async () => {
     const text = 'PermitRootLogin no\nMatch User backup\n  PermitRootLogin yes\n  Port 1\n';
-    expect(parseServerConfig(text)).toEqual([{ keyword: 'permitrootlogin', value: 'no' }]);
+    expect(await settingsOf(text)).toMatchObject([{ keyword: 'permitrootlogin', values: ['no'] }]);
   });
 
-  test('may be written with an equals sign, quotes, comments and in any case', () => {
+  test('may be written with an equals sign, quotes, comments and in any case', async () => {
     const text = '# Port 1\n\tPORT = 2222 # ours\nPermitRootLogin "without-password"\n\n';
-    const access = accessOf(parseServerConfig(text));
+    const access = accessOf(await settingsOf(text));
     expect(access).toMatchObject({ ports: [2222], permit_root_login: 'prohibit-password' });
   });
 
@@ -188,11 +192,23 @@ describe('the settings', () => {
     });
   });
 
-  test('of who may log in add up', () => {
+  test('of who may log in add up', async () => {
     const text = 'AllowUsers anna bert@192.0.2.*\nAllowUsers carl\nMaxAuthTries 3\n';
-    expect(accessOf(parseServerConfig(text))).toMatchObject({
+    expect(accessOf(await settingsOf(text))).toMatchObject({
       allow_users: ['anna', 'bert@192.0.2.*', 'carl'],
       max_auth_tries: 3,
     });
   });
+});
+
+test('omits authentication settings if an include is unreadable', async () => {
+  const data = await dataFrom(
+    sshd,
+    hostWith({
+      '/etc/ssh/sshd_config': 'Include private\nPasswordAuthentication no\n',
+      '/etc/ssh/private': { denied: true },
+    }),
+  );
+  expect(data).toMatchObject({ ports: [22] });
+  expect(data).not.toHaveProperty('password_authentication');
 });

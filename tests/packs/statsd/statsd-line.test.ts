@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { seriesDescription } from '@/common/domain/metric';
+import { seriesDescription } from '@/common/base/metric';
 import { CounterBucket } from '@/packs/statsd/buckets';
 import { readStatsdLine } from '@/packs/statsd/statsd-line';
 

@@ -35,7 +35,7 @@ test('what is sent in ten seconds becomes series with path, labels, unit and kin
       path: 'statsd.counters.gorets.env=prod.count',
       unit: 'count',
       kind: 'gauge',
-      help: expect.stringContaining('Sum'),
+      help: expect.stringContaining('Counter total'),
     },
     value: 4,
   });
@@ -87,7 +87,7 @@ test('a port that is taken is told in a sentence, and had as soon as it is free'
   using bench = listenerBench(statsd, packParameters('statsd', { ...on, port }));
   expect(await bench.run()).toMatchObject({
     state: 'error',
-    reason: `Cannot listen on UDP 127.0.0.1:${port}: another program has this port. It is tried again at the next run.`,
+    reason: `Cannot listen on UDP 127.0.0.1:${port}: the port is in use. Retrying at the next run.`,
     fix: expect.stringContaining('ss -lunp'),
   });
   other.close();
@@ -113,7 +113,7 @@ test('it listens in the group that a parameter names, and says what would have i
   expect(await other.run()).toMatchObject({
     state: 'not-eligible',
     reason:
-      'the parameter statsd.enabled is false, and this machine is not in the group statsd-listener',
+      'the parameter statsd.enabled is false, and this host is not in the group statsd-listener',
   });
   using meant = listenerBench(statsd, parameters, ['web', 'statsd-listener']);
   expect(await meant.run()).toMatchObject({ state: 'ok' });
@@ -127,7 +127,7 @@ async function expectFree(port: number): Promise<void> {
 }
 
 test.each([
-  ['address', 'localhost', 'statsd.address: expected an IP address of this machine'],
+  ['address', 'localhost', 'statsd.address: expected an IP address of this host'],
   [
     'percentiles',
     ['90', 'most'],

@@ -75,3 +75,14 @@ test('other platforms give what the portable library tells', async () => {
   const mac = hostWith({}, { platform: 'darwin', portable: portable as never });
   expect(await dataFrom(memory, mac)).toEqual({ phys_total: 4, phys_free: 1, phys_used: 75 });
 });
+
+test('the ZFS cache above its minimum is available, except to a container', async () => {
+  const zfs = host(MEMINFO).later(0, {
+    '/proc/spl/kstat/zfs/arcstats': 'c_min 4 51200000\nsize 4 256000000\n',
+  });
+  expect(await dataFrom(memory, zfs)).toMatchObject({ phys_used: 10 });
+  const lxc = zfs.later(0, {
+    '/proc/self/mountinfo': '1 1 0:1 / /proc/meminfo rw - fuse.lxcfs lxcfs rw',
+  });
+  expect(await dataFrom(memory, lxc)).toMatchObject({ phys_used: 30 });
+});

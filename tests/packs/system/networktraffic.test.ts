@@ -104,13 +104,13 @@ test('an interface that came up anew has no rates for one run, and is never nega
 test('a container with nothing but the loopback is not eligible', async () => {
   expect(await collectFrom(networktraffic, hostWith({ '/proc/net/dev': netDev(LO) }))).toEqual({
     kind: 'not-eligible',
-    reason: 'there is no interface except the loopback',
+    reason: 'no network interface other than loopback',
   });
 });
 
 test.each([
-  ['', 'expected two lines of heading, found none'],
-  ['Inter-|', 'expected two lines of heading, found none'],
+  ['', 'expected two header lines, found none'],
+  ['Inter-|', 'expected two header lines, found none'],
   [netDev('eth0 1 2'), 'expected a name, a colon and 16 numbers, found "eth0 1 2"'],
   [netDev('eth0: 1 2 3'), 'expected a name, a colon and 16 numbers, found "eth0: 1 2 3"'],
   [

@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
-import { clusterFacts } from '@/agent/expression/cluster-facts';
-import { createMachineFacts } from '@/agent/expression/machine-facts';
-import type { ComplianceMode, ComplianceReport, ComplianceState } from '@/common/domain/compliance';
-import { surroundings } from '../../agent/checks/check-file';
+import { clusterFacts } from '@/agent/monitoring/expression/cluster-facts';
+import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
+import type {
+  ComplianceMode,
+  ComplianceReport,
+  ComplianceState,
+} from '@/common/compliance/compliance';
+import { surroundings } from '../../agent/monitoring/checks/check-file';
 import { shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
 
@@ -37,7 +41,9 @@ test('people are told of rules that a node is to keep, and of others where they 
   const looked = file('ssh.baseline', 'audit', 'drifted');
   expect(await said('enforce', kept, looked)).toBe('warning: ssh.keys: no root');
   expect(await said('all', kept, looked)).toBe('warning: ssh.keys: no root; ssh.baseline: no root');
-  expect(await said('enforce', file('ssh.keys', 'enforce', 'fixed'))).toBe('ok: all of them hold');
+  expect(await said('enforce', file('ssh.keys', 'enforce', 'fixed'))).toBe(
+    'ok: all rules are compliant',
+  );
   expect(await said('enforce', looked)).toBe('not for this machine');
   expect(await said('none', kept, looked)).toBe('not for this machine');
 });

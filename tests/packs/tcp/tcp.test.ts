@@ -39,8 +39,8 @@ describe('tcp', () => {
   });
 
   test.each([
-    ['hangs up', (end: () => void) => end(), /did not say "220"\)$/],
-    ['says nothing', () => undefined, /did not answer in time\)$/],
+    ['hangs up', (end: () => void) => end(), /does not contain "220"\)$/],
+    ['says nothing', () => undefined, /timed out\)$/],
   ])('one that %s when a greeting is expected is down', async (_, serve, reason) => {
     await using server = await smallServer((socket) => serve(() => socket.end('500 no\r\n')));
     const told = await probe(`127.0.0.1:${server.port} contains=220 timeout=200ms name=mail`);
@@ -56,14 +56,14 @@ describe('tcp', () => {
       more();
     });
     const told = await probe(`127.0.0.1:${server.port} contains=220 name=mail`);
-    expect(told).toMatchObject({ down: [expect.stringContaining('did not say "220"')] });
+    expect(told).toMatchObject({ down: [expect.stringContaining('does not contain "220"')] });
   });
 
   test('where nobody listens and where nobody is known, it is down with the reason', async () => {
     expect(await probe('127.0.0.1:1 name=a', 'no-such-host.invalid:1 name=b')).toMatchObject({
       down: [
-        'a (cannot talk to 127.0.0.1:1: nothing listens there)',
-        expect.stringMatching(/^b \(cannot talk to no-such-host\.invalid:1: /),
+        'a (cannot connect to 127.0.0.1:1: connection refused)',
+        expect.stringMatching(/^b \(cannot connect to no-such-host\.invalid:1: /),
       ],
     });
   });
@@ -75,7 +75,7 @@ describe('tcp', () => {
 
   test('a target without a port is refused', () => {
     expect(() => readTcpTargets(['db.example'], 0)).toThrow(
-      'The parameter tcp.targets, target 1 (db.example): expected a host and its port, such as db.example:5432.',
+      'The parameter tcp.targets, target 1 (db.example): expected a host and port, such as db.example:5432.',
     );
   });
 });

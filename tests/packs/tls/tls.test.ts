@@ -93,14 +93,14 @@ describe('tls', () => {
     const place = `localhost:${server.port}`;
     expect(await probe(`${place} name=shop`, `${place} name=any trust=any`)).toMatchObject({
       targets: { shop: { up: 1, trusted: 0 }, any: { up: 1, trusted: 0 } },
-      bad: ['shop is not trusted: it signed itself'],
+      bad: ['shop is not trusted: self-signed certificate'],
     });
   });
 
   test('one of a CA that nobody knows is not trusted', async () => {
     await using server = await serverWith(90, ca);
     expect(await probe(`localhost:${server.port} name=shop`)).toMatchObject({
-      bad: [expect.stringMatching(/^shop is not trusted: (it was signed by|the server does not)/)],
+      bad: [expect.stringMatching(/^shop is not trusted: (untrusted issuer|missing intermediate)/)],
     });
   });
 
@@ -111,7 +111,7 @@ describe('tls', () => {
       await probe(`${place} name=wrong`, `${place} name=right servername=shop.example`),
     ).toMatchObject({
       targets: { wrong: { trusted: 1, name_matches: 0 }, right: { trusted: 1, name_matches: 1 } },
-      bad: ['wrong is for somebody else: its certificate is not for localhost'],
+      bad: ['wrong has a host name mismatch: its certificate is not valid for localhost'],
     });
   });
 
@@ -120,9 +120,9 @@ describe('tls', () => {
       'speaks no TLS',
       (end: () => void) => end(),
       '',
-      /no handshake of TLS \(wrong version number\)\)$/,
+      /TLS handshake failed \(wrong version number\)\)$/,
     ],
-    ['says nothing', () => undefined, ' timeout=200ms', /did not answer in time\)$/],
+    ['says nothing', () => undefined, ' timeout=200ms', /timed out\)$/],
   ])('a server that %s is down', async (_, serve, words, reason) => {
     await using server = await smallServer((socket) => serve(() => socket.end('hello')));
     expect(await probe(`localhost:${server.port} name=shop${words}`)).toMatchObject({
@@ -138,10 +138,10 @@ describe('tls', () => {
   });
 
   test.each([
-    ['shop ca=/no/such/file', /ca=\/no\/such\/file: expected the whole path/],
-    ['shop ca=/etc/passwd', /expected the whole path of a file with certificates/],
+    ['shop ca=/no/such/file', /ca=\/no\/such\/file: expected the absolute path/],
+    ['shop ca=/etc/passwd', /expected the absolute path of a PEM certificate file/],
     ['shop trust=none', /trust=none: expected any/],
-    ['https://shop', /expected a host and its port, such as shop\.example:443/],
+    ['https://shop', /expected a host and port, such as shop\.example:443/],
   ])('the target %s is refused', (text, sentence) => {
     const host = hostWith({ '/etc/passwd': 'root:x:0:0\n' });
     expect(() => readTlsTargets([text], host)).toThrow(sentence);
@@ -155,12 +155,12 @@ test('the checks of tls say what is wrong with which certificate', async () => {
   });
   expect(await judgeShipped('tls.certificates', at({}))).toEqual({
     state: 'ok',
-    output: 'all certificates are good for 14 days or more',
+    output: 'all certificates are valid for at least 14 days',
   });
   expect(await judgeShipped('tls.answers', at({}))).toMatchObject({ state: 'ok' });
   expect(
     await judgeShipped('tls.certificates', at({ expiring: ['shop expires in 13 days'] })),
-  ).toEqual({ state: 'warning', output: 'to be renewed soon: shop expires in 13 days' });
+  ).toEqual({ state: 'warning', output: 'expiring soon: shop expires in 13 days' });
   expect(await judgeShipped('tls.certificates', at({ bad: ['shop expired 5 days ago'] }))).toEqual({
     ...{ state: 'critical', output: 'shop expired 5 days ago' },
   });

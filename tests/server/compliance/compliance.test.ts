@@ -1,17 +1,19 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { ComplianceState } from '@/common/domain/compliance';
-import type { RuleEventTold, RulesCard } from '@/common/domain/compliance-told';
-import type { User } from '@/common/domain/user';
+import type { User } from '@/common/admin/user';
+import type { ComplianceState } from '@/common/compliance/compliance';
+import type { ReportedRuleEvent, RulesDescriptor } from '@/common/compliance/reported-rules';
 import { expireRuleEvents } from '@/server/compliance/rule-event-store';
+import { withTitles } from '@/server/compliance/rule-title-queries';
 import { recordScores } from '@/server/compliance/score-store';
-import { createDocumentStore } from '@/server/monitoring/document-store';
-import { createMonitoringWriter } from '@/server/monitoring/monitoring-writer';
-import { createTimelineStore } from '@/server/timeline/timeline-store';
+import { createDocumentStore } from '@/server/fleet/nodes/document-store';
+import { createMonitoringWriter } from '@/server/ingest/monitoring-writer';
+import { monitoringEntries } from '@/server/monitoring/monitoring-entries';
+import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { EMPTY_REPORT } from '../../support/empty-report';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 import { startTestServer, type TestServer, viewer } from '../../support/test-server';
-import { addNodes } from '../nodes/fleet';
+import { addNodes } from '../fleet/nodes/fleet';
 
 const DAY_MS = 86_400_000;
 const MINUTE_MS = 60_000;
@@ -21,7 +23,7 @@ const AT = clock.wallMs();
 let server: TestServer;
 let sequence = 0;
 
-function card(states: Readonly<Record<string, ComplianceState>>): RulesCard {
+function card(states: Readonly<Record<string, ComplianceState>>): RulesDescriptor {
   return {
     ...{
       id: 'site.files',
@@ -39,7 +41,7 @@ function card(states: Readonly<Record<string, ComplianceState>>): RulesCard {
 }
 
 /** A report of a node arrives. */
-async function tells(nodeId: string, told: RulesCard, ruleEvents: RuleEventTold[] = []) {
+async function tells(nodeId: string, told: RulesDescriptor, ruleEvents: ReportedRuleEvent[] = []) {
   sequence += 1;
   const documents = createDocumentStore(server.database);
   const write = createMonitoringWriter({ documents, log: new QuietLog() });
@@ -65,7 +67,7 @@ beforeAll(async () => {
   );
   await tells('a', card({ passwd: 'drifted', shadow: 'compliant', other: 'not-eligible' }), [
     { ...drift, atMs: AT - 100 * DAY_MS, text: 'long ago', changes: [] },
-    { ...drift, atMs: AT, text: 'mode: 644 expected, 666 found', changes: [] },
+    { ...drift, atMs: AT, text: 'mode: expected 644, found 666', changes: [] },
   ]);
   await tells('b', card({ passwd: 'compliant', shadow: 'compliant' }));
   await tells('silent', card({ passwd: 'compliant', shadow: 'compliant' }));
@@ -160,8 +162,8 @@ test('a waiver has a reason, an owner and an end, and stands in the audit log', 
   const edit = { rules: 'site.files', rule: 'passwd', nodeId: 'a', reason: 'An old program.' };
   const api = server.as(operator).compliance;
   const waive = (expiresMs: number) => api.waive({ ...edit, owner: 'ops', expiresMs });
-  await expect(waive(AT - 1)).rejects.toThrow('ends within a year');
-  await expect(waive(AT + 400 * DAY_MS)).rejects.toThrow('ends within a year');
+  await expect(waive(AT - 1)).rejects.toThrow('in the future and within a year');
+  await expect(waive(AT + 400 * DAY_MS)).rejects.toThrow('in the future and within a year');
   await waive(AT + MINUTE_MS);
   const standing = async () => (await api.rule(RULE)).members.map((one) => one.standing);
   expect(await standing()).toEqual(['no-report', 'waived', 'compliant']);
@@ -183,4 +185,19 @@ test('a rule that its file does not have any more is gone', async () => {
   await tells('b', card({ shadow: 'compliant' }));
   const { rows } = await server.as(viewer).compliance.matrix();
   expect(rows.find(({ rule }) => rule === 'passwd')?.cells.replaceAll('-', '')).toHaveLength(2);
+});
+
+test('shows a title as soon as one node reports it', async () => {
+  const plain = { ...card({ passwd: 'drifted' }), id: 'site.titled' };
+  const title = 'Permissions on /etc/passwd';
+  await tells('a', plain);
+  await tells('b', { ...plain, rules: plain.rules.map((rule) => ({ ...rule, title })) });
+  const { compliance } = server.services;
+  const label = expect.objectContaining({ rules: plain.id, rule: 'passwd', title });
+  expect((await compliance.overview()).rows).toContainEqual(label);
+  expect((await compliance.matrix()).rows).toContainEqual(label);
+  expect(await compliance.rule(plain.id, 'passwd')).toEqual(label);
+  const event = { ...drift, rules: plain.id, atMs: AT, text: '', changes: [] };
+  const ruleEvents = await withTitles(server.database, [event], 'b');
+  expect(monitoringEntries({ ...EMPTY_REPORT, ruleEvents })[0]?.text).toContain(title);
 });

@@ -39,7 +39,7 @@ describe('a data directory', () => {
     const opening = openDatabase({ directory, clock: systemClock, log: quietLog });
     await expect(opening).rejects.toMatchObject({
       code: 'CONFLICT',
-      message: `the database in ${directory} was made by PostgreSQL 19, this version of OpsBro needs 18; start the version that made it, or choose another data directory with --data (nothing was changed)`,
+      message: `the database in ${directory} was created by PostgreSQL 19, this version of OpsBro needs 18; start the version that created it, or choose another data directory with --data (nothing was changed)`,
     });
     expect(readdirSync(directory).sort()).toEqual(['PG_VERSION', 'postmaster.pid']);
   });
@@ -49,7 +49,7 @@ describe('a data directory', () => {
     const opening = openDatabase({ directory: folder, clock: systemClock, log: quietLog });
     await expect(opening).rejects.toMatchObject({
       code: 'CONFLICT',
-      message: expect.stringContaining('is not empty and holds no database'),
+      message: expect.stringContaining('is not empty and contains no database'),
     });
     expect(readdirSync(folder)).toEqual(['thesis.txt']);
     rmSync(`${folder}.lock`, { recursive: true });

@@ -18,12 +18,12 @@ test('free space under the floor is said once, and that it is back, too', async 
   free = 255;
   await clock.advance(3 * PERIOD_MS);
   expect(space).toMatchObject({ bytes: 255, full: true });
-  expect(log.messages('warn')).toEqual(['disk nearly full, new samples are refused']);
+  expect(log.messages('warn')).toEqual(['disk nearly full, rejecting new samples']);
 
   free = 256;
   await clock.advance(PERIOD_MS);
   expect(space.full).toBe(false);
-  expect(log.messages('info')).toEqual(['disk has space again']);
+  expect(log.messages('info')).toEqual(['disk space recovered']);
 
   space.stop();
   expect(clock.pendingTimers).toBe(0);

@@ -72,7 +72,7 @@ describe('migrations', { timeout: 60_000 }, () => {
     write('0100_a', 'CREATE TABLE more (a int); SELECT 1/0;');
     await expect(open()).rejects.toMatchObject({
       code: 'INVALID',
-      message: 'migration 0100_a failed and was undone: division by zero',
+      message: 'migration 0100_a failed and was rolled back: division by zero',
     });
     write('0100_a', 'CREATE TABLE more (a int);');
     await within((database) => database.query('SELECT * FROM more'));
@@ -91,7 +91,7 @@ describe('migrations', { timeout: 60_000 }, () => {
     rmSync(join(migrations, '0100_a'), { recursive: true });
     await expect(open()).rejects.toMatchObject({
       code: 'CONFLICT',
-      message: expect.stringContaining('0100_a, which this version of OpsBro does not know'),
+      message: expect.stringContaining('0100_a, which is unknown to this version of OpsBro'),
     });
 
     write('0100_a', 'CREATE TABLE more (a int);');
@@ -100,7 +100,7 @@ describe('migrations', { timeout: 60_000 }, () => {
     );
     await expect(open()).rejects.toMatchObject({
       code: 'CONFLICT',
-      message: expect.stringContaining('was begun by another program and never finished'),
+      message: expect.stringContaining('was started by another program and never finished'),
     });
   });
 });

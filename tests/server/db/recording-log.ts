@@ -1,4 +1,4 @@
-import type { Log, LogLevel } from '@/common/log';
+import type { Log, LogLevel } from '@/common/base/log';
 
 export interface RecordingLog extends Log {
   readonly lines: { level: LogLevel; message: string; fields: Record<string, unknown> }[];

@@ -86,7 +86,7 @@ describe('a transaction', () => {
     ];
     for (const attempt of attempts) {
       const nested = database.transaction(async () => void (await attempt()));
-      await expect(nested).rejects.toThrow('waits for the transaction');
+      await expect(nested).rejects.toThrow('ran outside the open transaction');
     }
     expect(await ids()).toEqual([]);
   });
@@ -105,7 +105,9 @@ describe('a transaction', () => {
     await database.transaction(async (sql) => {
       kept = (text) => sql.query(text);
     });
-    await expect(kept?.('INSERT INTO item VALUES (1)')).rejects.toThrow('transaction is over');
+    await expect(kept?.('INSERT INTO item VALUES (1)')).rejects.toThrow(
+      'transaction is already closed',
+    );
     expect(await ids()).toEqual([]);
   });
 

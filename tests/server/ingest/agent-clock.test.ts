@@ -4,7 +4,7 @@ import { packFrame } from '@/common/protocol/sample-frame';
 import { createAgentClock } from '@/server/ingest/agent-clock';
 import { EMPTY_REPORT } from '../../support/empty-report';
 import { FakeClock } from '../../support/fake-clock';
-import { changeOf, standingOf } from '../monitoring/told';
+import { changeOf, standingOf } from '../monitoring/reported';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;

@@ -45,5 +45,5 @@ test.each(TOPICS)('an agent before protocol 8 follows %s by itself', async (topi
 test('a connection cannot subscribe without end', async () => {
   const caller = callerOfSession();
   for (let count = 0; count < 12; count++) await caller.orders(WANTED);
-  await expect(caller.orders(WANTED)).rejects.toThrow('may subscribe 12 times');
+  await expect(caller.orders(WANTED)).rejects.toThrow('Limit of 12 subscriptions');
 });

@@ -134,7 +134,7 @@ describe('what the database refuses', () => {
     await agent.close();
     agent.event('healthy');
     await agent.deliver();
-    const refused = agent.log.lines.filter(({ message }) => message === 'report not taken');
+    const refused = agent.log.lines.filter(({ message }) => message === 'report rejected');
     expect(refused.map(({ fields }) => fields.kind)).toEqual(['refused']);
     expect(await told(agent)).toContain('healthy');
     expect(agent.uplink.status().state).toBe('connected');
@@ -187,7 +187,7 @@ test.skipIf(onPostgres)(
       agent.log.lines.some(({ fields }) => fields.kind === 'busy'),
     );
     expect(agent.log.lines.find(({ fields }) => fields.kind === 'busy')?.fields.reason).toBe(
-      "The server's disk is full; the agent keeps its reports.",
+      "The server's disk is full; reports stay queued on the agent.",
     );
     expect(agent.uplink.status()).toMatchObject({ state: 'connected', outbox: { reports: 1 } });
     expect(await told(agent)).toEqual([]);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { createHandshakeQueue, type HandshakeQueue } from '@/server/ingest/handshake-queue';
 import { FakeClock } from '../../support/fake-clock';
 

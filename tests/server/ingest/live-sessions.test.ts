@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Admission } from '@/common/domain/node';
+import type { Admission } from '@/common/fleet/node';
 import { createLiveSessions } from '@/server/ingest/live-sessions';
-import type { SessionStanding } from '@/server/ingest/session-standing';
-import { createBus } from '@/server/live/bus';
+import type { SessionStatus } from '@/server/ingest/session-store';
+import { createBus } from '@/server/platform/live/bus';
 import { FakeClock } from '../../support/fake-clock';
 import { quietLog } from '../../support/test-database';
 
@@ -11,7 +11,7 @@ const ticket = (byte: number) => new Uint8Array(8).fill(byte);
 function rig() {
   const clock = new FakeClock();
   const bus = createBus();
-  const stored = new Map<string, SessionStanding>();
+  const stored = new Map<string, SessionStatus>();
   const closed: string[] = [];
   const live = createLiveSessions({ bus, clock, log: quietLog, standing: async () => stored });
   function open(nodeId: string, sessionId: string, byte: number, admission: Admission = 'active') {
@@ -39,7 +39,7 @@ test('a session of a node that was shut out is ended within fifteen seconds, tol
   open('b', 'two', 2);
   stored.set('a', { admission: 'revoked', ticket: ticket(1) });
   await clock.advance(15_000);
-  expect(closed).toEqual(['one: the node is revoked by now']);
+  expect(closed).toEqual(['one: the node is now revoked']);
 });
 
 test('after news may have been missed, all sessions are looked at right away', async () => {
@@ -51,7 +51,7 @@ test('after news may have been missed, all sessions are looked at right away', a
   stored.set('approved', { admission: 'active', ticket: null });
   bus.publish({ kind: 'resync' });
   await clock.advance(0);
-  expect(closed).toEqual(['one: the node was removed', 'two: the node is active by now']);
+  expect(closed).toEqual(['one: the node was removed', 'two: the node is now active']);
 });
 
 test('of two sessions of one node the one with the older ticket ends', async () => {
@@ -59,7 +59,7 @@ test('of two sessions of one node the one with the older ticket ends', async () 
   open('a', 'older', 1);
   stored.set('a', { admission: 'active', ticket: ticket(2) });
   await clock.advance(15_000);
-  expect(closed).toEqual(['older: another connection of this node was opened']);
+  expect(closed).toEqual(['older: replaced by a newer connection from this node']);
 });
 
 test('nothing is looked at while no session is open', async () => {

@@ -34,7 +34,7 @@ test('nothing is written of a node after it was shut out, whatever its connectio
   agent.sample(seriesOf('test.after'), 2);
   await agent.close();
   await agent.until('the agent is refused', () => agent.uplink.status().state === 'refused');
-  expect(agent.uplink.status().reason).toContain('This node was shut out');
+  expect(agent.uplink.status().reason).toContain('This node was revoked');
   const rows = await server.as(viewer).metrics.rows({ nodeId: agent.nodeId });
   expect(rows.filter(({ lastValue }) => lastValue === 2)).toEqual([]);
 });
@@ -52,7 +52,7 @@ test.skipIf(!onPostgres)(
       await deafen(there);
       await here.as(admin).enrolment.revokeNode({ nodeId });
       await agent.until('the agent is refused', () => agent.uplink.status().state === 'refused');
-      expect(agent.uplink.status().reason).toContain('This node was shut out');
+      expect(agent.uplink.status().reason).toContain('This node was revoked');
     }
     for (const database of databases) await database.close();
   },

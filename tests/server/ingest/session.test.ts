@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { openIdentity } from '@/agent/uplink/identity';
+import { openIdentity } from '@/agent/cluster/identity';
 import type { SessionProof } from '@/common/protocol/session';
 import { PROTOCOL, PROTOCOL_MIN } from '@/common/protocol/version';
 import { admin, startTestServer, type TestServer, viewer } from '../../support/test-server';
@@ -51,7 +51,7 @@ describe('an agent is refused', () => {
     agent.start();
     agent.event('before');
     expect(await refusal()).toBe(
-      `This server does not know the node ${agent.nodeId}: let it in with "opsbro agent join" and a join string.`,
+      `Unknown node ${agent.nodeId}: enrol it with "opsbro agent join" and a join string.`,
     );
     await agent.enrol(server);
     await agent.deliver();
@@ -76,7 +76,7 @@ describe('an agent is refused', () => {
     agent.tamper = (link) => ({ open: (proof) => link.open({ ...proof, protocol: 99 }) });
     agent.start();
     expect(await refusal()).toBe(
-      `This server speaks protocol ${PROTOCOL_MIN} to ${PROTOCOL}, the agent 99: install the agent that comes with the server.`,
+      `This server supports protocol ${PROTOCOL_MIN} to ${PROTOCOL}, the agent uses 99: install the agent that comes with the server.`,
     );
   });
 
@@ -85,7 +85,7 @@ describe('an agent is refused', () => {
     agent.tamper = (link) => ({
       open: async () => {
         await link.announce({ epoch: agent.epochOf(1), series: [] });
-        throw new Error('was let in');
+        throw new Error('was approved');
       },
     });
     agent.start();
@@ -119,7 +119,7 @@ test('a report with a slot that was never announced is refused for good and hold
   await agent.startConnected();
   agent.sample(seriesOf('test.lost'), 1);
   await agent.deliver();
-  const lines = agent.log.lines.filter(({ message }) => message === 'report not taken');
+  const lines = agent.log.lines.filter(({ message }) => message === 'report rejected');
   expect(lines[0]?.fields).toMatchObject({
     kind: 'refused',
     reason: 'Slot 0 was never announced.',

@@ -1,9 +1,17 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { LiveSamples } from '@/common/domain/range';
+import type { LiveSamples } from '@/common/metrics/range';
 import { createMetricService } from '@/server/metrics/metric-service';
-import type { SampleStore } from '@/server/metrics/sample-store';
+import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
-import { addNode, cores, frameOf, MINUTE_MS, NODE, openStore, START_MS } from './store-fixture';
+import {
+  addNode,
+  cores,
+  frameOf,
+  MINUTE_MS,
+  NODE,
+  openStore,
+  START_MS,
+} from './storage/store-fixture';
 
 const SELECT = [{ metric: 'cpu.usage', labels: { core: '0' } }];
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Report } from '@/common/protocol/report';
 import { monitoringEntries } from '@/server/monitoring/monitoring-entries';
 import { EMPTY_REPORT } from '../../support/empty-report';
-import { changeOf } from './told';
+import { changeOf } from './reported';
 
 const texts = (told: Partial<Report>) =>
   monitoringEntries({ ...EMPTY_REPORT, ...told }).map(({ text }) => text);
@@ -16,14 +16,14 @@ test('the timeline tells what begins or ends a problem, and leaves the rest to t
     { ...moment, kind: 'flapping-started', changePercent: 40 } as const,
     changeOf('linux.memory', 'critical', 'ok'),
     changeOf('linux.disk', 'ok', 'stale', 'x'.repeat(4_096)),
-    changeOf('redis.up', 'critical', 'pending', 'not checked any more: not in the group redis'),
-    changeOf('redis.memory', 'ok', 'pending', 'not checked any more: not in the group redis'),
+    changeOf('redis.up', 'critical', 'pending', 'no longer checked: not in the group redis'),
+    changeOf('redis.memory', 'ok', 'pending', 'no longer checked: not in the group redis'),
   ];
   expect(texts({ checkEvents })).toEqual([
     'check linux.memory is warning: 91 % used',
     'check linux.memory is ok',
     `check linux.disk is stale: ${'x'.repeat(299)}…`,
-    'check redis.up is not checked any more: not in the group redis',
+    'check redis.up is no longer checked: not in the group redis',
   ]);
 });
 
@@ -37,7 +37,7 @@ test('the timeline tells who comes into a group or leaves it, and why', () => {
   expect(texts({ groupChanges: [...groupChanges] })).toEqual([
     'joined the group redis: detected by redis.redis',
     'left the group redis: no longer detected by redis.redis',
-    'joined the group prod: given by people',
+    'joined the group prod: assigned by a user',
   ]);
 });
 

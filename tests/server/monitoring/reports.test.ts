@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { startTestServer, type TestServer, viewer } from '../../support/test-server';
 import { startTestAgent, type TestAgent } from '../ingest/test-agent';
-import { changeOf, checkDocument, groupsDocument, keysOf, standingOf } from './told';
+import { changeOf, checkDocument, groupsDocument, keysOf, standingOf } from './reported';
 
 let server: TestServer;
 let agent: TestAgent;
@@ -21,17 +21,16 @@ const texts = async () =>
 
 test('what an agent tells of its checks and groups is there, and so is what it tells later', async () => {
   const { sink } = agent.uplink;
-  sink.document(checkDocument('linux.memory'));
-  sink.document(keysOf('check', ['linux.memory']));
-  sink.document(groupsDocument({ group: 'redis' }));
-  sink.check(standingOf('linux.memory'), []);
+  sink.add('documents', checkDocument('linux.memory'));
+  sink.add('documents', keysOf('check', ['linux.memory']));
+  sink.add('documents', groupsDocument({ group: 'redis' }));
+  sink.add('checks', standingOf('linux.memory'));
   const change = { atMs: agent.clock.wallMs(), change: 'added', group: 'redis' } as const;
-  sink.groupChange({ ...change, source: 'detected', detector: 'redis.redis' });
+  sink.add('groupChanges', { ...change, source: 'detected', detector: 'redis.redis' });
   await agent.deliver();
   const critical = { state: 'critical', output: '97 % used' } as const;
-  sink.check(standingOf('linux.memory', critical), [
-    changeOf('linux.memory', 'ok', 'critical', '97 % used'),
-  ]);
+  sink.add('checkEvents', changeOf('linux.memory', 'ok', 'critical', '97 % used'));
+  sink.add('checks', standingOf('linux.memory', critical));
   await agent.deliver();
   const { prisma } = server.database;
   const where = { nodeId: agent.nodeId };
@@ -51,8 +50,9 @@ test('what an agent tells of its checks and groups is there, and so is what it t
 });
 
 test('a node that is removed takes with it what was known of its checks', async () => {
-  agent.uplink.sink.document(checkDocument('linux.memory'));
-  agent.uplink.sink.check(standingOf('linux.memory'), [changeOf('linux.memory', 'ok', 'critical')]);
+  agent.uplink.sink.add('documents', checkDocument('linux.memory'));
+  agent.uplink.sink.add('checkEvents', changeOf('linux.memory', 'ok', 'critical'));
+  agent.uplink.sink.add('checks', standingOf('linux.memory'));
   await agent.deliver();
   const { prisma } = server.database;
   await prisma.node.delete({ where: { id: agent.nodeId } });

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { packJudges } from '@/agent/packs/pack-judges';
-import { packPlaces, pushedDirectory } from '@/agent/packs/pack-places';
+import { packLocations, pushedDirectory } from '@/agent/packs/pack-locations';
 import { PackStore, type Packs } from '@/agent/packs/pack-store';
-import { PushedPacks } from '@/agent/packs/pushed/pushed-packs';
+import { packValidators } from '@/agent/runtime/pack-validators';
+import { PushedPacks } from '@/agent/uplink/pushed-packs/pushed-packs';
 import { readServerFile } from '@/agent/uplink/server-file';
-import type { User } from '@/common/domain/user';
+import type { User } from '@/common/admin/user';
 import { systemClock } from '@/common/node/system-clock';
 import { admin, startTestServer, type TestServer, viewer } from '../../support/test-server';
-import { Machine } from '../enrolment/machine';
+import { Machine } from '../ingest/enrolment/machine';
 
 const PATIENCE_MS = 60_000;
 const operator: User = { ...viewer, id: 'u3', name: 'Olga', role: 'operator' };
@@ -25,8 +25,8 @@ beforeAll(async () => {
   machine = new Machine();
   await machine.join((await server.as(admin).enrolment.create({ zone: '' })).joinString);
   const { directory: dataDirectory, log } = machine;
-  const places = packPlaces({ dataDirectory, packsDirectory: join(process.cwd(), 'packs') });
-  store = new PackStore({ clock: systemClock, log, places, judges: packJudges });
+  const places = packLocations({ dataDirectory, packsDirectory: join(process.cwd(), 'packs') });
+  store = new PackStore({ clock: systemClock, log, places, judges: packValidators });
   packs = await store.open();
   store.watch((present) => {
     packs = present;
@@ -130,7 +130,7 @@ test('of two who change the same revision the later one is told', async () => {
   const outcomes = await Promise.allSettled([push('one'), push('two')]);
   expect(outcomes.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
   const refused = outcomes.find((outcome) => outcome.status === 'rejected');
-  expect(String(refused?.reason)).toMatch(/are at revision 1 by now/);
+  expect(String(refused?.reason)).toMatch(/are now at revision 1,/);
 });
 
 test('rules need the right to enforce; no YAML, no such zone and no change are said', async () => {
@@ -139,10 +139,10 @@ test('rules need the right to enforce; no YAML, no such zone and no change are s
   const change = (path: string, text: string) => ({ changes: [{ path, text }] });
   await expect(push(change('linux/compliance/ssh.yaml', 'a: 1'))).rejects.toThrow(/"enforce"/);
   await expect(push(change('linux/checks/a.yaml', 'a: [1'))).rejects.toThrow(
-    /^linux\/checks\/a\.yaml:1:\d+: this is no YAML/,
+    /^linux\/checks\/a\.yaml:1:\d+: invalid YAML/,
   );
   await expect(push({ scope: 'zone:nowhere', ...change('a/b.md', '') })).rejects.toThrow(
-    /There is no zone:nowhere/,
+    /Unknown scope zone:nowhere/,
   );
   // What rules take from parameters is as much as the rules.
   const path = 'shop/compliance/users.yaml';
@@ -151,6 +151,10 @@ test('rules need the right to enforce; no YAML, no such zone and no change are s
   await enforcer.push({ ...rules, changes: [{ path, text: 'summary: Users\n' }] });
   await expect(push(change('shop/parameters.yaml', 'admins: [eve]'))).rejects.toThrow(/"enforce"/);
   const { files } = await api().files({ scope: 'zone:default' });
-  await expect(push(change('linux/notes.md', files[0]?.text ?? ''))).rejects.toThrow(/Nothing/);
-  await expect(push(change('linux/collectors/a.ts', ''))).rejects.toThrow(/code is not pushed/);
+  await expect(push(change('linux/notes.md', files[0]?.text ?? ''))).rejects.toThrow(
+    /No changes to deploy/,
+  );
+  await expect(push(change('linux/collectors/a.ts', ''))).rejects.toThrow(
+    /code cannot be deployed/,
+  );
 });

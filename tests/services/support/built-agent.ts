@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -17,7 +17,7 @@ export function builtAgentPrints(
     mkdirSync(local, { recursive: true });
     writeFileSync(join(local, 'parameters.yaml'), JSON.stringify(parameters));
     const built = join(directory, 'built');
-    execFileSync('node', ['scripts/build-agent.mjs', built], { stdio: 'pipe' });
+    cpSync('dist/agent', built, { recursive: true });
     const words = ['collectors', 'run', pack, '--data', join(directory, 'data')];
     return execFileSync('node', [join(built, 'opsbro.mjs'), ...words], { encoding: 'utf8' });
   } finally {

@@ -2,18 +2,18 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { CollectorReport } from '@/agent/collectors/runner';
-import { CollectorRunner } from '@/agent/collectors/runner';
+import { type CollectorReport, CollectorRunner } from '@/agent/collectors/runner';
 import { createSystemHost } from '@/agent/collectors/system-host';
-import { loneClusterFacts } from '@/agent/expression/cluster-facts';
-import { createEvaluator, createLanguage } from '@/agent/expression/evaluator';
-import { createMachineFacts } from '@/agent/expression/machine-facts';
+import { standaloneClusterFacts } from '@/agent/monitoring/expression/cluster-facts';
+import { createEvaluator } from '@/agent/monitoring/expression/evaluator';
+import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
 import { loadCollectors } from '@/agent/packs/collector-loader';
-import { packJudges } from '@/agent/packs/pack-judges';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { PackMemory } from '@/agent/packs/pack-memory';
+import { packValidators } from '@/agent/runtime/pack-validators';
+import { seededRandom } from '@/common/base/random';
+import { createLanguage } from '@/common/expression/function-table';
 import { systemClock } from '@/common/node/system-clock';
-import { seededRandom } from '@/common/random';
 import { packVerdicts } from '../../support/pack-verdicts';
 import { QuietLog } from '../../support/quiet-log';
 
@@ -48,8 +48,8 @@ export async function packOnMachine(
       { level: 'core', path: 'packs' },
       { level: 'local', path: local },
     ],
-    memory: new PackMemory(),
-    judges: packJudges(createLanguage()),
+    memory: new LastGoodCache(),
+    judges: packValidators(createLanguage()),
   });
   expect(tree.faults).toEqual([]);
   const pack = tree.packs.find((each) => each.name === name);
@@ -74,7 +74,7 @@ export async function packOnMachine(
     clock: systemClock,
     random: seededRandom(1),
     host: createMachineFacts({
-      cluster: loneClusterFacts(NO_GROUPS, () => false),
+      cluster: standaloneClusterFacts(NO_GROUPS, () => false),
       environment: {},
     }),
     collectors: {

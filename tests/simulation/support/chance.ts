@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '@/common/random';
+import { type Random, seededRandom } from '@/common/base/random';
 
 /** Chance of one part of a simulated world: what another part draws changes nothing here. */
 export function chance(seed: number, part: string): Random {

@@ -1,11 +1,11 @@
-import { Member } from '@/agent/gossip/member';
-import type { CardNews } from '@/agent/gossip/news';
-import { Roster } from '@/agent/gossip/roster';
-import type { HashSums } from '@/agent/gossip/standing-hash';
+import type { MetadataBroadcast } from '@/agent/cluster/gossip/broadcast';
+import { Member } from '@/agent/cluster/gossip/member';
+import { Roster } from '@/agent/cluster/gossip/roster';
+import type { HashSums } from '@/agent/cluster/gossip/status-hash';
 
 /** What comes out over everybody: each takes it over, and itself out of it. */
 class Sums extends Roster {
-  constructor(cards: readonly CardNews[]) {
+  constructor(cards: readonly MetadataBroadcast[]) {
     super(cards[0]?.card.zone ?? '');
     for (const { card } of cards) this.countSelf(card, 1);
   }
@@ -21,11 +21,11 @@ class Sums extends Roster {
  * million messages, which is measured elsewhere.
  */
 export class Circle {
-  readonly cards: readonly CardNews[];
+  readonly cards: readonly MetadataBroadcast[];
   readonly sums: Sums;
   readonly #places: ReadonlyMap<string, number>;
 
-  constructor(cards: readonly CardNews[]) {
+  constructor(cards: readonly MetadataBroadcast[]) {
     this.cards = cards;
     this.sums = new Sums(cards);
     this.#places = new Map(cards.map(({ card }, place) => [card.id, place]));

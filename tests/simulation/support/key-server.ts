@@ -1,9 +1,9 @@
-import { type KeyEntry, Keyring } from '@/agent/transport/keyring';
+import { type KeyEntry, Keyring } from '@/agent/cluster/transport/keyring';
 import { Backoff } from '@/agent/uplink/backoff';
-import { DEFAULT_ZONE } from '@/common/domain/member';
-import { STALE_AFTER_MS } from '@/common/domain/node';
-import { peersHold } from '@/common/domain/peer-verdict';
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
+import { STALE_AFTER_MS } from '@/common/fleet/node';
+import { peerConsensus } from '@/common/fleet/peer-verdict';
 import { chance } from './chance';
 import type { SimCluster } from './sim-cluster';
 import type { SimMember } from './sim-member';
@@ -29,7 +29,7 @@ interface Session {
 
 /**
  * The server, as far as it gives out the key of a zone and changes it: the steps and the rule of
- * server/zones/zone-keys.ts, over connections that are as late as TCP is in their weather.
+ * server/fleet/zones/zone-keys.ts, over connections that are as late as TCP is in their weather.
  */
 export class KeyServer {
   readonly #cluster: SimCluster;
@@ -183,7 +183,7 @@ export class KeyServer {
   #isAwaited(member: SimMember): boolean {
     const witnesses = [...this.#sessions.keys()].filter((other) => other !== member);
     const states = witnesses.flatMap(({ gossip }) => gossip?.find(member.id)?.state ?? []);
-    const held = peersHold(states.map((state) => ({ state, isOfZone: true })));
+    const held = peerConsensus(states.map((state) => ({ state, isOfZone: true })));
     if (held === 'dead' || held === 'left') return false;
     const isReporting = (this.#heardMs.get(member) ?? 0) >= this.#nowMs - STALE_AFTER_MS;
     return isReporting || held === 'alive';

@@ -1,8 +1,8 @@
-import { createCard } from '@/agent/gossip/card';
-import { sealOf } from '@/agent/gossip/codec/id-bytes';
-import type { CardFacts } from '@/agent/gossip/gossip-deps';
-import type { News } from '@/agent/gossip/message';
-import type { Random } from '@/common/random';
+import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import type { MetadataFacts } from '@/agent/cluster/gossip/gossip-deps';
+import type { Broadcast } from '@/agent/cluster/gossip/message';
+import { createMetadata } from '@/agent/cluster/gossip/metadata';
+import type { Random } from '@/common/base/random';
 import { oneOf } from './chance';
 import type { SimCluster } from './sim-cluster';
 import { SimKey } from './sim-keys';
@@ -76,14 +76,14 @@ export class KeyThief {
     network.send(port, target.address, sender, { kind: 'news', news });
   }
 
-  #card(zone: string): News {
+  #card(zone: string): Broadcast {
     this.#incarnation += 1;
-    const card = createCard(factsOf(zone), this.#key.id, this.#incarnation, 1);
+    const card = createMetadata(factsOf(zone), this.#key.id, this.#incarnation, 1);
     const said = { kind: 'alive', card, lineage: this.#key.lineage } as const;
     return { ...said, signature: this.#key.sign(said) };
   }
 
-  #accusation(subject: string, incarnation: number): News {
+  #accusation(subject: string, incarnation: number): Broadcast {
     const accuser = this.#key.id;
     const told = {
       subject,
@@ -97,14 +97,14 @@ export class KeyThief {
     return { ...said, signature: this.#key.sign(said) };
   }
 
-  #left(id: string, incarnation: number): News {
+  #left(id: string, incarnation: number): Broadcast {
     const by = oneOf(this.#random, ['itself', 'master'] as const);
     const said = { kind: 'left', id, incarnation, by } as const;
     return { ...said, signature: this.#key.sign(said) };
   }
 }
 
-function factsOf(zone: string): CardFacts {
+function factsOf(zone: string): MetadataFacts {
   return {
     name: NAME,
     hostname: NAME,

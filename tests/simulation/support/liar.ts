@@ -1,14 +1,14 @@
-import { sealOf } from '@/agent/gossip/codec/id-bytes';
-import type { Unsigned } from '@/agent/gossip/gossip-deps';
-import type { News, Packet, Standing } from '@/agent/gossip/message';
-import type { Sender } from '@/agent/gossip/transport';
-import type { MemberCard, MemberView } from '@/common/domain/member';
-import type { Random } from '@/common/random';
+import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import type { Unsigned } from '@/agent/cluster/gossip/gossip-deps';
+import type { Broadcast, MemberStatus, Packet } from '@/agent/cluster/gossip/message';
+import type { Sender } from '@/agent/cluster/gossip/transport';
+import type { Random } from '@/common/base/random';
+import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 import { between, oneOf, wholeBetween } from './chance';
 import type { SimCluster } from './sim-cluster';
 import type { SimMember } from './sim-member';
 
-type Said<Kind> = Unsigned<Extract<News, { kind: Kind }>>;
+type Said<Kind> = Unsigned<Extract<Broadcast, { kind: Kind }>>;
 
 const RECORDED_MAX = 300;
 const PAUSE_MS_MAX = 1_000;
@@ -70,7 +70,7 @@ export class Liar {
   }
 
   /** To some of them, each time under somebody else's seal. */
-  #tell(others: readonly MemberView[], news: News): void {
+  #tell(others: readonly MemberView[], news: Broadcast): void {
     for (let count = wholeBetween(this.#random, 1, 4); count > 0; count--) {
       this.#send(others, { kind: 'news', news: [news] });
     }
@@ -88,7 +88,7 @@ export class Liar {
     this.#cluster.network.send(this.#member.machine.port, to, from, packet);
   }
 
-  #accusation(victim: MemberView, accuser: string, incarnationAhead: number): News {
+  #accusation(victim: MemberView, accuser: string, incarnationAhead: number): Broadcast {
     const said: Said<'accused'> = {
       kind: 'accused',
       accusation: {
@@ -104,7 +104,7 @@ export class Liar {
   }
 
   /** Signed by its own key, in another's name and with another's lineage. */
-  #forgedCard({ card }: MemberView): News {
+  #forgedCard({ card }: MemberView): Broadcast {
     const lineage = this.#lineageOf(card.id);
     const address = this.#member.address;
     const said: Said<'alive'> = {
@@ -115,7 +115,7 @@ export class Liar {
     return { ...said, signature: this.#member.machine.key.sign(said) };
   }
 
-  #forgedLeave({ card }: MemberView): News {
+  #forgedLeave({ card }: MemberView): Broadcast {
     const said: Said<'left'> = {
       kind: 'left',
       id: card.id,
@@ -126,10 +126,10 @@ export class Liar {
   }
 
   /** Truly its own, with another's address and a number that cannot be raised. */
-  #ownCard(victim: MemberView): News {
+  #ownCard(victim: MemberView): Broadcast {
     const { key } = this.#member.machine;
     const self = this.#member.gossip?.self.card ?? victim.card;
-    const card: MemberCard = {
+    const card: MemberMetadata = {
       ...self,
       incarnation: oneOf(this.#random, [self.incarnation + 1, Number.MAX_SAFE_INTEGER]),
       addresses: victim.card.addresses,
@@ -149,7 +149,7 @@ export class Liar {
   /** Compares lists, and has the last word on everybody. */
   #exchange(others: readonly MemberView[], victim: MemberView): void {
     const [to = ''] = oneOf(this.#random, others).card.addresses;
-    const standings = others.map(({ card }): Standing => {
+    const standings = others.map(({ card }): MemberStatus => {
       const incarnation = oneOf(this.#random, [card.incarnation, Number.MAX_SAFE_INTEGER]);
       return { id: card.id, incarnation, state: oneOf(this.#random, ['dead', 'left', 'alive']) };
     });

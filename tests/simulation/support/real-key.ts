@@ -1,6 +1,6 @@
-import type { MemberKeys } from '@/agent/gossip/gossip-deps';
-import { lineageOf } from '@/agent/gossip/key-lineage';
-import { MemberSignatures } from '@/agent/gossip/member-signature';
+import type { MemberKeys } from '@/agent/cluster/gossip/gossip-deps';
+import { lineageOf } from '@/agent/cluster/gossip/key-lineage';
+import { MemberSignatures } from '@/agent/cluster/gossip/member-signature';
 import { signerOfSeed } from '@/common/node/ed25519';
 import { chance } from './chance';
 

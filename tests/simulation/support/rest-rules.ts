@@ -1,4 +1,4 @@
-import type { MemberState } from '@/common/domain/member';
+import type { MemberState } from '@/common/fleet/member';
 import type { SimCluster } from './sim-cluster';
 import type { SimMember } from './sim-member';
 import type { Standing } from './standing';

@@ -1,5 +1,5 @@
-import { isPresent } from '@/agent/gossip/news';
-import type { ClusterEvent, MemberCard, MemberChange } from '@/common/domain/member';
+import { isPresent } from '@/agent/cluster/gossip/broadcast';
+import type { ClusterEvent, MemberChange, MemberMetadata } from '@/common/fleet/member';
 import type { SimCluster } from './sim-cluster';
 import { isMeant } from './sim-keys';
 import type { SimMember, Witness } from './sim-member';
@@ -84,7 +84,7 @@ export class RunningRules implements Witness {
     }
   }
 
-  #shown({ shown }: Memory, { id, incarnation }: MemberCard): void {
+  #shown({ shown }: Memory, { id, incarnation }: MemberMetadata): void {
     const isNew = incarnation > (shown.get(id)?.incarnation ?? -1);
     if (isNew) shown.set(id, { incarnation, atMs: this.#nowMs });
   }
@@ -99,7 +99,7 @@ export class RunningRules implements Witness {
   }
 
   /** It may have started and left once more before this member heard of either. */
-  #returned(member: SimMember, memory: Memory, card: MemberCard, state: string): void {
+  #returned(member: SimMember, memory: Memory, card: MemberMetadata, state: string): void {
     const { id, bootEpochMs } = card;
     if (!memory.left.has(id)) return;
     const instances = this.#instancesOf(id);

@@ -1,4 +1,4 @@
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
 import { between, chance, happens, oneOf, wholeBetween } from './chance';
 import type { DatedFault, Fault, MemberFault } from './fault';
 import type { Weather } from './weather';

@@ -1,4 +1,4 @@
-import type { Cancel, Clock } from '@/common/clock';
+import type { Cancel, Clock } from '@/common/base/clock';
 import type { Agenda } from './agenda';
 
 /** The time of one machine, as its hardware tells it. Outlives the agents that run on it. */

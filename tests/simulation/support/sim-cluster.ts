@@ -1,6 +1,6 @@
-import type { GossipConfig } from '@/agent/gossip/config';
-import type { MemberKeys, RememberedMember } from '@/agent/gossip/gossip-deps';
-import type { Keyring } from '@/agent/transport/keyring';
+import type { GossipConfig } from '@/agent/cluster/gossip/config';
+import type { MemberKeys, RememberedMember } from '@/agent/cluster/gossip/gossip-deps';
+import type { Keyring } from '@/agent/cluster/transport/keyring';
 import { Agenda } from './agenda';
 import { between, chance } from './chance';
 import { Circle } from './circle';

@@ -1,4 +1,4 @@
-import type { BootEpoch, GossipStore, Snapshot } from '@/agent/gossip/gossip-deps';
+import type { BootEpoch, GossipStore, Snapshot } from '@/agent/cluster/gossip/gossip-deps';
 import type { SimClock } from './sim-clock';
 
 /** What a machine keeps of its agent over a restart. Holds what was saved, which the agent made. */

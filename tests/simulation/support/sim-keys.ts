@@ -1,6 +1,6 @@
-import type { MemberKeys, Unsigned } from '@/agent/gossip/gossip-deps';
-import type { KeyLineage, News, Signature } from '@/agent/gossip/message';
-import type { Accusation } from '@/common/domain/member';
+import type { MemberKeys, Unsigned } from '@/agent/cluster/gossip/gossip-deps';
+import type { Broadcast, KeyLineage, Signature } from '@/agent/cluster/gossip/message';
+import type { SuspicionReport } from '@/common/fleet/member';
 import { chance } from './chance';
 
 const ALPHABET = 'abcdefghijklmnopqrstuvwxyz234567';
@@ -16,7 +16,7 @@ interface Signed {
 /** Who signed what. The bytes themselves say nothing: nobody can make some that stand here. */
 const signatures = new WeakMap<Signature, Signed>();
 /** Accusations whose accuser itself signed them. */
-const meant = new WeakSet<Accusation>();
+const meant = new WeakSet<SuspicionReport>();
 const ownerOfKey = new WeakMap<Uint8Array, string>();
 
 /**
@@ -35,14 +35,14 @@ export class SimKey implements MemberKeys {
     this.lineage = { firstKey, successions: [] };
   }
 
-  sign(news: Unsigned<News>): Signature {
+  sign(news: Unsigned<Broadcast>): Signature {
     const signature = new Uint8Array(64);
     if (news.kind === 'accused' && news.accusation.accuser === this.id) meant.add(news.accusation);
     signatures.set(signature, { signer: this.id, text: textOf(news), genuine: undefined });
     return signature;
   }
 
-  verify(news: News, lineage: KeyLineage): boolean {
+  verify(news: Broadcast, lineage: KeyLineage): boolean {
     const signer = signerOf(news);
     if (news.kind === 'left' && news.by === 'master') return signer === MASTER;
     const owner = ownerOfKey.get(lineage.firstKey);
@@ -53,12 +53,12 @@ export class SimKey implements MemberKeys {
 }
 
 /** Whether whoever is named as its accuser said so; of those that `SimKey` signed. */
-export function isMeant(accusation: Accusation): boolean {
+export function isMeant(accusation: SuspicionReport): boolean {
   return meant.has(accusation);
 }
 
 /** @returns nobody where anything was changed afterwards */
-function signerOf(news: News): string | undefined {
+function signerOf(news: Broadcast): string | undefined {
   const signed = signatures.get(news.signature);
   if (signed === undefined) return undefined;
   const said = saidBy(news);
@@ -68,13 +68,13 @@ function signerOf(news: News): string | undefined {
   return signed.signer;
 }
 
-function saidBy(news: News): object {
+function saidBy(news: Broadcast): object {
   if (news.kind === 'alive') return news.card;
   if (news.kind === 'accused') return news.accusation;
   return news.kind === 'event' ? news.event : news;
 }
 
-function textOf(news: Unsigned<News>): string {
+function textOf(news: Unsigned<Broadcast>): string {
   switch (news.kind) {
     case 'alive':
       return JSON.stringify(news.card);

@@ -1,13 +1,13 @@
-import { createCard } from '@/agent/gossip/card';
-import { sealOf } from '@/agent/gossip/codec/id-bytes';
-import type { GossipConfig } from '@/agent/gossip/config';
-import { Gossip } from '@/agent/gossip/gossip';
-import type { CardFacts, GossipDeps, MemberKeys } from '@/agent/gossip/gossip-deps';
-import type { News } from '@/agent/gossip/message';
-import type { Keyring } from '@/agent/transport/keyring';
-import type { ClusterEvent, MemberChange, MemberView } from '@/common/domain/member';
-import type { Log } from '@/common/log';
-import type { Random } from '@/common/random';
+import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import type { GossipConfig } from '@/agent/cluster/gossip/config';
+import { Gossip } from '@/agent/cluster/gossip/gossip';
+import type { GossipDeps, MemberKeys, MetadataFacts } from '@/agent/cluster/gossip/gossip-deps';
+import type { Broadcast } from '@/agent/cluster/gossip/message';
+import { createMetadata } from '@/agent/cluster/gossip/metadata';
+import type { Keyring } from '@/agent/cluster/transport/keyring';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { ClusterEvent, MemberChange, MemberView } from '@/common/fleet/member';
 import type { Circle } from './circle';
 import { type MachineTime, SimClock } from './sim-clock';
 import type { SimDisk } from './sim-disk';
@@ -148,11 +148,16 @@ export class SimMember {
   }
 
   /** What it tells of itself when it is started next. */
-  introduction(incarnation: number): News & { readonly kind: 'alive' } {
+  introduction(incarnation: number): Broadcast & { readonly kind: 'alive' } {
     const { key, disk, time } = this.machine;
     const said = {
       kind: 'alive',
-      card: createCard(this.#facts(), key.id, incarnation, disk.nextEpochMs(new SimClock(time))),
+      card: createMetadata(
+        this.#facts(),
+        key.id,
+        incarnation,
+        disk.nextEpochMs(new SimClock(time)),
+      ),
       lineage: key.lineage,
     } as const;
     return { ...said, signature: key.sign(said) };
@@ -220,7 +225,7 @@ export class SimMember {
     return this.isStill || this.hasLeft ? undefined : this.#run?.gossip.tell('simulated', payload);
   }
 
-  #facts(): CardFacts {
+  #facts(): MetadataFacts {
     const { index } = this.machine;
     return {
       name: `node-${index}`,

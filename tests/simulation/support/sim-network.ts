@@ -1,9 +1,9 @@
-import type { Packet, StreamAnswer, StreamRequest } from '@/agent/gossip/message';
-import type { StreamFailure } from '@/agent/gossip/stream-failure';
-import type { Receiver, Sender, Transport, Way } from '@/agent/gossip/transport';
-import type { Keyring } from '@/agent/transport/keyring';
-import { STREAM_LIMITS } from '@/agent/transport/stream-limits';
-import type { Random } from '@/common/random';
+import type { Packet, StreamRequest, StreamResponse } from '@/agent/cluster/gossip/message';
+import type { StreamFailure } from '@/agent/cluster/gossip/stream-failure';
+import type { Receiver, Sender, Transport, Way } from '@/agent/cluster/gossip/transport';
+import type { Keyring } from '@/agent/cluster/transport/keyring';
+import { STREAM_LIMITS } from '@/agent/cluster/transport/stream-limits';
+import type { Random } from '@/common/base/random';
 import type { Agenda } from './agenda';
 import type { SimClock } from './sim-clock';
 import type { Trace } from './trace';
@@ -180,14 +180,14 @@ export class SimNetwork {
     const asker = from.listener;
     if (asker === undefined) return;
     let isOver = false;
-    const finish = (answer: StreamAnswer | StreamFailure) => {
+    const finish = (answer: StreamResponse | StreamFailure) => {
       if (isOver) return;
       isOver = true;
       exchange.done(answer);
     };
     const isWanted = () => !isOver && from.listener === asker;
     const cancel = asker.clock.after(exchange.timeoutMs, () => finish('timeout'));
-    const end = (answer: StreamAnswer | StreamFailure) => {
+    const end = (answer: StreamResponse | StreamFailure) => {
       asker.clock.deliver(() => {
         cancel();
         finish(answer);
@@ -202,7 +202,7 @@ export class SimNetwork {
     from: Port,
     target: Port,
     exchange: Pick<Exchange, 'zone' | 'request'> & { isWanted(): boolean },
-    end: (answer: StreamAnswer | StreamFailure) => void,
+    end: (answer: StreamResponse | StreamFailure) => void,
   ): void {
     const isThere = () => this.passes(from, target) && this.passes(target, from);
     const segment = (firstTimeoutMs: number) =>
@@ -233,7 +233,7 @@ export class SimNetwork {
     from: Port,
     target: Port,
     { zone, request }: Pick<Exchange, 'zone' | 'request'>,
-    answer: (answer: StreamAnswer) => void,
+    answer: (answer: StreamResponse) => void,
   ): void {
     const { receiver, listener } = target;
     if (receiver === undefined || listener === undefined) return;
@@ -259,7 +259,7 @@ export interface Exchange {
   readonly zone: string;
   readonly request: StreamRequest;
   readonly timeoutMs: number;
-  readonly done: (answer: StreamAnswer | StreamFailure) => void;
+  readonly done: (answer: StreamResponse | StreamFailure) => void;
 }
 
 /** What the key of a zone that a machine seals with is called; nothing where keys do not change. */

@@ -1,8 +1,8 @@
-import type { Gossip } from '@/agent/gossip/gossip';
-import { electRelays } from '@/agent/gossip/relay-election';
-import type { Clock } from '@/common/clock';
-import { DEFAULT_ZONE } from '@/common/domain/member';
-import { ZoneTree } from '@/common/domain/zone-tree';
+import type { Gossip } from '@/agent/cluster/gossip/gossip';
+import { electRelays } from '@/agent/cluster/gossip/relay-election';
+import type { Clock } from '@/common/base/clock';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
+import { ZoneTree } from '@/common/fleet/zone-tree';
 
 /** Which zones there are, and who begins where. */
 export interface SimZones {

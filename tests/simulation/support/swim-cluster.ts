@@ -1,7 +1,7 @@
-import { createCard } from '@/agent/gossip/card';
-import type { CardFacts } from '@/agent/gossip/gossip-deps';
-import type { CardNews } from '@/agent/gossip/news';
-import { DEFAULT_ZONE } from '@/common/domain/member';
+import type { MetadataBroadcast } from '@/agent/cluster/gossip/broadcast';
+import type { MetadataFacts } from '@/agent/cluster/gossip/gossip-deps';
+import { createMetadata } from '@/agent/cluster/gossip/metadata';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { Agenda } from './agenda';
 import { chance } from './chance';
 import { MachineTime, SimClock } from './sim-clock';
@@ -55,9 +55,9 @@ export class SwimCluster {
   }
 }
 
-function cardOf(seed: number, index: number): CardNews {
+function cardOf(seed: number, index: number): MetadataBroadcast {
   const { id, lineage } = new SimKey(seed, index);
-  const facts: CardFacts = {
+  const facts: MetadataFacts = {
     name: `node-${index}`,
     hostname: `node-${index}.example.net`,
     addresses: [`10.0.${index >> 8}.${index & 255}:6768`],
@@ -71,5 +71,5 @@ function cardOf(seed: number, index: number): CardNews {
     checks: { ok: 9, warning: 0, critical: 0, unknown: 0, pending: 0, stale: 0 },
     agentVersion: '0.1.0',
   };
-  return { kind: 'alive', card: createCard(facts, id, 0, 1), lineage, signature: UNSIGNED };
+  return { kind: 'alive', card: createMetadata(facts, id, 0, 1), lineage, signature: UNSIGNED };
 }

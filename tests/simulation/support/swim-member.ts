@@ -1,11 +1,20 @@
-import { Awaited } from '@/agent/gossip/awaited';
-import { type GossipConfig, LAN } from '@/agent/gossip/config';
-import { Dissemination, RANKS } from '@/agent/gossip/dissemination';
-import type { Envelope } from '@/agent/gossip/mail';
-import type { News, Packet, StreamAnswer, StreamRequest } from '@/agent/gossip/message';
-import { type AccusedNews, type CardNews, newsKey } from '@/agent/gossip/news';
-import type { Receiver, Sender, Transport } from '@/agent/gossip/transport';
-import type { Random } from '@/common/random';
+import {
+  broadcastKey,
+  type MetadataBroadcast,
+  type SuspectBroadcast,
+} from '@/agent/cluster/gossip/broadcast';
+import { type GossipConfig, LAN } from '@/agent/cluster/gossip/config';
+import { Dissemination, RANKS } from '@/agent/cluster/gossip/dissemination';
+import type {
+  Broadcast,
+  Packet,
+  StreamRequest,
+  StreamResponse,
+} from '@/agent/cluster/gossip/message';
+import type { Envelope } from '@/agent/cluster/gossip/packet-sender';
+import { PendingAcks } from '@/agent/cluster/gossip/pending-acks';
+import type { Receiver, Sender, Transport } from '@/agent/cluster/gossip/transport';
+import type { Random } from '@/common/base/random';
 import type { SimClock } from './sim-clock';
 import { type Peer, SwimPeers } from './swim-peers';
 
@@ -16,8 +25,8 @@ const { probeIntervalMs, probeTimeoutMsMax, transmitFactor }: GossipConfig = LAN
 const UNSIGNED = new Uint8Array(64);
 
 interface SwimDeps {
-  readonly own: CardNews;
-  readonly others: readonly CardNews[];
+  readonly own: MetadataBroadcast;
+  readonly others: readonly MetadataBroadcast[];
   readonly clock: SimClock;
   readonly random: Random;
   readonly transport: Transport;
@@ -32,18 +41,18 @@ interface SwimDeps {
 export class SwimMember implements Receiver {
   readonly #deps: SwimDeps;
   readonly #peers: SwimPeers;
-  readonly #awaited: Awaited;
+  readonly #awaited: PendingAcks;
   readonly #queue: Dissemination;
   readonly #transmitsMax: number;
   readonly #refuteMs: number;
-  #own: CardNews;
+  #own: MetadataBroadcast;
 
   constructor(deps: SwimDeps) {
     const { others, own, random, transport } = deps;
     this.#deps = deps;
     this.#own = own;
     this.#peers = new SwimPeers(others, random);
-    this.#awaited = new Awaited(random);
+    this.#awaited = new PendingAcks(random);
     this.#queue = new Dissemination(transport.newsBytesMax, (news) => transport.sizeOf(news));
     const scale = Math.log10(others.length + 1);
     this.#transmitsMax = transmitFactor * Math.ceil(scale);
@@ -65,7 +74,7 @@ export class SwimMember implements Receiver {
     } else if (packet.kind === 'ping-req') this.#favour(from.address, packet);
   }
 
-  request(_: Sender, request: StreamRequest): StreamAnswer {
+  request(_: Sender, request: StreamRequest): StreamResponse {
     if (request.kind !== 'exchange') return { kind: 'pong' };
     const news = this.#list();
     for (const piece of request.news) this.#learn(piece);
@@ -142,31 +151,31 @@ export class SwimMember implements Receiver {
     });
   }
 
-  #list(): News[] {
+  #list(): Broadcast[] {
     const ill = this.#peers.all().filter(({ state }) => state !== 'alive');
     const cards = this.#peers.all().map(({ news }) => news);
     return [this.#own, ...cards, ...ill.map((peer) => this.#accusation(peer, 'no-answer'))];
   }
 
-  #accusation({ news: { card } }: Peer, failure: 'no-answer' | 'judged'): AccusedNews {
+  #accusation({ news: { card } }: Peer, failure: 'no-answer' | 'judged'): SuspectBroadcast {
     const about = { subject: card.id, incarnation: card.incarnation };
     const by = { accuser: this.#id, atMs: this.#deps.clock.wallMs(), failure, helpers: [] };
     return { kind: 'accused', accusation: { ...about, ...by }, signature: UNSIGNED };
   }
 
-  #learn(news: News): void {
+  #learn(news: Broadcast): void {
     if (news.kind === 'alive') this.#alive(news);
     else if (news.kind === 'accused') this.#accused(news);
   }
 
-  #alive(news: CardNews): void {
+  #alive(news: MetadataBroadcast): void {
     const peer = this.#peers.get(news.card.id);
     if (peer === undefined || news.card.incarnation <= peer.news.card.incarnation) return;
     peer.news = news;
     this.#change(peer, 'alive', news);
   }
 
-  #accused(news: AccusedNews): void {
+  #accused(news: SuspectBroadcast): void {
     const { failure, incarnation, subject } = news.accusation;
     if (subject === this.#id) {
       this.#refute(incarnation);
@@ -183,12 +192,12 @@ export class SwimMember implements Receiver {
     });
   }
 
-  #change(peer: Peer, state: Peer['state'], news: News): void {
+  #change(peer: Peer, state: Peer['state'], news: Broadcast): void {
     peer.spare();
     peer.state = state;
     peer.changedMs = this.#deps.clock.nowMs();
     this.#queue.drop(peer.toldAs);
-    peer.toldAs = newsKey(news);
+    peer.toldAs = broadcastKey(news);
     this.#queue.add(news, RANKS.other);
   }
 

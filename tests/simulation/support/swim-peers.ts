@@ -1,10 +1,10 @@
-import type { CardNews } from '@/agent/gossip/news';
-import type { Cancel } from '@/common/clock';
-import type { Random } from '@/common/random';
+import type { MetadataBroadcast } from '@/agent/cluster/gossip/broadcast';
+import type { Cancel } from '@/common/base/clock';
+import type { Random } from '@/common/base/random';
 
 /** What one member of plain SWIM holds of another. */
 export interface Peer {
-  news: CardNews;
+  news: MetadataBroadcast;
   state: 'alive' | 'suspect' | 'dead';
   changedMs: number;
   /** The last news of it that goes round, by its key: the next takes its place. */
@@ -23,7 +23,7 @@ export class SwimPeers {
   readonly #random: Random;
   #round: Peer[] = [];
 
-  constructor(others: readonly CardNews[], random: Random) {
+  constructor(others: readonly MetadataBroadcast[], random: Random) {
     const spare = () => undefined;
     const untold = { changedMs: 0, toldAs: '', spare };
     this.#peers = others.map((news) => ({ news, state: 'alive', ...untold }));

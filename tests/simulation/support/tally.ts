@@ -1,4 +1,4 @@
-import type { ClusterEvent, MemberChange } from '@/common/domain/member';
+import type { ClusterEvent, MemberChange } from '@/common/fleet/member';
 import type { Agenda } from './agenda';
 import type { SimCluster } from './sim-cluster';
 import type { SimMember, Witness } from './sim-member';

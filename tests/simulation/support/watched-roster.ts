@@ -1,5 +1,5 @@
-import type { Member } from '@/agent/gossip/member';
-import { Roster } from '@/agent/gossip/roster';
+import type { Member } from '@/agent/cluster/gossip/member';
+import { Roster } from '@/agent/cluster/gossip/roster';
 
 /** The agent's own list, which remembers whom it touched: whoever watches a hundred need not read all each second. */
 export class WatchedRoster extends Roster {

@@ -1,4 +1,4 @@
-import type { Random } from '@/common/random';
+import type { Random } from '@/common/base/random';
 
 /** How a network treats a datagram. */
 export interface Weather {

@@ -1,17 +1,22 @@
-import { newsBytes } from '@/agent/gossip/codec/news-codec';
+import { broadcastBytes } from '@/agent/cluster/gossip/codec/broadcast-codec';
 import {
   decodePacket,
   encodePacket,
   PACKET_HEAD_BYTES_MAX,
-} from '@/agent/gossip/codec/packet-codec';
+} from '@/agent/cluster/gossip/codec/packet-codec';
 import {
-  decodeAnswer,
   decodeRequest,
-  encodeAnswer,
+  decodeResponse,
   encodeRequest,
-} from '@/agent/gossip/codec/stream-codec';
-import type { News, Packet, StreamAnswer, StreamRequest } from '@/agent/gossip/message';
-import { HEAD_BYTES, TAG_BYTES } from '@/agent/transport/frame';
+  encodeResponse,
+} from '@/agent/cluster/gossip/codec/stream-codec';
+import type {
+  Broadcast,
+  Packet,
+  StreamRequest,
+  StreamResponse,
+} from '@/agent/cluster/gossip/message';
+import { HEAD_BYTES, TAG_BYTES } from '@/agent/cluster/transport/frame';
 
 const SEAL_BYTES = HEAD_BYTES + TAG_BYTES;
 
@@ -22,7 +27,7 @@ export const NEWS_BYTES_MAX = PACKET_BYTES_MAX - SEAL_BYTES - PACKET_HEAD_BYTES_
 export interface Wire {
   packet(packet: Packet): Packet | undefined;
   request(request: StreamRequest): StreamRequest | undefined;
-  answer(answer: StreamAnswer): StreamAnswer | undefined;
+  answer(answer: StreamResponse): StreamResponse | undefined;
 }
 
 /** Handed over as it is: nobody changes what it was given. */
@@ -36,11 +41,11 @@ export const BY_REFERENCE: Wire = {
 export const BY_BYTES: Wire = {
   packet: (packet) => decodePacket(encodePacket(packet)),
   request: (request) => decodeRequest(encodeRequest(request)),
-  answer: (answer) => decodeAnswer(encodeAnswer(answer)),
+  answer: (answer) => decodeResponse(encodeResponse(answer)),
 };
 
-export function sizeOf(news: News): number {
-  return newsBytes(news).length;
+export function sizeOf(news: Broadcast): number {
+  return broadcastBytes(news).length;
 }
 
 /** Of the whole datagram with its seal. */
@@ -50,14 +55,14 @@ export function packetBytes(packet: Packet): number {
 }
 
 /** About: streams are compressed, which counts for nothing here. */
-export function streamBytes(message: StreamRequest | StreamAnswer): number {
+export function streamBytes(message: StreamRequest | StreamResponse): number {
   let bytes = SEAL_BYTES + 8;
   if ('standings' in message) bytes += 24 * message.standings.length;
   if ('buckets' in message) bytes += (message.kind === 'compare' ? 8 : 1) * message.buckets.length;
   return 'news' in message ? bytes + listBytes(message.news) : bytes;
 }
 
-function listBytes(news: readonly News[]): number {
+function listBytes(news: readonly Broadcast[]): number {
   let bytes = 0;
   for (const piece of news) bytes += sizeOf(piece);
   return bytes;

@@ -1,4 +1,4 @@
-import { type ZonePlace, ZoneTree } from '@/common/domain/zone-tree';
+import { type ZonePlace, ZoneTree } from '@/common/fleet/zone-tree';
 import { between, chance, happens, oneOf, wholeBetween } from './chance';
 import type { DatedFault } from './fault';
 import { type Schedule, scheduleOf } from './schedule';

@@ -1,19 +1,24 @@
-import { formatAgo, formatDuration } from '@/common/duration';
+import { z } from 'zod';
+import type { HandlerReport } from '@/agent/alerting/handlers/handler-queue';
+import type { AgentInfo } from '@/agent/api/agent-info';
+import type { ClusterStatus } from '@/agent/cluster/cluster-api';
+import { formatAgo, formatDuration } from '@/common/base/duration';
+import { formatLogLine } from '@/common/node/log-line';
 import { systemClock } from '@/common/node/system-clock';
-import type { HandlerReport } from '../../../handlers/handler-lane';
-import type { ClusterStatus } from '../../../local-api/cluster-api';
-import type { AgentInfo } from '../../../local-api/local-api';
-import { byteText } from '../../byte-text';
-import { countsText } from '../../collector-text';
 import { defineCommand } from '../../define-command';
+import { byteText } from '../../format/byte-text';
+import { countsText } from '../../format/collector-text';
+import { memberCountsText } from '../../format/member-text';
 import { jsonOption } from '../../json-option';
-import { memberCountsText } from '../../member-text';
 import type { Output, Paint } from '../../output';
 
 export default defineCommand({
   path: 'agent info',
-  summary: 'Say how the agent that runs here is doing.',
-  options: { json: jsonOption },
+  summary: 'Show agent status.',
+  options: {
+    json: jsonOption,
+    showLogs: z.boolean().default(false).describe('Also show recent warnings and errors.'),
+  },
   arguments: {},
   async run({ options, agent, out }) {
     const client = await agent();
@@ -22,8 +27,14 @@ export default defineCommand({
       client.cluster(),
       client.handlers(),
     ]);
-    if (options.json) out.json({ ...info, cluster, handlers });
-    else printInfo(info, { cluster, handlers }, out);
+    const logs = options.showLogs ? await client.logProblems() : undefined;
+    if (options.json) {
+      out.json({ ...info, cluster, handlers, logs });
+      return 0;
+    }
+    printInfo(info, { cluster, handlers }, out);
+    if (logs !== undefined) out.line(logs.length === 0 ? '\nNo warnings or errors.' : '');
+    for (const record of logs ?? []) out.line(formatLogLine(record, out.colors).trimEnd());
     return 0;
   },
 });
@@ -42,7 +53,7 @@ function printInfo(info: AgentInfo, { cluster, handlers }: Parts, out: Output): 
     ['node', `${out.paint('bold', info.name)}${groups}`],
     ['id', info.nodeId],
     ['agent', `${info.version}, pid ${info.pid}, up ${formatDuration(upMs)}`],
-    ['cost', `${byteText(info.rssBytes)} of memory, ${cpuPercent.toFixed(2)} % of a processor`],
+    ['cost', `${byteText(info.rssBytes)} of memory, ${cpuPercent.toFixed(2)} % CPU`],
     ['data', info.dataDirectory],
     ['server', serverText(info, out, nowMs)],
     ['outbox', outboxText(info, nowMs)],
@@ -67,7 +78,7 @@ const LINK_MARKS: Record<AgentInfo['uplink']['state'], readonly [Paint, string]>
 function serverText({ uplink }: AgentInfo, out: Output, nowMs: number): string {
   const { serverUrl, state, reason, sinceMs, through } = uplink;
   const mark = out.paint(...LINK_MARKS[state]);
-  if (serverUrl === null) return `${mark}; the agent works on its own`;
+  if (serverUrl === null) return `${mark}; standalone`;
   const why = reason === '' ? '' : `: ${reason}`;
   const way = through === null ? '' : ` through ${through}`;
   return `${serverUrl}  ${mark}${way} for ${formatDuration(nowMs - sinceMs)}${why}`;
@@ -76,42 +87,42 @@ function serverText({ uplink }: AgentInfo, out: Output, nowMs: number): string {
 function clusterText(cluster: ClusterStatus, out: Output): string {
   const { state, reason, zone, isSealed, address, members } = cluster;
   if (state !== 'on') return `zone ${zone}  ${out.paint('yellow', `▲ ${state}`)}: ${reason}`;
-  const key = isSealed ? 'with a key' : 'without a key';
+  const key = isSealed ? 'encrypted' : 'unencrypted';
   return `zone ${zone} at ${address}, ${key}  ${memberCountsText(members, out)}`;
 }
 
 function keyValuesText({ kv: { keys, sizeBytes, refused } }: AgentInfo, out: Output): string {
   const reasons = Object.entries(refused).filter(([, count]) => count > 0);
   const text = reasons.map(([reason, count]) => `${count} ${reason}`).join(', ');
-  const wrong = text === '' ? '' : `  ${out.paint('yellow', '▲ not taken of others')}: ${text}`;
+  const wrong = text === '' ? '' : `  ${out.paint('yellow', '▲ rejected from peers')}: ${text}`;
   return `${keys} ${keys === 1 ? 'key' : 'keys'}, ${byteText(sizeBytes)}${wrong}`;
 }
 
 function handlersText(handlers: readonly HandlerReport[], out: Output): string {
   const wrong = handlers.filter(({ state }) => state === 'error' || state === 'broken');
-  if (wrong.length === 0) return `${handlers.length} of packs, none with a fault`;
+  if (wrong.length === 0) return `${handlers.length} loaded, no errors`;
   return out.paint('red', `▲ ${wrong.map(({ id, text }) => `${id}: ${text}`).join('; ')}`);
 }
 
 function alertsText({ alerts: { by, member, channels } }: AgentInfo): string {
-  if (by === 'server') return 'told by the server';
-  if (by === 'member') return `told by ${member}, while no server does`;
-  if (by === 'self') return `told by this agent, to ${channels} of its channels`;
-  return 'told by nobody: no agent of the zone has channels, see alerts.channels in agent.yaml';
+  if (by === 'server') return 'sent by the server';
+  if (by === 'member') return `sent by ${member} (fallback)`;
+  if (by === 'self') return `sent by this agent (channels: ${channels})`;
+  return 'not sent: no agent in the zone has channels, see alerts.channels in agent.yaml';
 }
 
 function outboxText({ uplink }: AgentInfo, nowMs: number): string {
   const { reports, bytes, oldestMs, droppedSamples } = uplink.outbox;
-  const oldest = oldestMs === null ? '' : `, the oldest of ${formatAgo(oldestMs, nowMs)}`;
-  const lost = droppedSamples === 0 ? '' : `; ${droppedSamples} samples were given up`;
+  const oldest = oldestMs === null ? '' : `, oldest from ${formatAgo(oldestMs, nowMs)}`;
+  const lost = droppedSamples === 0 ? '' : `; ${droppedSamples} samples dropped`;
   return `${reports} ${reports === 1 ? 'report' : 'reports'}, ${byteText(bytes)}${oldest}${lost}`;
 }
 
 function storeText({ store }: AgentInfo, out: Output): string {
   if (store === null) return 'none; see store.enabled in agent.yaml, and the log';
   const { series, bytes, refusedSeries, lostSamples, fault } = store;
-  const refused = refusedSeries === 0 ? '' : `; no room for ${refusedSeries} more`;
-  const lost = lostSamples === 0 ? '' : `; ${lostSamples} samples were given up`;
-  const wrong = fault === null ? '' : `  ${out.paint('red', '▲ the disk takes nothing')}: ${fault}`;
+  const refused = refusedSeries === 0 ? '' : `; ${refusedSeries} more rejected (limit reached)`;
+  const lost = lostSamples === 0 ? '' : `; ${lostSamples} samples dropped`;
+  const wrong = fault === null ? '' : `  ${out.paint('red', '▲ disk write failed')}: ${fault}`;
   return `${series} series, ${byteText(bytes)}${refused}${lost}${wrong}`;
 }

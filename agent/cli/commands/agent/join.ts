@@ -1,32 +1,32 @@
 import { z } from 'zod';
+import { createLocalClient } from '@/agent/api/local/local-client';
+import { socketPath } from '@/agent/api/local/socket-path';
+import { loadConfig } from '@/agent/config/load-config';
+import { version } from '@/agent/platform/version';
 import { systemClock } from '@/common/node/system-clock';
-import { loadConfig } from '../../../config/load-config';
-import { createLocalClient } from '../../../local-api/local-client';
-import { socketPath } from '../../../local-api/socket-path';
-import { version } from '../../../version';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'agent join',
-  summary: 'Let this node into a server, by a join string from a file or from standard input.',
+  summary: 'Enrol this node with a join string from a file or standard input.',
   options: {
     joinFile: z
       .string()
       .optional()
-      .describe('File that holds the join string; standard input by default.'),
+      .describe('File that contains the join string. Default: standard input.'),
     json: jsonOption,
   },
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
     const config = loadConfig({ environment, flags: options, currentDirectory, packsDirectory });
     const { dataDirectory } = config;
-    const { readJoinString } = await import('../../../enrol/read-join-string');
+    const { readJoinString } = await import('@/agent/uplink/enrol/read-join-string');
     if (options.joinFile === undefined && process.stdin.isTTY) {
-      out.error('paste the join string of the page "Add a node", then press Enter.');
+      out.error('paste the join string from the "Add a node" page, then press Enter.');
     }
     const join = await readJoinString(options.joinFile);
-    const { joinNode } = await import('../../../enrol/join-node');
+    const { joinNode } = await import('@/agent/uplink/enrol/join-node');
     const joined = await joinNode({
       join,
       dataDirectory,
@@ -36,9 +36,9 @@ export default defineCommand({
     const holder = await createLocalClient(socketPath(dataDirectory)).holder();
     if (options.json) out.json({ ...joined, restart: holder !== undefined });
     else {
-      const how = joined.admission === 'pending' ? 'waits for approval at' : 'has joined';
+      const how = joined.admission === 'pending' ? 'is pending approval at' : 'has joined';
       out.line(`This node, ${joined.nodeId}, ${how} ${joined.server}.`);
-      if (holder !== undefined) out.line(`Restart ${holder}: it still works without this server.`);
+      if (holder !== undefined) out.line(`Restart ${holder} to connect to this server.`);
     }
     return 0;
   },

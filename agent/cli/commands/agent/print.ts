@@ -1,9 +1,10 @@
 import { hostname } from 'node:os';
 import { z } from 'zod';
-import type { AgentConfig } from '../../../config/config';
-import { loadConfig } from '../../../config/load-config';
-import { socketPath } from '../../../local-api/socket-path';
-import { version } from '../../../version';
+import { socketPath } from '@/agent/api/local/socket-path';
+import type { AgentConfig } from '@/agent/config/config';
+import { loadConfig } from '@/agent/config/load-config';
+import { parseSocketAddress } from '@/agent/config/socket-address';
+import { version } from '@/agent/platform/version';
 import { agentFlags } from '../../agent-flags';
 import { defineCommand } from '../../define-command';
 
@@ -21,7 +22,10 @@ const THINGS = {
   version: async () => version,
 } as const satisfies Record<string, (config: AgentConfig) => Promise<string>>;
 
-const names = Object.keys(THINGS) as (keyof typeof THINGS)[];
+/** These need a running agent. */
+const ADDRESSES = ['local-addr', 'public-addr'] as const;
+
+const names = [...(Object.keys(THINGS) as (keyof typeof THINGS)[]), ...ADDRESSES];
 
 export default defineCommand({
   path: 'agent print',
@@ -30,8 +34,25 @@ export default defineCommand({
   arguments: {
     what: z.enum(names, `expected one of ${names.join(', ')}`).describe(names.join(', ')),
   },
-  async run({ options, arguments: { what }, environment, currentDirectory, packsDirectory, out }) {
-    const flags = agentFlags({ environment, options });
+  async run({
+    options,
+    arguments: { what },
+    environment,
+    currentDirectory,
+    packsDirectory,
+    agent,
+    out,
+  }) {
+    if (what === 'local-addr' || what === 'public-addr') {
+      const client = await agent();
+      const { id, address } = await client.cluster();
+      const [advertised = ''] = (await client.member(id)).card.addresses;
+      const isWildcard = /^(?:0\.0\.0\.0|\[::\]):/.test(address);
+      const chosen = what === 'local-addr' && !isWildcard ? address : advertised;
+      out.line(parseSocketAddress(chosen)?.host ?? chosen);
+      return 0;
+    }
+    const flags = agentFlags({ environment, currentDirectory, options });
     const config = loadConfig({ environment, flags, currentDirectory, packsDirectory });
     out.line(await THINGS[what](config));
     return 0;
@@ -40,6 +61,6 @@ export default defineCommand({
 
 /** Makes the node's key when there is none yet, so that it can be enrolled before its first start. */
 async function identity(dataDirectory: string) {
-  const { openIdentity } = await import('../../../uplink/identity');
+  const { openIdentity } = await import('@/agent/cluster/identity');
   return openIdentity(dataDirectory);
 }

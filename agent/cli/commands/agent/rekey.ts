@@ -1,30 +1,30 @@
-import { AppError } from '@/common/errors';
-import { loadConfig } from '../../../config/load-config';
-import { createLocalClient } from '../../../local-api/local-client';
-import { socketPath } from '../../../local-api/socket-path';
+import { createLocalClient } from '@/agent/api/local/local-client';
+import { socketPath } from '@/agent/api/local/socket-path';
+import { loadConfig } from '@/agent/config/load-config';
+import { AppError } from '@/common/base/errors';
 import { agentFlags } from '../../agent-flags';
 import { defineCommand } from '../../define-command';
 
 export default defineCommand({
   path: 'agent rekey',
-  summary: 'Make a node of its own of a machine that was copied from another.',
+  summary: 'Give a cloned host a new node identity.',
   options: {},
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
-    const flags = agentFlags({ environment, options });
+    const flags = agentFlags({ environment, currentDirectory, options });
     const config = loadConfig({ environment, flags, currentDirectory, packsDirectory });
     const { dataDirectory } = config;
     const holder = await createLocalClient(socketPath(dataDirectory)).holder();
     if (holder !== undefined) {
       throw new AppError('CONFLICT', `Stop ${holder} first: its key is about to be replaced.`);
     }
-    const { makeNewIdentity } = await import('../../../enrol/new-identity');
+    const { makeNewIdentity } = await import('@/agent/uplink/enrol/new-identity');
     const { identity, hadOutbox } = makeNewIdentity(dataDirectory);
-    out.line(`This machine is the node ${identity.nodeId} from now on.`);
+    out.line(`This host is now node ${identity.nodeId}.`);
     if (hadOutbox) {
-      out.line('What waited to be sent was given up: it may be of the machine that was copied.');
+      out.line('Discarded unsent reports, which may belong to the original host.');
     }
-    out.line('Let it in with a new join string: opsbro agent join');
+    out.line('Enrol it with a new join string: opsbro agent join');
     return 0;
   },
 });

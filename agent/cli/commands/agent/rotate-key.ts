@@ -1,26 +1,26 @@
-import { loadConfig } from '../../../config/load-config';
-import { createLocalClient } from '../../../local-api/local-client';
-import { socketPath } from '../../../local-api/socket-path';
+import { createLocalClient } from '@/agent/api/local/local-client';
+import { socketPath } from '@/agent/api/local/socket-path';
+import { loadConfig } from '@/agent/config/load-config';
 import { agentFlags } from '../../agent-flags';
 import { defineCommand } from '../../define-command';
 
 export default defineCommand({
   path: 'agent rotate-key',
-  summary: 'Change the key of this node for a new one; the node stays the same.',
+  summary: 'Rotate the node key, keeping its identity.',
   options: {},
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
-    const flags = agentFlags({ environment, options });
+    const flags = agentFlags({ environment, currentDirectory, options });
     const config = loadConfig({ environment, flags, currentDirectory, packsDirectory });
     const client = createLocalClient(socketPath(config.dataDirectory));
     if ((await client.holder()) !== undefined) {
       await client.changeKey();
-      out.line('The agent makes a new key and shows it to the server now.');
+      out.line('The agent is rotating its key now.');
       return 0;
     }
-    const { makeNextKey } = await import('../../../uplink/identity');
+    const { makeNextKey } = await import('@/agent/cluster/identity');
     makeNextKey(config.dataDirectory);
-    out.line('A new key was made; the agent shows it to the server when it next connects.');
+    out.line('Created a new key. The agent registers it on its next connection.');
     return 0;
   },
 });

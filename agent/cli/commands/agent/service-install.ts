@@ -2,47 +2,47 @@ import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { parseDuration } from '@/common/duration';
-import { AppError } from '@/common/errors';
-import { systemClock } from '@/common/node/system-clock';
+import type { AgentInfo } from '@/agent/api/agent-info';
+import { createLocalClient } from '@/agent/api/local/local-client';
+import { socketPath } from '@/agent/api/local/socket-path';
 import {
+  ALLOWLIST_FILE,
+  type Allowlist,
   AUDIT_ONLY,
-  CEILING_FILE,
-  type Ceiling,
   OWNER_DIRECTORY,
-  readCeiling,
-} from '../../../compliance/ceiling';
-import { loadConfig } from '../../../config/load-config';
-import type { AgentInfo } from '../../../local-api/local-api';
-import { createLocalClient } from '../../../local-api/local-client';
-import { socketPath } from '../../../local-api/socket-path';
-import { type Confinement, confinementOf } from '../../../service/confinement';
-import { detectServiceManager } from '../../../service/detect-manager';
-import { installService } from '../../../service/install-service';
-import { systemMachine } from '../../../service/machine';
-import { programStart } from '../../../service/program-start';
-import { requireRoot } from '../../../service/require-root';
-import { serviceDefinition } from '../../../service/service-definition';
-import { waitUntilConnected } from '../../../service/wait-until-connected';
+  readAllowlist,
+} from '@/agent/compliance/allowlist';
+import { loadConfig } from '@/agent/config/load-config';
+import { parseDuration } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
+import { systemMachine } from '@/common/node/machine';
+import { requireRoot } from '@/common/node/require-root';
+import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
 import type { Output } from '../../output';
+import { type Confinement, confinementOf } from '../../service/confinement';
+import { detectServiceManager } from '../../service/detect-manager';
+import { installService } from '../../service/install-service';
+import { programStart } from '../../service/program-start';
+import { serviceDefinition } from '../../service/service-definition';
+import { waitUntilConnected } from '../../service/wait-until-connected';
 
-const CEILING = join(OWNER_DIRECTORY, CEILING_FILE);
+const CEILING = join(OWNER_DIRECTORY, ALLOWLIST_FILE);
 
 const waitTime = z
   .string()
   .refine((text) => parseDuration(text) !== undefined, 'expected a duration such as 30s')
   .optional()
-  .describe('How long to wait until the agent has reached its server, such as 30s; not at all.');
+  .describe('Time to wait for a server connection, such as 30s. Default: do not wait.');
 
 export default defineCommand({
   path: 'agent service-install',
-  summary: 'Have the agent run as a service of this machine, now and after every boot.',
+  summary: 'Install, enable and start the agent service.',
   options: { wait: waitTime },
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
     requireRoot('opsbro agent service-install');
-    const { dataDirectory } = loadConfig({
+    const { dataDirectory, exec, nagios } = loadConfig({
       environment,
       flags: options,
       currentDirectory,
@@ -54,11 +54,17 @@ export default defineCommand({
 
     // A service that may write to nothing else does not start without it.
     mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
-    const confinement = confinementOf(ceilingInForce(out));
+    const ofRules = confinementOf(ceilingInForce(out));
+    const [unconfinedBy = ''] = [
+      ...(exec.allow.length > 0 ? ['exec.allow'] : []),
+      ...(nagios.enabled ? ['nagios.enabled'] : []),
+    ];
+    const confinement: Confinement = unconfinedBy === '' ? ofRules : { is: 'free' };
     const places = { dataDirectory, configFile, confinement };
     await installService(manager, serviceDefinition(programStart(), places));
-    out.line(`The agent runs as a service of ${manager.name} (${manager.file}).`);
-    out.line(whatRulesMay(confinement));
+    out.line(`The agent is running as a service under ${manager.name} (${manager.file}).`);
+    out.line(whatRulesMay(ofRules));
+    if (unconfinedBy !== '') out.line(`The service has no sandbox because ${unconfinedBy} is set.`);
 
     const timeoutMs = parseDuration(options.wait ?? '');
     if (timeoutMs === undefined) return 0;
@@ -71,9 +77,9 @@ export default defineCommand({
 });
 
 /** One that does not count allows nothing, and is no reason to leave a machine without its agent. */
-function ceilingInForce(out: Output): Ceiling {
+function ceilingInForce(out: Output): Allowlist {
   try {
-    return readCeiling(CEILING);
+    return readAllowlist(CEILING);
   } catch (error) {
     if (!AppError.is(error)) throw error;
     out.line(error.message);
@@ -84,11 +90,11 @@ function ceilingInForce(out: Output): Ceiling {
 function whatRulesMay(confinement: Confinement): string {
   switch (confinement.is) {
     case 'looks':
-      return `Its rules look and change nothing, since ${CEILING} allows nothing.`;
+      return `Rules are audit-only because ${CEILING} allows no changes.`;
     case 'writes':
-      return `Its rules may change files below ${confinement.folders.join(', ')}, as far as ${CEILING} allows it.`;
+      return `Rules may change files under ${confinement.folders.join(', ')}, as allowed by ${CEILING}.`;
     case 'free':
-      return `Its rules may change what ${CEILING} allows.`;
+      return `Rules may make the changes allowed by ${CEILING}.`;
   }
 }
 
@@ -99,9 +105,9 @@ function howItStands({ uplink, nodeId }: AgentInfo): string {
     case 'connected':
       return `Connected to ${serverUrl} as node ${nodeId}.`;
     case 'off':
-      return 'It works on its own; "opsbro agent join" gives it a server.';
+      return 'The agent is standalone. Run "opsbro agent join" to enrol it.';
     case 'refused':
-      throw new AppError('FORBIDDEN', `The server at ${serverUrl} refuses: ${reason}`);
+      throw new AppError('FORBIDDEN', `The server at ${serverUrl} rejected the agent: ${reason}`);
     case 'connecting':
     case 'waiting':
       return reason;

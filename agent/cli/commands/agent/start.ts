@@ -1,46 +1,49 @@
 import { z } from 'zod';
-import { loadConfig } from '../../../config/load-config';
-import { settingsInForce } from '../../../config/settings-in-force';
+import { effectiveSettings } from '@/agent/config/effective-settings';
+import { configFilePath, loadConfig } from '@/agent/config/load-config';
 import { defineCommand } from '../../define-command';
 
 const words = z.string().optional();
 
 export default defineCommand({
   path: 'agent start',
-  summary: 'Run the agent of this machine, in the foreground.',
+  summary: 'Run the agent in the foreground.',
   options: {
+    daemon: z.boolean().default(false).describe('Detach and run in the background.'),
     server: words.describe(
-      'Server to report to, such as wss://opsbro.example.org; by default the one that was joined.',
+      'Server URL, such as wss://opsbro.example.org. Default: the joined server.',
     ),
-    serverKey: words.describe('Fingerprint of a key of that server, for one that was not joined.'),
-    name: words.describe('What people shall call this node; the host name by default.'),
-    groups: words.describe('Groups that this node is in, such as web,db.'),
-    zone: words.describe('Zone that this node is in.'),
+    serverKey: words.describe(
+      'Server key fingerprint, if the node was not enrolled with a join string.',
+    ),
+    name: words.describe('Display name, unless set on the server. Default: the host name.'),
+    groups: words.describe('Node groups, such as web,db.'),
+    zone: words.describe('Node zone.'),
     gossipEnabled: words.describe('Whether to gossip with other agents: true or false.'),
-    gossipListen: words.describe('Where to gossip, such as 192.0.2.7 or 0.0.0.0:6768.'),
-    gossipAdvertise: words.describe('Where others reach it, when that is not its own address.'),
+    gossipListen: words.describe('Gossip listen address, such as 192.0.2.7 or 0.0.0.0:6768.'),
+    gossipAdvertise: words.describe('Address advertised to other members, for example behind NAT.'),
     gossipSeeds: words.describe('Members to join, such as 192.0.2.7,db-1.example.org:6768.'),
     autoDetect: z
       .boolean()
       .default(false)
-      .describe('Look on the local network for a member to join, for as long as it is alone.'),
-    gossipProfile: words.describe('How far members are apart: lan, wan or local.'),
-    gossipRelay: words.describe('Whether it may speak for its zone: auto, always or never.'),
-    gossipForgetAfter: words.describe('How long dead members are kept in the list: 72h.'),
-    alertsAfter: words.describe(
-      'How long the server may be silent until agents tell people of alerts: 1m.',
+      .describe('Discover members on the local network until one is joined. Default: false.'),
+    gossipProfile: words.describe('Timing profile: lan, wan (slow links) or local (one host).'),
+    gossipRelay: words.describe('Act as a zone relay: auto (default), always or never.'),
+    gossipForgetAfter: words.describe('Retention of dead members. Default: 72h.'),
+    alertsAfter: words.describe('Server downtime before agents send notifications. Default: 1m.'),
+    logLevel: words.describe('Log level: debug, info, warn or error.'),
+    answers: words.describe('Allowed server requests: all, checks (locally defined only) or none.'),
+    packs: words.describe('Pack directory.'),
+    outboxMaxBytes: words.describe('Maximum size of unsent reports. Default: 64MiB.'),
+    outboxMaxAge: words.describe('Maximum age of unsent reports. Default: 7d.'),
+    storeEnabled: words.describe('Store samples locally: true or false.'),
+    storeMaxBytes: words.describe(
+      'Maximum size of local samples; the oldest are dropped first. Default: 128MiB.',
     ),
-    logLevel: words.describe('debug, info, warn or error.'),
-    answers: words.describe('What the server may ask this node: all, checks or none.'),
-    packs: words.describe('Directory of packs.'),
-    outboxMaxBytes: words.describe('How much to keep while the server does not answer: 64MiB.'),
-    outboxMaxAge: words.describe('How long to keep it: 7d.'),
-    storeEnabled: words.describe('Whether to keep its own samples on this disk: true or false.'),
-    storeMaxBytes: words.describe('How much disk they may take: 128MiB.'),
     collector: z
       .array(z.string())
       .optional()
-      .describe('A setting of one collector, such as diskusage.interval=30s; may be repeated.'),
+      .describe('Collector setting, such as diskusage.interval=30s. Repeatable.'),
   },
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
@@ -48,12 +51,21 @@ export default defineCommand({
     const flags = { ...options, autoDetect };
     const inputs = { environment, flags, currentDirectory, packsDirectory };
     const config = loadConfig(inputs);
-    const { runAgent } = await import('../../../run-agent');
-    await runAgent(config, settingsInForce(inputs), {
-      write: (line) => out.write(line),
-      isTTY: out.isTerminal,
-      colors: out.colors,
-    });
+    if (options.daemon) {
+      const { startDaemon } = await import('../../start-daemon');
+      out.line(`The agent is running with pid ${await startDaemon(config.dataDirectory)}.`);
+      return 0;
+    }
+    const { runAgent } = await import('@/agent/run-agent');
+    await runAgent(
+      config,
+      { settings: effectiveSettings(inputs), configPath: configFilePath(inputs) },
+      {
+        write: (line) => out.write(line),
+        isTTY: out.isTerminal,
+        colors: out.colors,
+      },
+    );
     return 0;
   },
 });

@@ -6,7 +6,7 @@ const ASK_EVERY_MS = 50;
 
 export default defineCommand({
   path: 'agent stop',
-  summary: 'Stop the agent that runs here, and wait until it has ended.',
+  summary: 'Stop the agent and wait for it to exit.',
   options: {},
   arguments: {},
   async run({ agent, out }) {
@@ -20,9 +20,7 @@ export default defineCommand({
       }
       await sleep(ASK_EVERY_MS);
     }
-    out.error(
-      `The agent with pid ${pid} was told to stop and still runs; end it with "kill ${pid}".`,
-    );
+    out.error(`The agent with pid ${pid} did not stop. Run "kill ${pid}".`);
     return 1;
   },
 });

@@ -1,26 +1,29 @@
 import { createInterface } from 'node:readline/promises';
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
-import { loadConfig } from '../../../config/load-config';
-import { detectServiceManager } from '../../../service/detect-manager';
-import { refuseOtherAgent } from '../../../service/install-service';
-import { findInstallation } from '../../../service/installation';
-import { type Machine, systemMachine } from '../../../service/machine';
-import { requireRoot } from '../../../service/require-root';
-import type { ServiceManager } from '../../../service/service-manager';
+import { loadConfig } from '@/agent/config/load-config';
+import { AppError } from '@/common/base/errors';
+import { isWindows } from '@/common/node/is-windows';
+import { type Machine, systemMachine } from '@/common/node/machine';
+import { requireRoot } from '@/common/node/require-root';
 import { defineCommand } from '../../define-command';
 import type { Output } from '../../output';
+import { detectServiceManager } from '../../service/detect-manager';
+import { refuseOtherAgent } from '../../service/install-service';
+import { findInstallation } from '../../service/installation';
+import type { ServiceManager } from '../../service/service-manager';
 import { UsageError } from '../../usage-error';
 
 export default defineCommand({
   path: 'agent uninstall',
-  summary: 'Remove the agent from this machine: service, program, settings, key and data.',
+  summary: "Remove the agent's service, program, settings, key and data.",
   options: {
-    keepData: z.boolean().optional().describe('Leave the key, the outbox and the logs.'),
-    yes: z.boolean().optional().describe('Do not ask.'),
+    keepData: z.boolean().optional().describe('Keep the key, outbox and logs.'),
+    yes: z.boolean().optional().describe('Skip confirmation.'),
   },
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
+    if (isWindows)
+      throw new UsageError('On Windows, uninstall OpsBro agent under Settings > Apps.');
     requireRoot('opsbro agent uninstall');
     const { dataDirectory } = loadConfig({
       environment,
@@ -37,7 +40,7 @@ export default defineCommand({
       dataDirectory: options.keepData === true ? undefined : dataDirectory,
     });
     if (installation.parts.length === 0) {
-      out.line('There is nothing of the agent on this machine.');
+      out.line('The agent is not installed.');
       return 0;
     }
     if (options.yes !== true && !(await isAgreed(installation.parts, out))) {
@@ -46,8 +49,8 @@ export default defineCommand({
     }
     const { removed, left } = await installation.remove();
     for (const path of removed) out.line(`Removed ${path}`);
-    for (const path of left) out.line(`Left ${path}, which is not the agent's`);
-    out.line('Its node stays on the server until somebody removes it there.');
+    for (const path of left) out.line(`Skipped ${path}, which does not belong to the agent`);
+    out.line('The node remains on the server until you remove it there.');
     return 0;
   },
 });
@@ -63,12 +66,12 @@ function managerOf(machine: Machine): ServiceManager | undefined {
 
 async function isAgreed(parts: readonly string[], out: Output): Promise<boolean> {
   if (!process.stdin.isTTY) {
-    throw new UsageError('Nobody is there to be asked; say --yes to remove the agent.');
+    throw new UsageError('Cannot prompt for confirmation. Use --yes to remove the agent.');
   }
   out.line('This stops the agent and removes:');
   for (const part of parts) out.line(`  ${part}`);
   const lines = createInterface({ input: process.stdin, output: process.stdout });
-  const answer = await lines.question('Go on? [y/N] ');
+  const answer = await lines.question('Continue? [y/N] ');
   lines.close();
   return /^y(es)?$/i.test(answer.trim());
 }

@@ -1,30 +1,31 @@
 import { z } from 'zod';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
-import { openAlertDoor } from '../../alert-door';
+import { openAlertClient } from '../../alert-client';
 import { defineCommand } from '../../define-command';
-import { spanOption } from '../../span-option';
+import { durationOption } from '../../duration-option';
 
 export default defineCommand({
   path: 'alerts ack',
-  summary: 'Take an incident: people are reminded of it once a week at most. Needs a token.',
+  summary: 'Acknowledge an incident. Reminders are sent at most weekly. Needs a token.',
   options: {
-    for: spanOption
-      .optional()
-      .describe('Given back by itself after so long: 2h. Otherwise when it is over.'),
-    sticky: z.boolean().default(false).describe('Also when something gets worse or is added.'),
+    for: durationOption.optional().describe('Expiry, such as 2h. Default: until resolved.'),
+    sticky: z
+      .boolean()
+      .default(false)
+      .describe('Stay acknowledged if the incident worsens or grows.'),
   },
   arguments: {
-    number: z.string().describe('Of the incident, see "opsbro alerts list".'),
-    comment: z.array(z.string()).default([]).describe('What you do about it.'),
+    number: z.string().describe('Incident number from "opsbro alerts list".'),
+    comment: z.array(z.string()).default([]).describe('Comment.'),
   },
   async run({ options, arguments: { number, comment }, out, ...tools }) {
     const { sticky: isSticky, for: forMs } = options;
     const untilMs = forMs === undefined ? null : systemClock.wallMs() + forMs;
     const input = { id: number, comment: comment.join(' '), isSticky, untilMs };
-    await openAlertDoor(tools).server()('mutation', 'alerts.acknowledge', input);
+    await openAlertClient(tools).server()('mutation', 'alerts.acknowledge', input);
     const span = forMs === undefined ? '' : ` for ${formatDuration(forMs)}`;
-    out.line(`You see to incident ${number}${span}.`);
+    out.line(`Acknowledged incident ${number}${span}.`);
     return 0;
   },
 });

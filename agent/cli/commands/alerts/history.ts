@@ -1,16 +1,16 @@
-import { openAlertDoor } from '../../alert-door';
+import { openAlertClient } from '../../alert-client';
 import { defineCommand } from '../../define-command';
-import { showIncidents } from '../../incident-table';
+import { showIncidents } from '../../format/incident-table';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'alerts history',
-  summary: 'List what was wrong and is over, the last first.',
+  summary: 'List resolved incidents, newest first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, ...tools }) {
-    const found = await openAlertDoor(tools).history();
-    await showIncidents(found, tools.out, { isJson: options.json, none: 'Nothing was wrong yet.' });
+    const found = await openAlertClient(tools).history();
+    await showIncidents(found, tools.out, { isJson: options.json, none: 'No resolved incidents.' });
     return 0;
   },
 });

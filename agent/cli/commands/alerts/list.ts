@@ -1,22 +1,21 @@
-import { openAlertDoor } from '../../alert-door';
+import { openAlertClient } from '../../alert-client';
 import { defineCommand } from '../../define-command';
-import { showIncidents } from '../../incident-table';
+import { showIncidents } from '../../format/incident-table';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'alerts list',
-  summary:
-    'Say what is wrong: of this node, or of all with a token; exit code 2 when something is.',
+  summary: 'List open incidents on this node, or all nodes with a token. Exits 2 if any.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, ...tools }) {
-    const door = openAlertDoor(tools);
+    const door = openAlertClient(tools);
     const found = await door.incidents();
     const away = await door.serverAway();
     if (away !== '') tools.out.error(away);
     const none = door.isOfNode
-      ? 'Nothing is wrong with this node; with a token of the server all of them are asked.'
-      : 'Nothing is wrong.';
+      ? 'No open incidents on this node. Use a token to query all nodes.'
+      : 'No open incidents.';
     await showIncidents(found, tools.out, { isJson: options.json, none });
     return found.total === 0 ? 0 : 2;
   },

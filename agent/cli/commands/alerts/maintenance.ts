@@ -1,20 +1,20 @@
 import { z } from 'zod';
-import { formatAgo } from '@/common/duration';
+import { formatAgo } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
-import { openAlertDoor } from '../../alert-door';
+import { openAlertClient } from '../../alert-client';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'alerts maintenance',
-  summary: 'Say whether a node is in maintenance, and until when; exit code 2 when it is not.',
+  summary: 'Show maintenance status. Exits 2 if not in maintenance.',
   options: {
-    node: z.string().default('.').describe('Its name; this one by default. Others need a token.'),
+    node: z.string().default('.').describe('Node name. Default: this node. Others need a token.'),
     json: jsonOption,
   },
   arguments: {},
   async run({ options: { node, json }, out, ...tools }) {
-    const maintenance = await openAlertDoor(tools).maintenance(node);
+    const maintenance = await openAlertClient(tools).maintenance(node);
     if (json) out.json(maintenance);
     else if (maintenance === null) out.line('Not in maintenance.');
     else {

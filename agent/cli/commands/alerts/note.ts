@@ -1,19 +1,19 @@
 import { z } from 'zod';
-import { openAlertDoor } from '../../alert-door';
+import { openAlertClient } from '../../alert-client';
 import { defineCommand } from '../../define-command';
 
 export default defineCommand({
   path: 'alerts note',
-  summary: 'Write something down that others should read about an incident. Needs a token.',
+  summary: 'Add a note to an incident. Needs a token.',
   options: {},
   arguments: {
-    number: z.string().describe('Of the incident, see "opsbro alerts list".'),
-    text: z.array(z.string()).min(1, 'write something').describe('What the others should know.'),
+    number: z.string().describe('Incident number from "opsbro alerts list".'),
+    text: z.array(z.string()).min(1, 'a note is required').describe('Comment.'),
   },
   async run({ arguments: { number, text }, out, ...tools }) {
     const input = { id: number, text: text.join(' ') };
-    await openAlertDoor(tools).server()('mutation', 'alerts.note', input);
-    out.line(`Written down with incident ${number}.`);
+    await openAlertClient(tools).server()('mutation', 'alerts.note', input);
+    out.line(`Added a note to incident ${number}.`);
     return 0;
   },
 });

@@ -1,15 +1,15 @@
 import { z } from 'zod';
-import { openAlertDoor } from '../../alert-door';
+import { openAlertClient } from '../../alert-client';
 import { defineCommand } from '../../define-command';
 
 export default defineCommand({
   path: 'alerts unack',
-  summary: 'Give an incident back that somebody had taken. Needs a token.',
+  summary: 'Unacknowledge an incident. Needs a token.',
   options: {},
-  arguments: { number: z.string().describe('Of the incident, see "opsbro alerts list".') },
+  arguments: { number: z.string().describe('Incident number from "opsbro alerts list".') },
   async run({ arguments: { number }, out, ...tools }) {
-    await openAlertDoor(tools).server()('mutation', 'alerts.unacknowledge', { id: number });
-    out.line(`Nobody sees to incident ${number} any more.`);
+    await openAlertClient(tools).server()('mutation', 'alerts.unacknowledge', { id: number });
+    out.line(`Unacknowledged incident ${number}.`);
     return 0;
   },
 });

@@ -1,16 +1,16 @@
 import { z } from 'zod';
-import { formatAgo, formatDuration } from '@/common/duration';
+import { formatAgo, formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
-import { countStates, countsText, stateText } from '../../collector-text';
 import { defineCommand } from '../../define-command';
+import { countStates, countsText, stateText } from '../../format/collector-text';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'collectors list',
-  summary: 'List the collectors of the agent, how each stands and what it costs.',
+  summary: 'List collectors with status and cost.',
   options: {
     json: jsonOption,
-    names: z.boolean().default(false).describe('Print the names alone, one a line.'),
+    names: z.boolean().default(false).describe('Print only names, one per line.'),
   },
   arguments: {},
   async run({ options, agent, out }) {
@@ -30,11 +30,11 @@ export default defineCommand({
       columns: [
         { title: 'collector' },
         { title: 'state' },
-        { title: 'every', align: 'right' },
+        { title: 'interval', align: 'right' },
         { title: 'last run', align: 'right' },
-        { title: 'took', align: 'right' },
+        { title: 'duration', align: 'right' },
         { title: 'series', align: 'right' },
-        { title: 'what it collects', flexible: true },
+        { title: 'description', flexible: true },
       ],
       rows: collectors.map((each) => [
         each.collector,

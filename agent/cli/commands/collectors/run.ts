@@ -1,25 +1,24 @@
 import { z } from 'zod';
-import { formatDuration } from '@/common/duration';
-import { AppError } from '@/common/errors';
-import type { CollectorDetail } from '../../../local-api/local-api';
-import type { LocalClient } from '../../../local-api/local-client';
-import { stateText, valueLines } from '../../collector-text';
+import type { CollectorDetail } from '@/agent/collectors/collector-detail';
+import { formatDuration } from '@/common/base/duration';
 import { defineCommand } from '../../define-command';
+import { stateText, valueLines } from '../../format/collector-text';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
+import { runningAgent } from '../../running-agent';
 
 export default defineCommand({
   path: 'collectors run',
-  summary: 'Run one collector now, in the agent when one answers, and print what it found.',
+  summary: 'Run a collector now, in the agent if running, and print its data.',
   options: { json: jsonOption },
-  arguments: { name: z.string().describe('A collector.') },
+  arguments: { name: z.string().describe('Collector name.') },
   async run(given) {
     const {
       options,
       arguments: { name },
       out,
     } = given;
-    const client = await runningAgent(given.agent);
+    const client = await runningAgent(given);
     const detail = client === undefined ? await runHere(given, name) : await client.run(name);
     if (options.json) out.json(detail);
     else printRun(detail, out);
@@ -27,21 +26,12 @@ export default defineCommand({
   },
 });
 
-async function runningAgent(find: () => Promise<LocalClient>): Promise<LocalClient | undefined> {
-  try {
-    return await find();
-  } catch (error) {
-    if (AppError.is(error) && error.code === 'UNREACHABLE') return undefined;
-    throw error;
-  }
-}
-
 async function runHere(
-  given: Parameters<typeof import('../../run-collector').runCollectorHere>[1],
+  given: Parameters<typeof import('../../run-collector').runCollectorLocally>[1],
   name: string,
 ): Promise<CollectorDetail> {
-  const { runCollectorHere } = await import('../../run-collector');
-  return runCollectorHere(name, given);
+  const { runCollectorLocally } = await import('../../run-collector');
+  return runCollectorLocally(name, given);
 }
 
 function printRun(detail: CollectorDetail, out: Output): void {

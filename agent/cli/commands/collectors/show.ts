@@ -1,20 +1,24 @@
 import { z } from 'zod';
-import type { CollectorDetail } from '../../../local-api/local-api';
-import { stateText, valueLines } from '../../collector-text';
+import type { CollectorDetail } from '@/agent/collectors/collector-detail';
 import { defineCommand } from '../../define-command';
+import { stateText, valueLines } from '../../format/collector-text';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
 
 export default defineCommand({
   path: 'collectors show',
-  summary: 'Print what the collectors last found, a value a line; or what one of them found.',
-  options: { json: jsonOption },
-  arguments: { name: z.string().optional().describe('A collector; all of them without it.') },
+  summary: 'Show the latest collected data.',
+  options: {
+    json: jsonOption,
+    short: z.boolean().default(false).describe('Print one line per collector.'),
+  },
+  arguments: { name: z.string().optional().describe('Collector. Default: all.') },
   async run({ options, arguments: { name }, agent, out }) {
     const client = await agent();
     if (name !== undefined) {
       const detail = await client.collector(name);
       if (options.json) out.json(detail);
+      else if (options.short) out.line(summaryLine(detail, out));
       else printDetail(detail, out);
       return detail.data === null ? 1 : 0;
     }
@@ -22,10 +26,24 @@ export default defineCommand({
     const details = await Promise.all(known.map(({ collector }) => client.collector(collector)));
     details.sort((left, right) => left.collector.localeCompare(right.collector));
     if (options.json) out.json(details);
-    else for (const detail of details) for (const line of valueLines(detail, out)) out.line(line);
+    else printAll(details, options.short, out);
     return 0;
   },
 });
+
+function printAll(details: readonly CollectorDetail[], isShort: boolean, out: Output): void {
+  for (const line of details.flatMap<string>((each) =>
+    (isShort ? summaryLine : valueLines)(each, out),
+  )) {
+    out.line(line);
+  }
+}
+
+function summaryLine(detail: CollectorDetail, out: Output): string {
+  const count = valueLines(detail, out).length;
+  const note = detail.state === 'ok' ? `${count} value${count === 1 ? '' : 's'}` : detail.reason;
+  return `${detail.collector.padEnd(20)} ${stateText(detail.state, out)}  ${note}`;
+}
 
 function printDetail(detail: CollectorDetail, out: Output): void {
   for (const line of valueLines(detail, out)) out.line(line);

@@ -1,13 +1,13 @@
-import type { CollectorStatus } from '@/common/domain/collector';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
+import type { CollectorStatus } from '@/common/fleet/collector';
 import { systemClock } from '@/common/node/system-clock';
-import { countStates, countsText, STATE_ORDER, stateText } from '../../collector-text';
 import { defineCommand } from '../../define-command';
+import { countStates, countsText, STATE_ORDER, stateText } from '../../format/collector-text';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'collectors state',
-  summary: 'Say how the collectors stand, what needs a person first, with reason and fix.',
+  summary: 'Show collector status, problems first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -24,7 +24,7 @@ export default defineCommand({
         { title: 'for', align: 'right' },
         { title: 'runs', align: 'right' },
         { title: 'failed', align: 'right' },
-        { title: 'why', flexible: true },
+        { title: 'reason', flexible: true },
       ],
       rows: collectors.map((each) => [
         stateText(each.state, out),

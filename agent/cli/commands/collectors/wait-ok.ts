@@ -1,22 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { formatDuration } from '@/common/duration';
+import { duration } from '@/agent/config/setting-schemas';
+import { formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
-import { duration } from '../../../config/setting-forms';
-import { stateText } from '../../collector-text';
 import { defineCommand } from '../../define-command';
+import { stateText } from '../../format/collector-text';
 
 const ASK_EVERY_MS = 200;
 
 export default defineCommand({
   path: 'collectors wait-ok',
-  summary: 'Wait until a collector is ok; exit code 1 when it is not by then.',
+  summary: 'Wait until a collector is ok. Exits 1 on timeout.',
   options: {
     timeout: duration({ minMs: 0, maxMs: 86_400_000 })
       .default(30_000)
-      .describe('How long to wait: 30s.'),
+      .describe('Timeout. Default: 30s.'),
   },
-  arguments: { name: z.string().describe('A collector.') },
+  arguments: { name: z.string().describe('Collector name.') },
   async run({ options, arguments: { name }, agent, out }) {
     const client = await agent();
     const untilMs = systemClock.nowMs() + options.timeout;

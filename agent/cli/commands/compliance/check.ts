@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { exportCompliance } from '@/common/compliance-export/export-compliance';
+import { exportCompliance } from '@/common/compliance/export/export-compliance';
 import { defineCommand } from '../../define-command';
+import { isOpen, printRules, ruleCountsText } from '../../format/rule-text';
 import { formatOption } from '../../format-option';
 import { jsonOption } from '../../json-option';
-import { isOpen, printRules, ruleCountsText } from '../../rule-text';
 
 export default defineCommand({
   path: 'compliance check',
   summary:
-    'Look whether this machine keeps the rules of a directory, without agent or server; changes nothing; exit code 1 when it does not.',
+    'Audit this host against a directory of rules, without an agent. Exits 1 if not compliant.',
   options: {
     json: jsonOption,
     format: formatOption,
@@ -16,8 +16,8 @@ export default defineCommand({
   arguments: { directory: z.string().describe('A pack, or a directory of packs.') },
   async run(given) {
     const { options, out } = given;
-    const { auditHere } = await import('../../audit-here');
-    const audit = await auditHere(given.arguments.directory, given);
+    const { auditLocally } = await import('../../audit-locally');
+    const audit = await auditLocally(given.arguments.directory, given);
     const { faults, reports } = audit;
     if (options.json) out.json({ faults, reports });
     else if (options.format !== 'text') out.write(exportCompliance(audit, options.format));

@@ -1,10 +1,10 @@
 import { defineCommand } from '../../define-command';
+import { printRuleEvents } from '../../format/rule-events-text';
 import { jsonOption } from '../../json-option';
-import { printRuleEvents } from '../../rule-events-text';
 
 export default defineCommand({
   path: 'compliance history',
-  summary: 'List what happened to the rules of this machine, and what they changed, oldest first.',
+  summary: 'List rule events and changes, oldest first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {

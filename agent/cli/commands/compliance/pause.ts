@@ -4,9 +4,9 @@ import { defineCommand } from '../../define-command';
 
 export default defineCommand({
   path: 'compliance pause',
-  summary: 'Let no rule change this machine from now on, also after a restart; they go on looking.',
+  summary: 'Pause changes on this host, even across restarts. Auditing continues.',
   options: {},
-  arguments: { why: z.string().optional().describe('For whoever wonders later.') },
+  arguments: { why: z.string().optional().describe('Reason.') },
   async run({ arguments: { why }, agent, out }) {
     const who = nameOfUser();
     out.line(await (await agent()).pauseChanges(why === undefined ? who : `${who}: ${why}`));

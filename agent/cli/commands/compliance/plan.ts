@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { defineCommand } from '../../define-command';
+import { printPlan } from '../../format/plan-text';
 import { jsonOption } from '../../json-option';
-import { printPlan } from '../../plan-text';
 
 export default defineCommand({
   path: 'compliance plan',
-  summary: 'Say what rules would change on this machine, as a diff; nothing is changed.',
+  summary: 'Preview the changes that rules would make.',
   options: { json: jsonOption },
   arguments: {
-    name: z.string().optional().describe('A file of rules, such as linux.passwd; all by default.'),
+    name: z.string().optional().describe('Rule set, such as linux.passwd. Default: all.'),
   },
   async run({ options, arguments: { name }, agent, out }) {
     const plan = await (await agent()).planRules(name);

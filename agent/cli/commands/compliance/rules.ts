@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
-import { findRuleType, RULE_TYPE_NAMES, RULE_TYPES } from '../../../compliance/rule-types';
-import { meant } from '../../../packs/schema-fault';
+import { findRuleType, RULE_TYPE_NAMES, RULE_TYPES } from '@/agent/compliance/rule-types';
+import { didYouMean } from '@/agent/packs/schema-error';
+import { AppError } from '@/common/base/errors';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'compliance rules',
-  summary: 'List the types of rules, or what one of them takes.',
+  summary: 'List rule types, or the parameters of one.',
   options: { json: jsonOption },
   arguments: { type: z.string().optional().describe('A type, such as file-rights.') },
   async run({ options, arguments: { type }, out }) {
@@ -16,7 +16,7 @@ export default defineCommand({
       if (options.json) out.json(types);
       else {
         await out.table({
-          columns: [{ title: 'type' }, { title: 'what it keeps', flexible: true }],
+          columns: [{ title: 'type' }, { title: 'description', flexible: true }],
           rows: types.map(({ name, summary }) => [name, summary]),
         });
       }
@@ -26,7 +26,7 @@ export default defineCommand({
     if (found === undefined) {
       throw new AppError(
         'NOT_FOUND',
-        `No type of rules is ${type}; ${meant(type, RULE_TYPE_NAMES)}.`,
+        `Unknown rule type ${type}; ${didYouMean(type, RULE_TYPE_NAMES)}.`,
       );
     }
     const { name, summary } = found;
@@ -41,7 +41,7 @@ export default defineCommand({
     out.line(`${out.paint('bold', name)}: ${summary}`);
     out.line();
     await out.table({
-      columns: [{ title: 'parameter' }, { title: '' }, { title: 'what it says', flexible: true }],
+      columns: [{ title: 'parameter' }, { title: '' }, { title: 'description', flexible: true }],
       rows: parameters.map((each) => [each.name, each.isRequired ? 'needed' : '', each.help]),
     });
     return 0;

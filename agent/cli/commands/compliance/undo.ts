@@ -3,15 +3,13 @@ import { defineCommand } from '../../define-command';
 
 export default defineCommand({
   path: 'compliance undo',
-  summary: 'Take back a change that a rule made, unless somebody changed the same since.',
+  summary: 'Roll back a change, unless its target was modified since.',
   options: {},
-  arguments: { change: z.string().describe('Its number, as "opsbro compliance history" has it.') },
+  arguments: { change: z.string().describe('Change number from "opsbro compliance history".') },
   async run({ arguments: { change }, agent, out }) {
     const undone = await (await agent()).undoChange(change);
-    out.line(`taken back by the change ${undone}`);
-    out.line(
-      'a rule that is enforced will want it again: "opsbro compliance pause" stops all of them',
-    );
+    out.line(`rolled back by change ${undone}`);
+    out.line('an enforced rule will reapply it; use "opsbro compliance pause" to prevent that');
     return 0;
   },
 });

@@ -1,16 +1,22 @@
 import { z } from 'zod';
 import { defineCommand } from '../../define-command';
 import { timeoutOption } from '../../timeout-option';
-import { waitUntilKept } from '../../wait-until-kept';
+import { waitUntilCompliant } from '../../wait-until-compliant';
 
 export default defineCommand({
   path: 'compliance wait-compliant',
-  summary: 'Wait until a file of rules is kept; exit code 1 when it is not by then.',
+  summary: 'Wait until a rule set is compliant. Exits 1 on timeout.',
   options: { timeout: timeoutOption(30_000) },
-  arguments: { name: z.string().describe('A file of rules, such as linux.passwd.') },
+  arguments: { name: z.string().describe('A rule set, such as linux.passwd.') },
   async run({ options, arguments: { name }, agent, out }) {
     const client = await agent();
     const ask = () => client.compliance();
-    return waitUntilKept({ noun: 'file of rules', name, timeoutMs: options.timeout, out, ask });
+    return waitUntilCompliant({
+      noun: 'rule set',
+      name,
+      timeoutMs: options.timeout,
+      out,
+      ask,
+    });
   },
 });

@@ -6,7 +6,7 @@ import { runningAgent } from '../../running-agent';
 
 export default defineCommand({
   path: 'dashboards list',
-  summary: 'List the dashboards of the packs of this machine, and which of them are for it.',
+  summary: 'List pack dashboards and whether they apply to this host.',
   options: { packs: packsOption, json: jsonOption },
   arguments: {},
   async run(given) {
@@ -29,14 +29,14 @@ export default defineCommand({
     await out.table({
       columns: [
         { title: 'dashboard' },
-        { title: 'for this machine' },
+        { title: 'applicable' },
         { title: 'panels', align: 'right' },
-        { title: 'for nodes in' },
+        { title: 'group' },
         { title: 'title', flexible: true },
       ],
       rows: rows.map(({ id, isForThis, panels, group, title }) => [
         id,
-        isForThis === null ? 'not known' : isForThis ? 'yes' : 'no',
+        isForThis === null ? 'unknown' : isForThis ? 'yes' : 'no',
         String(panels),
         group || '*',
         title,

@@ -1,17 +1,17 @@
 import { z } from 'zod';
-import type { DashboardPanel } from '@/common/domain/dashboard';
-import { panelRows } from '@/common/domain/panel-rows';
-import { formatValue } from '@/common/format';
-import type { LocalClient } from '../../../local-api/local-client';
-import type { LocalMetric } from '../../../local-api/metric-api';
-import type { RenderedSeries } from '../../../local-api/metric-client';
+import type { LocalClient } from '@/agent/api/local/local-client';
+import type { RenderedSeries } from '@/agent/api/local/metric-client';
+import type { LocalMetric } from '@/agent/metrics/metric-api';
+import { formatValue } from '@/common/base/format';
+import type { DashboardPanel } from '@/common/metrics/dashboard';
+import { panelRows } from '@/common/metrics/panel-rows';
 import { defineCommand } from '../../define-command';
 import { dashboardsOf, findDashboard } from '../../find-dashboard';
+import { sparkText } from '../../format/spark-text';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
 import { rangeOptions } from '../../range-options';
 import { packsOption, readPacks } from '../../read-packs';
-import { sparkText } from '../../spark-text';
 
 /** What fits beside a name and four numbers. */
 const POINTS = 48;
@@ -19,7 +19,7 @@ const BAR = 24;
 
 export default defineCommand({
   path: 'dashboards show',
-  summary: 'Draw a dashboard with what this machine measured: the same as on its page.',
+  summary: 'Draw a dashboard from local metrics.',
   options: {
     ...rangeOptions,
     from: rangeOptions.from.default('-1h'),
@@ -79,7 +79,7 @@ async function draw({ title, kind, unit, lines }: ShownPanel, out: Output): Prom
   out.line();
   out.line(out.paint('bold', title));
   if (lines.length === 0) {
-    out.line(out.paint('dim', 'not on this machine'));
+    out.line(out.paint('dim', 'not available on this host'));
     return;
   }
   const last = (values: readonly (number | null)[]) => values.findLast((value) => value !== null);

@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import type { ExplainedGroup } from '@/common/domain/detection';
+import type { ExplainedGroup } from '@/common/monitoring/detection';
 import { defineCommand } from '../../define-command';
-import { detectorStateText } from '../../detector-text';
-import { explanationLines } from '../../explanation-lines';
+import { detectorStateText } from '../../format/detector-text';
+import { explanationLines } from '../../format/explanation-lines';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
 
 export default defineCommand({
   path: 'detectors explain',
-  summary: 'Say why a detector is as it is: its condition and groups, evaluated now.',
+  summary: 'Evaluate a detector and explain the result.',
   options: { json: jsonOption },
   arguments: { name: z.string().describe('A detector, such as system.os.') },
   async run({ options, arguments: { name }, agent, out }) {

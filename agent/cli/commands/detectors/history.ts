@@ -1,11 +1,11 @@
 import { defineCommand } from '../../define-command';
-import { membershipText } from '../../detector-text';
+import { membershipText } from '../../format/detector-text';
+import { timestampText } from '../../format/timestamp-text';
 import { jsonOption } from '../../json-option';
-import { momentText } from '../../moment-text';
 
 export default defineCommand({
   path: 'detectors history',
-  summary: 'List the groups that this machine came into and left, oldest first.',
+  summary: 'List group membership changes, oldest first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -15,13 +15,13 @@ export default defineCommand({
       return 0;
     }
     if (changes.length === 0) {
-      out.line('nothing happened yet');
+      out.line('no events yet');
       return 0;
     }
     await out.table({
-      columns: [{ title: 'when (UTC)' }, { title: 'group' }, { title: 'why' }],
+      columns: [{ title: 'time (UTC)' }, { title: 'group' }, { title: 'reason' }],
       rows: changes.map((change) => [
-        momentText(change.atMs),
+        timestampText(change.atMs),
         change.change === 'added'
           ? out.paint('green', `+ ${change.group}`)
           : out.paint('red', `- ${change.group}`),

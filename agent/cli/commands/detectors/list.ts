@@ -1,11 +1,11 @@
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
 import { defineCommand } from '../../define-command';
-import { detectorStateText } from '../../detector-text';
+import { detectorStateText } from '../../format/detector-text';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'detectors list',
-  summary: 'List the detectors of this machine: how each stands, what it gives, what is missing.',
+  summary: 'List detectors with status and groups.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -19,9 +19,9 @@ export default defineCommand({
       columns: [
         { title: 'state' },
         { title: 'detector' },
-        { title: 'every', align: 'right' },
-        { title: 'gives' },
-        { title: 'what', flexible: true },
+        { title: 'interval', align: 'right' },
+        { title: 'groups' },
+        { title: 'description', flexible: true },
       ],
       rows: cards.map(({ state, id, intervalMs, gives, reason, summary }) => [
         detectorStateText(state, out),

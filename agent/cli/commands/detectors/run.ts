@@ -1,15 +1,15 @@
 import { z } from 'zod';
-import type { DetectorRun } from '../../../detection/detection';
+import type { DetectorRun } from '@/agent/monitoring/detection/detection';
 import { defineCommand } from '../../define-command';
-import { detectorStateText } from '../../detector-text';
+import { detectorStateText } from '../../format/detector-text';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
 
 export default defineCommand({
   path: 'detectors run',
-  summary: 'Run the detectors now, or one of them; exit code 1 when one is in error.',
+  summary: 'Run the detectors now, or one of them. Exits 1 if one is in error.',
   options: { json: jsonOption },
-  arguments: { name: z.string().optional().describe('Such as system.os; all of them without it.') },
+  arguments: { name: z.string().optional().describe('Detector, such as system.os. Default: all.') },
   async run({ options, arguments: { name }, agent, out }) {
     const runs = await (await agent()).runDetectors(name);
     if (options.json) out.json(runs);

@@ -1,12 +1,12 @@
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
-import { membershipText } from '../../detector-text';
+import { membershipText } from '../../format/detector-text';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'detectors state',
-  summary: 'List the groups that this machine is in, and why.',
+  summary: "List this host's groups and their sources.",
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -17,12 +17,12 @@ export default defineCommand({
       return 0;
     }
     if (memberships.length === 0) {
-      out.line('in no group');
+      out.line('no groups');
       return 0;
     }
     const nowMs = systemClock.wallMs();
     await out.table({
-      columns: [{ title: 'group' }, { title: 'why' }, { title: 'for', align: 'right' }],
+      columns: [{ title: 'group' }, { title: 'source' }, { title: 'for', align: 'right' }],
       rows: memberships.map((membership) => [
         membership.group,
         membershipText(membership),

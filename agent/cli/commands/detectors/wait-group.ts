@@ -1,20 +1,20 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { formatDuration } from '@/common/duration';
+import { duration } from '@/agent/config/setting-schemas';
+import { formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
-import { duration } from '../../../config/setting-forms';
 import { defineCommand } from '../../define-command';
-import { membershipText } from '../../detector-text';
+import { membershipText } from '../../format/detector-text';
 
 const ASK_EVERY_MS = 200;
 
 export default defineCommand({
   path: 'detectors wait-group',
-  summary: 'Wait until this machine is in a group; exit code 1 when it is not by then.',
+  summary: 'Wait until this host is in a group. Exits 1 on timeout.',
   options: {
     timeout: duration({ minMs: 0, maxMs: 86_400_000 })
       .default(30_000)
-      .describe('How long to wait: 30s.'),
+      .describe('Timeout. Default: 30s.'),
   },
   arguments: { group: z.string().describe('A group, such as linux.') },
   async run({ options, arguments: { group }, agent, out }) {

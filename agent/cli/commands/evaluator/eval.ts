@@ -1,22 +1,21 @@
 import { z } from 'zod';
 import type { Explanation, Outcome } from '@/common/expression/explain';
 import { defineCommand } from '../../define-command';
-import { explanationLines } from '../../explanation-lines';
+import { explanationLines } from '../../format/explanation-lines';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
 
 export default defineCommand({
   path: 'evaluator eval',
-  summary: 'Evaluate an expression on this machine; exit code 1 when its value is missing.',
+  summary: 'Evaluate an expression on this host. Exits 1 if its value is missing.',
   options: {
-    pack: z.string().optional().describe('The pack that {{parameters.…}} belong to.'),
+    pack: z.string().optional().describe('Pack that provides {{parameters.…}}.'),
     json: jsonOption,
-    explain: z
-      .boolean()
-      .default(false)
-      .describe('Print what each part came to, and where each value came from.'),
+    explain: z.boolean().default(false).describe('Show intermediate values and their sources.'),
   },
-  arguments: { expression: z.string().describe('Such as "{{collector.memory.phys_used}} > 90".') },
+  arguments: {
+    expression: z.string().describe('Expression, such as "{{collector.memory.phys_used}} > 90".'),
+  },
   async run({ options, arguments: { expression }, agent, out }) {
     const explanation = await (await agent()).evaluate(expression, options.pack);
     const { outcome } = explanation;

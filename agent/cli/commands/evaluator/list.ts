@@ -1,21 +1,23 @@
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
+import { nearest } from '@/common/base/nearest';
 import type { FunctionDoc } from '@/common/expression/function-table';
 import { functionsMarkdown } from '@/common/expression/functions-markdown';
-import { nearest } from '@/common/nearest';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
 
 export default defineCommand({
   path: 'evaluator list',
-  summary: 'List the functions of expressions, by group.',
+  summary: 'List expression functions by group.',
   options: {
     json: jsonOption,
     details: z.boolean().default(false).describe('Print parameters and examples too.'),
-    markdown: z.boolean().default(false).describe('Print them as the handbook has them.'),
+    markdown: z.boolean().default(false).describe('Print in reference manual format.'),
   },
-  arguments: { group: z.string().optional().describe('A group such as string; all without it.') },
+  arguments: {
+    group: z.string().optional().describe('Function group, such as string. Default: all.'),
+  },
   async run({ options, arguments: { group }, agent, out }) {
     const functions = chosen(await (await agent()).functions(), group);
     if (options.json) out.json(functions);
@@ -32,8 +34,8 @@ function chosen(functions: readonly FunctionDoc[], group: string | undefined) {
   if (found.length > 0) return found;
   const groups = [...new Set(functions.map((each) => each.group))];
   const near = nearest(group, groups);
-  const hint = near === undefined ? `There are: ${groups.join(', ')}.` : `Did you mean ${near}?`;
-  throw new AppError('NOT_FOUND', `There is no group ${group}. ${hint}`);
+  const hint = near === undefined ? `Available: ${groups.join(', ')}.` : `Did you mean ${near}?`;
+  throw new AppError('NOT_FOUND', `Group ${group} not found. ${hint}`);
 }
 
 function printGroups(functions: readonly FunctionDoc[], withDetails: boolean, out: Output): void {
@@ -55,7 +57,7 @@ function printDetails(
   out: Output,
 ): void {
   for (const { name, kind, help } of parameters) out.line(`      ${name} (${kind}): ${help}`);
-  out.line(`      Gives ${returns}${needsHost ? '; asks the machine' : ''}.`);
+  out.line(`      Returns ${returns}${needsHost ? '; queries the host' : ''}.`);
   for (const { expression, result } of examples) {
     out.line(out.paint('dim', `      ${expression} → ${result}`));
   }

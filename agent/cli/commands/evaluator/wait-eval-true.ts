@@ -1,22 +1,24 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { formatDuration } from '@/common/duration';
+import { duration } from '@/agent/config/setting-schemas';
+import { formatDuration } from '@/common/base/duration';
 import type { Outcome } from '@/common/expression/explain';
 import { systemClock } from '@/common/node/system-clock';
-import { duration } from '../../../config/setting-forms';
 import { defineCommand } from '../../define-command';
 
 const ASK_EVERY_MS = 200;
 
 export default defineCommand({
   path: 'evaluator wait-eval-true',
-  summary: 'Wait until an expression is true; exit code 1 when it is not by then.',
+  summary: 'Wait until an expression is true. Exits 1 on timeout.',
   options: {
     timeout: duration({ minMs: 0, maxMs: 86_400_000 })
       .default(30_000)
-      .describe('How long to wait: 30s.'),
+      .describe('Timeout. Default: 30s.'),
   },
-  arguments: { expression: z.string().describe('Such as "file_exists(\'/run/ready\')".') },
+  arguments: {
+    expression: z.string().describe('Expression, such as "file_exists(\'/run/ready\')".'),
+  },
   async run({ options, arguments: { expression }, agent, out }) {
     const client = await agent();
     const untilMs = systemClock.nowMs() + options.timeout;

@@ -1,10 +1,10 @@
 import { defineCommand } from '../../define-command';
+import { printRuleEvents } from '../../format/rule-events-text';
 import { jsonOption } from '../../json-option';
-import { printRuleEvents } from '../../rule-events-text';
 
 export default defineCommand({
   path: 'generators history',
-  summary: 'List when files were written from templates, and why not, oldest first.',
+  summary: 'List generator events, oldest first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {

@@ -1,15 +1,15 @@
 import { z } from 'zod';
 import { defineCommand } from '../../define-command';
+import { printPlan } from '../../format/plan-text';
+import { printRules } from '../../format/rule-text';
 import { jsonOption } from '../../json-option';
-import { printPlan } from '../../plan-text';
-import { printRules } from '../../rule-text';
 
 export default defineCommand({
   path: 'generators state',
-  summary: 'Say how the files stand that this machine writes from templates.',
+  summary: 'Show the status of generated files.',
   options: {
     json: jsonOption,
-    showDiff: z.boolean().default(false).describe('Also what the next run would write.'),
+    showDiff: z.boolean().default(false).describe('Also show pending changes.'),
   },
   arguments: {},
   async run({ options, agent, out }) {
@@ -21,7 +21,7 @@ export default defineCommand({
       return 0;
     }
     printRules(reports, out, false);
-    if (reports.length === 0) out.line('this machine has no generators');
+    if (reports.length === 0) out.line('this host has no generators');
     if (plan !== undefined) printPlan(plan, out);
     return 0;
   },

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { chooseSeed } from '../../../cluster/choose-seed';
-import type { ClusterStatus, DetectedMember, JoinAnswer } from '../../../local-api/cluster-api';
-import type { LocalClient } from '../../../local-api/local-client';
+import type { LocalClient } from '@/agent/api/local/local-client';
+import { chooseSeed } from '@/agent/cluster/choose-seed';
+import type { ClusterStatus, DetectedMember, JoinResponse } from '@/agent/cluster/cluster-api';
 import { defineCommand } from '../../define-command';
-import { joinText } from '../../join-text';
+import { joinText } from '../../format/join-text';
 import { jsonOption } from '../../json-option';
 import { negativeResult } from '../../negative-result';
 import type { Output } from '../../output';
@@ -15,9 +15,9 @@ const TIMEOUT_MS_MAX = 60_000;
 
 export default defineCommand({
   path: 'gossip detect',
-  summary: 'Look for agents on the local network; exit code 2 when there are none.',
+  summary: 'Discover agents on the local network. Exits 2 if none are found.',
   options: {
-    autoJoin: z.boolean().default(false).describe('Join one that was found, a relay if possible.'),
+    autoJoin: z.boolean().default(false).describe('Join a discovered agent, preferably a relay.'),
     timeout: timeoutOption(5_000),
     json: jsonOption,
   },
@@ -43,7 +43,7 @@ export default defineCommand({
 
 interface JoinedBest {
   readonly seed: DetectedMember;
-  readonly answer: JoinAnswer;
+  readonly answer: JoinResponse;
 }
 
 function byZoneAndName(one: DetectedMember, other: DetectedMember): number {
@@ -56,10 +56,10 @@ function byZoneAndName(one: DetectedMember, other: DetectedMember): number {
 
 /** Who has another key hears the question, and cannot read it. */
 function whyNone({ isSealed, zone }: ClusterStatus): string {
-  const remedy = '"opsbro gossip zone key import" puts it in place.';
+  const remedy = 'install the key with "opsbro gossip zone key import".';
   return isSealed
-    ? `No agent answered: there is none, or it has another key of the zone ${zone}; ${remedy}`
-    : `No agent of this machine answered. Those of others are not asked without the key of the zone ${zone}: ${remedy}`;
+    ? `No agent responded. None is running, or they use a different key for zone ${zone}; ${remedy}`
+    : `No agent on this host responded. Discovery on other hosts requires the key for zone ${zone}: ${remedy}`;
 }
 
 async function joinBest(

@@ -1,14 +1,14 @@
-import type { MemberChange } from '@/common/domain/member';
+import type { MemberChange } from '@/common/fleet/member';
 import { defineCommand } from '../../define-command';
+import { changeText } from '../../format/member-change-text';
+import { evidenceText, namesOf } from '../../format/member-text';
+import { timestampText } from '../../format/timestamp-text';
 import { jsonOption } from '../../json-option';
-import { changeText } from '../../member-change-text';
-import { evidenceText, namesOf } from '../../member-text';
-import { momentText } from '../../moment-text';
 import { negativeResult } from '../../negative-result';
 
 export default defineCommand({
   path: 'gossip history',
-  summary: 'List what happened to the members of the cluster, oldest first.',
+  summary: 'List membership events, oldest first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -20,7 +20,7 @@ export default defineCommand({
         return 0;
       }
       if (changes.length === 0) {
-        out.line('Nothing happened yet.');
+        out.line('No events yet.');
         return 0;
       }
       const nameOf = namesOf(members);
@@ -29,14 +29,14 @@ export default defineCommand({
         [change.detail, evidenceText(change, nameOf)].filter((text) => text !== '').join('; ');
       await out.table({
         columns: [
-          { title: 'when (UTC)' },
+          { title: 'time (UTC)' },
           ...(isZoned ? [{ title: 'zone' }] : []),
           { title: 'name' },
-          { title: 'what' },
-          { title: 'why', flexible: true },
+          { title: 'event' },
+          { title: 'reason', flexible: true },
         ],
         rows: changes.map((change) => [
-          momentText(change.atMs),
+          timestampText(change.atMs),
           ...(isZoned ? [change.zone] : []),
           change.name,
           changeText(change.change, out),

@@ -1,15 +1,17 @@
 import { z } from 'zod';
 import { defineCommand } from '../../define-command';
-import { joinText } from '../../join-text';
+import { joinText } from '../../format/join-text';
 import { jsonOption } from '../../json-option';
 import { negativeResult } from '../../negative-result';
 
 export default defineCommand({
   path: 'gossip join',
-  summary: 'Join the cluster of another agent; exit code 2 when that does not work.',
+  summary: 'Join the cluster of another agent. Exits 2 on failure.',
   options: { json: jsonOption },
   arguments: {
-    seed: z.string().describe('Its address or name, with or without a port: 192.0.2.7:6768.'),
+    seed: z
+      .string()
+      .describe('Address or host name with an optional port, such as 192.0.2.7:6768.'),
   },
   async run({ options, arguments: { seed }, agent, out }) {
     const client = await agent();

@@ -1,22 +1,24 @@
 import { z } from 'zod';
-import type { LocalClient } from '../../../local-api/local-client';
+import type { LocalClient } from '@/agent/api/local/local-client';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { negativeResult } from '../../negative-result';
 
 export default defineCommand({
   path: 'gossip leave',
-  summary:
-    'Say goodbye to the cluster, so that nobody takes this node for dead; or do so for another.',
+  summary: 'Leave the cluster gracefully, or remove another node.',
   options: {
     masterKey: z
       .string()
       .optional()
-      .describe('File with the master key of the zone: what another node takes to leave.'),
+      .describe('Zone master key file, required to remove another node.'),
     json: jsonOption,
   },
   arguments: {
-    node: z.string().optional().describe('Its id, name or host name; this node by default.'),
+    node: z
+      .string()
+      .optional()
+      .describe('Node ID, name, host name or ADDRESS:PORT. Default: this node.'),
   },
   async run({ options, arguments: { node }, agent, out }) {
     const client = await agent();
@@ -43,8 +45,8 @@ async function expel(
   { id, name, incarnation }: Expelled,
   path: string | undefined,
 ): Promise<void> {
-  const { readMasterKey } = await import('../../../cluster/master-key');
-  const { signLeftByMaster } = await import('../../../gossip/member-signature');
+  const { readMasterKey } = await import('@/agent/cluster/master-key');
+  const { signLeftByMaster } = await import('@/agent/cluster/gossip/member-signature');
   const { signature } = signLeftByMaster(id, incarnation, readMasterKey(path, name));
   await client.expelMember(id, {
     incarnation,

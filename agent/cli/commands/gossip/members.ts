@@ -1,26 +1,26 @@
 import { z } from 'zod';
-import { MEMBER_STATES, type MemberState, type MemberView } from '@/common/domain/member';
+import type { ClusterStatus } from '@/agent/cluster/cluster-api';
+import { MEMBER_STATES, type MemberState, type MemberView } from '@/common/fleet/member';
 import { systemClock } from '@/common/node/system-clock';
-import type { ClusterStatus } from '../../../local-api/cluster-api';
 import { defineCommand } from '../../define-command';
+import { memberDetails } from '../../format/member-details';
+import { memberTable } from '../../format/member-table';
+import { byZoneAndUrgency, memberCountsText } from '../../format/member-text';
 import { jsonOption } from '../../json-option';
-import { memberDetails } from '../../member-details';
-import { memberTable } from '../../member-table';
-import { byZoneAndUrgency, memberCountsText } from '../../member-text';
 import { negativeResult } from '../../negative-result';
 import type { Output } from '../../output';
 
 export default defineCommand({
   path: 'gossip members',
-  summary: 'List the members of the cluster, and what this agent believes of each and why.',
+  summary: 'List cluster members and their status.',
   options: {
-    detail: z.boolean().default(false).describe('Everything that is known of each.'),
+    detail: z.boolean().default(false).describe('Show all details.'),
     state: z
       .enum(MEMBER_STATES)
       .optional()
-      .describe(`Only ${MEMBER_STATES.join(', ')} ones.`),
-    group: z.string().optional().describe('Only members of a group.'),
-    zone: z.string().optional().describe('Only members of a zone.'),
+      .describe(`Filter by state: ${MEMBER_STATES.join(', ')}.`),
+    group: z.string().optional().describe('Filter by group.'),
+    zone: z.string().optional().describe('Filter by zone.'),
     json: jsonOption,
   },
   arguments: {},
@@ -34,7 +34,7 @@ export default defineCommand({
         return 0;
       }
       const shown = { out, nowMs: systemClock.wallMs(), selfId: status.id };
-      if (members.length === 0) out.line('No member is like that.');
+      if (members.length === 0) out.line('No matching members.');
       else if (options.detail)
         for (const line of memberDetails(members, known, shown)) out.line(line);
       else await out.table(memberTable(members, known, shown));
@@ -52,7 +52,7 @@ function summaryText(
   out: Output,
 ): string {
   const filtered = hidden === 0 ? '' : `${hidden} not shown; `;
-  const zone = `zone ${status.zone}${status.isSealed ? '' : ', without a key'}`;
+  const zone = `zone ${status.zone}${status.isSealed ? '' : ', unencrypted'}`;
   return `\n${filtered}${memberCountsText(countsOf(known), out)}  ${out.paint('dim', zone)}`;
 }
 

@@ -1,15 +1,15 @@
 import { z } from 'zod';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
 import { defineCommand } from '../../define-command';
+import { memberStateText } from '../../format/member-text';
 import { jsonOption } from '../../json-option';
-import { memberStateText } from '../../member-text';
 import { negativeResult } from '../../negative-result';
 
 export default defineCommand({
   path: 'gossip ping',
-  summary: 'Probe a member now; exit code 2 when it is not alive.',
+  summary: 'Probe a member now. Exits 2 if it is not alive.',
   options: { json: jsonOption },
-  arguments: { node: z.string().describe('Its id, name or host name.') },
+  arguments: { node: z.string().describe('Node ID, name or host name.') },
   async run({ options, arguments: { node }, agent, out }) {
     const client = await agent();
     return negativeResult(out, async () => {
@@ -17,7 +17,7 @@ export default defineCommand({
       const { name, state, answered, roundTripMs, reason } = answer;
       if (options.json) out.json(answer);
       else if (answered) {
-        const took = roundTripMs === null ? '' : `, it answered in ${formatDuration(roundTripMs)}`;
+        const took = roundTripMs === null ? '' : `, responded in ${formatDuration(roundTripMs)}`;
         out.line(`${name} is ${memberStateText(state, out)}${took}`);
       } else {
         out.line(`${name} is ${memberStateText(state, out)}: ${reason}`);

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { MEMBER_STATES, type MemberView } from '@/common/domain/member';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
+import { MEMBER_STATES, type MemberView } from '@/common/fleet/member';
 import { defineCommand } from '../../define-command';
+import { byZoneAndUrgency, memberStateText } from '../../format/member-text';
 import { jsonOption } from '../../json-option';
-import { byZoneAndUrgency, memberStateText } from '../../member-text';
 import { negativeResult } from '../../negative-result';
 import type { Output } from '../../output';
 import { timeoutOption } from '../../timeout-option';
@@ -11,19 +11,19 @@ import { waitUntil } from '../../wait-until';
 
 export default defineCommand({
   path: 'gossip wait-members',
-  summary: 'Wait until there are members of a name, group or state; exit code 2 when not.',
+  summary: 'Wait for members matching a name, group or state. Exits 2 on timeout.',
   options: {
-    name: z.string().optional().describe('Only that of an id, a name or a host name.'),
-    displayName: z.string().optional().describe('Only that which people call so.'),
-    group: z.string().optional().describe('Only members of a group.'),
-    zone: z.string().optional().describe('Only members of a zone.'),
-    state: z.enum(MEMBER_STATES).default('alive').describe('In which state; alive.'),
+    name: z.string().optional().describe('Filter by ID, name or host name.'),
+    displayName: z.string().optional().describe('Filter by display name.'),
+    group: z.string().optional().describe('Filter by group.'),
+    zone: z.string().optional().describe('Filter by zone.'),
+    state: z.enum(MEMBER_STATES).default('alive').describe('Member state. Default: alive.'),
     count: z.coerce
       .number('expected a whole number')
       .int('expected a whole number')
       .min(1, 'expected at least 1')
       .default(1)
-      .describe('How many at least; 1.'),
+      .describe('Minimum count. Default: 1.'),
     timeout: timeoutOption(30_000),
     json: jsonOption,
   },
@@ -42,8 +42,8 @@ export default defineCommand({
       if (options.json) out.json(found);
       if (found.length < options.count) {
         const waited = formatDuration(options.timeout);
-        const there = found.length === 0 ? 'there is none' : `there are ${found.length}`;
-        out.error(`Waited ${waited} for ${what}: ${there}.`);
+        const there = found.length === 0 ? 'found none' : `found ${found.length}`;
+        out.error(`Timed out after ${waited} waiting for ${what}: ${there}.`);
         return 2;
       }
       if (!options.json) out.line(foundText(found, out));
@@ -74,9 +74,9 @@ function isMeant({ card, state }: MemberView, meant: Meant): boolean {
 function describe({ name, displayName, group, zone, state, count }: Meant): string {
   const parts = [`${count} ${state} ${count === 1 ? 'member' : 'members'}`];
   const called = [name, displayName].filter((each) => each !== undefined);
-  if (called.length > 0) parts.push(`called ${called.join(' and ')}`);
-  if (group !== undefined) parts.push(`in the group ${group}`);
-  if (zone !== undefined) parts.push(`in the zone ${zone}`);
+  if (called.length > 0) parts.push(`named ${called.join(' and ')}`);
+  if (group !== undefined) parts.push(`in group ${group}`);
+  if (zone !== undefined) parts.push(`in zone ${zone}`);
   return parts.join(' ');
 }
 

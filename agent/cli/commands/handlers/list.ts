@@ -3,7 +3,7 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'handlers list',
-  summary: 'List what packs do when something happens.',
+  summary: 'List event handlers.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -13,7 +13,11 @@ export default defineCommand({
       return 0;
     }
     await out.table({
-      columns: [{ title: 'handler' }, { title: 'on' }, { title: 'what', flexible: true }],
+      columns: [
+        { title: 'handler' },
+        { title: 'events' },
+        { title: 'description', flexible: true },
+      ],
       rows: handlers.map(({ id, on, summary, state, text }) => [
         id,
         on.join(', '),

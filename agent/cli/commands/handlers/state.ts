@@ -1,6 +1,6 @@
-import { formatAgo } from '@/common/duration';
+import type { HandlerReport } from '@/agent/alerting/handlers/handler-queue';
+import { formatAgo } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
-import type { HandlerReport } from '../../../handlers/handler-lane';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import type { Paint } from '../../output';
@@ -9,12 +9,12 @@ const MARKS: Record<HandlerReport['state'], readonly [Paint, string]> = {
   idle: ['dim', '○ idle'],
   ok: ['green', '● ok'],
   error: ['red', '▲ error'],
-  broken: ['red', '▲ broken'],
+  broken: ['red', '▲ invalid'],
 };
 
 export default defineCommand({
   path: 'handlers state',
-  summary: 'Say what the handlers of packs did since the agent started, and what went wrong.',
+  summary: 'Show handler activity and errors since the agent started.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -30,9 +30,9 @@ export default defineCommand({
         { title: 'handler' },
         { title: 'done', align: 'right' },
         { title: 'failed', align: 'right' },
-        { title: 'given up', align: 'right' },
+        { title: 'dropped', align: 'right' },
         { title: 'last', align: 'right' },
-        { title: 'what', flexible: true },
+        { title: 'result', flexible: true },
       ],
       rows: handlers.map(({ state, id, handled, failed, dropped, lastMs, text }) => [
         out.paint(...MARKS[state]),

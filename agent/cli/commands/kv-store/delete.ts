@@ -5,14 +5,14 @@ import { versionOption } from '../../version-option';
 
 export default defineCommand({
   path: 'kv-store delete',
-  summary: 'Delete a key on every agent of the zone; exit code 2 when there is none.',
+  summary: 'Delete a key across the zone. Exits 2 if not found.',
   options: { cas: versionOption },
-  arguments: { key: z.string().describe('Such as web/weight.') },
+  arguments: { key: z.string().describe('Key, such as web/weight.') },
   async run({ options, arguments: { key }, agent, out }) {
     const { kv } = await agent();
     return negativeResult(out, async () => {
       await kv.delete(key, { version: options.cas });
-      out.line(`${key} is deleted.`);
+      out.line(`Deleted ${key}.`);
       return 0;
     });
   },

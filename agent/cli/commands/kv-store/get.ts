@@ -5,12 +5,12 @@ import { negativeResult } from '../../negative-result';
 
 export default defineCommand({
   path: 'kv-store get',
-  summary: 'Print what stands under a key, as KEY::VALUE; exit code 2 when nothing does.',
+  summary: 'Print a key as KEY::VALUE. Exits 2 if not found.',
   options: {
-    value: z.boolean().default(false).describe('Print the value alone, as it is.'),
+    value: z.boolean().default(false).describe('Print only the raw value.'),
     json: jsonOption,
   },
-  arguments: { key: z.string().describe('Such as web/weight.') },
+  arguments: { key: z.string().describe('Key, such as web/weight.') },
   async run({ options, arguments: { key }, agent, out }) {
     const { kv } = await agent();
     return negativeResult(out, async () => {

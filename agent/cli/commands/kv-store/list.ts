@@ -1,17 +1,17 @@
 import { z } from 'zod';
-import { formatAgo, formatDuration } from '@/common/duration';
+import { formatAgo, formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
+import { cutText } from '../../format/text-width';
 import { jsonOption } from '../../json-option';
-import { cutText } from '../../text-width';
 
 const SHOWN_LENGTH = 120;
 
 export default defineCommand({
   path: 'kv-store list',
-  summary: 'List the keys of the zone, with their values and who wrote them.',
+  summary: "List the zone's keys, values and writers.",
   options: { json: jsonOption },
-  arguments: { prefix: z.string().default('').describe('Only keys that begin with this.') },
+  arguments: { prefix: z.string().default('').describe('Filter by key prefix.') },
   async run({ options, arguments: { prefix }, agent, out }) {
     const records = await (await agent()).kv.list(prefix);
     if (options.json) {
@@ -19,7 +19,7 @@ export default defineCommand({
       return 0;
     }
     if (records.length === 0) {
-      out.line(prefix === '' ? 'none yet' : `none that begins with ${prefix}`);
+      out.line(prefix === '' ? 'no keys' : `no keys with prefix ${prefix}`);
       return 0;
     }
     const nowMs = systemClock.wallMs();
@@ -29,7 +29,7 @@ export default defineCommand({
         { title: 'value', flexible: true },
         { title: 'written' },
         { title: 'by' },
-        { title: 'ends in' },
+        { title: 'expires in' },
       ],
       rows: records.map(({ key, value, writtenMs, writerName, expiresMs }) => [
         key,

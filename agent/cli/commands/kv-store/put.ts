@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { DURATION_FORM, formatDuration, parseDuration } from '@/common/duration';
+import { DURATION_FORM, formatDuration, parseDuration } from '@/common/base/duration';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { negativeResult } from '../../negative-result';
@@ -14,17 +14,15 @@ const ttl = z.string().transform((text, context) => {
 
 export default defineCommand({
   path: 'kv-store put',
-  summary: 'Write a value that every agent of the zone gets; the last one who writes wins.',
+  summary: 'Set a key across the zone. The last write wins.',
   options: {
-    ttl: ttl
-      .optional()
-      .describe('How long it stands, such as 30 (seconds) or 2h; for good without.'),
+    ttl: ttl.optional().describe('Time to live, such as 30 (seconds) or 2h. Default: no expiry.'),
     cas: versionOption,
     json: jsonOption,
   },
   arguments: {
-    key: z.string().describe('Such as web/weight.'),
-    value: z.string().describe('Any text up to 64 KiB; no secrets, since every agent keeps it.'),
+    key: z.string().describe('Key, such as web/weight.'),
+    value: z.string().describe('Text up to 64 KiB. Do not store secrets: every agent has a copy.'),
   },
   async run({ options, arguments: { key, value }, agent, out }) {
     const { kv } = await agent();
@@ -32,7 +30,7 @@ export default defineCommand({
       const written = await kv.put(key, value, { ttlMs: options.ttl, version: options.cas });
       const until = options.ttl === undefined ? '' : ` for ${formatDuration(options.ttl)}`;
       if (options.json) out.json(written);
-      else out.line(`${key} is written${until}, version ${written.version}.`);
+      else out.line(`Wrote ${key}${until}, version ${written.version}.`);
       return 0;
     });
   },

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { KvRecord } from '@/common/domain/kv';
-import { formatDuration } from '@/common/duration';
-import { AppError } from '@/common/errors';
-import type { KvClient } from '../../../local-api/kv-client';
+import type { KvClient } from '@/agent/api/local/kv-client';
+import { formatDuration } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
+import type { KvRecord } from '@/common/fleet/kv';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { negativeResult } from '../../negative-result';
@@ -11,9 +11,9 @@ import { waitUntil } from '../../wait-until';
 
 export default defineCommand({
   path: 'kv-store wait-exists',
-  summary: 'Wait until something stands under a key, and print it; exit code 2 when nothing does.',
+  summary: 'Wait for a key and print it. Exits 2 on timeout.',
   options: { timeout: timeoutOption(30_000), json: jsonOption },
-  arguments: { key: z.string().describe('Such as web/weight.') },
+  arguments: { key: z.string().describe('Key, such as web/weight.') },
   async run({ options, arguments: { key }, agent, out }) {
     const { kv } = await agent();
     return negativeResult(out, async () => {
@@ -25,7 +25,7 @@ export default defineCommand({
         describe: () => `waiting for the key ${key}`,
       });
       if (found === undefined) {
-        out.error(`Waited ${formatDuration(options.timeout)} for the key ${key}: nobody wrote it.`);
+        out.error(`Timed out after ${formatDuration(options.timeout)} waiting for key ${key}.`);
         return 2;
       }
       if (options.json) out.json(found);

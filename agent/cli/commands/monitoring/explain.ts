@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import { checkNote, checkStateText } from '../../check-text';
 import { defineCommand } from '../../define-command';
-import { explanationLines } from '../../explanation-lines';
+import { checkNote, checkStateText } from '../../format/check-text';
+import { explanationLines } from '../../format/explanation-lines';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'monitoring explain',
-  summary: 'Say why a check is as it is: each expression, evaluated now, with its values.',
+  summary: 'Evaluate a check and explain the result.',
   options: { json: jsonOption },
   arguments: { name: z.string().describe('A check, such as linux.memory.') },
   async run({ options, arguments: { name }, agent, out }) {

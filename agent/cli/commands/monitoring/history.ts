@@ -1,13 +1,13 @@
-import type { CheckHistoryEntry } from '@/common/domain/check-report';
-import { checkStateText } from '../../check-text';
+import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 import { defineCommand } from '../../define-command';
+import { checkStateText } from '../../format/check-text';
+import { timestampText } from '../../format/timestamp-text';
 import { jsonOption } from '../../json-option';
-import { momentText } from '../../moment-text';
 import type { Output } from '../../output';
 
 export default defineCommand({
   path: 'monitoring history',
-  summary: 'List what happened to the checks of this machine, oldest first.',
+  summary: 'List check events, oldest first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -17,18 +17,18 @@ export default defineCommand({
       return 0;
     }
     if (entries.length === 0) {
-      out.line('nothing happened yet');
+      out.line('no events yet');
       return 0;
     }
     await out.table({
       columns: [
-        { title: 'when (UTC)' },
+        { title: 'time (UTC)' },
         { title: 'check' },
-        { title: 'what' },
+        { title: 'event' },
         { title: 'output', flexible: true },
       ],
       rows: entries.map((entry) => [
-        momentText(entry.atMs),
+        timestampText(entry.atMs),
         entry.check,
         what(entry, out),
         entry.output.split('\n')[0] ?? '',
@@ -44,5 +44,5 @@ function what(entry: CheckHistoryEntry, out: Output): string {
   }
   if (entry.kind === 'attempt') return `attempt ${entry.attempt}`;
   const percent = `${Math.round(entry.changePercent)} %`;
-  return `${entry.kind === 'flapping-started' ? 'flapping began' : 'flapping ended'} (${percent})`;
+  return `${entry.kind === 'flapping-started' ? 'flapping started' : 'flapping ended'} (${percent})`;
 }

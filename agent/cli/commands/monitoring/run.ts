@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { checkNote, checkStateText } from '../../check-text';
 import { defineCommand } from '../../define-command';
+import { checkNote, checkStateText } from '../../format/check-text';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'monitoring run',
-  summary: 'Run a check now, whenever its turn would be; exit code 1 when it is not ok.',
+  summary: 'Run a check now. Exits 1 if not OK.',
   options: { json: jsonOption },
   arguments: { name: z.string().describe('A check, such as linux.memory.') },
   async run({ options, arguments: { name }, agent, out }) {

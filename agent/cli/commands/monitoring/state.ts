@@ -1,14 +1,14 @@
-import type { CheckReport } from '@/common/domain/check-report';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
+import type { CheckReport } from '@/common/monitoring/check-report';
 import { systemClock } from '@/common/node/system-clock';
-import { byUrgency, checkCountsText, checkNote, checkStateText } from '../../check-text';
 import { defineCommand } from '../../define-command';
+import { byUrgency, checkCountsText, checkNote, checkStateText } from '../../format/check-text';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
 
 export default defineCommand({
   path: 'monitoring state',
-  summary: 'Say how the checks of this machine stand, what needs a person first.',
+  summary: 'Show check status, problems first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {

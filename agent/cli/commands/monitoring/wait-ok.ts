@@ -1,20 +1,20 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { formatDuration } from '@/common/duration';
+import { duration } from '@/agent/config/setting-schemas';
+import { formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
-import { duration } from '../../../config/setting-forms';
-import { checkNote, checkStateText } from '../../check-text';
 import { defineCommand } from '../../define-command';
+import { checkNote, checkStateText } from '../../format/check-text';
 
 const ASK_EVERY_MS = 200;
 
 export default defineCommand({
   path: 'monitoring wait-ok',
-  summary: 'Wait until a check is ok; exit code 1 when it is not by then.',
+  summary: 'Wait until a check is ok. Exits 1 on timeout.',
   options: {
     timeout: duration({ minMs: 0, maxMs: 86_400_000 })
       .default(30_000)
-      .describe('How long to wait: 30s.'),
+      .describe('Timeout. Default: 30s.'),
   },
   arguments: { name: z.string().describe('A check, such as linux.memory.') },
   async run({ options, arguments: { name }, agent, out }) {

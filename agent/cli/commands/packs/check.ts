@@ -1,12 +1,12 @@
-import { loadCollectors } from '../../../packs/collector-loader';
-import { pathFaults } from '../../../packs/path-faults';
+import { loadCollectors } from '@/agent/packs/collector-loader';
+import { pathErrors } from '@/agent/runtime/path-errors';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { folderOption, packsOption, readPacks } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs check',
-  summary: 'Read all packs and say what is wrong, with file, line and column; exit code 1 then.',
+  summary: 'Validate all packs. Exits 1 on errors.',
   options: { packs: packsOption, folder: folderOption, json: jsonOption },
   arguments: {},
   async run(given) {
@@ -15,7 +15,7 @@ export default defineCommand({
     const collectors = await loadCollectors(tree);
     // Of a pack that cannot be read each collector says the same as the pack.
     const reasons = collectors.flatMap((each) => (each.kind === 'broken' ? [each.reason] : []));
-    const paths = pathFaults(tree, collectors, language);
+    const paths = pathErrors(tree, collectors, language);
     const faults = [
       ...new Set([...tree.faults.map(({ message }) => message), ...reasons, ...paths]),
     ];
@@ -23,7 +23,7 @@ export default defineCommand({
     if (options.json) out.json({ faults, notLoaded });
     else {
       for (const fault of faults) out.line(fault);
-      for (const path of notLoaded) out.line(out.paint('yellow', `${path}: is not loaded.`));
+      for (const path of notLoaded) out.line(out.paint('yellow', `${path}: not loaded.`));
       const wrong = faults.length === 0 ? 'nothing' : String(faults.length);
       out.line(`${tree.packs.length} packs, ${collectors.length} collectors, ${wrong} wrong.`);
     }

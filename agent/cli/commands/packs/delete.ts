@@ -1,19 +1,19 @@
 import { z } from 'zod';
-import { editLevel } from '../../../packs/edit-level';
+import { editLevel } from '@/agent/packs/edit-level';
 import { defineCommand } from '../../define-command';
-import { tellEdited } from '../../edited-level';
+import { printEdited } from '../../format/edited-level';
 import { levelOption } from '../../level-option';
 import { packsOption, readPacks } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs delete',
-  summary: 'Take away all that a level has of a pack; what is below is in force again.',
+  summary: "Delete a pack's files at one level. Lower levels apply again.",
   options: { packs: packsOption, level: levelOption },
-  arguments: { pack: z.string().describe('A pack.') },
+  arguments: { pack: z.string().describe('Pack name.') },
   async run(given) {
     const { options, out } = given;
     const { pack } = given.arguments;
     const edit = { does: 'delete', pack } as const;
-    return tellEdited(editLevel(edit, options.level, await readPacks(given)), out);
+    return printEdited(editLevel(edit, options.level, await readPacks(given)), out);
   },
 });

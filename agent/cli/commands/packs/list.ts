@@ -1,21 +1,22 @@
 import { z } from 'zod';
-import type { Pack } from '../../../packs/pack-tree';
+import type { Pack } from '@/agent/packs/pack-tree';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
-import { packsOption, readPacks } from '../../read-packs';
+import { packsOption, readPacks, upToLevelOption } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs list',
-  summary: 'List the packs of this machine and the levels that each is made of.',
+  summary: 'List packs and their levels.',
   options: {
     packs: packsOption,
+    level: upToLevelOption,
     json: jsonOption,
-    names: z.boolean().default(false).describe('Print the names alone, one a line.'),
+    names: z.boolean().default(false).describe('Print only names, one per line.'),
   },
   arguments: {},
   async run(given) {
     const { options, out } = given;
-    const { tree } = await readPacks(given);
+    const { tree } = await readPacks(given, options.level);
     if (options.json) {
       out.json(tree.packs.map((pack) => ({ ...pack.manifest, ...counts(pack) })));
       return 0;
@@ -33,7 +34,7 @@ export default defineCommand({
         { title: 'detectors', align: 'right' },
         { title: 'checks', align: 'right' },
         { title: 'parameters', align: 'right' },
-        { title: 'what it is', flexible: true },
+        { title: 'description', flexible: true },
       ],
       rows: tree.packs.map((pack) => {
         const { levels, collectors, detectors, checks, parameters } = counts(pack);
@@ -45,7 +46,7 @@ export default defineCommand({
     const wrong = tree.faults.length;
     if (wrong > 0) {
       out.line();
-      out.line(out.paint('red', `${wrong} wrong; "opsbro packs check" says what and where.`));
+      out.line(out.paint('red', `${wrong} invalid; run "opsbro packs check" for details.`));
     }
     return 0;
   },

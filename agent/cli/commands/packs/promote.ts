@@ -1,22 +1,37 @@
+import { resolve } from 'node:path';
 import { z } from 'zod';
-import { editLevel } from '../../../packs/edit-level';
-import { OVERLOAD_LEVELS } from '../../../packs/overload-place';
+import { editLevel } from '@/agent/packs/edit-level';
+import { OVERLOAD_LEVELS } from '@/agent/packs/overload-location';
 import { defineCommand } from '../../define-command';
-import { tellEdited } from '../../edited-level';
+import { printEdited } from '../../format/edited-level';
 import { packsOption, readPacks } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs promote',
-  summary: 'Give a weaker level what a stronger one has of a pack, which keeps it.',
+  summary: "Copy a pack's files to a lower level.",
   options: {
     packs: packsOption,
-    from: z.enum(OVERLOAD_LEVELS).default('local').describe('The level that has it.'),
-    to: z.enum(OVERLOAD_LEVELS).default('zone').describe('The level that gets it.'),
+    from: z.enum(OVERLOAD_LEVELS).default('local').describe('Source level.'),
+    to: z.enum(OVERLOAD_LEVELS).default('zone').describe('Target level.'),
+    masterKey: z
+      .string()
+      .optional()
+      .describe('Master key file. Also publishes the pack to other nodes.'),
   },
-  arguments: { pack: z.string().describe('A pack.') },
+  arguments: { pack: z.string().describe('Pack name.') },
   async run(given) {
-    const { from, to } = given.options;
+    const { from, to, masterKey } = given.options;
     const edit = { does: 'promote', pack: given.arguments.pack, from } as const;
-    return tellEdited(editLevel(edit, to, await readPacks(given)), given.out);
+    const code = printEdited(editLevel(edit, to, await readPacks(given)), given.out);
+    if (code !== 0 || masterKey === undefined || to === 'local') return code;
+    const { modules } = await given.agent();
+    await modules.publishPack({
+      level: to,
+      pack: edit.pack,
+      masterKeyFile: resolve(masterKey),
+      withdraw: false,
+    });
+    given.out.line(`Published ${to}.${edit.pack}.`);
+    return 0;
   },
 });

@@ -1,21 +1,30 @@
 import { z } from 'zod';
-import { PACK_FILE_KINDS } from '@/common/domain/pack';
-import { findPack } from '../../../packs/find-in-pack';
-import type { Pack, PackFilePlace } from '../../../packs/pack-tree';
+import { findPack } from '@/agent/packs/find-in-pack';
+import type { Pack, PackFilePlace } from '@/agent/packs/pack-tree';
+import { PACK_FILE_KINDS } from '@/common/base/pack';
 import { defineCommand } from '../../define-command';
+import { packView, valueText } from '../../format/pack-text';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
-import { packView, valueText } from '../../pack-text';
 import { packsOption, readPacks } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs show',
-  summary: 'Show a pack: what is in it, which level each part comes from, and what that hides.',
+  summary: "Show a pack's contents, levels and overrides.",
   options: { packs: packsOption, json: jsonOption },
-  arguments: { name: z.string().describe('A pack.') },
+  arguments: { name: z.string().optional().describe('Pack name. Default: all.') },
   async run(given) {
     const { options, out } = given;
-    const pack = findPack((await readPacks(given)).tree, given.arguments.name);
+    const { tree } = await readPacks(given);
+    if (given.arguments.name === undefined) {
+      if (options.json) out.json(tree.packs.map(packView));
+      for (const pack of options.json ? [] : tree.packs) {
+        printPack(pack, out);
+        out.line();
+      }
+      return 0;
+    }
+    const pack = findPack(tree, given.arguments.name);
     if (options.json) out.json(packView(pack));
     else printPack(pack, out);
     return 0;
@@ -25,8 +34,8 @@ export default defineCommand({
 function printPack(pack: Pack, out: Output): void {
   const { version, summary, topics } = pack.manifest;
   out.line(`${out.paint('bold', pack.name)} ${version}: ${summary}`);
-  if (topics.length > 0) out.line(`  about ${topics.join(', ')}`);
-  heading('levels, the strongest first', out);
+  if (topics.length > 0) out.line(`  topics: ${topics.join(', ')}`);
+  heading('levels, highest precedence first', out);
   for (const { level, path } of pack.directories) out.line(`  ${level.padEnd(7)} ${path}`);
   printParameters(pack, out);
   printFiles(pack, out);
@@ -61,7 +70,7 @@ function heading(text: string, out: Output): void {
 }
 
 function printLine(text: string, level: string, hides: readonly string[], out: Output): void {
-  const hidden = hides.length === 0 ? '' : `, hides ${hides.join(', ')}`;
+  const hidden = hides.length === 0 ? '' : `, overrides ${hides.join(', ')}`;
   out.line(`  ${text}  ${out.paint('dim', `${level}${hidden}`)}`);
 }
 

@@ -1,28 +1,24 @@
 import { z } from 'zod';
-import { messageOf } from '@/common/errors';
-import { loadCollectors } from '../../../packs/collector-loader';
-import { findPack } from '../../../packs/find-in-pack';
-import type { Pack } from '../../../packs/pack-tree';
-import { acceptReplay, readRecording, recordingPaths } from '../../../replay/recording-file';
-import { type RecordingTools, testRecording } from '../../../replay/test-recording';
+import { acceptReplay, readRecording, recordingPaths } from '@/agent/api/replay/recording-file';
+import { type RecordingTools, testRecording } from '@/agent/api/replay/test-recording';
+import { loadCollectors } from '@/agent/packs/collector-loader';
+import { findPack } from '@/agent/packs/find-in-pack';
+import type { Pack } from '@/agent/packs/pack-tree';
+import { messageOf } from '@/common/base/errors';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { folderOption, packsOption, readPacks } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs test',
-  summary:
-    'Replay what was recorded on nodes through the detectors, checks, roles and rules of packs; exit code 1 when something comes out otherwise.',
+  summary: 'Test packs against recordings. Exits 1 on a mismatch.',
   options: {
     packs: packsOption,
     folder: folderOption,
-    accept: z
-      .boolean()
-      .default(false)
-      .describe('Write what comes out into the recordings, as what has to.'),
+    accept: z.boolean().default(false).describe('Save the results as the expected ones.'),
     json: jsonOption,
   },
-  arguments: { pack: z.string().optional().describe('A pack; all of them without it.') },
+  arguments: { pack: z.string().optional().describe('Pack. Default: all.') },
   async run(given) {
     const { options, out } = given;
     const { tree, added } = await readPacks(given);
@@ -40,9 +36,7 @@ export default defineCommand({
     else {
       for (const fault of faults) out.line(fault);
       const wrong = tested.filter((each) => each.faults.length > 0).length;
-      out.line(
-        `${tested.length} recordings, ${wrong === 0 ? 'all as they should be' : `${wrong} wrong`}.`,
-      );
+      out.line(`${tested.length} recordings, ${wrong === 0 ? 'all passed' : `${wrong} failed`}.`);
     }
     return faults.length === 0 ? 0 : 1;
   },

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { defineCommand } from '../../define-command';
-import { explanationLines } from '../../explanation-lines';
+import { explanationLines } from '../../format/explanation-lines';
+import { healthText } from '../../format/role-text';
 import { jsonOption } from '../../json-option';
-import { healthText } from '../../role-text';
 
 export default defineCommand({
   path: 'roles explain',
-  summary: 'Say why a role does as it does: its condition, evaluated now.',
+  summary: "Evaluate a role's health condition and explain the result.",
   options: { json: jsonOption },
   arguments: { name: z.string().describe('A role, such as web.shop.') },
   async run({ options, arguments: { name }, agent, out }) {

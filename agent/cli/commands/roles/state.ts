@@ -1,12 +1,12 @@
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
+import { HEALTH_ORDER, healthText } from '../../format/role-text';
 import { jsonOption } from '../../json-option';
-import { HEALTH_ORDER, healthText } from '../../role-text';
 
 export default defineCommand({
   path: 'roles state',
-  summary: 'Say how the roles of this machine do, what needs a person first.',
+  summary: 'Show role health, problems first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
@@ -19,7 +19,7 @@ export default defineCommand({
       return 0;
     }
     if (cards.length === 0) {
-      out.line('this machine plays no role');
+      out.line('this host has no roles');
       return 0;
     }
     const nowMs = systemClock.wallMs();
@@ -28,7 +28,7 @@ export default defineCommand({
         { title: 'health' },
         { title: 'role' },
         { title: 'for', align: 'right' },
-        { title: 'why', flexible: true },
+        { title: 'reason', flexible: true },
       ],
       rows: cards.map(({ health, id, sinceMs, reason, summary }) => [
         healthText(health, out),

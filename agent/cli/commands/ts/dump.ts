@@ -1,21 +1,21 @@
 import { z } from 'zod';
-import { HOUR_MS } from '@/common/series/roll-up';
+import { HOUR_MS } from '@/common/metrics/series/roll-up';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { rangeOptions } from '../../range-options';
 
 export default defineCommand({
   path: 'ts dump',
-  summary: 'Print what is stored of a metric, a sample a line: time in UTC and value.',
+  summary: "Print a metric's samples with UTC timestamps.",
   options: {
     ...rangeOptions,
     hours: z
       .boolean()
       .default(false)
-      .describe('Hours instead, kept for a year: least, greatest, mean, last value, samples.'),
+      .describe('Print hourly rollups (one year): min, max, mean, last, count.'),
     json: jsonOption,
   },
-  arguments: { name: z.string().describe('As ts list writes it.') },
+  arguments: { name: z.string().describe('Metric name from "opsbro ts list".') },
   async run({ options, arguments: { name }, agent, out }) {
     const { from, until, hours, json } = options;
     const dump = await (await agent()).metrics.dump(name, { from, until });

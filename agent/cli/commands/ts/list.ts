@@ -4,9 +4,9 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'ts list',
-  summary: 'List the metrics whose samples this machine keeps itself.',
+  summary: 'List locally stored metrics.',
   options: { json: jsonOption },
-  arguments: { start: z.string().default('').describe('Only names that begin with this.') },
+  arguments: { start: z.string().default('').describe('Filter by name prefix.') },
   async run({ options, arguments: { start }, agent, out }) {
     const metrics = await (await agent()).metrics.list(start);
     if (options.json) {
@@ -14,14 +14,14 @@ export default defineCommand({
       return 0;
     }
     if (metrics.length === 0) {
-      out.line(start === '' ? 'none yet' : `none that begins with ${start}`);
+      out.line(start === '' ? 'no metrics' : `no metrics with prefix ${start}`);
       return 0;
     }
     await out.table({
-      columns: [{ title: 'metric' }, { title: 'unit' }, { title: 'what', flexible: true }],
+      columns: [{ title: 'metric' }, { title: 'unit' }, { title: 'description', flexible: true }],
       rows: metrics.map(({ name, unit, kind, help }) => [
         name,
-        kind === 'counter' ? `${unit}, counted up` : unit,
+        kind === 'counter' ? `${unit}, counter` : unit,
         help,
       ]),
     });

@@ -4,18 +4,14 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'ts put',
-  summary: 'Add a sample to a metric of this machine; it goes to the server, too.',
+  summary: 'Record a sample locally and send it to the server.',
   options: {
     json: jsonOption,
-    at: z.coerce
-      .number()
-      .min(0)
-      .optional()
-      .describe('When it was measured, in seconds since 1970; now by default.'),
+    at: z.coerce.number().min(0).optional().describe('Unix timestamp in seconds. Default: now.'),
   },
   arguments: {
-    name: z.string().describe('Such as shop.orders; a new one is made.'),
-    value: z.coerce.number().describe('A number.'),
+    name: z.string().describe('Metric name, such as shop.orders. Created if missing.'),
+    value: z.coerce.number().describe('Numeric value.'),
   },
   async run({ options, arguments: { name, value }, agent, out }) {
     const atMs = options.at === undefined ? undefined : Math.round(options.at * 1_000);

@@ -1,16 +1,16 @@
 import { z } from 'zod';
-import type { RenderedSeries } from '../../../local-api/metric-client';
+import type { RenderedSeries } from '@/agent/api/local/metric-client';
 import { defineCommand } from '../../define-command';
+import { sparkText } from '../../format/spark-text';
 import { jsonOption } from '../../json-option';
 import { rangeOptions } from '../../range-options';
-import { sparkText } from '../../spark-text';
 
 /** What fits beside a name and four numbers. */
 const POINTS = 48;
 
 export default defineCommand({
   path: 'ts render',
-  summary: 'Draw metrics of this machine, through the functions of Graphite if you like.',
+  summary: 'Draw local metrics, with optional Graphite functions.',
   options: {
     ...rangeOptions,
     points: z.coerce
@@ -19,13 +19,13 @@ export default defineCommand({
       .min(1)
       .max(10_000)
       .default(POINTS)
-      .describe('How many values each line has at most.'),
+      .describe('Maximum points per series.'),
     json: jsonOption,
   },
   arguments: {
     target: z
       .string()
-      .describe('Such as "*.cpustats.*" or "movingAverage(*.load.load1, \'10min\')".'),
+      .describe('Target, such as "*.cpustats.*" or "movingAverage(*.load.load1, \'10min\')".'),
   },
   async run({ options, arguments: { target }, agent, out }) {
     const { from, until, points, json } = options;
@@ -41,7 +41,7 @@ export default defineCommand({
         rows: found.map(rowOf),
       });
     } else {
-      out.error(`There is no metric ${target}; see opsbro ts list.`);
+      out.error(`Metric ${target} not found; see opsbro ts list.`);
     }
     return found.length > 0 ? 0 : 1;
   },

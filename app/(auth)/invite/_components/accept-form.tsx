@@ -3,7 +3,7 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { NewPasswordField } from '@/app/_components/account/new-password-field';
 import { UsernameForManagers } from '@/app/_components/account/username-for-managers';
-import { Button } from '@/app/_components/ui/button';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { FormError } from '@/app/_components/ui/form-error';
 import { Skeleton } from '@/app/_components/ui/skeleton';
@@ -13,8 +13,6 @@ import { personNameError } from '@/app/_lib/person-name';
 import { signIn } from '@/app/_lib/sign-in';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { useFragment } from '@/app/_lib/use-fragment';
-
-import { UsedLink } from './used-link';
 
 /** For whoever holds a one-time link: who the account is for, a name, a password. */
 export function AcceptForm() {
@@ -30,7 +28,7 @@ export function AcceptForm() {
   if (error !== null) {
     return (
       <ErrorCard
-        title="The link could not be looked up"
+        title="Failed to verify the link"
         action={<Button onClick={() => void refetch()}>Try again</Button>}
       >
         {error.message}
@@ -72,9 +70,9 @@ function Acceptance({ code, invite }: { code: string; invite: Invite }) {
         {isReset ? 'Choose a new password' : 'Welcome to OpsBro'}
       </h1>
       <p className="mt-1 text-ink-2 [overflow-wrap:anywhere]">
-        {isReset ? 'For the account of' : 'You sign in as'}{' '}
+        {isReset ? 'Reset the password for' : 'You will sign in as'}{' '}
         <strong className="font-medium text-ink">{invite.email}</strong>. The link works once.
-        {isReset && ' All sessions of this account end.'}
+        {isReset && ' All sessions of this account will be signed out.'}
       </p>
       <form method="post" onSubmit={submit} noValidate className="mt-6 flex flex-col gap-5">
         <FormError>{accept.error?.message}</FormError>
@@ -92,7 +90,7 @@ function Acceptance({ code, invite }: { code: string; invite: Invite }) {
         )}
         <NewPasswordField label={isReset ? 'New password' : 'Password'} error={errors.password} />
         <Button type="submit" variant="primary" busy={accept.isPending} className="h-9">
-          {isReset ? 'Save and sign in' : 'Create the account'}
+          {isReset ? 'Save and sign in' : 'Create account'}
         </Button>
       </form>
     </>
@@ -109,4 +107,20 @@ function useAcceptance(code: string, email: string) {
       location.assign(outcome === 'signed-in' ? '/' : '/login');
     },
   });
+}
+
+/** The link says nothing to this server any more. */
+function UsedLink() {
+  return (
+    <>
+      <h1 className="text-title font-medium tracking-tight">This link is no longer valid</h1>
+      <p className="mt-1 text-ink-2">
+        The link was already used, has expired or is incomplete. Links work once and expire after
+        three days. Ask an admin to create a new one in Settings → Users.
+      </p>
+      <div className="mt-6">
+        <ButtonLink href="/login">Sign in instead</ButtonLink>
+      </div>
+    </>
+  );
 }

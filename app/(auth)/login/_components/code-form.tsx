@@ -28,11 +28,11 @@ export function CodeForm({ onDone, onBack }: CodeFormProps) {
 
   return (
     <>
-      <h1 className="text-title font-medium tracking-tight">Confirm that it is you</h1>
+      <h1 className="text-title font-medium tracking-tight">Confirm your identity</h1>
       <p className="mt-1 text-ink-2">
         {kind === 'app'
-          ? 'Your password was right. Now the six digits that your app shows for OpsBro.'
-          : 'One of the codes that you kept when you turned this on. Each works once.'}
+          ? 'Enter the six-digit OpsBro code from your authenticator app.'
+          : 'Enter one of the backup codes you saved during setup. Each code works once.'}
       </p>
       <form
         method="post"
@@ -42,7 +42,7 @@ export function CodeForm({ onDone, onBack }: CodeFormProps) {
         <FormError>{error}</FormError>
         <TextField
           key={kind}
-          label={kind === 'app' ? 'Code from the app' : 'Backup code'}
+          label={kind === 'app' ? 'Authentication code' : 'Backup code'}
           name="code"
           autoComplete="one-time-code"
           inputMode={kind === 'app' ? 'numeric' : 'text'}
@@ -63,7 +63,7 @@ export function CodeForm({ onDone, onBack }: CodeFormProps) {
               setError(undefined);
             }}
           >
-            {kind === 'app' ? 'Use a backup code' : 'Use the app'}
+            {kind === 'app' ? 'Use a backup code' : 'Use authenticator app'}
           </Button>
           <Button variant="quiet" className="-mr-3" onClick={onBack}>
             Start again

@@ -4,9 +4,8 @@ import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PasswordField } from '@/app/_components/ui/password-field';
 import { TextField } from '@/app/_components/ui/text-field';
-import { signIn } from '@/app/_lib/sign-in';
+import { leaveForProvider, signIn } from '@/app/_lib/sign-in';
 import { CodeForm } from './code-form';
-import { ProviderButton } from './provider-button';
 
 interface LoginFormProps {
   /** Where to go then: a path of ours. */
@@ -47,7 +46,7 @@ export function LoginForm({ next, provider, refused }: LoginFormProps) {
       >
         <FormError>{error}</FormError>
         <TextField
-          label="E-mail"
+          label="Email"
           name="email"
           type="email"
           autoComplete="username"
@@ -62,6 +61,38 @@ export function LoginForm({ next, provider, refused }: LoginFormProps) {
       {provider !== undefined && (
         <ProviderButton name={provider} next={next} onRefused={setError} />
       )}
+    </>
+  );
+}
+
+interface ProviderButtonProps {
+  /** What the organisation calls it: `Example ID`. */
+  readonly name: string;
+  readonly next: string;
+  readonly onRefused: (reason: string) => void;
+}
+
+/** Signs in where the organisation keeps its people. */
+function ProviderButton({ name, next, onRefused }: ProviderButtonProps) {
+  const [busy, setBusy] = useState(false);
+
+  async function leave() {
+    setBusy(true);
+    const refused = await leaveForProvider(next);
+    // Without a reason the browser is on its way, and the button stays as it is.
+    if (refused === undefined) return;
+    setBusy(false);
+    onRefused(refused);
+  }
+
+  return (
+    <>
+      <p className="my-5 flex items-center gap-3 text-small text-ink-3 before:h-px before:flex-1 before:bg-line after:h-px after:flex-1 after:bg-line">
+        or
+      </p>
+      <Button busy={busy} onClick={() => void leave()} className="h-9 w-full">
+        Sign in with {name}
+      </Button>
     </>
   );
 }

@@ -1,15 +1,16 @@
 const WORDS: Readonly<Record<string, string>> = {
-  signup_disabled: 'No account here has that e-mail. An admin has to invite you first.',
-  account_not_linked: 'No account here has that e-mail, or it is not verified there.',
-  unable_to_link_account: 'Your organisation’s sign-in did not ask again who you are.',
-  unable_to_update_account: 'Your organisation’s sign-in did not ask again who you are.',
-  email_not_found: 'Your organisation’s sign-in did not say which e-mail is yours.',
-  access_denied: 'Your organisation’s sign-in refused, or you turned back there.',
-  state_mismatch: 'That sign-in was not begun on this page. Start again here.',
+  signup_disabled: 'No account exists for that email address. Ask an admin for an invitation.',
+  account_not_linked:
+    'Your identity provider has not verified your email address. Sign in with your password, then link the provider under Settings → Account.',
+  unable_to_link_account: 'Your identity provider did not re-authenticate you.',
+  unable_to_update_account: 'Your identity provider did not re-authenticate you.',
+  email_not_found: 'Your identity provider did not return an email address.',
+  access_denied: 'Single sign-on was denied or cancelled.',
+  state_mismatch: 'The sign-in did not start from this page. Try again here.',
 };
 
 /** Why the organisation's sign-in led back here, from the word in the address. */
 export function providerError(word: string): string {
   const known = Object.hasOwn(WORDS, word) ? WORDS[word] : undefined;
-  return known ?? 'Your organisation’s sign-in did not work. The server’s log says why.';
+  return known ?? 'Single sign-on failed. See the server log for details.';
 }

@@ -8,7 +8,7 @@ import { TextField } from '@/app/_components/ui/text-field';
 import { signIn } from '@/app/_lib/sign-in';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import { useFragment } from '@/app/_lib/use-fragment';
-import { setUpRequest } from '@/common/domain/user';
+import { setUpRequest } from '@/common/admin/user';
 import { NoCode } from './no-code';
 
 /** The first account, for whoever holds the one-time code of the console. */
@@ -31,7 +31,7 @@ export function SetUpForm() {
   return (
     <>
       <h1 className="text-title font-medium tracking-tight">Create the first account</h1>
-      <p className="mt-1 text-ink-2">It is the admin of this server. The link works once.</p>
+      <p className="mt-1 text-ink-2">This account will be the server admin. The link works once.</p>
       <form method="post" onSubmit={submit} noValidate className="mt-6 flex flex-col gap-5">
         <FormError>{creation.error?.message}</FormError>
         <TextField
@@ -43,17 +43,17 @@ export function SetUpForm() {
           validate={(name) => errorOf('name', name)}
         />
         <TextField
-          label="E-mail"
+          label="Email"
           name="email"
           type="email"
           autoComplete="username"
-          hint="To sign in with. Nothing is sent to it."
+          hint="Used to sign in. No email is sent."
           error={errors.email}
           validate={(email) => errorOf('email', email)}
         />
         <NewPasswordField label="Password" error={errors.password} />
         <Button type="submit" variant="primary" busy={creation.isPending} className="h-9">
-          {creation.isPending ? 'Creating the account…' : 'Create the account'}
+          {creation.isPending ? 'Creating account…' : 'Create account'}
         </Button>
       </form>
     </>

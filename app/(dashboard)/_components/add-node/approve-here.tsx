@@ -24,16 +24,16 @@ export function ApproveHere({ nodeId, name, onDecided }: ApproveHereProps) {
   return (
     <div className="flex min-w-0 flex-1 flex-wrap items-center gap-x-3 gap-y-2">
       <p className="min-w-0 flex-1 basis-56 [overflow-wrap:anywhere]">
-        <strong className="font-medium">{name}</strong> waits to be let in
+        <strong className="font-medium">{name}</strong> is awaiting approval
         {machine !== undefined && (
           <span className="block text-small text-ink-3">
-            from {machine.address}, machine id {machine.machineId || 'not told'}
+            from {machine.address}, machine ID {machine.machineId || 'not reported'}
           </span>
         )}
       </p>
       <span className="flex gap-2">
         <Button busy={refuse.isPending} onClick={() => refuse.mutate({ nodeId })}>
-          Refuse
+          Reject
         </Button>
         <Button
           variant="primary"

@@ -6,7 +6,7 @@ import { ButtonLink } from '@/app/_components/ui/button';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { useRunningNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import { formatDuration } from '@/common/format';
+import { formatDuration } from '@/common/base/format';
 import { ApproveHere } from './approve-here';
 import { type Arrival, arrivalsWith } from './prepare-arrivals';
 
@@ -27,7 +27,7 @@ export function AwaitedNodes({ tokenId, usesMax }: AwaitedNodesProps) {
   );
   const here = arrivals.filter(({ kind }) => kind === 'enrolled').length;
   return (
-    <section aria-label="The new machine" className="rounded-md border border-line">
+    <section aria-label="New node" className="rounded-md border border-line">
       {here < usesMax && <Waiting among={usesMax - here} isFirst={arrivals.length === 0} />}
       <ul role="status" className="divide-y divide-line">
         {arrivals.map((arrival) => (
@@ -67,11 +67,9 @@ function ArrivalWords({ arrival: { kind, nodeId, name }, onDecided }: ArrivalWor
   if (kind === 'enrolled') {
     return (
       <>
-        <p className="min-w-0 flex-1 font-medium [overflow-wrap:anywhere]">
-          {name} is here. Welcome!
-        </p>
+        <p className="min-w-0 flex-1 font-medium [overflow-wrap:anywhere]">{name} has joined.</p>
         <ButtonLink href={`/nodes/${nodeId}`} variant="primary">
-          Open {name.length > 24 ? 'its page' : name}
+          Open {name.length > 24 ? 'node page' : name}
         </ButtonLink>
       </>
     );
@@ -80,18 +78,17 @@ function ArrivalWords({ arrival: { kind, nodeId, name }, onDecided }: ArrivalWor
   if (kind === 'quarantined') {
     return (
       <p className="min-w-0 flex-1">
-        <strong className="font-medium">{name}</strong> shows an identity that another machine has
-        as well.{' '}
+        <strong className="font-medium">{name}</strong> has the same identity as another host.{' '}
         <Link href="/settings/enrolment" className="text-accent hover:underline">
-          See both and decide
+          Resolve conflict
         </Link>
       </p>
     );
   }
   return (
     <p className="min-w-0 flex-1">
-      <strong className="font-medium">{name || 'A machine'}</strong> was refused. Its own output
-      says why.
+      <strong className="font-medium">{name || 'A host'}</strong> was rejected. See the agent output
+      for the reason.
     </p>
   );
 }
@@ -106,7 +103,7 @@ function Waiting({ among, isFirst }: { among: number; isFirst: boolean }) {
         <span className="absolute size-3 animate-breathe rounded-full bg-accent-tint" />
         <span className="size-1.5 rounded-full bg-accent" />
       </span>
-      {isFirst ? 'Waiting for the machine…' : `Waiting for ${among} more…`}
+      {isFirst ? 'Waiting for the host…' : `Waiting for ${among} more…`}
       <span className="text-ink-3">({waited})</span>
     </p>
   );

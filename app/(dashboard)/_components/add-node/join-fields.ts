@@ -26,11 +26,11 @@ export const FIELDS_AT_FIRST: JoinFields = {
   needsApproval: false,
 };
 
-export const EXPIRY_WORDS: Readonly<Record<Expiry, string>> = {
-  '1h': 'for an hour',
-  '24h': 'for a day',
-  '7d': 'for a week',
-  '30d': 'for 30 days',
+export const EXPIRY_LABELS: Readonly<Record<Expiry, string>> = {
+  '1h': '1 hour',
+  '24h': '1 day',
+  '7d': '1 week',
+  '30d': '30 days',
 };
 
 const HOUR_MS = 3_600_000;
@@ -45,13 +45,13 @@ const EXPIRY_MS: Readonly<Record<Expiry, number>> = {
 const USES_MAX = 10_000;
 const GROUPS_MAX = 64;
 const NOTE_LENGTH_MAX = 128;
-/** As in common/domain/desired-state.ts, whose schemas a page need not load; a test holds them together. */
+/** As in common/fleet/desired-state.ts, whose schemas a page need not load; a test holds them together. */
 const NAME = /^[a-z0-9][a-z0-9_.:-]{0,63}$/;
 
 export function usesError(text: string): string | undefined {
   const uses = Number(text);
   if (/^\d{1,5}$/.test(text.trim()) && uses >= 1 && uses <= USES_MAX) return undefined;
-  return `Write how many machines, from 1 to ${USES_MAX}.`;
+  return `Enter a number of hosts from 1 to ${USES_MAX}.`;
 }
 
 /** One machine is let in soon; what lets in many may be written into an image. */
@@ -61,17 +61,17 @@ export function expiriesFor(uses: string): readonly Expiry[] {
 
 export function groupsError(text: string): string | undefined {
   const groups = groupsOf(text);
-  if (groups.length > GROUPS_MAX) return `A node is in at most ${GROUPS_MAX} groups.`;
+  if (groups.length > GROUPS_MAX) return `A node can be in at most ${GROUPS_MAX} groups.`;
   const wrong = groups.find((group) => !NAME.test(group));
   return wrong === undefined
     ? undefined
-    : `“${wrong}”: lower-case letters, digits, and . _ : - after the first.`;
+    : `Invalid group “${wrong}”. Use lowercase letters, digits and . _ : - and start with a letter or digit.`;
 }
 
 export function zoneError(text: string): string | undefined {
   const zone = text.trim();
   if (zone === '' || NAME.test(zone)) return undefined;
-  return `“${zone}”: up to 64 lower-case letters, digits, and . _ : - after the first.`;
+  return `Invalid zone “${zone}”. Use up to 64 lowercase letters, digits and . _ : - and start with a letter or digit.`;
 }
 
 export function noteError(text: string): string | undefined {

@@ -9,7 +9,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { addressRangeError } from '@/app/_lib/address-range';
 import {
-  EXPIRY_WORDS,
+  EXPIRY_LABELS,
   expiriesFor,
   groupsError,
   type JoinFields,
@@ -19,7 +19,7 @@ import {
   wantedToken,
   zoneError,
 } from './join-fields';
-import { OnlyHere } from './only-here';
+import { LoopbackNotice } from './loopback-notice';
 
 interface JoinFormProps {
   readonly fields: JoinFields;
@@ -43,14 +43,14 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
 
   return (
     <form onSubmit={submit} className="flex flex-col gap-5 p-4">
-      <OnlyHere />
+      <LoopbackNotice />
       <p className="text-ink-2">
-        You get one line to paste into a root shell on the new machine. It fetches the agent from
-        this server, starts it as a service, and lets it in: no other network is needed.
+        Generate a command to run as root on the new host. It downloads the agent from this server,
+        starts it as a service and enrols the node. No other network access is needed.
       </p>
       <div className="grid gap-5 sm:grid-cols-2">
         <TextField
-          label="How many machines"
+          label="Number of hosts"
           name="uses"
           inputMode="numeric"
           autoComplete="off"
@@ -59,10 +59,10 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
           onChange={({ target }) => set({ uses: target.value })}
         />
         <SelectField
-          label="The line works"
+          label="Valid for"
           value={expiries.includes(fields.expiry) ? fields.expiry : '24h'}
           onChange={(expiry) => set({ expiry })}
-          options={expiries.map((value) => ({ value, label: EXPIRY_WORDS[value] }))}
+          options={expiries.map((value) => ({ value, label: EXPIRY_LABELS[value] }))}
         />
       </div>
       <TextField
@@ -73,12 +73,12 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
         autoCapitalize="none"
         value={fields.groups}
         validate={groupsError}
-        hint="Separated by spaces: web canary. They can be changed later."
+        hint="Space-separated, for example: web canary. You can change them later."
         onChange={({ target }) => set({ groups: target.value })}
       />
       <CheckField
-        label="Ask me before it is let in"
-        hint="It waits until an admin has compared what it says of itself, and approved it."
+        label="Require approval"
+        hint="The node stays pending until an admin reviews its details and approves it."
         checked={fields.needsApproval}
         onChange={(needsApproval) => set({ needsApproval })}
       />
@@ -90,7 +90,7 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
           Cancel
         </Button>
         <Button type="submit" variant="primary" busy={busy} disabled={wanted === undefined}>
-          Show the line
+          Show install command
         </Button>
       </div>
     </form>
@@ -114,18 +114,18 @@ function More({ fields, onChange }: MoreProps) {
           autoCapitalize="none"
           value={fields.zone}
           validate={zoneError}
-          hint="Where it stands: paris, rack-4"
+          hint="Location, for example paris or rack-4"
           onChange={({ target }) => onChange({ zone: target.value })}
         />
         <TextField
-          label="Only from"
+          label="Allowed addresses"
           name="addressRange"
           autoComplete="off"
           spellCheck={false}
           placeholder="anywhere"
           value={fields.addressRange}
           validate={addressRangeError}
-          hint="An address or a range: 10.1.0.0/16"
+          hint="IP address or CIDR range, such as 10.1.0.0/16"
           onChange={({ target }) => onChange({ addressRange: target.value })}
         />
         <div className="sm:col-span-2">
@@ -135,7 +135,7 @@ function More({ fields, onChange }: MoreProps) {
             autoComplete="off"
             value={fields.note}
             validate={noteError}
-            hint="Shown beside the token and the nodes that came with it."
+            hint="Shown next to the token and the nodes enrolled with it."
             onChange={({ target }) => onChange({ note: target.value })}
           />
         </div>

@@ -5,10 +5,13 @@ import { CodeLine } from '@/app/_components/ui/code-line';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useNow } from '@/app/_lib/now';
-import type { IssuedEnrolmentToken } from '@/common/domain/enrolment';
-import { formatDuration, formatExact } from '@/common/format';
+import { formatDuration, formatExact } from '@/common/base/format';
+import type { IssuedEnrolmentToken } from '@/common/fleet/enrolment';
 import { AwaitedNodes } from './awaited-nodes';
-import { OnlyHere } from './only-here';
+import { LoopbackNotice } from './loopback-notice';
+
+const WINDOWS_COMMANDS =
+  '$o = "$env:ProgramFiles\\OpsBro\\opsbro.cmd"; & $o agent join; & $o agent service-install --wait 30s';
 
 interface JoinStepsProps {
   readonly token: IssuedEnrolmentToken;
@@ -27,39 +30,46 @@ export function JoinSteps({ token, usesMax, onClose }: JoinStepsProps) {
   }, []);
   return (
     <div ref={element} tabIndex={-1} className="flex flex-col gap-4 p-4 outline-none">
-      <OnlyHere />
+      <LoopbackNotice />
       <div className="flex flex-col gap-2">
-        <p>Paste this into a shell on the new machine, as somebody who may use sudo:</p>
-        <CodeLine wrapped text={token.oneLiner} copyLabel="Copy the line" />
+        <p>Run this command on the new host as a user with sudo access:</p>
+        <CodeLine wrapped text={token.oneLiner} copyLabel="Copy install command" />
         <Expiry expiresMs={token.expiresMs} usesMax={usesMax} />
       </div>
       <AwaitedNodes tokenId={token.tokenId} usesMax={usesMax} />
       <div className="flex flex-col">
         <Disclosure summary="What does it do?">
           <ol className="mt-1 mb-3 list-decimal space-y-1 pl-9 text-ink-2">
-            <li>Fetches a script from this server, whose key the line names, and runs it.</li>
             <li>
-              The script looks for Node.js, and takes an agent with Node inside where it is missing.
+              Downloads and runs a script from this server, whose key is pinned in the command.
             </li>
-            <li>It installs the agent below /usr/local/lib/opsbro and checks every checksum.</li>
-            <li>The agent makes a key of its own, proves that it was invited, and joins.</li>
-            <li>It runs as a service: of systemd, of OpenRC, or as an init script.</li>
+            <li>Checks for Node.js and, if it is missing, uses an agent build that includes it.</li>
+            <li>Installs the agent in /usr/local/lib/opsbro and verifies all checksums.</li>
+            <li>Generates the agent key and enrols the node with the join token.</li>
+            <li>Starts the agent as a systemd, OpenRC or init service.</li>
           </ol>
           <p className="mb-3 pl-6 text-ink-2">
-            <code className="font-mono">sudo opsbro agent uninstall</code> takes all of it away
-            again.
+            To uninstall, run <code className="font-mono">sudo opsbro agent uninstall</code>.
           </p>
         </Disclosure>
-        <Disclosure summary="The agent is installed already, or another way is better">
+        <Disclosure summary="Windows">
           <p className="mt-1 mb-2 text-ink-2">
-            The join string alone lets the agent in. Run{' '}
-            <code className="font-mono">sudo opsbro agent join</code> there and paste this when it
-            asks:
+            Install the agent's MSI (see Windows in the manual). Then run these commands in an
+            elevated PowerShell, and paste the join string from the next section at the prompt:
           </p>
-          <CodeLine wrapped text={token.joinString} copyLabel="Copy the join string" />
+          <div className="mb-3">
+            <CodeLine wrapped text={WINDOWS_COMMANDS} copyLabel="Copy Windows commands" />
+          </div>
+        </Disclosure>
+        <Disclosure summary="Join manually with an installed agent">
+          <p className="mt-1 mb-2 text-ink-2">
+            Run <code className="font-mono">sudo opsbro agent join</code> on the host and paste this
+            join string at the prompt:
+          </p>
+          <CodeLine wrapped text={token.joinString} copyLabel="Copy join string" />
           <p className="mt-2 text-ink-2">
-            <code className="font-mono">sudo opsbro agent service-install</code> then finds systemd,
-            OpenRC or plain init by itself.
+            Then run <code className="font-mono">sudo opsbro agent service-install</code>, which
+            detects systemd, OpenRC or init.
           </p>
         </Disclosure>
       </div>
@@ -79,14 +89,14 @@ function Expiry({ expiresMs, usesMax }: { expiresMs: number; usesMax: number }) 
     return (
       <p className="flex items-start gap-2 text-warning">
         <StatusIcon kind="warning" className="mt-0.5" />
-        The line has expired. Close this and make another.
+        This command has expired. Close the dialog and generate a new one.
       </p>
     );
   }
   return (
     <p className="text-small text-ink-3" title={formatExact(expiresMs)}>
-      Lets in {usesMax === 1 ? 'one machine' : `${usesMax} machines`}, for another {left}. It holds
-      a secret that is not shown again: send it to nobody who may not add machines.
+      Valid for {usesMax === 1 ? 'one host' : `${usesMax} hosts`}; expires in {left}. The command
+      contains a secret that is shown only once. Share it only with users allowed to add nodes.
     </p>
   );
 }

@@ -1,4 +1,4 @@
-import type { EnrolmentNews } from '@/common/domain/enrolment';
+import type { EnrolmentNews } from '@/common/fleet/enrolment';
 
 /** What became of a machine that came with a token. */
 export interface Arrival extends Pick<EnrolmentNews, 'nodeId' | 'name'> {

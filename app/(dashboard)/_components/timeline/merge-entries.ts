@@ -1,4 +1,4 @@
-import type { TimelineEntry } from '@/common/domain/timeline';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 
 /** Both lists as one, each entry once: by time, the newest first, then by the order of writing. */
 export function mergeEntries(

@@ -8,7 +8,7 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useCopyCall } from '@/app/_lib/copy-calls';
-import type { TimelineEntry, TimelineFilter } from '@/common/domain/timeline';
+import type { TimelineEntry, TimelineFilter } from '@/common/fleet/timeline';
 import { EventIcon } from '../event-icon';
 import { useTimeline } from './use-timeline';
 
@@ -27,7 +27,7 @@ interface TimelineProps {
 export function Timeline({ of, first, pageSize, isOfMany = false, empty, actions }: TimelineProps) {
   const { entries, older } = useTimeline(of, first, pageSize);
   useCopyCall({
-    title: of.nodeId === undefined ? 'What happened' : 'What happened to this node',
+    title: of.nodeId === undefined ? 'Events' : 'Node events',
     path: 'timeline.list',
     type: 'query',
     input: { ...of, limit: pageSize },
@@ -35,7 +35,7 @@ export function Timeline({ of, first, pageSize, isOfMany = false, empty, actions
   return (
     <Card flush title="Timeline" note="newest first" actions={actions}>
       {entries.length === 0 ? (
-        <EmptyState icon={History} title="Nothing has happened yet">
+        <EmptyState icon={History} title="No events yet">
           {empty}
         </EmptyState>
       ) : (
@@ -52,7 +52,7 @@ export function Timeline({ of, first, pageSize, isOfMany = false, empty, actions
         </ol>
       )}
       {older.error !== undefined && (
-        <ErrorCard title="Older entries could not be read">{older.error.message}</ErrorCard>
+        <ErrorCard title="Failed to load older entries">{older.error.message}</ErrorCard>
       )}
       {older.more && (
         <div className="border-t border-line p-3">

@@ -4,7 +4,7 @@ import { useSubscription } from '@trpc/tanstack-react-query';
 import { useState } from 'react';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
-import type { TimelineEntry, TimelineFilter } from '@/common/domain/timeline';
+import type { TimelineEntry, TimelineFilter } from '@/common/fleet/timeline';
 import { mergeEntries } from './merge-entries';
 
 /** Entries of a node or of all: live at the upper end, by the page at the lower. */

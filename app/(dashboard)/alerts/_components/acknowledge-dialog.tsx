@@ -9,15 +9,15 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPCClient } from '@/app/_lib/trpc';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
 
 const HOUR_MS = 3_600_000;
 
 const ENDS = [
-  { value: 'over', label: 'when it is over', forMs: null },
+  { value: 'over', label: 'when resolved', forMs: null },
   { value: '1h', label: 'in an hour', forMs: HOUR_MS },
   { value: '4h', label: 'in 4 hours', forMs: 4 * HOUR_MS },
-  { value: '1d', label: 'tomorrow, at this time', forMs: 24 * HOUR_MS },
+  { value: '1d', label: 'in 24 hours', forMs: 24 * HOUR_MS },
   { value: '7d', label: 'in a week', forMs: 168 * HOUR_MS },
 ] as const;
 
@@ -59,8 +59,8 @@ export function AcknowledgeDialog({ ids, title, onDone, onClose }: AcknowledgeDi
     <Dialog title={`Acknowledge ${what}`} onClose={onClose}>
       <DialogForm onSubmit={submit} does="Acknowledge" saving={save} onCancel={onClose}>
         <p className="text-ink-2">
-          Others see that you have taken it. People are reminded once a week at most, and it goes no
-          further up; the end is told as usual.
+          Acknowledging shows others that you are working on the alert, stops escalation and limits
+          reminders to one a week. The resolved notification is still sent.
         </p>
         <TextField
           label="Comment"
@@ -68,15 +68,15 @@ export function AcknowledgeDialog({ ids, title, onDone, onClose }: AcknowledgeDi
           autoComplete="off"
           maxLength={512}
           value={comment}
-          hint="What you are doing about it, for the others. May be empty."
+          hint="Optional. Describe what you are doing about it."
           onChange={({ target }) => setComment(target.value)}
         />
-        <SelectField label="Ends" value={ends} onChange={setEnds} options={ENDS} />
+        <SelectField label="Expires" value={ends} onChange={setEnds} options={ENDS} />
         <CheckField
-          label="Also while it gets worse"
+          label="Keep acknowledged if it gets worse"
           checked={isSticky}
           onChange={setIsSticky}
-          hint="Otherwise people are told again once it is worse, or something is added to it."
+          hint="Otherwise, notifications resume when the severity increases or a new problem is added."
         />
         <CopyAs path="alerts.acknowledge" input={requestFor(ids[0] ?? '')} />
       </DialogForm>

@@ -2,12 +2,12 @@
 import { FleetFilter } from '@/app/_components/fleet-filter';
 import { Chip } from '@/app/_components/ui/chip';
 import { StatusIcon } from '@/app/_components/ui/status';
-import { SEVERITIES } from '@/common/domain/alert';
-import type { OpenIncidentPage } from '@/common/domain/incident';
-import { formatCount } from '@/common/format';
+import { SEVERITIES } from '@/common/alerting/alert';
+import type { OpenIncidentPage } from '@/common/alerting/incident';
+import { formatCount } from '@/common/base/format';
 import type { AlertParams } from './alert-params';
 import { SEVERITY_STATUS } from './severity-status';
-import { STANDING_WORDS, STANDINGS_SHOWN } from './standing-words';
+import { STATUS_LABELS, STATUSES_SHOWN } from './status-text';
 import type { AlertChange } from './use-alert-params';
 
 interface AlertFilterProps {
@@ -33,13 +33,13 @@ export function AlertFilter({ params, counts, onChange }: AlertFilterProps) {
       onUnlink={(name) => onChange({ [name]: null })}
     >
       {counts !== undefined &&
-        STANDINGS_SHOWN.map((standing) => (
+        STATUSES_SHOWN.map((standing) => (
           <Chip
             key={standing}
             pressed={params.standing.includes(standing)}
             onPress={() => onChange({ standing: toggled(params.standing, standing) })}
           >
-            {STANDING_WORDS[standing]}
+            {STATUS_LABELS[standing]}
             <span className="text-ink-3">{formatCount(counts[standing])}</span>
           </Chip>
         ))}

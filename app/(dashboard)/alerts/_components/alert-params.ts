@@ -1,11 +1,11 @@
 import { createParser, type inferParserType, parseAsString } from 'nuqs/server';
-import { SEVERITIES, type Severity } from '@/common/domain/alert';
+import { SEVERITIES, type Severity } from '@/common/alerting/alert';
 import {
-  INCIDENT_STANDINGS,
+  INCIDENT_STATUSES,
   type IncidentHistoryQuery,
   type IncidentQuery,
-  type IncidentStanding,
-} from '@/common/domain/alert-query';
+  type IncidentStatus,
+} from '@/common/alerting/alert-query';
 
 /** `critical,warning`; what there is not is left out. */
 function someOf<T extends string>(all: readonly T[]) {
@@ -21,7 +21,7 @@ export const alertParams = {
   q: parseAsString.withDefault(''),
   group: parseAsString.withDefault(''),
   severity: someOf<Severity>(SEVERITIES),
-  standing: someOf<IncidentStanding>(INCIDENT_STANDINGS),
+  standing: someOf<IncidentStatus>(INCIDENT_STATUSES),
   node: parseAsString,
   check: parseAsString,
   after: parseAsString,

@@ -1,10 +1,10 @@
 'use client';
 import { Table, Th } from '@/app/_components/ui/table';
-import type { OpenIncidentPage } from '@/common/domain/incident';
-import { formatCount } from '@/common/format';
+import type { OpenIncidentPage } from '@/common/alerting/incident';
+import { formatCount } from '@/common/base/format';
 import { IncidentTableRow } from './incident-table-row';
-import { byStanding, STANDING_WORDS } from './standing-words';
-import type { Picked } from './use-picked';
+import { byStatus, STATUS_LABELS } from './status-text';
+import type { Picked } from './use-selection';
 
 interface IncidentListProps {
   readonly page: OpenIncidentPage;
@@ -26,12 +26,12 @@ export function IncidentList({ page, picked, mayAct }: IncidentListProps) {
           )}
           <Th>State</Th>
           <Th>Alert</Th>
-          <Th>Wrong now</Th>
+          <Th>Firing</Th>
           <Th>Since</Th>
-          <Th numeric>Number</Th>
+          <Th numeric>ID</Th>
         </tr>
       </thead>
-      {byStanding(page.rows).map(({ standing, rows }) => (
+      {byStatus(page.rows).map(({ standing, rows }) => (
         <tbody key={standing}>
           <tr className="bg-canvas">
             <th
@@ -39,7 +39,7 @@ export function IncidentList({ page, picked, mayAct }: IncidentListProps) {
               colSpan={mayAct ? 6 : 5}
               className="h-8 border-b border-line px-4 text-left text-small font-medium text-ink-2"
             >
-              {STANDING_WORDS[standing]}
+              {STATUS_LABELS[standing]}
               <span className="ml-2 font-normal text-ink-3">
                 {formatCount(page.counts[standing])}
               </span>
@@ -75,7 +75,7 @@ function SelectAll({ picked: { selected, toggleAll }, count }: SelectAllProps) {
         if (box !== null) box.indeterminate = selected.size > 0 && selected.size < count;
       }}
       onChange={toggleAll}
-      aria-label="Select all of this list"
+      aria-label="Select all in this list"
       className="block size-4 accent-(--accent)"
     />
   );

@@ -2,9 +2,9 @@ import Link from 'next/link';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
-import type { IncidentRow } from '@/common/domain/incident';
+import type { IncidentRow } from '@/common/alerting/incident';
 import { SeverityStatus } from './severity-status';
-import { openWords } from './standing-words';
+import { openText } from './status-text';
 
 interface IncidentTableRowProps {
   readonly row: IncidentRow;
@@ -48,18 +48,18 @@ export function IncidentTableRow({ row, isSelected, onSelect }: IncidentTableRow
         </p>
       </RowTh>
       <Td
-        label="Wrong now"
+        label="Firing"
         className={cx(
           'align-top whitespace-nowrap text-ink-2',
           row.subjects === 1 && 'max-sm:hidden!',
         )}
       >
-        {openWords(row)}
+        {openText(row)}
       </Td>
       <Td label="Since" className="align-top whitespace-nowrap text-ink-2">
         <RelativeTime atMs={openedMs} />
       </Td>
-      <Td numeric label="Number" className="align-top text-ink-3 max-sm:hidden!">
+      <Td numeric label="ID" className="align-top text-ink-3 max-sm:hidden!">
         {id}
       </Td>
     </tr>
@@ -73,10 +73,10 @@ function Told({ row: { held, toldMs } }: Pick<IncidentTableRowProps, 'row'>) {
       {held !== '' && <span className="block text-ink-2 first-letter:uppercase">{held}</span>}
       {toldMs !== null && (
         <>
-          Told <RelativeTime atMs={toldMs} />
+          Notified <RelativeTime atMs={toldMs} />
         </>
       )}
-      {held === '' && toldMs === null && 'Nobody was told yet'}
+      {held === '' && toldMs === null && 'No notifications yet'}
     </>
   );
 }

@@ -1,7 +1,7 @@
 'use client';
 import { useSyncExternalStore } from 'react';
-import { formatExact } from '@/common/format';
-import { momentWords, spanWords } from './span-words';
+import { formatExact } from '@/common/base/format';
+import { momentText, spanText } from './span-text';
 
 interface LocalTimeProps {
   readonly atMs: number;
@@ -14,7 +14,7 @@ interface LocalTimeProps {
 /** A moment or a stretch by the reader's own clocks, which the server does not know. */
 export function LocalTime({ atMs, untilMs, timeZone: own }: LocalTimeProps) {
   const write = (timeZone?: string) =>
-    untilMs === undefined ? momentWords(atMs, timeZone) : spanWords(atMs, untilMs, timeZone);
+    untilMs === undefined ? momentText(atMs, timeZone) : spanText(atMs, untilMs, timeZone);
   const text = useSyncExternalStore(
     () => () => undefined,
     () => write(own),

@@ -26,7 +26,7 @@ export function MatcherFields({ groupLabel, fields, errors, onChange }: MatcherF
         <span className="font-medium">{groupLabel}</span>
         <GroupSetField
           label={groupLabel}
-          placeholder="every node"
+          placeholder="all nodes"
           value={fields.group}
           onChange={(group) => onChange({ group })}
         />
@@ -35,20 +35,20 @@ export function MatcherFields({ groupLabel, fields, errors, onChange }: MatcherF
         label="Roles"
         name="matcher-roles"
         {...NAMES}
-        placeholder="whatever they play"
+        placeholder="any role"
         value={fields.roles}
         error={errors.roles}
-        hint="Nodes that play web.shop, or web.* for any of a pack."
+        hint="A role such as web.shop, or web.* for all roles in a pack."
         onChange={({ target }) => onChange({ roles: target.value })}
       />
       <TextField
         label="Checks"
         name="matcher-checks"
         {...NAMES}
-        placeholder="all of them, and nodes themselves"
+        placeholder="all checks and node alerts"
         value={fields.checks}
         error={errors.checks}
-        hint="linux.memory, or linux.* for all of a pack."
+        hint="A check such as linux.memory, or linux.* for all checks in a pack."
         onChange={({ target }) => onChange({ checks: target.value })}
       />
     </div>

@@ -2,13 +2,13 @@ import { SearchX } from 'lucide-react';
 import { Button } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { cx } from '@/app/_lib/cx';
-import type { OpenIncidentPage } from '@/common/domain/incident';
-import { formatPlural } from '@/common/format';
+import type { OpenIncidentPage } from '@/common/alerting/incident';
+import { formatPlural } from '@/common/base/format';
 import { type AlertParams, isFiltered, NO_FILTER } from './alert-params';
-import { AllQuiet } from './all-quiet';
 import { IncidentList } from './incident-list';
+import { NoAlerts } from './no-alerts';
 import type { AlertChange } from './use-alert-params';
-import type { Picked } from './use-picked';
+import type { Picked } from './use-selection';
 
 interface OpenListProps {
   readonly page: OpenIncidentPage;
@@ -37,12 +37,12 @@ export function OpenList(props: OpenListProps) {
         )}
       >
         {!isEmpty && <IncidentList page={page} picked={picked} mayAct={mayAct} />}
-        {isEmpty && !isFiltered(params) && <AllQuiet />}
+        {isEmpty && !isFiltered(params) && <NoAlerts />}
         {isEmpty && isFiltered(params) && (
           <EmptyState
             icon={SearchX}
-            title="No open alert matches"
-            action={<Button onClick={() => onChange(NO_FILTER)}>Clear the filters</Button>}
+            title="No matching open alerts"
+            action={<Button onClick={() => onChange(NO_FILTER)}>Clear filters</Button>}
           />
         )}
       </section>

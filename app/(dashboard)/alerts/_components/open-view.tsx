@@ -1,23 +1,22 @@
 'use client';
-import { BellOff } from 'lucide-react';
+import { BellOff, Check } from 'lucide-react';
 import { useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
-import type { ChannelRow } from '@/common/domain/channel';
-import type { OpenIncidentPage } from '@/common/domain/incident';
-import { formatPlural } from '@/common/format';
+import type { ChannelRow } from '@/common/alerting/channel';
+import type { OpenIncidentPage } from '@/common/alerting/incident';
+import { formatPlural } from '@/common/base/format';
 import { AlertFilter } from './alert-filter';
 import { type AlertParams, openQueryOf } from './alert-params';
 import { AlertTabs } from './alert-tabs';
-import { ChannelTrouble } from './channel-trouble';
+import { ChannelFailures } from './channel-failures';
 import { OpenList } from './open-list';
-import { SelectionBar } from './selection-bar';
 import { useAlertParams } from './use-alert-params';
 import { useIncidentActions } from './use-incident-actions';
 import { useOpenAlerts } from './use-open-alerts';
-import { usePicked } from './use-picked';
+import { useSelection } from './use-selection';
 
 interface OpenViewProps {
   /** Undefined where what the address asks for could not be read. */
@@ -39,7 +38,7 @@ export function OpenView({ first, firstParams, channels, mayAct }: OpenViewProps
     held,
   });
   const rows = page?.rows ?? [];
-  const picked = usePicked(rows.map(({ id }) => id));
+  const picked = useSelection(rows.map(({ id }) => id));
   const actions = useIncidentActions({ rows, picked, mayAct });
   useCopyCall({ title: 'These alerts', path: 'alerts.list', type: 'query', input: query });
   return (
@@ -56,15 +55,15 @@ export function OpenView({ first, firstParams, channels, mayAct }: OpenViewProps
         }
       />
       <AlertTabs />
-      <ChannelTrouble first={channels} />
+      <ChannelFailures first={channels} />
       <AlertFilter params={params} counts={page?.counts} onChange={change} />
       {error !== undefined && (
         <ErrorCard
-          title="The alerts could not be read"
+          title="Failed to load the alerts"
           action={<Button onClick={refresh}>Try again</Button>}
         >
           <p className="whitespace-pre-wrap">{error}</p>
-          {page !== undefined && <p>What is shown is the last that was read.</p>}
+          {page !== undefined && <p>Showing the last loaded data.</p>}
         </ErrorCard>
       )}
       {page !== undefined && (
@@ -84,6 +83,36 @@ export function OpenView({ first, firstParams, channels, mayAct }: OpenViewProps
 function noteOf({ counts }: OpenIncidentPage): string {
   const needing = counts['needs-you'];
   const others = counts.acknowledged + counts.held;
-  if (needing === 0) return others === 0 ? 'Nothing is wrong' : 'Nothing needs you';
-  return `${formatPlural(needing, 'alert needs', 'alerts need')} you`;
+  if (needing === 0) return others === 0 ? 'No problems' : 'No alerts need attention';
+  return `${formatPlural(needing, 'alert needs', 'alerts need')} attention`;
+}
+
+interface SelectionBarProps {
+  readonly count: number;
+  readonly onAcknowledge: () => void;
+  readonly onSilence: () => void;
+  readonly onClear: () => void;
+}
+
+/** What can be done with all that is selected; within reach wherever the list was scrolled to. */
+function SelectionBar({ count, onAcknowledge, onSilence, onClear }: SelectionBarProps) {
+  if (count === 0) return null;
+  return (
+    <div
+      role="toolbar"
+      aria-label="Selection"
+      className="sticky bottom-16 z-10 order-last flex flex-wrap items-center gap-2 rounded-lg bg-raised px-3 py-2 shadow-raised md:bottom-4"
+    >
+      <span className="mr-auto">{formatPlural(count, 'alert')} selected</span>
+      <Button variant="quiet" onClick={onClear}>
+        Clear
+      </Button>
+      <Button icon={BellOff} onClick={onSilence}>
+        Silence
+      </Button>
+      <Button icon={Check} variant="primary" onClick={onAcknowledge}>
+        Acknowledge
+      </Button>
+    </div>
+  );
 }

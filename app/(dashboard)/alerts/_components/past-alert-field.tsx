@@ -6,7 +6,7 @@ import { Offers, stepped } from '@/app/_components/ui/offers';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { IncidentRow } from '@/common/domain/incident';
+import type { IncidentRow } from '@/common/alerting/incident';
 import { SEVERITY_STATUS } from './severity-status';
 
 /** Of the open ones, and of those that are over. */
@@ -62,7 +62,7 @@ export function PastAlertField({ label, value, none, onChange }: PastAlertFieldP
         aria-activedescendant={chosen === undefined ? undefined : `${id}-offers-${chosen}`}
         autoComplete="off"
         spellCheck={false}
-        placeholder={typed === undefined ? none : 'part of a title, a node, a check'}
+        placeholder={typed === undefined ? none : 'Search by title, node or check'}
         value={typed ?? value?.title ?? ''}
         onClick={() => setTyped(typed ?? '')}
         onBlur={() => take(undefined)}
@@ -74,7 +74,7 @@ export function PastAlertField({ label, value, none, onChange }: PastAlertFieldP
       />
       <Offers
         id={`${id}-offers`}
-        label="The latest alerts"
+        label="Recent alerts"
         offers={offers.map((alert) => ({
           key: alert?.id ?? '',
           label: alert?.title ?? none,

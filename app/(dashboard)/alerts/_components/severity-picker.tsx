@@ -1,7 +1,7 @@
 import { Chip } from '@/app/_components/ui/chip';
 import { ChipSet } from '@/app/_components/ui/chip-set';
 import { StatusIcon } from '@/app/_components/ui/status';
-import { SEVERITIES, type Severity } from '@/common/domain/alert';
+import { SEVERITIES, type Severity } from '@/common/alerting/alert';
 import { SEVERITY_STATUS } from './severity-status';
 
 interface SeverityPickerProps {

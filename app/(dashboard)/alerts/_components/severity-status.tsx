@@ -1,5 +1,5 @@
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import type { Severity } from '@/common/domain/alert';
+import type { Severity } from '@/common/alerting/alert';
 
 interface SeverityShown {
   readonly kind: StatusKind;
@@ -7,7 +7,7 @@ interface SeverityShown {
 }
 
 export const SEVERITY_STATUS: Readonly<Record<Severity | 'ok', SeverityShown>> = {
-  ok: { kind: 'ok', word: 'Over' },
+  ok: { kind: 'ok', word: 'Resolved' },
   unknown: { kind: 'unknown', word: 'Unknown' },
   warning: { kind: 'warning', word: 'Warning' },
   critical: { kind: 'critical', word: 'Critical' },

@@ -24,13 +24,13 @@ export function SilenceAbout({ fields, errors, onChange }: SilencePartProps) {
               onPress={() => onChange({ nodes: nodes.filter((other) => other !== node) })}
             >
               <span className="max-w-48 truncate">{node.name}</span>
-              <X aria-label=", leave it out" className="size-3.5" />
+              <X aria-label=", remove" className="size-3.5" />
             </Chip>
           ))}
         </ChipSet>
       )}
       <MatcherFields
-        groupLabel={nodes.length > 0 ? 'Of these, in groups' : 'In groups'}
+        groupLabel={nodes.length > 0 ? 'Limit to groups' : 'In groups'}
         {...{ fields, errors, onChange }}
       />
     </>

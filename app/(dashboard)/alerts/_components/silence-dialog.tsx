@@ -5,11 +5,11 @@ import { CopyAs } from '@/app/_components/copy-as';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
-import { focusFault } from '@/app/_lib/focus-fault';
+import { focusError } from '@/app/_lib/focus-error';
 import { shownNowMs, useNow } from '@/app/_lib/now';
 import { useTRPCClient } from '@/app/_lib/trpc';
-import type { SilenceEdit } from '@/common/domain/silence';
-import { formatPlural } from '@/common/format';
+import type { SilenceEdit } from '@/common/alerting/silence';
+import { formatPlural } from '@/common/base/format';
 import { SilenceAbout } from './silence-about';
 import {
   fieldsFor,
@@ -61,13 +61,19 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
     event.preventDefault();
     setIsTried(true);
     const wanted = silenceOf(fields, shownNowMs()).edit;
-    if (wanted === undefined) focusFault(event.currentTarget);
+    if (wanted === undefined) focusError(event.currentTarget);
     else create.mutate(all(wanted));
   }
 
   return (
     <Dialog title="New silence" onClose={onClose} className="sm:max-w-2xl">
-      <DialogForm onSubmit={submit} noValidate does="Silence it" saving={create} onCancel={onClose}>
+      <DialogForm
+        onSubmit={submit}
+        noValidate
+        does="Create silence"
+        saving={create}
+        onCancel={onClose}
+      >
         <TextField
           label="Reason"
           name="reason"
@@ -75,7 +81,7 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
           maxLength={512}
           value={fields.reason}
           error={shown.reason}
-          hint="Stands wherever somebody asks why nobody was told."
+          hint="Shown on alerts that this silence suppresses."
           onChange={({ target }) => change({ reason: target.value })}
         />
         <SilenceAbout fields={fields} errors={shown} onChange={change} />
@@ -83,7 +89,7 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
         <SilencePreview edit={previewed} />
         {along !== undefined && (
           <>
-            <p>And for as long, {alongWords(along)}:</p>
+            <p>Also silenced for the same period: {alongWords(along)}</p>
             <SilencePreview edit={previewed && silenceAlong(previewed, along)} />
           </>
         )}

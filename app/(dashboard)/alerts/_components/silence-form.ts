@@ -1,18 +1,18 @@
-import { USUAL_RECURRENCES } from '@/common/alerting/usual-recurrences';
-import { isLeftOut, momentOf } from '@/common/alerting/zoned-time';
-import type { Severity } from '@/common/domain/alert';
-import type { AlertMatcher } from '@/common/domain/alert-matcher';
-import { type SilenceEdit, silenceEdit } from '@/common/domain/silence';
-import { DURATION_FORM, parseDuration } from '@/common/duration';
-import { namesOf, ROLES_EXPECTED } from './matcher-words';
+import type { Severity } from '@/common/alerting/alert';
+import type { AlertMatcher } from '@/common/alerting/alert-matcher';
+import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
+import { isLeftOut, momentOf } from '@/common/alerting/engine/zoned-time';
+import { type SilenceEdit, silenceEdit } from '@/common/alerting/silence';
+import { DURATION_FORM, parseDuration } from '@/common/base/duration';
+import { namesOf, ROLES_EXPECTED } from './matcher-text';
 
 export const REPEATS = [
   { value: 'never', label: 'never', rule: '' },
-  { value: 'daily', label: 'every day', rule: USUAL_RECURRENCES.daily },
-  { value: 'workdays', label: 'from Monday to Friday', rule: USUAL_RECURRENCES.workdays },
-  { value: 'weekly', label: 'every week', rule: USUAL_RECURRENCES.weekly },
-  { value: 'monthly', label: 'every month', rule: USUAL_RECURRENCES.monthly },
-  { value: 'rule', label: 'by a rule of its own', rule: '' },
+  { value: 'daily', label: 'every day', rule: RECURRENCE_PRESETS.daily },
+  { value: 'workdays', label: 'on weekdays', rule: RECURRENCE_PRESETS.workdays },
+  { value: 'weekly', label: 'every week', rule: RECURRENCE_PRESETS.weekly },
+  { value: 'monthly', label: 'every month', rule: RECURRENCE_PRESETS.monthly },
+  { value: 'rule', label: 'custom rule', rule: '' },
 ] as const;
 
 export type Repeat = (typeof REPEATS)[number]['value'];
@@ -120,29 +120,29 @@ const FAULTS: readonly Fault[] = [
   {
     path: 'matcher.checks',
     field: 'checks',
-    words: 'Expected checks such as linux.memory, or linux.* for all of a pack.',
+    words: 'Enter checks such as linux.memory, or linux.* for all checks in a pack.',
   },
   {
     path: 'startsMs',
     field: 'starts',
     words:
-      'Expected a date and a time, by the clocks of a zone that there is; what comes again cannot begin in an hour that they leave out.',
+      'Enter a valid date, time and time zone. A recurring silence cannot start in an hour skipped by daylight saving time.',
   },
   {
     path: 'durationMs',
     field: 'duration',
-    words: `Expected ${DURATION_FORM}; a minute at least, a year at most.`,
+    words: `Enter ${DURATION_FORM}, between one minute and one year.`,
   },
   {
     path: 'recurrence.rule',
     field: 'rule',
-    words: 'Expected a rule such as FREQ=MONTHLY;BYDAY=2TU.',
+    words: 'Enter a rule such as FREQ=MONTHLY;BYDAY=2TU.',
   },
-  { path: 'reason', field: 'reason', words: 'Say why, for the others.' },
+  { path: 'reason', field: 'reason', words: 'Enter a reason.' },
   {
     path: 'ticket',
     field: 'ticket',
-    words: 'Expected a link that begins with https://, or nothing.',
+    words: 'Enter a URL starting with https://, or leave empty.',
   },
 ];
 

@@ -18,17 +18,17 @@ export function SilenceMore({ fields, errors, onChange }: SilencePartProps) {
           onChange={(severities) => onChange({ severities })}
         />
         <CheckField
-          label="It is maintenance"
+          label="Planned maintenance"
           checked={fields.isMaintenance}
           onChange={(isMaintenance) => onChange({ isMaintenance })}
-          hint="Expected work, which does not count against anybody."
+          hint="Planned work does not count as downtime."
         />
         {fields.repeat === 'never' && (
           <CheckField
-            label="Ends by itself once all is well"
+            label="Expire when all problems are resolved"
             checked={fields.endsWhenWell}
             onChange={(endsWhenWell) => onChange({ endsWhenWell })}
-            hint="So that the next problem is told again."
+            hint="Later problems send notifications again."
           />
         )}
         <TextField

@@ -3,11 +3,11 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import { isEverything } from '@/common/domain/alert-matcher';
-import type { SilenceEdit } from '@/common/domain/silence';
-import type { SilencePreview as Preview } from '@/common/domain/silence-view';
-import { formatCount } from '@/common/format';
-import { effectWords, windowWords } from './preview-words';
+import { isEverything } from '@/common/alerting/alert-matcher';
+import type { SilenceEdit } from '@/common/alerting/silence';
+import type { SilencePreview as Preview } from '@/common/alerting/silence-view';
+import { formatCount } from '@/common/base/format';
+import { effectText, windowText } from './preview-text';
 import { SEVERITY_STATUS } from './severity-status';
 
 const SHOWN_MAX = 6;
@@ -24,14 +24,12 @@ export function SilencePreview({ edit }: { readonly edit: SilenceEdit | undefine
     }),
   );
   return (
-    <section aria-label="What it does" className="rounded-md border border-line bg-canvas p-3">
+    <section aria-label="Preview" className="rounded-md border border-line bg-canvas p-3">
       <div role="status" className="flex flex-col gap-2">
-        {edit === undefined && (
-          <p className="text-ink-3">Once every field is right: what it does.</p>
-        )}
+        {edit === undefined && <p className="text-ink-3">Complete the form to see a preview.</p>}
         {edit !== undefined && error !== null && <p className="text-critical">{error.message}</p>}
         {edit !== undefined && error === null && data === undefined && (
-          <p className="text-ink-3">Looking at what is wrong now…</p>
+          <p className="text-ink-3">Matching current problems…</p>
         )}
         {edit !== undefined && error === null && data !== undefined && (
           <Previewed preview={data} edit={edit} />
@@ -65,10 +63,10 @@ function Previewed({ preview, edit: { matcher, recurrence } }: PreviewedProps) {
       {isEverything(matcher) && (
         <p className="flex items-start gap-2 text-warning">
           <StatusIcon kind="warning" className="mt-0.5" />
-          Nobody would be told of anything, whatever happens. Say what is meant above.
+          This would suppress all notifications. Narrow the scope above.
         </p>
       )}
-      <p>{effectWords(preview, shownNowMs())}</p>
+      <p>{effectText(preview, shownNowMs())}</p>
       {conditions.length > 0 && (
         <ul className="flex flex-col gap-1">
           {conditions.slice(0, SHOWN_MAX).map(({ key, severity, check, nodeName, text }) => (
@@ -87,7 +85,7 @@ function Previewed({ preview, edit: { matcher, recurrence } }: PreviewedProps) {
           {more > 0 && <li className="pl-6 text-ink-3">and {formatCount(more)} more</li>}
         </ul>
       )}
-      <p className="text-small text-ink-3">{windowWords(preview, recurrence?.timeZone)}</p>
+      <p className="text-small text-ink-3">{windowText(preview, recurrence?.timeZone)}</p>
     </>
   );
 }

@@ -1,4 +1,4 @@
-import type { IncidentDetail } from '@/common/domain/incident';
+import type { IncidentDetail } from '@/common/alerting/incident';
 import type { SilenceStart } from './silence-form';
 
 const NODES_MAX = 500;
@@ -17,7 +17,15 @@ export function silenceStartsOf(
   const whole = open.filter(({ check }) => check === null);
   const wholeIds = new Set(whole.map(({ nodeId }) => nodeId));
   const others = open.filter(({ nodeId }) => !wholeIds.has(nodeId));
-  return [whole, others].filter(({ length }) => length > 0).map(startOf);
+  const starts = [whole, others].filter(({ length }) => length > 0).map(startOf);
+  // Monitors and query alerts concern no node, so they are matched by their check alone.
+  const checks = incidents
+    .flatMap(({ members }) => members)
+    .flatMap(({ severity, nodeId, check }) =>
+      severity !== 'ok' && nodeId === null ? (check ?? []) : [],
+    );
+  if (checks.length === 0 || starts.length === 2) return starts;
+  return [...starts, { nodes: [], checks: [...new Set(checks)].slice(0, CHECKS_MAX) }];
 }
 
 function startOf(members: IncidentDetail['members']): SilenceStart {

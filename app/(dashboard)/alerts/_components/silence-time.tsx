@@ -14,7 +14,7 @@ export function SilenceTime({ fields, errors, onChange }: SilencePartProps) {
     <div className="grid items-start gap-5 sm:grid-cols-2">
       <div className="flex flex-col gap-1.5">
         <TextField
-          label="For"
+          label="Duration"
           name="duration"
           autoComplete="off"
           spellCheck={false}
@@ -35,16 +35,16 @@ export function SilenceTime({ fields, errors, onChange }: SilencePartProps) {
         </div>
       </div>
       <TextField
-        label="Begins"
+        label="Starts"
         name="starts"
         type="datetime-local"
         value={starts}
         error={errors.starts}
-        hint="Empty: now."
+        hint="Default: now."
         onChange={({ target }) => onChange({ starts: target.value })}
       />
       <SelectField
-        label="Comes again"
+        label="Repeat"
         value={repeat}
         options={REPEATS}
         onChange={(wanted) => onChange({ repeat: wanted })}
@@ -65,7 +65,7 @@ export function SilenceTime({ fields, errors, onChange }: SilencePartProps) {
           placeholder="FREQ=MONTHLY;BYDAY=2TU"
           value={rule}
           error={errors.rule}
-          hint="As calendars write it (RFC 5545): every second Tuesday of a month."
+          hint="An RFC 5545 recurrence rule. The example means the second Tuesday of each month."
           onChange={({ target }) => onChange({ rule: target.value })}
         />
       )}

@@ -1,6 +1,6 @@
 import { useId } from 'react';
 import { TextField } from '@/app/_components/ui/text-field';
-import { isTimeZone } from './span-words';
+import { isTimeZone } from './span-text';
 
 interface TimeZoneFieldProps {
   readonly name: string;
@@ -15,7 +15,7 @@ export function TimeZoneField({ name, value, error, onChange }: TimeZoneFieldPro
   return (
     <div>
       <TextField
-        label="By the clocks of"
+        label="Time zone"
         name={name}
         list={id}
         autoComplete="off"
@@ -23,7 +23,7 @@ export function TimeZoneField({ name, value, error, onChange }: TimeZoneFieldPro
         value={value}
         validate={zoneError}
         error={error}
-        hint="When they change, it stays at the same hour."
+        hint="Keeps the same local time across daylight saving changes."
         onChange={({ target }) => onChange(target.value)}
       />
       <datalist id={id}>
@@ -36,5 +36,5 @@ export function TimeZoneField({ name, value, error, onChange }: TimeZoneFieldPro
 }
 
 function zoneError(zone: string): string | undefined {
-  return isTimeZone(zone.trim()) ? undefined : 'Expected a time zone such as Europe/Paris, or UTC.';
+  return isTimeZone(zone.trim()) ? undefined : 'Enter a time zone such as Europe/Paris or UTC.';
 }

@@ -5,10 +5,10 @@ import { type ReactNode, useState } from 'react';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import { useTRPCClient } from '@/app/_lib/trpc';
-import type { IncidentRow } from '@/common/domain/incident';
+import type { IncidentRow } from '@/common/alerting/incident';
 import type { SilenceStart } from './silence-form';
 import { silenceStartsOf } from './silence-start';
-import type { Picked } from './use-picked';
+import type { Picked } from './use-selection';
 
 const AcknowledgeDialog = dynamic(
   () => import('./acknowledge-dialog').then((module) => module.AcknowledgeDialog),
@@ -48,8 +48,8 @@ export function useIncidentActions({ rows, picked, mayAct }: ActedOn) {
       if (mayAct) silence.mutate(picked.meant());
     },
   };
-  useHotkey('e', 'Acknowledge the alert, or what is selected', actions.acknowledge);
-  useHotkey('s', 'Silence the alert, or what is selected', actions.silence);
+  useHotkey('e', 'Acknowledge the current or selected alerts', actions.acknowledge);
+  useHotkey('s', 'Silence the current or selected alerts', actions.silence);
   const close = () => setOpened(undefined);
   const done = () => {
     picked.clear();
@@ -69,7 +69,7 @@ export function useIncidentActions({ rows, picked, mayAct }: ActedOn) {
         <SilenceDialog starts={opened.starts} onDone={done} onClose={close} />
       )}
       {silence.error !== null && (
-        <Dialog title="What is meant could not be read" onClose={silence.reset}>
+        <Dialog title="Failed to load the selected alerts" onClose={silence.reset}>
           <p className="p-4 text-critical">{silence.error.message}</p>
         </Dialog>
       )}

@@ -4,8 +4,8 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
 import { useSteadyRows } from '@/app/_lib/use-steady-rows';
-import type { IncidentQuery } from '@/common/domain/alert-query';
-import type { IncidentRow, OpenIncidentPage } from '@/common/domain/incident';
+import type { IncidentQuery } from '@/common/alerting/alert-query';
+import type { IncidentRow, OpenIncidentPage } from '@/common/alerting/incident';
 
 /** An acknowledgement may end without anybody saying so. */
 const REFRESH_MS = 15_000;

@@ -1,13 +1,13 @@
 import { createLoader, type SearchParams } from 'nuqs/server';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { AppError } from '@/common/errors';
+import { AppError } from '@/common/base/errors';
 import { alertParams, historyQueryOf } from '../_components/alert-params';
 import { HistoryView } from './_components/history-view';
 
 const readParams = createLoader(alertParams);
 
-export const metadata = { title: 'Past alerts' };
+export const metadata = { title: 'Alert history' };
 
 interface HistoryPageProps {
   readonly searchParams: Promise<SearchParams>;

@@ -1,8 +1,8 @@
-import { notFound } from 'next/navigation';
+import { notFound, redirect } from 'next/navigation';
 import { createLoader } from 'nuqs/server';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { sumOfCounts } from '@/common/domain/check-counts';
+import { sumOfCounts } from '@/common/base/check-counts';
 import { checkPageParams, statesQuery } from './_components/check-page-params';
 import { CheckPageView } from './_components/check-page-view';
 
@@ -28,7 +28,13 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
   ]);
   const isKnown =
     detail.definitions.length > 0 || sumOfCounts(detail.counts) + sumOfCounts(detail.silent) > 0;
-  if (!isKnown && page.rows.length === 0) notFound();
+  if (!isKnown && page.rows.length === 0) {
+    // Incidents link to their check, and these alerts are not checks of a node.
+    if (check.startsWith('monitors.'))
+      redirect(`/monitors/${encodeURIComponent(check.slice('monitors.'.length))}`);
+    if (check === 'packs.rollback') redirect('/packs/revisions');
+    notFound();
+  }
   const spans = await api.checks.spans({ check, nodeIds: page.rows.map((row) => row.nodeId) });
   return (
     <CheckPageView

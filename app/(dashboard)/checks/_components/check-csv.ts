@@ -1,5 +1,5 @@
-import { asCsv } from '@/common/csv';
-import type { CheckRow } from '@/common/domain/check-view';
+import { asCsv } from '@/common/base/csv';
+import type { CheckRow } from '@/common/monitoring/check-view';
 
 const HEAD = ['node_id', 'node', 'check', 'pack', 'state', 'since', 'last_report', 'output'];
 

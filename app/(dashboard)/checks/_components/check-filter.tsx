@@ -3,10 +3,10 @@ import { FleetFilter, UnlinkChip } from '@/app/_components/fleet-filter';
 import { CHECK_STATUS } from '@/app/_components/ui/check-status';
 import { Chip } from '@/app/_components/ui/chip';
 import { StatusIcon } from '@/app/_components/ui/status';
-import type { CheckState } from '@/common/domain/check';
-import { CHECK_STATES_BY_RANK, PROBLEM_STATES, sumOfCounts } from '@/common/domain/check-counts';
-import type { CheckPage } from '@/common/domain/check-view';
-import { formatCount } from '@/common/format';
+import { CHECK_STATES_BY_RANK, PROBLEM_STATES, sumOfCounts } from '@/common/base/check-counts';
+import type { CheckState } from '@/common/base/check-state';
+import { formatCount } from '@/common/base/format';
+import type { CheckPage } from '@/common/monitoring/check-view';
 import { type CheckChange, type CheckParams, isAll, isUsual } from './check-params';
 
 interface CheckFilterProps {
@@ -34,9 +34,7 @@ export function CheckFilter({ params, page, onChange }: CheckFilterProps) {
       {params.view === 'list' && <StateChips params={params} page={page} onChange={onChange} />}
       <SilentChip params={params} page={page} onChange={onChange} />
       {params.all && (
-        <UnlinkChip onPress={() => onChange({ all: false })}>
-          Also those that do not apply
-        </UnlinkChip>
+        <UnlinkChip onPress={() => onChange({ all: false })}>Include not applicable</UnlinkChip>
       )}
     </FleetFilter>
   );

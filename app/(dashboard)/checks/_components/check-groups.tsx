@@ -7,11 +7,11 @@ import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
-import type { CheckState } from '@/common/domain/check';
-import { CHECK_STATES_BY_RANK, countsOf, rankOf, sumOfCounts } from '@/common/domain/check-counts';
-import { CHECK_NODES_MAX, type CheckGrouping } from '@/common/domain/check-query';
-import type { CheckGroupRow, CheckTotals } from '@/common/domain/check-view';
-import { formatCount } from '@/common/format';
+import { CHECK_STATES_BY_RANK, countsOf, rankOf, sumOfCounts } from '@/common/base/check-counts';
+import type { CheckState } from '@/common/base/check-state';
+import { formatCount } from '@/common/base/format';
+import { CHECK_NODES_MAX, type CheckGrouping } from '@/common/monitoring/check-query';
+import type { CheckGroupRow, CheckTotals } from '@/common/monitoring/check-view';
 import { type CheckChange, type CheckParams, checkFilterOf } from './check-params';
 
 const REFRESH_MS = 10_000;
@@ -39,8 +39,8 @@ export function CheckGroups({ by, totals, params, first, onChange }: CheckGroups
   if (rows.length === 0) {
     return (
       <div className="rounded-lg border border-line bg-surface">
-        <EmptyState title="No check matches">
-          A group, a pack or a node stands here as soon as it has checks.
+        <EmptyState title="No matching checks">
+          Groups, packs and nodes appear here once they have checks.
         </EmptyState>
       </div>
     );
@@ -67,7 +67,7 @@ export function CheckGroups({ by, totals, params, first, onChange }: CheckGroups
       </Table>
       {by === 'node' && rows.length === CHECK_NODES_MAX && (
         <p className="border-t border-line px-4 py-2 text-small text-ink-3">
-          The worst {CHECK_NODES_MAX} nodes. A group or a part of a name finds others.
+          Showing the {CHECK_NODES_MAX} worst nodes. Filter by group or name to find others.
         </p>
       )}
     </div>

@@ -4,10 +4,10 @@ import { Button } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { Table, Th } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
-import { sumOfCounts } from '@/common/domain/check-counts';
-import type { CheckSort } from '@/common/domain/check-query';
-import type { CheckPage } from '@/common/domain/check-view';
-import { formatPlural } from '@/common/format';
+import { sumOfCounts } from '@/common/base/check-counts';
+import { formatPlural } from '@/common/base/format';
+import type { CheckSort } from '@/common/monitoring/check-query';
+import type { CheckPage } from '@/common/monitoring/check-view';
 import { type CheckChange, type CheckParams, isFiltered, NO_FILTER } from './check-params';
 import { CheckTableRow } from './check-table-row';
 import { idOf } from './use-checks';
@@ -114,30 +114,30 @@ function Nothing({ page, params, onChange }: NothingProps) {
     return (
       <EmptyState
         icon={SearchX}
-        title="No check matches"
-        action={<Button onClick={() => onChange(clear)}>Clear the filters</Button>}
+        title="No matching checks"
+        action={<Button onClick={() => onChange(clear)}>Clear filters</Button>}
       >
         {known > 0
-          ? `${formatPlural(known, 'check')} would, in other states.`
-          : 'The text is looked for in checks, names of nodes and outputs.'}
+          ? `Found ${formatPlural(known, 'check')} in other states.`
+          : 'The filter searches check names, node names and output.'}
       </EmptyState>
     );
   }
   if (known === 0) {
     return (
       <EmptyState icon={SearchX} title="No check has run yet">
-        Packs bring checks along, and agents run them by themselves: within a minute of the first
-        report of a node its checks stand here.
+        Agents run the checks defined in their packs automatically. Results appear within a minute
+        of a node’s first report.
       </EmptyState>
     );
   }
   return (
     <EmptyState
       icon={CircleCheck}
-      title={page.counts.pending > 0 ? 'Nothing is wrong so far' : 'Nothing is wrong'}
-      action={<Button onClick={() => onChange({ state: [] })}>Show all of them</Button>}
+      title={page.counts.pending > 0 ? 'No problems so far' : 'No problems'}
+      action={<Button onClick={() => onChange({ state: [] })}>Show all checks</Button>}
     >
-      {formatPlural(page.counts.ok, 'check is', 'checks are')} well
+      {formatPlural(page.counts.ok, 'check is', 'checks are')} OK
       {page.counts.pending > 0 && `, ${page.counts.pending} have not run yet`}.
     </EmptyState>
   );

@@ -5,16 +5,15 @@ import {
   parseAsString,
   parseAsStringLiteral,
 } from 'nuqs/server';
-import type { CheckState } from '@/common/domain/check';
-import { PROBLEM_STATES } from '@/common/domain/check-counts';
+import { PROBLEM_STATES } from '@/common/base/check-counts';
+import { CHECK_STATES, type CheckState } from '@/common/base/check-state';
 import {
   CHECK_GROUPINGS,
   CHECK_SORTS,
   type CheckFilter,
   type CheckQuery,
-  SILENT_WISHES,
-} from '@/common/domain/check-query';
-import { CHECK_STATES } from '@/common/domain/check-state';
+  STALE_FILTERS,
+} from '@/common/monitoring/check-query';
 
 const CHECK_VIEWS = ['list', 'state', ...CHECK_GROUPINGS] as const;
 
@@ -36,7 +35,7 @@ export const checkParams = {
   pack: parseAsString,
   check: parseAsString,
   node: parseAsString,
-  silent: parseAsStringLiteral(SILENT_WISHES).withDefault('any'),
+  silent: parseAsStringLiteral(STALE_FILTERS).withDefault('any'),
   all: parseAsBoolean.withDefault(false),
   view: parseAsStringLiteral(CHECK_VIEWS).withDefault('list'),
   sort: parseAsStringLiteral(CHECK_SORTS).withDefault('worst'),

@@ -6,19 +6,19 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
-import type { CheckRow } from '@/common/domain/check-view';
-import { nodeStanding } from '@/common/domain/node';
+import { nodeStatus } from '@/common/fleet/node';
+import type { CheckRow } from '@/common/monitoring/check-view';
 
 /** One check of one node. */
 export function CheckTableRow({ row }: { readonly row: CheckRow }) {
-  const isOld = useNow((nowMs) => nodeStanding(row, nowMs) !== 'live');
+  const isOld = useNow((nowMs) => nodeStatus(row, nowMs) !== 'live');
   return (
     <tr className="align-top hover:bg-hover/60">
       <Td className="w-36 align-top">
         {row.applies ? (
           <CheckStatus state={row.state} isOld={isOld} />
         ) : (
-          <Status kind="pending" word="Does not apply" />
+          <Status kind="pending" word="Not applicable" />
         )}
       </Td>
       <RowTh className="align-top sm:max-w-72">

@@ -1,16 +1,17 @@
 'use client';
-import { Download } from 'lucide-react';
+import { Download, Plus } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { useState } from 'react';
-import { Button } from '@/app/_components/ui/button';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { useCopyCall } from '@/app/_lib/copy-calls';
+import { useMayEdit } from '@/app/_lib/role';
 import { saveFile } from '@/app/_lib/save-file';
-import { sumOfCounts } from '@/common/domain/check-counts';
-import type { CheckGroupRow, CheckPage } from '@/common/domain/check-view';
-import { formatPlural } from '@/common/format';
+import { sumOfCounts } from '@/common/base/check-counts';
+import { formatPlural } from '@/common/base/format';
+import type { CheckGroupRow, CheckPage } from '@/common/monitoring/check-view';
 import { checksAsCsv } from './check-csv';
 import { CheckFilter } from './check-filter';
 import { CheckGroups } from './check-groups';
@@ -49,6 +50,7 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
         history: wanted.q === undefined ? 'push' : 'replace',
       },
     );
+  const mayEdit = useMayEdit();
   const [held, setHeld] = useState(false);
   const query = checkQueryOf(params);
   const { page, isOld, error, refresh } = useChecks({
@@ -66,18 +68,28 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
         title="Checks"
         note={page === undefined ? undefined : noteOf(page)}
         actions={
-          <Button
-            icon={Download}
-            disabled={page === undefined || page.rows.length === 0}
-            onClick={() => saveFile('checks.csv', checksAsCsv(page?.rows ?? []), 'text/csv')}
-          >
-            CSV
-          </Button>
+          <>
+            <ButtonLink href="/monitors" prefetch={false} className="md:hidden">
+              Monitors
+            </ButtonLink>
+            <Button
+              icon={Download}
+              disabled={page === undefined || page.rows.length === 0}
+              onClick={() => saveFile('checks.csv', checksAsCsv(page?.rows ?? []), 'text/csv')}
+            >
+              CSV{' '}
+            </Button>
+            {mayEdit && (
+              <ButtonLink href="/checks/new" prefetch={false} variant="primary" icon={Plus}>
+                New check
+              </ButtonLink>
+            )}
+          </>
         }
       />
       <div className="overflow-x-auto">
         <Segmented
-          label="How checks are shown"
+          label="Check view"
           options={VIEWS}
           value={view}
           onChange={(wanted) => change({ view: wanted })}
@@ -86,11 +98,11 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
       <CheckFilter params={params} page={page} onChange={change} />
       {fault !== undefined && (
         <ErrorCard
-          title="The checks could not be read"
+          title="Failed to load the checks"
           action={<Button onClick={refresh}>Try again</Button>}
         >
           <p className="whitespace-pre-wrap">{fault}</p>
-          {page !== undefined && <p>What is shown is the last that was read.</p>}
+          {page !== undefined && <p>Showing the last loaded data.</p>}
         </ErrorCard>
       )}
       {page !== undefined && view === 'list' && (
@@ -112,5 +124,5 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
 function noteOf({ counts, silent }: CheckPage): string {
   const reporting = formatPlural(sumOfCounts(counts), 'check');
   const old = sumOfCounts(silent);
-  return old === 0 ? reporting : `${reporting}, and ${old} of nodes that do not report`;
+  return old === 0 ? reporting : `${reporting}, plus ${old} on nodes that are not reporting`;
 }

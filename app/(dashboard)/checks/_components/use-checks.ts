@@ -4,8 +4,8 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
 import { useSteadyRows } from '@/app/_lib/use-steady-rows';
-import type { CheckQuery } from '@/common/domain/check-query';
-import type { CheckPage, CheckRow } from '@/common/domain/check-view';
+import type { CheckQuery } from '@/common/monitoring/check-query';
+import type { CheckPage, CheckRow } from '@/common/monitoring/check-view';
 
 /** Nodes that go silent say nothing of it. */
 const REFRESH_MS = 10_000;

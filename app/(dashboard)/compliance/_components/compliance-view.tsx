@@ -11,9 +11,9 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRulePulse } from '@/app/_lib/use-rule-pulse';
-import type { ComplianceOverview } from '@/common/domain/compliance-view';
-import type { FleetSwitchView } from '@/common/domain/fleet-pause';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { ComplianceOverview } from '@/common/compliance/compliance-view';
+import type { FleetSwitchView } from '@/common/compliance/fleet-pause';
 import { GroupScores } from './group-scores';
 import { PauseButton } from './pause-button';
 import { PauseNotice } from './pause-notice';
@@ -34,7 +34,7 @@ const VIEWS = [
 ] as const;
 
 const SAMPLE = `# packs/site/compliance/passwd.yaml
-summary: Accounts are root's alone.
+summary: Only root can modify accounts.
 rule:
   file-rights: {file: /etc/passwd, owner: root, permissions: "0644"}`;
 
@@ -62,7 +62,7 @@ export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: Comp
   const killSwitch = useKillSwitch(firstSwitch, paused);
   useRulePulse(undefined, () => void Promise.all([refetch(), killSwitch.refetch()]));
   useCopyCall({
-    title: 'How the fleet stands with its rules',
+    title: 'Fleet compliance status',
     path: 'compliance.overview',
     type: 'query',
     onNode: 'opsbro compliance state',
@@ -83,8 +83,8 @@ export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: Comp
         onResumed={() => killSwitch.refetch()}
       />
       {error !== null && (
-        <ErrorCard title="The rules could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the rules">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       {data.rows.length === 0 ? (
@@ -94,7 +94,7 @@ export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: Comp
           <ScoreCard counts={data.counts} days={data.days} />
           <div className="overflow-x-auto print:hidden">
             <Segmented
-              label="How rules are shown"
+              label="Compliance view"
               options={VIEWS}
               value={view}
               onChange={(wanted) => void setView(wanted)}
@@ -122,12 +122,12 @@ function useKillSwitch(first: FleetSwitchView, isHeld: boolean) {
 
 function NoRule() {
   return (
-    <EmptyState icon={ClipboardCheck} title="No rule applies yet">
+    <EmptyState icon={ClipboardCheck} title="No applicable rules yet">
       <p>
-        Rules say how a machine shall be. They look and change nothing, unless the machine’s owner
-        allows it. Those of packs appear here within a minute.
+        Rules define the desired state of a host. They only audit unless the host’s owner allows
+        enforcement. Rules from packs appear here within a minute.
       </p>
-      <CodeLine wrapped className="mt-3" text={SAMPLE} copyLabel="Copy the sample" />
+      <CodeLine wrapped className="mt-3" text={SAMPLE} copyLabel="Copy example" />
     </EmptyState>
   );
 }

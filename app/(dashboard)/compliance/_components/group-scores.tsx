@@ -14,7 +14,7 @@ import {
   SCORE_DAYS,
   scoreOf,
   scorePercent,
-} from '@/common/domain/compliance-view';
+} from '@/common/compliance/compliance-view';
 import { ScoreLine } from './score-line';
 
 const WORDS: Readonly<Record<ComplianceGrouping, string>> = {
@@ -28,17 +28,18 @@ export function GroupScores({ by }: { readonly by: ComplianceGrouping }) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(trpc.compliance.groups.queryOptions({ by }));
   useRulePulse(undefined, () => void refetch());
-  if (error !== null) return <ErrorCard title="They could not be read">{error.message}</ErrorCard>;
+  if (error !== null)
+    return <ErrorCard title="Failed to load the scores">{error.message}</ErrorCard>;
   if (data === undefined) return <Skeleton className="h-40" />;
   return (
-    <Card flush title={`${WORDS[by]}s`} note="what is kept least first">
+    <Card flush title={`${WORDS[by]}s`} note="least compliant first">
       <Table caption={`${WORDS[by]}s`} className="cards-on-phones">
         <thead>
           <tr>
             <Th>{WORDS[by]}</Th>
             <Th numeric>Score</Th>
             <Th>{`${SCORE_DAYS} days`}</Th>
-            <Th>Rules on nodes</Th>
+            <Th>Rule results</Th>
           </tr>
         </thead>
         <tbody>

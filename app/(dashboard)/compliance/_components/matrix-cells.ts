@@ -1,4 +1,4 @@
-import { RULE_STANDINGS, type RuleStanding } from '@/common/domain/compliance-view';
+import { RULE_STATUSES, type RuleStatusName } from '@/common/compliance/compliance-view';
 
 /** A cell is so wide and high; the drawing is stretched to its room. */
 export const CELL = { width: 4, height: 16 } as const;
@@ -9,7 +9,7 @@ interface Look {
   readonly className: string;
 }
 
-const LOOKS: Readonly<Partial<Record<RuleStanding, Look>>> = {
+const LOOKS: Readonly<Partial<Record<RuleStatusName, Look>>> = {
   error: { share: 1, className: 'fill-critical' },
   drifted: { share: 1, className: 'fill-critical' },
   unknown: { share: 0.7, className: 'fill-unknown' },
@@ -21,21 +21,21 @@ const LOOKS: Readonly<Partial<Record<RuleStanding, Look>>> = {
 };
 
 export interface CellPath {
-  readonly standing: RuleStanding;
+  readonly standing: RuleStatusName;
   readonly className: string;
   readonly d: string;
 }
 
 /** How a node stands, by the letter of its place in a row. */
-export function standingAt(cells: string, at: number): RuleStanding | undefined {
-  return RULE_STANDINGS[Number.parseInt(cells[at] ?? '', 10)];
+export function statusAt(cells: string, at: number): RuleStatusName | undefined {
+  return RULE_STATUSES[Number.parseInt(cells[at] ?? '', 10)];
 }
 
 /** One path for each state, however many nodes there are: a row of 300 costs as much as one of 10. */
 export function cellPaths(cells: string): CellPath[] {
-  const drawn = new Map<RuleStanding, string>();
+  const drawn = new Map<RuleStatusName, string>();
   for (let at = 0; at < cells.length; ) {
-    const standing = standingAt(cells, at);
+    const standing = statusAt(cells, at);
     let end = at + 1;
     while (end < cells.length && cells[end] === cells[at]) end += 1;
     const look = standing && LOOKS[standing];

@@ -1,9 +1,9 @@
 import { Card } from '@/app/_components/ui/card';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
-import { scoreOf, scorePercent } from '@/common/domain/compliance-view';
-import type { PastCompliance } from '@/common/domain/past-view';
-import { formatCount } from '@/common/format';
-import { PastFrame } from '../../_components/past/past-frame';
+import type { PastCompliance } from '@/common/admin/history-view';
+import { formatCount } from '@/common/base/format';
+import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
+import { HistoryFrame } from '../../_components/history/history-frame';
 import { RuleTable } from './rule-table';
 
 /** How much of what rules want was so. */
@@ -12,13 +12,13 @@ export function PastComplianceView({ past }: { readonly past: PastCompliance }) 
   const score = scoreOf(counts);
   const percent = scorePercent(score);
   return (
-    <PastFrame
+    <HistoryFrame
       title="Compliance"
       path="/compliance"
       {...{ atMs, sinceMs }}
       isKnown={rows.length > 0}
     >
-      <Card title="Score" note="rules that were kept, of all that counted">
+      <Card title="Score" note="share of scored rules that are compliant">
         <p className="text-title font-medium">{percent === null ? '—' : `${percent} %`}</p>
         <p className="mb-3 text-small text-ink-3">
           {formatCount(score.kept)} of {formatCount(score.counted)} on all nodes
@@ -26,6 +26,6 @@ export function PastComplianceView({ past }: { readonly past: PastCompliance }) 
         <RuleNumbers counts={counts} />
       </Card>
       <RuleTable rows={rows} files={files} />
-    </PastFrame>
+    </HistoryFrame>
   );
 }

@@ -7,7 +7,7 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import { PAUSE_REASON_LENGTH_MAX } from '@/common/domain/fleet-pause';
+import { PAUSE_REASON_LENGTH_MAX } from '@/common/compliance/fleet-pause';
 
 /** The kill switch: asks for a reason and for nothing else. */
 export function PauseButton({ onPaused }: { readonly onPaused: () => Promise<unknown> }) {
@@ -38,11 +38,11 @@ export function PauseButton({ onPaused }: { readonly onPaused: () => Promise<unk
             onCancel={close}
           >
             <p className="text-ink-2">
-              No rule or generator begins a change on any node until somebody with the permission to
-              enforce resumes. Rules go on looking, and a command that is running comes to its end.
+              Rules and generators will not start changes on any node until a user with the enforce
+              permission resumes them. Audits continue, and running commands finish.
             </p>
             <TextField
-              label="Why"
+              label="Reason"
               name="reason"
               autoComplete="off"
               maxLength={PAUSE_REASON_LENGTH_MAX}

@@ -7,8 +7,8 @@ import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
-import { confirmedText, type FleetSwitchView } from '@/common/domain/fleet-pause';
-import { formatCount } from '@/common/format';
+import { formatCount } from '@/common/base/format';
+import { confirmedText, type FleetSwitchView } from '@/common/compliance/fleet-pause';
 
 interface PauseNoticeProps {
   readonly view: FleetSwitchView;
@@ -44,7 +44,7 @@ export function PauseNotice({ view, mayResume, onResumed }: PauseNoticeProps) {
         {pause !== null && mayResume && <ResumeButton onResumed={onResumed} />}
         {pause !== null && !mayResume && (
           <p className="text-small text-ink-2 print:hidden">
-            To resume you need the extra permission to enforce; an admin gives it.
+            Resuming requires the enforce permission. Ask an admin to grant it.
           </p>
         )}
       </div>
@@ -56,7 +56,7 @@ function Unconfirmed({ view: { nodes, confirmed, unconfirmed } }: Pick<PauseNoti
   const more = nodes - confirmed - unconfirmed.length;
   return (
     <p className="text-ink-2">
-      Not yet:{' '}
+      Not confirmed:{' '}
       {unconfirmed.map(({ id, name }, at) => (
         <Fragment key={id}>
           {at > 0 && ', '}
@@ -65,8 +65,8 @@ function Unconfirmed({ view: { nodes, confirmed, unconfirmed } }: Pick<PauseNoti
           </Link>
         </Fragment>
       ))}
-      {more > 0 && ` and ${formatCount(more)} more`}. A node that is cut off from the server can
-      hear of it from others in its zone, and confirms when it is back.
+      {more > 0 && ` and ${formatCount(more)} more`}. A disconnected node can receive the update
+      from peers in its zone, and confirms when it reconnects.
     </p>
   );
 }
@@ -90,8 +90,8 @@ function ResumeButton({ onResumed }: Pick<PauseNoticeProps, 'onResumed'>) {
           onClose={() => setOpen(false)}
         >
           <p>
-            Rules mend what has drifted meanwhile, and generators write their files. A node that was
-            paused on the machine itself stays paused.
+            Rules will remediate any drift and generators will write their files. Nodes paused
+            locally stay paused.
           </p>
         </ConfirmDialog>
       )}

@@ -3,18 +3,19 @@ import Link from 'next/link';
 interface RuleLinkProps {
   readonly rules: string;
   readonly rule: string;
+  readonly title: string | undefined;
   readonly className?: string;
 }
 
 /** Leads to a rule on all nodes. */
-export function RuleLink({ rules, rule, className = '' }: RuleLinkProps) {
+export function RuleLink({ rules, rule, title, className = '' }: RuleLinkProps) {
   return (
     <Link
       href={`/compliance/${encodeURIComponent(rules)}/${encodeURIComponent(rule)}`}
       prefetch={false}
       className={`hover:underline [overflow-wrap:anywhere] ${className}`}
     >
-      {rule}
+      {title ?? rule}
     </Link>
   );
 }

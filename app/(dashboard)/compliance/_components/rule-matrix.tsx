@@ -8,9 +8,9 @@ import { RULE_STATUS } from '@/app/_components/ui/rule-status';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRulePulse } from '@/app/_lib/use-rule-pulse';
-import { type ComplianceMatrix, RULE_STANDINGS } from '@/common/domain/compliance-view';
-import { formatPlural } from '@/common/format';
-import { CELL, cellPaths, standingAt } from './matrix-cells';
+import { formatPlural } from '@/common/base/format';
+import { type ComplianceMatrix, RULE_STATUSES } from '@/common/compliance/compliance-view';
+import { CELL, cellPaths, statusAt } from './matrix-cells';
 import { RuleLink } from './rule-link';
 
 type Row = ComplianceMatrix['rows'][number];
@@ -31,10 +31,11 @@ export function RuleMatrix() {
   useRulePulse(undefined, () => void refetch());
   const [pointed, setPointed] = useState<Pointed>();
   const point = useCallback((row: Row, at: number) => setPointed({ row, at }), []);
-  if (error !== null) return <ErrorCard title="They could not be read">{error.message}</ErrorCard>;
+  if (error !== null)
+    return <ErrorCard title="Failed to load the rule matrix">{error.message}</ErrorCard>;
   if (data === undefined) return <Skeleton className="h-96" />;
   const { nodes, rows, total } = data;
-  const shown = total > nodes.length ? `the ${nodes.length} with most that is wrong, of ` : '';
+  const shown = total > nodes.length ? `the ${nodes.length} least compliant of ` : '';
   return (
     <Card
       flush
@@ -44,7 +45,7 @@ export function RuleMatrix() {
     >
       <div className="overflow-x-auto py-2">
         <table className="w-full border-collapse text-left text-small">
-          <caption className="sr-only">Rules on nodes</caption>
+          <caption className="sr-only">Rule results by node</caption>
           <tbody>
             {rows.map((row) => (
               <MatrixRow
@@ -70,14 +71,14 @@ interface PointedCellProps {
 /** In a place of its own, so that nothing moves under the pointer. */
 function PointedCell({ pointed: { row, at }, nodes }: PointedCellProps) {
   const node = nodes[at];
-  const standing = standingAt(row.cells, at);
+  const standing = statusAt(row.cells, at);
   if (node === undefined) return null;
   return (
     <span className="truncate text-small text-ink-2">
       <Link href={`/nodes/${node.id}/compliance`} prefetch={false} className="hover:underline">
         {node.name}
       </Link>{' '}
-      {standing === undefined ? 'has not got it' : RULE_STATUS[standing].word.toLowerCase()}
+      {standing === undefined ? 'not assigned' : RULE_STATUS[standing].word.toLowerCase()}
     </span>
   );
 }
@@ -94,15 +95,15 @@ const MatrixRow = memo(function MatrixRow({ row, nodes, onPoint }: MatrixRowProp
     <tr className="hover:bg-hover/60">
       <th
         scope="row"
-        title={`${row.rules}: ${row.rule}`}
+        title={`${row.rules}: ${row.title ?? row.rule}`}
         className="sticky left-0 w-56 max-w-56 truncate bg-surface px-4 py-px font-normal text-ink-2 max-sm:w-36 max-sm:max-w-36 print:static print:w-80 print:max-w-80 print:whitespace-normal"
       >
-        <RuleLink rules={row.rules} rule={row.rule} />
+        <RuleLink rules={row.rules} rule={row.rule} title={row.title} />
       </th>
       <td className="py-px pr-4">
         <svg
           role="img"
-          aria-label={`not kept on ${wrong} of ${formatPlural(nodes, 'node')}`}
+          aria-label={`non-compliant on ${wrong} of ${formatPlural(nodes, 'node')}`}
           viewBox={`0 0 ${nodes * CELL.width} ${CELL.height}`}
           preserveAspectRatio="none"
           width={nodes <= WIDE_NODES_MAX ? nodes * WIDE_CELL_PX : '100%'}
@@ -128,7 +129,7 @@ function Legend() {
   return (
     <ul className="flex flex-wrap gap-x-4 gap-y-1 border-t border-line px-4 py-2 text-small text-ink-2">
       {SHOWN.map((standing) => {
-        const [path] = cellPaths(String(RULE_STANDINGS.indexOf(standing)));
+        const [path] = cellPaths(String(RULE_STATUSES.indexOf(standing)));
         return (
           <li key={standing} className="inline-flex items-center gap-1.5">
             <svg aria-hidden="true" width={CELL.width * 2} height={CELL.height}>

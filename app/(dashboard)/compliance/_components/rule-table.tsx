@@ -2,13 +2,13 @@ import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
+import { formatCount } from '@/common/base/format';
 import {
   type RuleRow,
   type RulesHead,
   scoreOf,
   scorePercent,
-} from '@/common/domain/compliance-view';
-import { formatCount } from '@/common/format';
+} from '@/common/compliance/compliance-view';
 import { RuleLink } from './rule-link';
 
 interface RuleTableProps {
@@ -20,13 +20,13 @@ interface RuleTableProps {
 export function RuleTable({ rows, files }: RuleTableProps) {
   const heads = new Map(files.map((file) => [file.id, file]));
   return (
-    <Card flush title="Rules" note="what is kept least first">
+    <Card flush title="Rules" note="least compliant first">
       <Table caption="Rules" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
         <thead>
           <tr>
             <Th>Rule</Th>
-            <Th>On nodes</Th>
-            <Th numeric>Kept</Th>
+            <Th>Nodes</Th>
+            <Th numeric>Compliant</Th>
             <Th>Mode</Th>
           </tr>
         </thead>
@@ -47,7 +47,7 @@ function Row({ row, head }: { readonly row: RuleRow; readonly head: RulesHead | 
   return (
     <tr className="hover:bg-hover/60">
       <RowTh className="sm:max-w-md">
-        <RuleLink rules={rules} rule={rule} className="font-medium" />
+        <RuleLink rules={rules} rule={rule} title={row.title} className="font-medium" />
         <span className="block text-small text-ink-3">
           <span className="font-mono">{rules}</span> {head?.summary}
         </span>
@@ -55,7 +55,7 @@ function Row({ row, head }: { readonly row: RuleRow; readonly head: RulesHead | 
       <Td>
         <RuleNumbers counts={counts} />
       </Td>
-      <Td numeric label="Kept" className="whitespace-nowrap">
+      <Td numeric label="Compliant" className="whitespace-nowrap">
         {percent === null ? '—' : `${percent} %`}
         <span className="block text-small text-ink-3">
           {formatCount(score.kept)} of {formatCount(score.counted)}

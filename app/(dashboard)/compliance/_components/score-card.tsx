@@ -1,13 +1,13 @@
 import { Card } from '@/app/_components/ui/card';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
+import { formatCount } from '@/common/base/format';
 import {
   type DayScore,
   type RuleCounts,
   SCORE_DAYS,
   scoreOf,
   scorePercent,
-} from '@/common/domain/compliance-view';
-import { formatCount } from '@/common/format';
+} from '@/common/compliance/compliance-view';
 import { ScoreLine } from './score-line';
 
 interface ScoreCardProps {
@@ -20,7 +20,7 @@ export function ScoreCard({ counts, days }: ScoreCardProps) {
   const score = scoreOf(counts);
   const percent = scorePercent(score);
   return (
-    <Card title="Score" note="rules that are kept, of all that count">
+    <Card title="Score" note="share of scored rules that are compliant">
       <div className="grid items-center gap-x-8 gap-y-4 sm:grid-cols-[auto_1fr]">
         <div>
           <p className="text-title font-medium">{percent === null ? '—' : `${percent} %`}</p>

@@ -1,5 +1,5 @@
 import { Sparkline } from '@/app/_components/ui/sparkline';
-import { type DayScore, SCORE_DAYS, scorePercent } from '@/common/domain/compliance-view';
+import { type DayScore, SCORE_DAYS, scorePercent } from '@/common/compliance/compliance-view';
 
 interface ScoreLineProps {
   readonly days: readonly DayScore[];
@@ -16,6 +16,6 @@ export function ScoreLine({ days, label }: ScoreLineProps) {
   );
   const first = values.find((value) => value !== null);
   const now = values.at(-1);
-  const said = days.length === 0 ? 'nothing known yet' : `from ${first} to ${now} %`;
+  const said = days.length === 0 ? 'no data yet' : `from ${first} to ${now} %`;
   return <Sparkline values={values} valueMax={100} label={`${label}: ${said}`} />;
 }

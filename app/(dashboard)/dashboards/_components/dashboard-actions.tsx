@@ -1,23 +1,28 @@
 'use client';
 import { useMutation } from '@tanstack/react-query';
-import { Ellipsis, Maximize } from 'lucide-react';
+import { Ellipsis, Maximize, Pencil } from 'lucide-react';
 import { useRouter } from 'next/navigation';
 import { useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { Menu, MenuItem } from '@/app/_components/ui/menu';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { DashboardDetail } from '@/common/domain/shown-dashboard';
+import type { DashboardDetail } from '@/common/metrics/dashboard-view';
 import { DashboardEditor } from './dashboard-editor';
 import { useKiosk } from './use-kiosk';
 
 interface DashboardActionsProps {
   readonly dashboard: DashboardDetail;
   readonly mayEdit: boolean;
+  readonly onEdit: () => void;
 }
 
 /** What can be done with a dashboard: on a wall, edited, removed. */
-export function DashboardActions({ dashboard: { id, text }, mayEdit }: DashboardActionsProps) {
+export function DashboardActions({
+  dashboard: { id, text },
+  mayEdit,
+  onEdit,
+}: DashboardActionsProps) {
   const [open, setOpen] = useState<'editor' | 'removal'>();
   const openKiosk = useKiosk();
   const close = () => setOpen(undefined);
@@ -27,12 +32,17 @@ export function DashboardActions({ dashboard: { id, text }, mayEdit }: Dashboard
         Kiosk
       </Button>
       {mayEdit && text !== null && (
+        <Button icon={Pencil} onClick={onEdit} className="kiosk:hidden">
+          Edit
+        </Button>
+      )}
+      {mayEdit && text !== null && (
         <Menu
-          label="More of this dashboard"
+          label="Dashboard actions"
           button={<Ellipsis aria-hidden className="size-4" strokeWidth={1.75} />}
           buttonClassName="touch-target inline-flex size-8 items-center justify-center rounded-md border border-line-strong bg-surface hover:bg-hover max-md:size-10"
         >
-          <MenuItem onSelect={() => setOpen('editor')}>Edit</MenuItem>
+          <MenuItem onSelect={() => setOpen('editor')}>Edit YAML</MenuItem>
           <MenuItem onSelect={() => setOpen('removal')}>Remove</MenuItem>
         </Menu>
       )}
@@ -62,7 +72,8 @@ function RemoveDashboard({ name, onClose }: { name: string; onClose: () => void 
       onConfirm={() => remove.mutate({ name })}
       onClose={onClose}
     >
-      Its file is deleted. The audit log keeps what stood in it; samples are not touched.
+      The dashboard file will be deleted. Its content remains in the audit log, and metric data is
+      not affected.
     </ConfirmDialog>
   );
 }

@@ -4,8 +4,8 @@ import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import type { DashboardList, DashboardRow } from '@/common/domain/shown-dashboard';
-import { formatCount } from '@/common/format';
+import { formatCount } from '@/common/base/format';
+import type { DashboardList, DashboardRow } from '@/common/metrics/dashboard-view';
 import { MetricTabs } from './metric-tabs';
 import { NewDashboard } from './new-dashboard';
 
@@ -21,8 +21,8 @@ export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
     <>
       <PageHeader
         title="Metrics"
-        note="Dashboards of packs, for the nodes that have what they show, and your own."
-        actions={mayEdit && <NewDashboard />}
+        note="Custom dashboards, and pack dashboards for matching nodes."
+        actions={mayEdit && <NewDashboard takenNames={dashboards.map(({ id }) => id)} />}
       />
       <MetricTabs />
       {faults.map((fault) => (
@@ -32,9 +32,8 @@ export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
       ))}
       <Card flush title="Dashboards">
         {dashboards.length === 0 ? (
-          <EmptyState icon={ChartLine} title="No dashboard yet">
-            Agents bring those of their packs with their first report, some seconds after they have
-            joined.
+          <EmptyState icon={ChartLine} title="No dashboards yet">
+            Pack dashboards appear with an agent’s first report, a few seconds after it joins.
           </EmptyState>
         ) : (
           <Table
@@ -44,10 +43,10 @@ export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
             <thead>
               <tr>
                 <Th>Dashboard</Th>
-                <Th>For nodes in</Th>
-                <Th numeric>Nodes</Th>
+                <Th>Groups</Th>
+                <Th numeric>Matching nodes</Th>
                 <Th numeric>Panels</Th>
-                <Th>From</Th>
+                <Th>Source</Th>
               </tr>
             </thead>
             <tbody>
@@ -70,16 +69,16 @@ function Row({ row: { id, title, group, nodeCount, panelCount, pack } }: { row: 
           {title}
         </Link>
       </RowTh>
-      <Td label="For nodes in" className="font-mono text-small text-ink-2">
-        {group === '' ? <span className="font-sans text-ink-3">every group</span> : group}
+      <Td label="Groups" className="font-mono text-small text-ink-2">
+        {group === '' ? <span className="font-sans text-ink-3">all groups</span> : group}
       </Td>
-      <Td numeric label="Nodes" className={nodeCount === 0 ? 'text-ink-3' : ''}>
+      <Td numeric label="Matching nodes" className={nodeCount === 0 ? 'text-ink-3' : ''}>
         {formatCount(nodeCount)}
       </Td>
       <Td numeric label="Panels">
         {formatCount(panelCount)}
       </Td>
-      <Td label="From" className="text-ink-2">
+      <Td label="Source" className="text-ink-2">
         {pack === null ? (
           'this server'
         ) : (

@@ -1,32 +1,66 @@
 'use client';
+
+import { useMutation } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
+import { useRouter } from 'next/navigation';
+import { parseAsBoolean, useQueryState } from 'nuqs';
+import type { FormEvent } from 'react';
 import { useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
-import { DashboardEditor } from './dashboard-editor';
+import { Dialog } from '@/app/_components/ui/dialog';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { TextField } from '@/app/_components/ui/text-field';
+import { slugOf } from '@/app/_lib/slug';
+import { useTRPC } from '@/app/_lib/trpc';
+import { dashboardNameError } from '@/common/metrics/dashboard-name';
 
-const EXAMPLE = `title: Shop
-# Nodes that panels with "series" are for; empty for all.
-if_group: ""
-panels:
-  # Many nodes on one chart, in Graphite's language, as Explore writes it.
-  - title: Load of all nodes
-    targets: ["*.loadaverage.load1", 'threshold(4, "busy")']
-  # One node at a time, as in packs.
-  - title: File systems
-    kind: bar
-    series:
-      - metric: diskusage.pct_used
-`;
+/** Creates an empty dashboard and opens it in the editor. */
+export function NewDashboard({ takenNames }: { takenNames: readonly string[] }) {
+  const router = useRouter();
+  const [isOpen, setOpen] = useQueryState('new', parseAsBoolean.withDefault(false));
+  const [title, setTitle] = useState('');
+  const save = useMutation(
+    useTRPC().dashboards.save.mutationOptions({
+      onSuccess: (_, { name }) => router.push(`/dashboards/${name}?edit=true`),
+    }),
+  );
+  const name = slugOf(title) || 'dashboard';
+  const error = takenNames.includes(name)
+    ? `A dashboard named ${name} already exists.`
+    : dashboardNameError(name);
+  const close = () => void setOpen(null);
 
-/** A dashboard of one's own, begun with an example that works. */
-export function NewDashboard() {
-  const [isOpen, setOpen] = useState(false);
+  function submit(event: FormEvent): void {
+    event.preventDefault();
+    save.mutate({ name, text: `title: ${JSON.stringify(title.trim())}\npanels: []\n` });
+  }
+
   return (
     <>
-      <Button icon={Plus} onClick={() => setOpen(true)}>
+      <Button icon={Plus} onClick={() => void setOpen(true)}>
         New dashboard
       </Button>
-      {isOpen && <DashboardEditor text={EXAMPLE} onClose={() => setOpen(false)} />}
+      {isOpen && (
+        <Dialog title="New dashboard" onClose={close}>
+          <DialogForm
+            onSubmit={submit}
+            does="Create"
+            saving={save}
+            disabled={title.trim() === '' || error !== undefined}
+            onCancel={close}
+          >
+            <TextField
+              label="Title"
+              name="title"
+              autoComplete="off"
+              maxLength={120}
+              value={title}
+              error={title === '' ? undefined : error}
+              onChange={({ target }) => setTitle(target.value)}
+            />
+          </DialogForm>
+        </Dialog>
+      )}
     </>
   );
 }

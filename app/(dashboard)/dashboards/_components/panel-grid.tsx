@@ -2,14 +2,24 @@
 import { useMemo } from 'react';
 import { ChartCard } from '@/app/_components/chart/chart-card';
 import type { TimeRange } from '@/app/_components/chart/time-range';
-import type { DashboardPanel } from '@/common/domain/dashboard';
-import type { CollectorView } from '@/common/domain/node';
-import { panelRows } from '@/common/domain/panel-rows';
-import type { SeriesRow } from '@/common/domain/range';
-import type { ShownPanel } from '@/common/domain/shown-dashboard';
+import { cx } from '@/app/_lib/cx';
+import type { CollectorView } from '@/common/fleet/node';
+import type { DashboardPanel } from '@/common/metrics/dashboard';
+import type { PanelWidth, ShownPanel } from '@/common/metrics/dashboard-view';
+import { panelRows } from '@/common/metrics/panel-rows';
+import type { SeriesRow } from '@/common/metrics/range';
 import { panelSpec } from './panel-spec';
 import { TargetPanel } from './target-panel';
 import { ValuePanel } from './value-panel';
+
+export const PANEL_GRID = 'grid grid-cols-1 items-stretch gap-4 xl:grid-cols-6';
+
+export const WIDTH_CLASSES: Readonly<Record<PanelWidth, string>> = {
+  third: 'xl:col-span-2',
+  half: 'xl:col-span-3',
+  'two-thirds': 'xl:col-span-4',
+  full: 'xl:col-span-6',
+};
 
 interface PanelGridProps {
   readonly panels: readonly ShownPanel[];
@@ -27,16 +37,21 @@ export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
   const missing = panels.filter(isEmpty);
   return (
     <>
-      <div className="grid items-stretch gap-4 xl:grid-cols-2 kiosk:2xl:grid-cols-3">
+      <div className={PANEL_GRID}>
         {panels
           .filter((panel) => !isEmpty(panel))
           .map((panel) => (
-            <Panel key={panel.title} {...{ panel, rows }} {...rest} />
+            <div
+              key={`${panels.indexOf(panel)} ${panel.title}`}
+              className={cx('grid min-w-0 grid-cols-1', WIDTH_CLASSES[panel.width ?? 'half'])}
+            >
+              <Panel {...{ panel, rows }} {...rest} />
+            </div>
           ))}
       </div>
       {missing.length > 0 && rows.length > 0 && (
         <p className="text-small text-ink-3">
-          Not on this node: {missing.map(({ title }) => title).join(', ')}.
+          Not available on this node: {missing.map(({ title }) => title).join(', ')}.
         </p>
       )}
     </>
@@ -47,7 +62,7 @@ interface PanelProps extends Omit<PanelGridProps, 'panels'> {
   readonly panel: ShownPanel;
 }
 
-function Panel({ panel, rows, ...rest }: PanelProps) {
+export function Panel({ panel, rows, ...rest }: PanelProps) {
   if ('targets' in panel)
     return <TargetPanel panel={panel} time={rest.time} onTime={rest.onTime} />;
   if (panel.kind === 'number' || panel.kind === 'bar') return <ValuePanel {...{ panel, rows }} />;

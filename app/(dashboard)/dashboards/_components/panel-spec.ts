@@ -1,8 +1,8 @@
 import type { ChartColour, ChartSeries, ChartSpec } from '@/app/_components/chart/chart-series';
-import type { DashboardPanel } from '@/common/domain/dashboard';
-import type { Unit } from '@/common/domain/metric';
-import { panelRows } from '@/common/domain/panel-rows';
-import type { RangeSeries, SeriesRow } from '@/common/domain/range';
+import type { Unit } from '@/common/base/metric';
+import type { DashboardPanel } from '@/common/metrics/dashboard';
+import { panelRows } from '@/common/metrics/panel-rows';
+import type { RangeSeries, SeriesRow } from '@/common/metrics/range';
 
 const COLOURS = 8;
 

@@ -5,7 +5,7 @@ import type { ChartLook } from '@/app/_components/chart/chart-series';
 import type { TimeRange } from '@/app/_components/chart/time-range';
 import { useChanges } from '@/app/_components/chart/use-changes';
 import { useSeen } from '@/app/_components/chart/use-seen';
-import type { TargetPanel as Panel } from '@/common/domain/shown-dashboard';
+import type { TargetPanel as Panel } from '@/common/metrics/dashboard-view';
 import { exploredLooks } from '../explore/_components/explored-look';
 import { useExplored } from '../explore/_components/use-explored';
 

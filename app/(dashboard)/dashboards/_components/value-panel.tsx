@@ -1,9 +1,10 @@
+import { CreateAlert } from '@/app/_components/chart/create-alert';
 import { Card } from '@/app/_components/ui/card';
 import { Meter } from '@/app/_components/ui/meter';
-import type { DashboardPanel } from '@/common/domain/dashboard';
-import { panelRows } from '@/common/domain/panel-rows';
-import type { SeriesRow } from '@/common/domain/range';
-import { formatValue } from '@/common/format';
+import { formatValue } from '@/common/base/format';
+import type { DashboardPanel } from '@/common/metrics/dashboard';
+import { panelRows } from '@/common/metrics/panel-rows';
+import type { SeriesRow } from '@/common/metrics/range';
 import { panelUnit } from './panel-spec';
 
 interface ValuePanelProps {
@@ -23,7 +24,13 @@ export function ValuePanel({ panel, rows }: ValuePanelProps) {
   if (isBar) values.sort((a, b) => (b.value ?? 0) - (a.value ?? 0));
   const most = unit === 'percent' ? 100 : Math.max(0, ...values.map(({ value }) => value ?? 0));
   return (
-    <Card title={panel.title} note={isBar ? 'now' : undefined}>
+    <Card
+      title={panel.title}
+      note={isBar ? 'now' : undefined}
+      actions={
+        <CreateAlert title={panel.title} series={panelRows(panel, rows).map(({ row }) => row)} />
+      }
+    >
       <ul className={isBar ? 'flex flex-col gap-2.5' : 'flex flex-wrap gap-x-8 gap-y-3'}>
         {values.slice(0, SHOWN_MAX).map(({ key, label, value }) =>
           isBar ? (

@@ -40,9 +40,9 @@ export function LabSide({ doc, nodeId, onTry }: LabSideProps) {
       >
         {doc === undefined ? (
           <p className="text-ink-2">
-            Write <code className="font-mono">{'{{'}</code> for values of collectors and parameters,
-            a letter for functions; Tab takes the first of what is offered. What a function does
-            stands here while the caret is in it.
+            Type <code className="font-mono">{'{{'}</code> for collector values and parameters, or a
+            letter for functions. Tab accepts the first suggestion. Help for the function at the
+            cursor appears here.
           </p>
         ) : (
           <FunctionDoc doc={doc} />
@@ -51,18 +51,18 @@ export function LabSide({ doc, nodeId, onTry }: LabSideProps) {
       {history.length > 0 && (
         <Card
           flush
-          title="Tried before"
+          title="Recent expressions"
           note="in this browser"
           actions={
             <Button variant="quiet" onClick={forgetTried}>
-              Forget
+              Clear
             </Button>
           }
         >
           <Tries tries={history} onTry={onTry} />
         </Card>
       )}
-      <Card flush title="Samples">
+      <Card flush title="Examples">
         <Tries tries={SAMPLES} onTry={onTry} />
       </Card>
     </div>

@@ -2,6 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { FlaskConical, Play } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
+import { parseAsString } from 'nuqs/server';
 import { useEffect, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
 import { ExpressionField } from '@/app/_components/expression/expression-field';
@@ -17,13 +18,21 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { quoted } from '@/app/_lib/call-text';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useChosenNode } from '@/app/_lib/use-chosen-node';
-import type { NodeRow } from '@/common/domain/node';
 import type { FunctionDoc } from '@/common/expression/function-table';
-import { LabAnswer } from './lab-answer';
+import type { NodeRow } from '@/common/fleet/node';
 import { loadLabHistory, rememberTried, type Tried } from './lab-history';
-import { EXPRESSION_LENGTH_MAX, labParams } from './lab-params';
+import { LabResponse } from './lab-response';
 import { LabSide } from './lab-side';
 import { type Asked, useEvaluation } from './use-evaluation';
+
+/** What of the Lab stands in the address, so that a try can be sent to somebody. */
+const labParams = {
+  node: parseAsString,
+  expression: parseAsString.withDefault(''),
+  pack: parseAsString.withDefault(''),
+};
+
+const EXPRESSION_LENGTH_MAX = 4_096;
 
 interface LabProps {
   /** Some of all, those that reported last first. */
@@ -64,8 +73,8 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
     return (
       <>
         <PageHeader title="Lab" />
-        <EmptyState icon={FlaskConical} title="There is no node to try it on">
-          Once an agent has joined, expressions can be tried on it here.
+        <EmptyState icon={FlaskConical} title="No nodes available">
+          Add a node to evaluate expressions on it.
         </EmptyState>
       </>
     );
@@ -74,7 +83,7 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
     <>
       <PageHeader
         title="Lab"
-        note="What an expression comes to on a node now, and why. Nothing is changed by it."
+        note="Evaluate an expression on a node and explain the result. Evaluation is read-only."
       />
       <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
         <div className="flex min-w-0 flex-col gap-5">
@@ -88,7 +97,7 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
             <div className="grid gap-4 sm:grid-cols-2">
               <NodePicker node={node} onPick={({ id }) => void setParams({ node: id })} />
               <SelectField
-                label="Parameters of"
+                label="Pack parameters"
                 value={pack}
                 onChange={(next) => void setParams({ pack: next || null })}
                 options={[
@@ -109,10 +118,10 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
               <Button type="submit" variant="primary" icon={Play} disabled={text.trim() === ''}>
                 Evaluate
               </Button>
-              <CheckField label="Again every 3 s" checked={follows} onChange={setFollows} />
+              <CheckField label="Refresh every 3 s" checked={follows} onChange={setFollows} />
             </div>
           </form>
-          <LabAnswer evaluation={evaluation} nodeName={node.name} />
+          <LabResponse evaluation={evaluation} nodeName={node.name} />
           <CopyAs path="lab.evaluate" input={asked} onNode={commandOf(asked)} />
         </div>
         <LabSide doc={functionAt(functions, text, caret)} nodeId={node.id} onTry={evaluate} />

@@ -3,15 +3,15 @@ import { Card } from '@/app/_components/ui/card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { formatPlural } from '@/common/base/format';
 import { FUNCTION_GROUPS } from '@/common/expression/define-function';
 import {
   type FunctionDoc as Doc,
   describeFunctions,
   FUNCTIONS,
 } from '@/common/expression/function-table';
-import { formatPlural } from '@/common/format';
 
-export const metadata = { title: 'Functions of expressions' };
+export const metadata = { title: 'Expression functions' };
 
 interface FunctionsPageProps {
   readonly searchParams: Promise<{ readonly node?: string | string[] }>;
@@ -29,7 +29,7 @@ export default async function FunctionsPage({ searchParams }: FunctionsPageProps
   return (
     <>
       <PageHeader
-        title="Functions of expressions"
+        title="Expression functions"
         trail={[{ href: '/lab', label: 'Lab' }]}
         note={`${formatPlural(all.length, 'function')}; ${noteOf(node, added)}`}
       />
@@ -59,9 +59,9 @@ async function functionsOfPacks(nodeId: string): Promise<readonly Doc[] | undefi
 }
 
 function noteOf(node: string | string[] | undefined, added: readonly Doc[] | undefined): string {
-  if (added !== undefined) return `${added.length} of them of the packs of the chosen node.`;
-  const where = 'which “opsbro evaluator list” on the node names too.';
+  if (added !== undefined) return `${added.length} from packs on the selected node.`;
+  const where = 'run “opsbro evaluator list” on the node to list them.';
   return node === undefined
-    ? `packs may add some, ${where}`
-    : `the node does not tell now which its packs add, ${where}`;
+    ? `packs can add more: ${where}`
+    : `the node’s pack functions are unavailable: ${where}`;
 }

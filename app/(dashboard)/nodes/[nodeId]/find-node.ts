@@ -3,7 +3,7 @@ import { notFound } from 'next/navigation';
 import { cache } from 'react';
 import { isMissing } from '@/app/_lib/is-missing';
 import { serverApi } from '@/app/_lib/server-api';
-import type { NodeDetail } from '@/common/domain/node';
+import type { NodeDetail } from '@/common/fleet/node';
 
 /** The node of the address; without it there is no such page. */
 export async function findNode(nodeId: string): Promise<NodeDetail> {

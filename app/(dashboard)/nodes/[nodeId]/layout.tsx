@@ -12,7 +12,7 @@ interface NodeLayoutProps {
 export async function generateMetadata({ params }: NodeLayoutProps) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}`);
-  const name = (await lookUpNode(nodeId))?.name ?? 'No such node';
+  const name = (await lookUpNode(nodeId))?.name ?? 'Node not found';
   return { title: { default: name, template: `%s · ${name} · OpsBro` } };
 }
 

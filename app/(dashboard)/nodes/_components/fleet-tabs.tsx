@@ -4,7 +4,9 @@ const TABS = [
   { href: '/nodes', label: 'All nodes' },
   { href: '/nodes/groups', label: 'Groups' },
   { href: '/nodes/roles', label: 'Roles' },
+  { href: '/nodes/inventory', label: 'Inventory' },
   { href: '/nodes/topology', label: 'Topology' },
+  { href: '/exec', label: 'Run a command' },
 ];
 
 /** The ways of looking at all nodes. */

@@ -4,12 +4,13 @@ import type { ReactNode } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
+import { NodeHealth } from '@/app/_components/ui/node-health';
 import { NodeStatus } from '@/app/_components/ui/node-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
-import { groupsInOrder, type NodeRow, nodeStanding } from '@/common/domain/node';
-import { formatLoad } from '@/common/format';
+import { formatLoad } from '@/common/base/format';
+import { groupsInOrder, type NodeRow, nodeStatus } from '@/common/fleet/node';
 import { CollectorsFailing } from './collectors-failing';
 import { CpuUse, DiskUse, MemoryUse } from './vital-use';
 
@@ -25,7 +26,7 @@ export function NodeCards({ rows }: { rows: readonly NodeRow[] }) {
 }
 
 function NodeCard({ row }: { row: NodeRow }) {
-  const isLive = useNow((nowMs) => nodeStanding(row, nowMs) === 'live');
+  const isLive = useNow((nowMs) => nodeStatus(row, nowMs) === 'live');
   const { vitals, lastReportMs } = row;
   return (
     <li
@@ -44,18 +45,22 @@ function NodeCard({ row }: { row: NodeRow }) {
         </Link>
         <span className="ml-auto flex shrink-0 items-center gap-2">
           <MaintenanceMark short maintenance={row.maintenance} />
+          <NodeHealth node={row} />
           <NodeStatus signs={row} />
         </span>
       </div>
       <dl className="mt-2.5 grid grid-cols-3 gap-3">
         <Vital name="CPU">
-          <CpuUse vitals={{ ...vitals, cpuCount: null }} />
+          <CpuUse nodeId={row.id} vitals={{ ...vitals, cpuCount: null }} />
         </Vital>
         <Vital name="Memory">
-          <MemoryUse vitals={{ ...vitals, memoryTotalBytes: null }} />
+          <MemoryUse nodeId={row.id} vitals={{ ...vitals, memoryTotalBytes: null }} />
         </Vital>
         <Vital name="Disk">
-          <DiskUse vitals={{ ...vitals, diskTotalBytes: null, diskUsedBytes: null }} />
+          <DiskUse
+            nodeId={row.id}
+            vitals={{ ...vitals, diskTotalBytes: null, diskUsedBytes: null }}
+          />
         </Vital>
       </dl>
       <div className="mt-2.5 flex items-center gap-2 text-small text-ink-3">

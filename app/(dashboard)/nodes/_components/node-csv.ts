@@ -1,6 +1,6 @@
-import { asCsv, type Cell } from '@/common/csv';
-import { CHECK_STATES_BY_RANK } from '@/common/domain/check-counts';
-import type { NodeRow } from '@/common/domain/node';
+import { CHECK_STATES_BY_RANK } from '@/common/base/check-counts';
+import { asCsv, type Cell } from '@/common/base/csv';
+import type { NodeRow } from '@/common/fleet/node';
 
 const HEAD = [
   'id',

@@ -4,10 +4,10 @@ import { Chip } from '@/app/_components/ui/chip';
 import { NODE_STATUS } from '@/app/_components/ui/node-status';
 import { QueryField } from '@/app/_components/ui/query-field';
 import { StatusIcon } from '@/app/_components/ui/status';
-import type { NodePage, NodeStanding } from '@/common/domain/node';
-import { formatCount } from '@/common/format';
+import { formatCount } from '@/common/base/format';
+import type { NodePage, NodeStatusName } from '@/common/fleet/node';
 import type { NodeParams } from './node-params';
-import { standingsShown, sumOf } from './prepare-standings';
+import { statusesShown, sumOf } from './prepare-statuses';
 
 export type FilterChange = Partial<Pick<NodeParams, 'q' | 'group' | 'state' | 'page'>>;
 
@@ -19,7 +19,7 @@ interface NodeFilterProps {
 
 /** Words, states with their numbers, a set of groups. */
 export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
-  const toState = (state: NodeStanding | null) => onChange({ state, page: 0 });
+  const toState = (state: NodeStatusName | null) => onChange({ state, page: 0 });
   return (
     <search className="flex flex-wrap items-start gap-2">
       <QueryField
@@ -31,7 +31,7 @@ export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
       <Chip pressed={params.state === null} onPress={() => toState(null)}>
         All <Count of={sumOf(page.counts)} />
       </Chip>
-      {standingsShown(page.counts, params.state).map((state) => (
+      {statusesShown(page.counts, params.state).map((state) => (
         <Chip
           key={state}
           pressed={params.state === state}

@@ -1,26 +1,26 @@
 'use client';
-import { SearchX } from 'lucide-react';
+import { ChevronLeft, ChevronRight, SearchX } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { useState } from 'react';
-import { Button } from '@/app/_components/ui/button';
+import { Button, IconButton } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { cx } from '@/app/_lib/cx';
-import type { NodePage } from '@/common/domain/node';
-import type { NodeQuery } from '@/common/domain/node-query';
-import { formatPlural } from '@/common/format';
+import { useNow } from '@/app/_lib/now';
+import { formatPlural } from '@/common/base/format';
+import type { NodePage, NodeRow } from '@/common/fleet/node';
+import type { NodeQuery } from '@/common/fleet/node-query';
 import { AddNodeButton } from '../../_components/add-node/add-node-button';
 import { WaitingForAgent } from '../../_components/waiting-for-agent';
 import { FleetTabs } from './fleet-tabs';
 import { NodeCards } from './node-cards';
 import { type FilterChange, NodeFilter } from './node-filter';
-import { NodePager } from './node-pager';
-import { isFiltered, nodeParams, nodeQueryOf } from './node-params';
+import { isFiltered, type NodeParams, nodeParams, nodeQueryOf, PAGE_SIZE } from './node-params';
 import { NodeTable } from './node-table';
-import { OrderNote } from './order-note';
-import { sumOf } from './prepare-standings';
+import { outOfOrder } from './prepare-order';
+import { sumOf } from './prepare-statuses';
 import { useDensity } from './use-density';
 import { useNodeList } from './use-node-list';
 import { ViewMenu } from './view-menu';
@@ -42,7 +42,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
     void setParams(wanted, { history: wanted.q === undefined ? 'push' : 'replace' });
   const [held, setHeld] = useState(false);
   const query = nodeQueryOf(params);
-  useCopyCall({ title: 'The nodes of this list', path: 'nodes.list', type: 'query', input: query });
+  useCopyCall({ title: 'Listed nodes', path: 'nodes.list', type: 'query', input: query });
   const { page, isOld, error, refresh } = useNodeList({ query, first, firstQuery, held });
   const [density, setDensity] = useDensity();
   if (page.total === 0 && !isFiltered(params)) {
@@ -70,10 +70,10 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
       <NodeFilter params={params} page={page} onChange={change} />
       {error !== undefined && (
         <ErrorCard
-          title="The list could not be read"
+          title="Failed to load the list"
           action={<Button onClick={refresh}>Try again</Button>}
         >
-          {error} What is shown is the last that was read.
+          {error} Showing the last loaded data.
         </ErrorCard>
       )}
       <div
@@ -115,11 +115,71 @@ function NothingMatches({ onClear }: { onClear: () => void }) {
     <div className="rounded-lg border border-line bg-surface">
       <EmptyState
         icon={SearchX}
-        title="No node matches"
-        action={<Button onClick={onClear}>Clear the filters</Button>}
+        title="No matching nodes"
+        action={<Button onClick={onClear}>Clear filters</Button>}
       >
-        The filter looks at names, host names, systems and groups.
+        The filter searches names, host names, operating systems and groups.
       </EmptyState>
     </div>
+  );
+}
+
+interface NodePagerProps {
+  readonly page: NodePage;
+  /** From 0. */
+  readonly index: number;
+  readonly onPage: (index: number) => void;
+}
+
+/** Which of the rows are shown, and the way to the others; nothing where all are. */
+function NodePager({ page, index, onPage }: NodePagerProps) {
+  if (page.total <= PAGE_SIZE && index === 0) return null;
+  const first = index * PAGE_SIZE;
+  const pages = Math.ceil(page.total / PAGE_SIZE);
+  return (
+    <nav aria-label="Pages" className="flex items-center gap-1 text-ink-2">
+      <IconButton
+        label="Previous page"
+        icon={ChevronLeft}
+        disabled={index === 0}
+        onClick={() => onPage(Math.min(index, pages) - 1)}
+        className="disabled:opacity-40"
+      />
+      <span>
+        {page.rows.length === 0 ? 'no rows' : `${first + 1}–${first + page.rows.length}`} of{' '}
+        {page.total}
+      </span>
+      <IconButton
+        label="Next page"
+        icon={ChevronRight}
+        disabled={index >= pages - 1}
+        onClick={() => onPage(index + 1)}
+        className="disabled:opacity-40"
+      />
+    </nav>
+  );
+}
+
+interface OrderNoteProps {
+  readonly rows: readonly NodeRow[];
+  readonly params: NodeParams;
+  readonly onSort: () => void;
+}
+
+/** Rows do not move under the pointer: this says that they would, and lets them. */
+function OrderNote({ rows, params, onSort }: OrderNoteProps) {
+  const moved = useNow((nowMs) => outOfOrder(rows, params, nowMs));
+  if (moved === 0) return null;
+  return (
+    <p className="text-small text-ink-3">
+      {formatPlural(moved, 'row')} changed order ·{' '}
+      <button
+        type="button"
+        onClick={onSort}
+        className="touch-target rounded-sm text-accent hover:underline"
+      >
+        sort again
+      </button>
+    </p>
   );
 }

@@ -1,7 +1,7 @@
 import { createParser, parseAsInteger, parseAsString, parseAsStringLiteral } from 'nuqs/server';
-import { NODE_SORTS, NODE_STANDINGS, type NodeStanding } from '@/common/domain/node';
-import type { NodeQuery } from '@/common/domain/node-query';
-import { GROUP_SET_LIMITS } from '@/common/group-set/group-set';
+import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
+import { NODE_SORTS, NODE_STATUSES, type NodeStatusName } from '@/common/fleet/node';
+import type { NodeQuery } from '@/common/fleet/node-query';
 
 export const PAGE_SIZE = 50;
 
@@ -17,7 +17,7 @@ const page = createParser({
 export const nodeParams = {
   q: parseAsString.withDefault(''),
   group: parseAsString,
-  state: parseAsStringLiteral(NODE_STANDINGS),
+  state: parseAsStringLiteral(NODE_STATUSES),
   sort: parseAsStringLiteral(SORTS).withDefault('name'),
   dir: parseAsStringLiteral(['asc', 'desc'] as const).withDefault('asc'),
   page: page.withDefault(0),
@@ -28,7 +28,7 @@ export type NodeSort = (typeof SORTS)[number];
 export interface NodeParams {
   readonly q: string;
   readonly group: string | null;
-  readonly state: NodeStanding | null;
+  readonly state: NodeStatusName | null;
   readonly sort: NodeSort;
   readonly dir: 'asc' | 'desc';
   readonly page: number;

@@ -1,18 +1,47 @@
 'use client';
 import Link from 'next/link';
+import { parseAsString, useQueryState } from 'nuqs';
+import { Badge } from '@/app/_components/ui/badge';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
-import { groupsInOrder, type NodeRow, nodeStanding } from '@/common/domain/node';
-import { formatLoad, NOT_KNOWN } from '@/common/format';
+import { formatLoad, NOT_KNOWN } from '@/common/base/format';
+import { groupsInOrder, type NodeRow, nodeStatus } from '@/common/fleet/node';
 import { CollectorsFailing } from './collectors-failing';
-import { GroupBadges } from './group-badges';
-import { StatusWhy } from './status-why';
+import { StatusReason } from './status-reason';
 import type { Density } from './use-density';
 import { CpuUse, DiskUse, MemoryUse } from './vital-use';
+
+const SHOWN_MAX = 2;
+
+/** The groups of a node; a press on one shows who else is in it. */
+function GroupBadges({ groups }: { groups: readonly string[] }) {
+  const [, setGroup] = useQueryState('group', parseAsString.withOptions({ history: 'push' }));
+  const hidden = groups.slice(SHOWN_MAX);
+  return (
+    <span className="flex gap-1">
+      {groups.slice(0, SHOWN_MAX).map((group) => (
+        <button
+          key={group}
+          type="button"
+          title={`Only nodes in ${group}`}
+          onClick={() => void setGroup(group)}
+          className="rounded-sm transition-colors hover:brightness-95"
+        >
+          <Badge>{group}</Badge>
+        </button>
+      ))}
+      {hidden.length > 0 && (
+        <span title={hidden.join(', ')} className="text-small leading-5 text-ink-3">
+          +{hidden.length}
+        </span>
+      )}
+    </span>
+  );
+}
 
 interface NodeTableRowProps {
   readonly row: NodeRow;
@@ -28,7 +57,7 @@ const HEIGHTS: Readonly<Record<Density, string>> = {
 };
 
 export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowProps) {
-  const standing = useNow((nowMs) => nodeStanding(row, nowMs));
+  const standing = useNow((nowMs) => nodeStatus(row, nowMs));
   const { vitals } = row;
   return (
     <tr
@@ -53,10 +82,6 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
           <span className="block truncate text-small leading-4 text-ink-3">{row.hostname}</span>
         )}
       </RowTh>
-      <Td className="whitespace-nowrap">
-        <StatusWhy node={row} />
-        <MaintenanceMark short maintenance={row.maintenance} />
-      </Td>
       <Td>
         <Link
           href={`/nodes/${row.id}/checks`}
@@ -66,17 +91,21 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
           <CheckNumbers counts={row.checks} isOld={standing !== 'live'} />
         </Link>
       </Td>
+      <Td className="whitespace-nowrap">
+        <StatusReason node={row} />
+        <MaintenanceMark short maintenance={row.maintenance} />
+      </Td>
       <Td>
         <GroupBadges groups={groupsInOrder(row)} />
       </Td>
       <Td>
-        <CpuUse vitals={vitals} />
+        <CpuUse nodeId={row.id} vitals={vitals} />
       </Td>
       <Td>
-        <MemoryUse vitals={vitals} />
+        <MemoryUse nodeId={row.id} vitals={vitals} />
       </Td>
       <Td>
-        <DiskUse vitals={vitals} />
+        <DiskUse nodeId={row.id} vitals={vitals} />
       </Td>
       <Td numeric>{formatLoad(vitals.load1)}</Td>
       <Td>

@@ -3,7 +3,7 @@ import { useRouter } from 'next/navigation';
 import { useState } from 'react';
 import { Table, Th } from '@/app/_components/ui/table';
 import { useHotkey } from '@/app/_lib/hotkeys';
-import type { NodeRow } from '@/common/domain/node';
+import type { NodeRow } from '@/common/fleet/node';
 import { type NodeParams, type NodeSort, PAGE_SIZE, sortedBy } from './node-params';
 import { NodeTableRow } from './node-table-row';
 import { SortTh } from './sort-th';
@@ -34,8 +34,8 @@ export function NodeTable({ rows, total, density, params, onSort }: NodeTablePro
             <SortTh {...head('name')} className="sticky left-0 z-[1] rounded-tl-lg bg-surface">
               Name
             </SortTh>
-            <SortTh {...head('state')}>Status</SortTh>
             <SortTh {...head('checks')}>Checks</SortTh>
+            <SortTh {...head('state')}>Connection</SortTh>
             <Th>Groups</Th>
             <SortTh {...head('cpu')}>CPU</SortTh>
             <SortTh {...head('memory')}>Memory</SortTh>
@@ -81,7 +81,7 @@ function useMarkedRow(rows: readonly NodeRow[]): string | undefined {
   };
   useHotkey('j', 'Next node', () => move(1));
   useHotkey('k', 'Previous node', () => move(-1));
-  useHotkey('o', 'Open the marked node', () => {
+  useHotkey('o', 'Open the selected node', () => {
     if (marked !== undefined) router.push(`/nodes/${marked}`);
   });
   return marked;

@@ -1,5 +1,5 @@
-import { CHECK_STATES_BY_RANK, type CheckCounts, sumOfCounts } from '@/common/domain/check-counts';
-import { type NodeRow, type NodeStanding, nodeStanding } from '@/common/domain/node';
+import { CHECK_STATES_BY_RANK, type CheckCounts, sumOfCounts } from '@/common/base/check-counts';
+import { type NodeRow, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
 import type { NodeSort } from './node-params';
 
 /**
@@ -21,7 +21,7 @@ type Key = string | number | null;
 const KEYS: Readonly<Record<NodeSort, (row: NodeRow, nowMs: number) => Key>> = {
   name: ({ name }) => name.toLowerCase(),
   state: (row, nowMs) => {
-    return STATE_RANKS[nodeStanding(row, nowMs)] ?? null;
+    return STATE_RANKS[nodeStatus(row, nowMs)] ?? null;
   },
   // The first number that differs decides, as the server sorts them.
   checks: ({ checks }) => (sumOfCounts(checks) === 0 ? null : weightOf(checks)),
@@ -36,7 +36,7 @@ const KEYS: Readonly<Record<NodeSort, (row: NodeRow, nowMs: number) => Key>> = {
 };
 
 /** As the server sorts them; what is not here comes last. */
-const STATE_RANKS: Readonly<Partial<Record<NodeStanding, number>>> = {
+const STATE_RANKS: Readonly<Partial<Record<NodeStatusName, number>>> = {
   down: 2,
   stale: 1,
   unreporting: 1,

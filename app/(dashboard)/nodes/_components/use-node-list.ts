@@ -6,8 +6,8 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
 import { useRefetch } from '@/app/_lib/use-refetch';
-import type { NodePage, NodeRow } from '@/common/domain/node';
-import type { NodeQuery } from '@/common/domain/node-query';
+import type { NodePage, NodeRow } from '@/common/fleet/node';
+import type { NodeQuery } from '@/common/fleet/node-query';
 
 const REFRESH_MS = 10_000;
 

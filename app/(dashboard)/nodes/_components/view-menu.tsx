@@ -2,7 +2,7 @@
 import { Download, SlidersHorizontal } from 'lucide-react';
 import { Menu, MenuChoice, MenuItem } from '@/app/_components/ui/menu';
 import { saveFile } from '@/app/_lib/save-file';
-import type { NodeRow } from '@/common/domain/node';
+import type { NodeRow } from '@/common/fleet/node';
 import { nodesAsCsv } from './node-csv';
 import { DENSITIES, type Density } from './use-density';
 

@@ -1,43 +1,62 @@
-import { Meter } from '@/app/_components/ui/meter';
-import type { NodeVitals } from '@/common/domain/node';
-import { formatBytes, formatPercent, formatPlural, NOT_KNOWN } from '@/common/format';
-import { diskInWords } from '../../_components/fleet-view';
+import { VitalMeter } from '@/app/_components/vital-meter';
+import { formatBytes, formatPercent, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import type { NodeVitals } from '@/common/fleet/node';
+import type { VitalState } from '@/common/monitoring/check-view';
+import { diskText } from '../../_components/fleet-view';
 
 interface VitalUseProps {
+  readonly nodeId: string;
   readonly vitals: NodeVitals;
 }
 
-export function CpuUse({ vitals: { cpuPercent, cpuCount } }: VitalUseProps) {
+export function CpuUse({ nodeId, vitals: { cpuPercent, cpuCount } }: VitalUseProps) {
   const of = cpuCount === null ? '' : `of ${formatPlural(cpuCount, 'CPU')}`;
-  return <Use percent={cpuPercent} absolute={of} />;
+  return <Use nodeId={nodeId} vital="cpu" percent={cpuPercent} absolute={of} />;
 }
 
-export function MemoryUse({ vitals: { memoryPercent, memoryTotalBytes } }: VitalUseProps) {
-  return <Use percent={memoryPercent} absolute={partOf(memoryPercent, memoryTotalBytes)} />;
+export function MemoryUse({ nodeId, vitals: { memoryPercent, memoryTotalBytes } }: VitalUseProps) {
+  return (
+    <Use
+      nodeId={nodeId}
+      vital="memory"
+      percent={memoryPercent}
+      absolute={partOf(memoryPercent, memoryTotalBytes)}
+    />
+  );
 }
 
-export function DiskUse({ vitals }: VitalUseProps) {
+export function DiskUse({ nodeId, vitals }: VitalUseProps) {
   const { diskPercent, diskMount, diskTotalBytes } = vitals;
-  const size = diskTotalBytes === null ? '' : `${formatBytes(diskTotalBytes)} in size`;
+  const size = diskTotalBytes === null ? '' : `${formatBytes(diskTotalBytes)} total`;
   const title = [diskMount ?? '', size].filter(Boolean).join(', ');
-  return <Use percent={diskPercent} absolute={diskInWords(vitals)} title={title || undefined} />;
+  return (
+    <Use
+      nodeId={nodeId}
+      vital="disk"
+      percent={diskPercent}
+      absolute={diskText(vitals)}
+      title={title || undefined}
+    />
+  );
 }
 
 interface UseProps {
+  readonly nodeId: string;
+  readonly vital: VitalState['vital'];
   readonly percent: number | null;
   readonly absolute: string;
   readonly title?: string | undefined;
 }
 
 /** Bar, share, and of how much; what is not known is a dash and an empty bar. */
-function Use({ percent, absolute, title }: UseProps) {
+function Use({ nodeId, vital, percent, absolute, title }: UseProps) {
   return (
     <div className="min-w-24" title={title}>
       <div className="flex items-baseline gap-1.5 leading-4 whitespace-nowrap">
         {percent === null ? NOT_KNOWN : formatPercent(percent)}
         {percent !== null && <span className="text-small text-ink-3">{absolute}</span>}
       </div>
-      <Meter percent={percent} className="mt-0.5 h-1" />
+      <VitalMeter nodeId={nodeId} vital={vital} percent={percent} className="mt-0.5 h-1" />
     </div>
   );
 }

@@ -33,14 +33,14 @@ export default async function ComparePage({ searchParams }: PageProps<'/nodes/co
       <PageHeader
         title="Compare nodes"
         trail={[{ href: '/nodes', label: 'Nodes' }]}
-        note="One node with another, or with itself at another time."
+        note="Compare two nodes, or one node at two points in time."
       />
       <CompareForm key={JSON.stringify(params)} left={left} right={right} />
       {parts === undefined ? (
         <div className="rounded-lg border border-line bg-surface">
-          <EmptyState icon={GitCompareArrows} title="Which two?">
-            Choose a node on both sides. Facts, groups, packages, parameters, checks, rules and
-            files that are not the same will be listed here.
+          <EmptyState icon={GitCompareArrows} title="Select two nodes">
+            Select a node on each side to see differences in facts, groups, packages, parameters,
+            checks, rules and files.
           </EmptyState>
         </div>
       ) : (

@@ -2,9 +2,9 @@ import { notFound } from 'next/navigation';
 import { requireUser } from '@/app/_lib/current-user';
 import { isMissing } from '@/app/_lib/is-missing';
 import { serverApi } from '@/app/_lib/server-api';
-import { GLOBAL_SCOPE, scopeOfZone } from '@/common/domain/pack-revision';
-import { mayActAs } from '@/common/domain/user';
+import { mayActAs } from '@/common/admin/user';
 import { describeFunctions, FUNCTIONS } from '@/common/expression/function-table';
+import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import { PackView } from './_components/pack-view';
 
 interface PackPageProps {

@@ -1,6 +1,6 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { mayActAs } from '@/common/domain/user';
+import { mayActAs } from '@/common/admin/user';
 import { KvView } from './_components/kv-view';
 
 export const metadata = { title: 'Key-value store' };

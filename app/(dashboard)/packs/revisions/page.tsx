@@ -1,11 +1,11 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { GLOBAL_SCOPE, packScope, scopeOfZone } from '@/common/domain/pack-revision';
-import { mayActAs } from '@/common/domain/user';
+import { mayActAs } from '@/common/admin/user';
 import { describeFunctions, FUNCTIONS } from '@/common/expression/function-table';
+import { GLOBAL_SCOPE, packScope, scopeOfZone } from '@/common/packs/pack-revision';
 import { RevisionView } from './_components/revision-view';
 
-export const metadata = { title: 'Packs from this server' };
+export const metadata = { title: 'Deployments' };
 
 interface RevisionsPageProps {
   readonly searchParams: Promise<{ scope?: string | string[] }>;

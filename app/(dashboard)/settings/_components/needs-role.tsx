@@ -1,6 +1,6 @@
 import { Lock } from 'lucide-react';
 import { EmptyState } from '@/app/_components/ui/empty-state';
-import type { Role } from '@/common/domain/user';
+import type { Role } from '@/common/admin/user';
 
 interface NeedsRoleProps {
   readonly needed: Role;
@@ -11,8 +11,8 @@ interface NeedsRoleProps {
 export function NeedsRole({ needed, own }: NeedsRoleProps) {
   return (
     <div className="rounded-lg border border-line bg-surface">
-      <EmptyState icon={Lock} title={`This page needs the role ${needed}`}>
-        Yours is {own}. An admin can change it under Settings, Users.
+      <EmptyState icon={Lock} title={`This page requires the ${needed} role`}>
+        Your role is {own}. An admin can change it in Settings → Users.
       </EmptyState>
     </div>
   );

@@ -1,8 +1,8 @@
 'use client';
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { useNow } from '@/app/_lib/now';
-import type { OneTimeLink as Link } from '@/common/domain/account';
-import { formatDuration, formatExact } from '@/common/format';
+import type { OneTimeLink as Link } from '@/common/admin/account';
+import { formatDuration, formatExact } from '@/common/base/format';
 
 interface OneTimeLinkProps {
   readonly link: Link;
@@ -18,10 +18,10 @@ export function OneTimeLink({ link, children }: OneTimeLinkProps) {
   return (
     <div className="flex flex-col gap-3">
       <p className="text-ink-2">{children}</p>
-      <CodeLine wrapped text={link.link} copyLabel="Copy the link" />
+      <CodeLine wrapped text={link.link} copyLabel="Copy link" />
       <p className="text-small text-ink-3" title={formatExact(link.expiresMs)}>
-        It works once, for {left}. It is not shown again, and whoever has it can use it: hand it
-        over by a way that nobody else reads.
+        This link works once, expires in {left} and will not be shown again. Anyone who has it can
+        use it, so share it securely.
       </p>
     </div>
   );

@@ -1,4 +1,4 @@
-import type { Role } from '@/common/domain/user';
+import type { Role } from '@/common/admin/user';
 
 export interface SettingsPage {
   readonly href: string;
@@ -17,7 +17,7 @@ const SETTINGS_PAGES: readonly SettingsPage[] = [
     href: '/settings/account',
     label: 'Account',
     roles: EVERYBODY,
-    keywords: 'password two-step sessions profile me',
+    keywords: 'password two-factor 2fa sessions profile me',
   },
   {
     href: '/settings/tokens',
@@ -41,7 +41,7 @@ const SETTINGS_PAGES: readonly SettingsPage[] = [
     href: '/settings/routing',
     label: 'Routing',
     roles: EVERYBODY,
-    keywords: 'alerts notifications escalation who is told routes',
+    keywords: 'alerts notifications escalation recipients routes',
   },
   {
     href: '/settings/zones',

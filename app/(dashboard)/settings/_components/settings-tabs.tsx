@@ -1,5 +1,5 @@
 import { PageTabs } from '@/app/_components/ui/page-tabs';
-import type { Role } from '@/common/domain/user';
+import type { Role } from '@/common/admin/user';
 import { settingsPagesOf } from './settings-pages';
 
 /** The settings that a role has a use for. */

@@ -20,20 +20,20 @@ export default async function AboutPage() {
           <Line name="Licence">MIT</Line>
         </dl>
       </Card>
-      <Card title="What it does not do">
+      <Card title="Privacy and security">
         <ul className="flex flex-col gap-3 text-ink-2">
           <li>
-            <strong className="font-medium text-ink">No calls to the outside.</strong> No telemetry,
-            no check for updates, no fonts, scripts or pictures from elsewhere. Nothing leaves this
-            machine unless somebody here configured it; the browser is told to refuse it as well.
+            <strong className="font-medium text-ink">No outbound requests.</strong> No telemetry,
+            update checks, or external fonts, scripts or images. Data leaves this host only if you
+            configure it, and the content security policy enforces this in the browser.
           </li>
           <li>
-            <strong className="font-medium text-ink">No way in on agents.</strong> Agents call the
-            server, never the other way round.
+            <strong className="font-medium text-ink">No inbound connections to agents.</strong>{' '}
+            Agents connect to the server; the server never connects to agents.
           </li>
           <li>
-            <strong className="font-medium text-ink">No account elsewhere.</strong> People, sessions
-            and what agents send are kept in this server’s database and nowhere else.
+            <strong className="font-medium text-ink">No external account.</strong> Users, sessions
+            and agent data are stored only in this server’s database.
           </li>
         </ul>
       </Card>

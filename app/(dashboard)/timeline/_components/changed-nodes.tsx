@@ -1,10 +1,10 @@
 import Link from 'next/link';
-import { PART_WORDS } from '@/app/_components/past-parts';
+import { PART_LABELS } from '@/app/_components/snapshot-parts';
 import { Card } from '@/app/_components/ui/card';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import { PAST_PARTS } from '@/common/domain/node-past';
-import type { ChangedNode, FleetChanges } from '@/common/domain/past-view';
-import { formatPlural } from '@/common/format';
+import type { ChangedNode, FleetChanges } from '@/common/admin/history-view';
+import { formatPlural } from '@/common/base/format';
+import { SNAPSHOT_PARTS } from '@/common/fleet/node-snapshot';
 
 interface ChangedNodesProps {
   readonly changes: FleetChanges;
@@ -16,12 +16,12 @@ export function ChangedNodes({ changes, isUpToNow }: ChangedNodesProps) {
   const { nodes, total, fromMs, toMs } = changes;
   const note =
     total > nodes.length
-      ? `the ${nodes.length} with most of it, of ${total}`
+      ? `the ${nodes.length} most changed of ${total}`
       : formatPlural(total, 'node');
   return (
     <Card flush title="Nodes" note={note}>
       <Table caption="Nodes" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-        <TableHead columns={['Node', 'What is different', 'Such as']} />
+        <TableHead columns={['Node', 'Differences', 'Examples']} />
         <tbody>
           {nodes.map((node) => (
             <tr key={node.nodeId} className="align-top hover:bg-hover/60">
@@ -34,16 +34,15 @@ export function ChangedNodes({ changes, isUpToNow }: ChangedNodesProps) {
                   {node.name}
                 </Link>
               </RowTh>
-              <Td label="What is different" className="text-ink-2">
+              <Td label="Differences" className="text-ink-2">
                 {countsInWords(node)}
               </Td>
-              <Td label="Such as">
+              <Td label="Examples">
                 <ul>
                   {node.examples.map(({ part, key, from, to }) => (
                     <li key={`${part} ${key}`} className="text-small [overflow-wrap:anywhere]">
                       <span className="font-mono">{key}</span>{' '}
-                      <span className="text-ink-3">{from ?? 'was not there'} →</span>{' '}
-                      {to ?? 'is gone'}
+                      <span className="text-ink-3">{from ?? 'added'} →</span> {to ?? 'removed'}
                     </li>
                   ))}
                 </ul>
@@ -57,8 +56,8 @@ export function ChangedNodes({ changes, isUpToNow }: ChangedNodesProps) {
 }
 
 function countsInWords({ counts }: ChangedNode): string {
-  return PAST_PARTS.flatMap((part) => {
+  return SNAPSHOT_PARTS.flatMap((part) => {
     const count = counts[part];
-    return count === undefined ? [] : [`${count} × ${PART_WORDS[part].toLowerCase()}`];
+    return count === undefined ? [] : [`${count} × ${PART_LABELS[part].toLowerCase()}`];
   }).join(', ');
 }

@@ -17,7 +17,7 @@ export function SpanButton({ fromMs, toMs }: { readonly fromMs: number; readonly
   return (
     <>
       <Button icon={CalendarClock} onClick={() => setChoosing(true)}>
-        Other times
+        Change time range
       </Button>
       {choosing && (
         <TimeDialog

@@ -3,7 +3,7 @@ import { CalendarClock } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { useState } from 'react';
 import type { TimeRange } from '@/app/_components/chart/time-range';
-import { timeRangeWords } from '@/app/_components/chart/time-range-words';
+import { timeRangeText } from '@/app/_components/chart/time-range-text';
 import { UnlinkChip } from '@/app/_components/fleet-filter';
 import { GroupSetField } from '@/app/_components/group-set-field';
 import { NodePicker } from '@/app/_components/node-picker';
@@ -11,7 +11,7 @@ import { Button } from '@/app/_components/ui/button';
 import { Chip } from '@/app/_components/ui/chip';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { shownNowMs } from '@/app/_lib/now';
-import { TIMELINE_TOPICS, type TimelineTopic } from '@/common/domain/timeline';
+import { TIMELINE_TOPICS, type TimelineTopic } from '@/common/fleet/timeline';
 import type { TimelineParams } from './timeline-params';
 
 const TimeDialog = dynamic(
@@ -25,7 +25,7 @@ const WORDS: Readonly<Record<TimelineTopic, string>> = {
   silence: 'Silences',
   membership: 'Membership',
   group: 'Groups',
-  push: 'Pushes',
+  push: 'Deployments',
   rule: 'Rules',
   generator: 'Generators',
   execution: 'Executions',
@@ -64,7 +64,7 @@ export function TimelineFilters({ params, zones, onChange }: TimelineFiltersProp
       </div>
       <div className="flex flex-wrap items-start gap-2">
         <GroupSetField
-          label="On nodes in groups"
+          label="Node groups"
           placeholder="Groups: web & !db"
           value={group}
           onChange={(next) => onChange({ group: next })}
@@ -80,7 +80,7 @@ export function TimelineFilters({ params, zones, onChange }: TimelineFiltersProp
             label="Zone"
             isInline
             options={[
-              { value: '', label: 'Every zone' },
+              { value: '', label: 'All zones' },
               ...[...new Set(['default', ...zones])].map((name) => ({ value: name, label: name })),
             ]}
             value={zone ?? ''}
@@ -88,7 +88,7 @@ export function TimelineFilters({ params, zones, onChange }: TimelineFiltersProp
           />
         )}
         <Button icon={CalendarClock} onClick={() => setChoosing(true)}>
-          {from === null && to === null ? 'Any time' : timeRangeWords(time)}
+          {from === null && to === null ? 'Any time' : timeRangeText(time)}
         </Button>
         {(from !== null || to !== null) && (
           <UnlinkChip onPress={() => onChange({ from: null, to: null })}>Time</UnlinkChip>

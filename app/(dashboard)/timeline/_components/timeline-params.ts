@@ -1,5 +1,5 @@
 import { createParser, type inferParserType, parseAsInteger, parseAsString } from 'nuqs/server';
-import { TIMELINE_TOPICS, type TimelineFilter, type TimelineTopic } from '@/common/domain/timeline';
+import { TIMELINE_TOPICS, type TimelineFilter, type TimelineTopic } from '@/common/fleet/timeline';
 
 /** `rule,push`; what there is not is left out. */
 const topics = createParser<readonly TimelineTopic[]>({

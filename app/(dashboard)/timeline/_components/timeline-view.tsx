@@ -7,7 +7,7 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { TimelineEntry, TimelineFilter } from '@/common/domain/timeline';
+import type { TimelineEntry, TimelineFilter } from '@/common/fleet/timeline';
 import { Timeline } from '../../_components/timeline/timeline';
 import { TimelineFilters } from './timeline-filters';
 import { filterOf, NO_FILTER, timelineParams } from './timeline-params';
@@ -38,16 +38,16 @@ export function TimelineView({ first, firstFilter, zones, pageSize }: TimelineVi
     <>
       <PageHeader
         title="Timeline"
-        note="Everything that happened, and who did it."
+        note="Events and user actions across the fleet."
         actions={
           <ButtonLink href="/timeline/changes" icon={GitCompareArrows}>
-            Compare two moments
+            Compare snapshots
           </ButtonLink>
         }
       />
       <TimelineFilters params={params} zones={zones} onChange={(next) => void setParams(next)} />
       {error !== null && (
-        <ErrorCard title="The timeline could not be read">
+        <ErrorCard title="Failed to load the timeline">
           <p className="whitespace-pre-wrap">{error.message}</p>
         </ErrorCard>
       )}
@@ -62,14 +62,14 @@ export function TimelineView({ first, firstFilter, zones, pageSize }: TimelineVi
           actions={
             isFiltered && (
               <Button variant="quiet" onClick={() => void setParams(NO_FILTER)}>
-                Clear the filters
+                Clear filters
               </Button>
             )
           }
           empty={
             isFiltered
-              ? 'Nothing of this kind, there, in that time. What comes will be listed here as it happens.'
-              : 'States of nodes and checks, pushes, groups, rules, silences and sign-ins will be listed here as they happen.'
+              ? 'No events match these filters. New matching events appear automatically.'
+              : 'Node and check state changes, deployments, group and rule changes, silences and sign-ins appear here.'
           }
         />
       )}

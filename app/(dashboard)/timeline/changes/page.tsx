@@ -12,7 +12,7 @@ import { SpanButton } from '../_components/span-button';
 
 const DAY_MS = 86_400_000;
 
-export const metadata = { title: 'What changed' };
+export const metadata = { title: 'Changes' };
 
 export default async function ChangesPage({ searchParams }: PageProps<'/timeline/changes'>) {
   await requireUser('/timeline/changes');
@@ -25,7 +25,7 @@ export default async function ChangesPage({ searchParams }: PageProps<'/timeline
   return (
     <>
       <PageHeader
-        title="What changed"
+        title="Changes"
         trail={[{ href: '/timeline', label: 'Timeline' }]}
         note={
           <>
@@ -39,10 +39,10 @@ export default async function ChangesPage({ searchParams }: PageProps<'/timeline
         <ChangedNodes changes={changes} isUpToNow={toMs === undefined} />
       ) : (
         <Card flush title="Nodes">
-          <EmptyState icon={GitCompareArrows} title="Nothing is different">
+          <EmptyState icon={GitCompareArrows} title="No differences">
             {changes.sinceMs === null || changes.sinceMs > fromMs
-              ? 'How things were is not known for all of that time: it is written down from the first report of a node on, once a minute.'
-              : 'At both moments nodes had the same states, groups, rules, packages, parameters and facts.'}
+              ? 'History does not cover the whole period. Snapshots are recorded every minute, starting with a node’s first report.'
+              : 'Node states, groups, rules, packages, parameters and facts are identical in both snapshots.'}
           </EmptyState>
         </Card>
       )}

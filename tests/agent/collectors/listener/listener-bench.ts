@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { connect, type Socket } from 'node:net';
 import type { Collector, CollectorParameters } from '@/agent/collectors/define-collector';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
-import { collectorScope } from '@/agent/expression/collector-scope';
+import { collectorScope } from '@/agent/monitoring/expression/collector-scope';
 import { FakeClock } from '../../../support/fake-clock';
 import { hostWith } from '../../../support/recorded-host';
 import { bench } from '../runner-bench';

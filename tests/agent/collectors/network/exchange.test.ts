@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { exchange } from '@/agent/collectors/network/exchange';
-import type { ServiceFault } from '@/agent/collectors/network/service-fault';
+import type { ServiceError } from '@/agent/collectors/network/service-error';
 import { smallServer } from '../../../support/small-server';
 
 const signal = new AbortController().signal;
 const line = (answer: Buffer) => answer.includes('\n');
 
-function faultOf(asked: Promise<unknown>): Promise<ServiceFault> {
+function faultOf(asked: Promise<unknown>): Promise<ServiceError> {
   return asked.then(
     () => Promise.reject(new Error('expected a fault')),
-    (fault: ServiceFault) => fault,
+    (fault: ServiceError) => fault,
   );
 }
 
@@ -40,7 +40,7 @@ test('a service that is not there, breaks off or says too much is told by kind',
   await gone[Symbol.asyncDispose]();
   expect(await faultOf(exchange({ to, request: '', signal }))).toMatchObject({
     kind: 'absent',
-    message: `cannot talk to 127.0.0.1:${to.port}: nothing listens there`,
+    message: `cannot connect to 127.0.0.1:${to.port}: connection refused`,
   });
   expect(
     await faultOf(exchange({ to: { path: '/nowhere/socket' }, request: '', signal })),
@@ -89,7 +89,7 @@ test('a service that is silent is given up when the time is, and its connection 
   );
   expect(fault).toMatchObject({
     kind: 'silent',
-    message: `127.0.0.1:${to.port} did not answer in time`,
+    message: `127.0.0.1:${to.port} timed out`,
   });
   await closed;
 });

@@ -46,7 +46,7 @@ test('too long a body, silence and nobody there are faults of their kind, withou
   await using long = await httpServer((_, response) => response.end('x'.repeat(5_000)));
   await expect(fetchText({ url: long.url, bytesMax: 1_000, signal })).rejects.toMatchObject({
     kind: 'broken',
-    message: `${long.url}/ answered more than 1000 bytes`,
+    message: `${long.url}/ returned more than 1000 bytes`,
   });
 
   const controller = new AbortController();
@@ -54,7 +54,7 @@ test('too long a body, silence and nobody there are faults of their kind, withou
   const asked = { url: `${mute.url}/a?token=secret`, signal: controller.signal };
   await expect(fetchText(asked)).rejects.toMatchObject({
     kind: 'silent',
-    message: `${mute.url}/a did not answer in time`,
+    message: `${mute.url}/a timed out`,
   });
 
   await mute[Symbol.asyncDispose]().catch(() => undefined);

@@ -23,11 +23,11 @@ describe('a target', () => {
   });
 
   test.each([
-    [' ', /target 1 \( \): it is empty\.$/],
-    ['x expct=200', /"expct=200" is no option; there are name=, expect=, contains=, timeout=\.$/],
-    ['x 200', /"200" is no option/],
+    [' ', /target 1 \(\): it is empty\.$/],
+    ['x expct=200', /unknown option expct=; available: name=, expect=, contains=, timeout=\.$/],
+    ['x 200', /unknown option at position 1/],
     ['x expect=', /expect= needs a value/],
-    ['x expect=1 expect=2', /it has expect= twice/],
+    ['x expect=1 expect=2', /duplicate option expect=/],
   ])('%j is refused, and the sentence says which and why', (text, sentence) => {
     expect(() => readTargets([text], FORM)).toThrow(/^The parameter http\.targets, target 1 /);
     expect(() => readTargets([text], FORM)).toThrow(sentence);
@@ -35,7 +35,7 @@ describe('a target', () => {
 
   test('has a name that no other has', () => {
     expect(() => readTargets(['a', 'b', 'a expect=3'], FORM)).toThrow(
-      'target 3 (a expect=3): another target is called a: give one of them name=…',
+      'target 3 (a): duplicate target name a: set name=… on one of them',
     );
   });
 
@@ -73,7 +73,7 @@ describe('a host with its port', () => {
   test.each(['', ':22', 'db:0', 'db:70000', 'db:x', '2001:db8::1:22', 'https://db:1', 'me@db:22'])(
     '%j is none',
     (text) => {
-      expect(() => read(text, 443)).toThrow('expected a host and its port');
+      expect(() => read(text, 443)).toThrow('expected a host and port');
     },
   );
 });

@@ -1,14 +1,14 @@
 import * as fs from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { FilesChange } from '@/agent/compliance/change';
+import { holdName } from '@/agent/compliance/files/directory-handle';
 import { openFile } from '@/agent/compliance/files/file-reader';
-import { holdName } from '@/agent/compliance/files/held-folder';
-import { requireOneName } from '@/agent/compliance/files/require-seen';
+import { requireOneName } from '@/agent/compliance/files/preconditions';
 import { directory } from '@/agent/compliance/rule-types/directory';
 import { fileRights } from '@/agent/compliance/rule-types/file-rights';
 import { SmallMachine } from '../small-machine';
 
-// Moments that `npm run lab -- c7` meets by chance, one by one.
+// Moments that `npm run lab -- link-races` meets by chance, one by one.
 let machine: SmallMachine;
 beforeEach(() => {
   machine = new SmallMachine();
@@ -22,7 +22,7 @@ test('a hard link that is removed once it was opened does not pass for a file wi
   if (held === undefined) throw new Error('/home is missing');
   await using file = await openFile(held);
   fs.unlinkSync(machine.at('/home/mine'));
-  await expect(requireOneName(file, held)).rejects.toThrow('changed by somebody else');
+  await expect(requireOneName(file, held)).rejects.toThrow('modified by another process');
 });
 
 test.runIf(process.getuid?.() === 0)(

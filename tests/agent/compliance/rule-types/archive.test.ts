@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ceilingRefusal } from '@/agent/compliance/ceiling';
+import { allowlistRefusal } from '@/agent/compliance/allowlist';
 import { archive } from '@/agent/compliance/rule-types/archive';
 import { gitCheckout } from '@/agent/compliance/rule-types/git-checkout';
 import { SmallMachine } from '../small-machine';
@@ -23,9 +23,9 @@ test.each([
     const { changes } = await machine.inspect(type, elsewhere);
     expect(changes.length).toBeGreaterThan(0);
     for (const change of changes) {
-      const reason = ceilingRefusal(ceiling, change, type.name);
-      expect(reason).toContain('does not allow changes of /etc/cron.d/');
-      expect(ceilingRefusal({ ...ceiling, files: ['/etc/'] }, change, type.name)).toBeUndefined();
+      const reason = allowlistRefusal(ceiling, change, type.name);
+      expect(reason).toContain('changes to /etc/cron.d/');
+      expect(allowlistRefusal({ ...ceiling, files: ['/etc/'] }, change, type.name)).toBeUndefined();
     }
   },
 );

@@ -10,9 +10,8 @@ afterEach(() => machine.remove());
 
 const wanted = { name: 'backup', schedule: '30 2 * * Mon-Fri', command: 'date +%F >/tmp/x' };
 
-test('a job is a file of its own, and goes with it', async () => {
+test.runIf(process.getuid?.() === 0)('a job is a file of its own, and goes with it', async () => {
   machine.put('/etc/cron.d/.placeholder', '');
-  if (process.getuid?.() !== 0) return;
   expect((await machine.mend(cronJob, wanted)).differences).toEqual([]);
   expect(machine.text('/etc/cron.d/backup')).toBe('30 2 * * Mon-Fri root date +\\%F >/tmp/x\n');
   await machine.mend(cronJob, { name: 'backup', present: 'no' });

@@ -19,5 +19,5 @@ test('a directory is made with its permissions, which are kept', async () => {
 
 test('a file in its place is left alone', async () => {
   const { changes, remark } = await machine.inspect(directory, { directory: '/etc/passwd' });
-  expect([changes, remark]).toEqual([[], 'a file is in its place']);
+  expect([changes, remark]).toEqual([[], 'a file exists at this path']);
 });

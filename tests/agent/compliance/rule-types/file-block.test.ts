@@ -25,7 +25,7 @@ test.each(['# start\nx\n', 'x\n# end\n', '# end\n# start\n'])(
   'with one mark alone nothing is touched: %j',
   async (text) => {
     machine.put('/etc/hosts', text);
-    await expect(machine.inspect(fileBlock, wanted)).rejects.toThrow('has one mark of the block');
+    await expect(machine.inspect(fileBlock, wanted)).rejects.toThrow('has only one block marker');
   },
 );
 
@@ -38,6 +38,6 @@ test('an empty file gets the block', async () => {
 test('a text with a mark of its own would grow at each run, and is refused', async () => {
   const block = 'x\n# end\ny';
   await expect(machine.inspect(fileBlock, { ...wanted, block })).rejects.toThrow(
-    'expected a text without its own marks, found the line "# end"',
+    'the text must not contain its marker line "# end"',
   );
 });

@@ -32,7 +32,7 @@ test('a missing file is made with its rights, and a longer one is cut', async ()
 test('what is no text is not overwritten', async () => {
   writeFileSync(machine.at('/etc/motd'), Uint8Array.of(0xff, 0xfe, 0x00));
   await expect(machine.inspect(fileContent, wanted)).rejects.toThrow(
-    '/etc/motd is no text in UTF-8',
+    '/etc/motd is not valid UTF-8',
   );
 });
 

@@ -29,7 +29,7 @@ test('what was changed since its hash was taken is found, and left as it is', as
 
 test('a baseline that is missing or something else is said', async () => {
   const wanted = { baseline: '/root/baseline' };
-  await expect(machine.inspect(fileIntegrity, wanted)).rejects.toThrow('baseline is not there');
+  await expect(machine.inspect(fileIntegrity, wanted)).rejects.toThrow('baseline does not exist');
   machine.put('/root/baseline', 'hello\n');
   await expect(machine.inspect(fileIntegrity, wanted)).rejects.toThrow(
     '/root/baseline:1: expected',

@@ -31,10 +31,10 @@ test.runIf(process.getuid?.() === 0)('the owner and the group are told by name',
 
 test('a missing file is said and not made', async () => {
   const finding = await machine.inspect(fileRights, { file: '/etc/none', permissions: '0644' });
-  expect(finding).toMatchObject({ changes: [], remark: 'this rule makes no file' });
+  expect(finding).toMatchObject({ changes: [], remark: 'this rule does not create files' });
 });
 
 test('a user that the machine does not have is named', async () => {
   const looked = machine.inspect(fileRights, { file: '/etc/group', owner: 'nobody-here' });
-  await expect(looked).rejects.toThrow('this machine has no user nobody-here');
+  await expect(looked).rejects.toThrow('user nobody-here does not exist on this host');
 });

@@ -41,11 +41,9 @@ test('a file is fetched with its rights, and again once it is another', async ()
 test('what has another hash, or does not come, changes nothing and leaves nothing', async () => {
   machine.put('/opt/tool', 'old');
   const other = { url, file: '/opt/tool', sha256: '0'.repeat(64) };
-  await expect(machine.mend(getUrl, other)).rejects.toThrow(`has the sha256 ${sha256} in place of`);
+  await expect(machine.mend(getUrl, other)).rejects.toThrow(`its sha256 is ${sha256}, expected`);
   const none = { ...other, url: `${url}s` };
-  await expect(machine.mend(getUrl, none)).rejects.toThrow(
-    'cannot be fetched: the server answers 404',
-  );
+  await expect(machine.mend(getUrl, none)).rejects.toThrow('HTTP status 404');
   expect([machine.names('/opt'), machine.text('/opt/tool')]).toEqual([['tool'], 'old']);
 });
 
@@ -61,7 +59,7 @@ test('a pause holds for a download under way, and so does what somebody else wro
     return runProgram(words);
   };
   const late = new FileWriter({ root: machine.root, run });
-  await expect(late.apply(change, '.fresh')).rejects.toThrow('changed by somebody else');
+  await expect(late.apply(change, '.fresh')).rejects.toThrow('modified by another process');
   expect([machine.names('/opt'), machine.text('/opt/tool')]).toEqual([['tool'], 'by a person']);
 });
 
@@ -74,7 +72,7 @@ test('what was fetched goes again while it is what was fetched', async () => {
   if (undo.is !== 'remove') throw new Error('expected a removal');
   machine.put('/opt/other', 'by a person');
   const other = machine.writer.apply({ ...undo, path: '/opt/other' }, '.fresh');
-  await expect(other).rejects.toThrow('changed by somebody else');
+  await expect(other).rejects.toThrow('modified by another process');
   await machine.writer.apply(undo, '.fresh');
   expect(machine.names('/opt')).toEqual(['other', 'x']);
 });

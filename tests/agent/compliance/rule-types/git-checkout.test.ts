@@ -46,5 +46,5 @@ test('what is no repository is left alone', async () => {
   machine.put('/site/file', '');
   const wanted = { directory: '/site', url: 'https://x/y', commit: '0'.repeat(40) };
   const { changes, remark } = await machine.inspect(gitCheckout, wanted);
-  expect([changes, remark]).toEqual([[], 'something else is in its place']);
+  expect([changes, remark]).toEqual([[], 'the path exists and is not a repository']);
 });

@@ -1,5 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { compareApkVersions } from '@/agent/compliance/compare-versions';
 import { packageInstalled } from '@/agent/compliance/rule-types/package';
+import { runCommand } from '@/agent/compliance/run-command';
 import { SmallMachine } from '../small-machine';
 
 let machine: SmallMachine;
@@ -52,14 +54,56 @@ test('pacman is known by its program, and its packages by their folders', async 
   machine.put('/var/lib/pacman/local/gcc-libs-13.2.1-3/desc', '');
   machine.put('/usr/bin/pacman', '');
   const { changes } = await machine.inspect(packageInstalled, { packages: ['gcc-libs', 'gcc'] });
-  expect(changes).toMatchObject([{ object: 'lists of packages' }, { object: 'package gcc' }]);
+  expect(changes).toMatchObject([{ object: 'package index' }, { object: 'package gcc' }]);
 });
 
 test('a machine without a list of packages cannot be told', async () => {
   const looked = machine.inspect(packageInstalled, { packages: ['nginx'] });
-  await expect(looked).rejects.toThrow('no packages of dpkg, apk, pacman or rpm');
+  await expect(looked).rejects.toThrow('no dpkg, apk, pacman or rpm database');
 });
 
 test('no name is an option', () => {
   expect(packageInstalled.parameters.safeParse({ packages: ['--purge'] }).success).toBe(false);
+});
+
+async function installCommands(program: string) {
+  machine.put('/lib/apk/db/installed', 'P:busybox\nV:1\n');
+  machine.put(`/usr/bin/${program}`, '');
+  const { changes } = await machine.inspect(packageInstalled, { packages: ['nginx'] });
+  return changes.filter((change) => change.is === 'command');
+}
+
+test.each([
+  ['dnf', /^dnf --assumeyes install nginx$/],
+  ['apt-get', /DPkg::Lock::Timeout=120/],
+  ['zypper', /ZYPP_LOCK_TIMEOUT=120/],
+])('the %s command matches %s', async (program, pattern) => {
+  expect((await installCommands(program)).at(-1)?.words.join(' ')).toMatch(pattern);
+});
+
+test.each([
+  ['apt-get', 100, 'rejected'],
+  ['zypper', 104, 'rejected'],
+  ['zypper', 106, 'fulfilled'],
+  ['zypper', 107, 'fulfilled'],
+])(
+  '%s exits with %i: the refresh passes and the installation is %s',
+  async (program, code, status) => {
+    const run = async () => ({ is: 'ended', code, stdout: '', stderr: '' }) as const;
+    const commands = await installCommands(program);
+    const results = await Promise.allSettled(
+      commands.map((command) => runCommand(command, { run, writer: machine.writer })),
+    );
+    expect(results).toMatchObject([{ status: 'fulfilled' }, { status }]);
+  },
+);
+
+test('apk suffixes sort around the release', async () => {
+  const versions = '1.2_alpha 1.2_pre2 1.2_rc1 1.2 1.2_svn1 1.2_git1 1.2_p1 1.2a 1.2.1'.split(' ');
+  expect(versions.toReversed().sort(compareApkVersions)).toEqual(versions);
+  machine.put('/lib/apk/db/installed', 'P:nginx\nV:1.2_rc1-r0\n');
+  machine.put('/etc/apk/world', '');
+  expect(
+    (await machine.inspect(packageInstalled, { packages: ['nginx'], at_least: '1.2' })).differences,
+  ).toHaveLength(1);
 });

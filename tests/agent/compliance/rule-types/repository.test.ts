@@ -41,5 +41,19 @@ test.each([
 
 test('the number of a key is none', () => {
   const { error } = repository.parameters.safeParse({ ...wanted, key: '0C49F3730359A145' });
-  expect(error?.message).toContain('expected the public key itself');
+  expect(error?.message).toContain('expected a public key starting with');
+});
+
+test('apt before 2.3.10 gets the key in a separate file', async () => {
+  machine.put('/usr/bin/apt-get', '');
+  machine.put(
+    '/var/lib/dpkg/status',
+    'Package: apt\nStatus: install ok installed\nArchitecture: amd64\nVersion: 2.2.4\n\n',
+  );
+  const path = '/etc/apt/opsbro-site.asc';
+  expect((await machine.inspect(repository, wanted)).changes).toMatchObject([
+    { path, content: key },
+    { content: expect.stringContaining(`Signed-By: ${path}\n`) },
+    { is: 'command' },
+  ]);
 });

@@ -23,6 +23,6 @@ test('servers and search are set, and what is left out stays', async () => {
 test('a file that another program writes is left alone, with its name', async () => {
   symlinkSync('/run/systemd/resolve/stub-resolv.conf', machine.at(FILE));
   await expect(machine.inspect(resolver, { servers: ['10.0.0.1'] })).rejects.toThrow(
-    '/etc/resolv.conf cannot be read: it is a link',
+    '/etc/resolv.conf cannot be read: symlinks are not followed',
   );
 });

@@ -15,6 +15,11 @@ afterEach(() => machine.remove());
 const ANSWERS = {
   ssh: 'LoadState=loaded\nActiveState=inactive\nUnitFileState=disabled\n',
   cron: 'LoadState=loaded\nActiveState=active\nUnitFileState=enabled\n',
+  looping: 'LoadState=loaded\nActiveState=activating\nSubState=auto-restart\n',
+  starting: 'LoadState=loaded\nActiveState=activating\nSubState=start\nNRestarts=0\n',
+  static: 'LoadState=loaded\nUnitFileState=static\nWantedBy=\n',
+  wanted: 'LoadState=loaded\nUnitFileState=static\nWantedBy=sysinit.target\n',
+  runtime: 'LoadState=loaded\nUnitFileState=enabled-runtime\n',
   none: 'LoadState=not-found\nActiveState=inactive\nUnitFileState=\n',
 };
 
@@ -66,4 +71,17 @@ test('a script of System V says itself whether its service runs', async () => {
     { words: ['update-rc.d', 'sshd', 'disable'] },
     { words: ['/etc/init.d/sshd', 'start'] },
   ]);
+});
+
+test.each([
+  ['looping', { running: true }, ['restarting']],
+  ['looping', { running: false }, ['restarting']],
+  ['starting', { running: true }, []],
+  ['static', { enabled: false }, []],
+  ['wanted', { enabled: true }, []],
+  ['wanted', { enabled: false }, ['started by sysinit.target']],
+  ['runtime', { enabled: true }, ['enabled-runtime']],
+])('a %s unit with %j reports %j', async (name, wanted, expected) => {
+  const { differences } = await inspect({ service: name, ...wanted });
+  expect(differences.map(({ found }) => found)).toEqual(expected);
 });

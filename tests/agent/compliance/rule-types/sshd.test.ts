@@ -66,7 +66,7 @@ const canCheck = existsSync('/usr/sbin/sshd') && process.getuid?.() === 0;
 test.runIf(canCheck)('what sshd refuses never counts', async () => {
   machine.put(MAIN, 'Port 22\n');
   await expect(machine.mend(sshd, { settings: { PermitRootLogin: 'perhaps' } })).rejects.toThrow(
-    `${MAIN} stays as it is, since sshd refuses the new text`,
+    `${MAIN} was not changed because sshd rejected the new content`,
   );
   expect(machine.text(MAIN)).toBe('Port 22\n');
 });

@@ -21,7 +21,7 @@ test.runIf(canCheck)('an entry counts only once visudo approves of it', async ()
   expect((await machine.mend(sudoers, wanted)).differences).toEqual([]);
   const wrong = { ...wanted, entry: 'deploy ALL=(root NOPASSWD: ALL' };
   await expect(machine.mend(sudoers, wrong)).rejects.toThrow(
-    '/etc/sudoers.d/deploy stays as it is, since visudo refuses the new text',
+    '/etc/sudoers.d/deploy was not changed because visudo rejected the new content',
   );
   expect(machine.text(FILE)).toBe(`${wanted.entry}\n`);
   expect(machine.names('/etc/sudoers.d')).toEqual(['README', 'deploy']);

@@ -33,5 +33,5 @@ test('a setting that has its value is left alone', async () => {
 
 test('a setting that the kernel does not have is said', async () => {
   const { changes, remark } = await machine.inspect(sysctl, { key: 'vm.nothing', value: 1 });
-  expect([changes, remark]).toEqual([[], 'the kernel that runs does not have it']);
+  expect([changes, remark]).toEqual([[], 'the running kernel does not support this parameter']);
 });

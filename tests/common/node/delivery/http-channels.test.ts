@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { z } from 'zod';
-import { parseChannelUrl } from '@/common/channels/channel-settings';
+import { parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { deliver } from '@/common/node/delivery/deliver';
 import { FakeClock } from '../../../support/fake-clock';
-import * as forms from '../../channels/medium-forms';
+import * as forms from '../../alerting/channels/medium-forms';
 import {
   aMessage,
   ESCALATION,
@@ -12,7 +12,7 @@ import {
   RECOVERY,
   REMINDER,
   SEVERAL,
-} from '../../channels/messages';
+} from '../../alerting/channels/messages';
 import { startReceiver } from './receiver';
 
 const KEY = 'eb243592faa24ba2a5511afdf565c889';

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { afterEach, beforeAll, expect, test } from 'vitest';
-import { parseChannelUrl } from '@/common/channels/channel-settings';
+import { parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { deliver } from '@/common/node/delivery/deliver';
 import { FakeClock } from '../../../support/fake-clock';
 import { makeCertificate, type TestCertificate } from '../../../support/test-certificate';
-import { aMessage, HOSTILE_MESSAGE, RECOVERY } from '../../channels/messages';
+import { aMessage, HOSTILE_MESSAGE, RECOVERY } from '../../alerting/channels/messages';
 
 const DAY = 86_400_000;
 
@@ -82,7 +82,7 @@ test('a wrong password is told, and the message waits', async () => {
   await listen();
   const outcome = await send(aMessage(), { password: 'wrong' });
   expect(outcome).toMatchObject({ is: 'failed', retryAfterMs: 300_000 });
-  expect(outcome.response).toMatch(/does not accept user and password; enter them again/);
+  expect(outcome.response).toMatch(/SMTP authentication failed; enter the user and password again/);
 });
 
 test('an address that is not taken waits to be mended, a mail that is not taken does not', async () => {
@@ -100,12 +100,51 @@ test('an address that is not taken waits to be mended, a mail that is not taken 
 
 test('no password goes to a server that nobody vouches for, or that does not encrypt', async () => {
   await listen();
-  const response = 'its certificate is signed by itself alone.';
+  const response = 'self-signed certificate.';
   const unknown = await send(aMessage(), { isKnown: false });
   expect(unknown).toEqual({ is: 'failed', response: expect.stringContaining(response) });
   await new Promise<void>((resolve) => server.close(() => resolve()));
   await listen({ disabledCommands: ['STARTTLS'], allowInsecureAuth: true });
   const plain = await send();
-  expect(plain.response).toMatch(/^The server does not encrypt; choose another “Security”/);
+  expect(plain.response).toMatch(
+    /^The mail server does not support encryption; change the “Security”/,
+  );
   expect(tried).toEqual([]);
+});
+
+test('a deferred recipient is retried, and the others get no duplicate', async () => {
+  const received: string[] = [];
+  let isDeferred = true;
+  await listen({
+    authOptional: true,
+    onRcptTo({ address }, _, done) {
+      if (isDeferred && address.startsWith('bob'))
+        return done(Object.assign(new Error('greylisted'), { responseCode: 450 }));
+      received.push(address);
+      done();
+    },
+  });
+  const { port } = server.server.address() as AddressInfo;
+  const channel = parseChannelUrl(
+    `smtp://localhost:${port}/?from=opsbro@example.com&to=ada@example.com,bob@example.com`,
+  );
+  const tools = { clock: new FakeClock(), ca: own.cert };
+  const first = await deliver(channel, aMessage(), tools);
+  expect(first).toMatchObject({ is: 'failed', response: expect.stringContaining('bob@') });
+  isDeferred = false;
+  const retry = { ...tools, threads: first.threads ?? {} };
+  expect(await deliver(channel, aMessage(), retry)).toMatchObject({ is: 'delivered' });
+  expect(received).toEqual(['ada@example.com', 'bob@example.com']);
+  await deliver(channel, RECOVERY, retry);
+  expect(received).toHaveLength(4);
+});
+
+test('a temporary authentication failure is not reported as a wrong password', async () => {
+  await listen({
+    onAuth: (_, __, done) => done(Object.assign(new Error('try later'), { responseCode: 454 })),
+  });
+  expect(await send()).toEqual({
+    is: 'failed',
+    response: expect.stringContaining('454 try later'),
+  });
 });

@@ -2,10 +2,16 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { describe, expect, test } from 'vitest';
-import { parseChannelUrl } from '@/common/channels/channel-settings';
+import { parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { deliver } from '@/common/node/delivery/deliver';
 import { FakeClock } from '../../../support/fake-clock';
-import { aMessage, anIncident, RECOVERY, REMINDER, SEVERAL } from '../../channels/messages';
+import {
+  aMessage,
+  anIncident,
+  RECOVERY,
+  REMINDER,
+  SEVERAL,
+} from '../../alerting/channels/messages';
 import { type Answer, startReceiver } from './receiver';
 
 async function outcomeOf(line: string, answer: Answer) {
@@ -27,7 +33,7 @@ describe('what comes of a message', () => {
       {
         ...MENDABLE,
         response:
-          'There is nothing at this address any more; create it again and enter the new address (HTTP 404: Unknown Webhook).',
+          'The endpoint no longer exists; create it again and enter the new URL (HTTP 404: Unknown Webhook).',
       },
     ],
     [
@@ -38,7 +44,7 @@ describe('what comes of a message', () => {
     [
       'discord://to-K_en99@123',
       { status: 500, body: '<html>' },
-      { is: 'failed', response: 'It has trouble of its own (HTTP 500).' },
+      { is: 'failed', response: 'The service returned a server error (HTTP 500).' },
     ],
     [
       'telegram://12:A-b@telegram?chats=5',
@@ -57,7 +63,7 @@ describe('what comes of a message', () => {
     [
       'slack://xoxb:1-2-x@alerts',
       { body: '<html>a login page</html>' },
-      { is: 'failed', response: 'Slack says something unexpected.' },
+      { is: 'failed', response: 'Slack returned an unexpected response.' },
     ],
     ['ntfy://ops', { status: 401, body: '{"error":"unauthorized"}' }, MENDABLE],
     ['ntfy://ops', { status: 413 }, { is: 'refused' }],
@@ -66,8 +72,7 @@ describe('what comes of a message', () => {
       { status: 302, headers: { location: 'http://169.254.169.254/' } },
       {
         ...MENDABLE,
-        response:
-          'It sends on to another address, which is not followed; enter that one (HTTP 302).',
+        response: 'Redirects are not followed; enter the final URL (HTTP 302).',
       },
     ],
     ['ntfy://ops', { body: 'x'.repeat(3_000_000) }, { is: 'delivered', response: 'x'.repeat(300) }],
@@ -78,7 +83,7 @@ describe('what comes of a message', () => {
   test('a receiver that says secrets back is not repeated', async () => {
     const body = '{"message":"no webhook 123/to-K_en99"}';
     const { response } = await outcomeOf('discord://to-K_en99@123', { status: 400, body });
-    expect(response).toBe('It does not take this message (HTTP 400: no webhook 123/…).');
+    expect(response).toBe('The service rejected the message (HTTP 400: no webhook 123/…).');
   });
 
   test('a host where nothing listens, or one that hangs up, is tried again', async () => {
@@ -87,9 +92,15 @@ describe('what comes of a message', () => {
     const { port } = server.address() as AddressInfo;
     const line = `webhook+http://127.0.0.1:${port}/`;
     const send = () => deliver(parseChannelUrl(line), aMessage(), { clock: new FakeClock() });
-    expect(await send()).toEqual({ is: 'failed', response: 'Not reached: it hung up.' });
+    expect(await send()).toEqual({
+      is: 'failed',
+      response: 'Cannot reach the service: connection closed by the remote host.',
+    });
     await new Promise((resolve) => server.close(resolve));
-    expect(await send()).toEqual({ is: 'failed', response: 'Not reached: nothing listens there.' });
+    expect(await send()).toEqual({
+      is: 'failed',
+      response: 'Cannot reach the service: connection refused.',
+    });
   });
 });
 

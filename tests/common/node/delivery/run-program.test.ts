@@ -2,10 +2,10 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { parseChannelUrl } from '@/common/channels/channel-settings';
+import { parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { deliver } from '@/common/node/delivery/deliver';
 import { FakeClock } from '../../../support/fake-clock';
-import { aMessage, HOSTILE_MESSAGE } from '../../channels/messages';
+import { aMessage, HOSTILE_MESSAGE } from '../../alerting/channels/messages';
 
 const folder = mkdtempSync(join(tmpdir(), 'opsbro-exec-'));
 const program = join(folder, 'tell');
@@ -40,15 +40,15 @@ test('only what the machine itself allows is run', async () => {
   const outcome = await send(`exec://${program}`, aMessage(), ['/usr/bin/other']);
   expect(outcome).toMatchObject({
     is: 'failed',
-    response: expect.stringContaining('does not allow'),
+    response: expect.stringContaining('is not allowed'),
   });
   expect(() => readFileSync(`${folder}/ran`)).toThrow('ENOENT');
 });
 
 test.each([
-  ['exit 75', 'failed', 'It ended with exit code 75.'],
-  ['echo no such user >&2; exit 1', 'refused', 'It ended with exit code 1: no such user'],
-  ['kill -9 $$', 'failed', 'It was killed.'],
+  ['exit 75', 'failed', 'The program exited with code 75.'],
+  ['echo no such user >&2; exit 1', 'refused', 'The program exited with code 1: no such user'],
+  ['kill -9 $$', 'failed', 'The program was killed.'],
   ['head -c 9000000 /dev/zero | tr "\\0" x; exit 0', 'delivered', 'x'.repeat(300)],
   ['exec 0<&-; exit 0', 'delivered', 'exit code 0'],
   ['setsid sleep 20 & echo it rings', 'delivered', 'it rings'],
@@ -59,6 +59,6 @@ test.each([
 
 test('one that is not there is waited for', async () => {
   const outcome = await send('exec:///nowhere/tell', aMessage(), ['/nowhere/tell']);
-  const response = '/nowhere/tell cannot be run: ENOENT.';
+  const response = 'Cannot run /nowhere/tell: ENOENT.';
   expect(outcome).toEqual({ is: 'failed', response, retryAfterMs: 300_000 });
 });

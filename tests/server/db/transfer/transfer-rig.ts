@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@/common/node/system-clock';
-import { consoleActor } from '@/server/console/console-actor';
+import { consoleActor } from '@/server/api/console/console-actor';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { findTestTemplate } from '../../../support/test-database';

@@ -4,7 +4,7 @@ import { editList, listArgument } from '../../../edit-list';
 
 export default defineCommand({
   path: 'agent parameters add',
-  summary: 'Add a group or a seed to the configuration file, and to the agent that runs.',
+  summary: 'Add a group or seed to the configuration file and the running agent.',
   options: {},
   arguments: {
     parameter: listArgument,

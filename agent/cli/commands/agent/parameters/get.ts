@@ -5,17 +5,16 @@ import { openConfig } from '../../../open-config';
 
 export default defineCommand({
   path: 'agent parameters get',
-  summary:
-    'Print what the configuration file says of one setting; exit code 1 when it says nothing.',
+  summary: 'Print a setting from the configuration file. Exits 1 if unset.',
   options: { json: jsonOption },
-  arguments: { parameter: z.string().describe('Such as name, groups or outbox.maxAge.') },
+  arguments: { parameter: z.string().describe('Setting, such as name, groups or outbox.maxAge.') },
   async run(given) {
     const { options, out } = given;
     const { parameter } = given.arguments;
     const file = openConfig(given);
     const value = file.get(parameter);
     if (value === undefined || value === null) {
-      out.error(`${file.path} says nothing of ${parameter}.`);
+      out.error(`${parameter} is not set in ${file.path}.`);
       return 1;
     }
     if (options.json) out.json(value);

@@ -4,7 +4,7 @@ import { editList, listArgument } from '../../../edit-list';
 
 export default defineCommand({
   path: 'agent parameters remove',
-  summary: 'Take a group or a seed out of the configuration file, and out of the agent that runs.',
+  summary: 'Remove a group or seed from the configuration file and the running agent.',
   options: {},
   arguments: {
     parameter: listArgument,

@@ -5,11 +5,13 @@ import { UsageError } from '../../../usage-error';
 
 export default defineCommand({
   path: 'agent parameters set',
-  summary: 'Write a setting to the configuration file; comments in it survive.',
+  summary: 'Write a setting to the configuration file, preserving comments.',
   options: {},
   arguments: {
-    parameter: z.string().describe('Such as name, outbox.maxAge or collectors.sshd.enabled.'),
-    value: z.string().describe('Its value.'),
+    parameter: z
+      .string()
+      .describe('Setting, such as name, outbox.maxAge or collectors.sshd.enabled.'),
+    value: z.string().describe('Value.'),
   },
   async run(given) {
     const { out } = given;
@@ -22,7 +24,7 @@ export default defineCommand({
     const file = openConfig(given);
     file.set(parameter, parameter.endsWith('.enabled') ? flagOf(value) : value);
     file.write();
-    out.line(`${file.path}: ${parameter} is set. An agent reads it when it starts.`);
+    out.line(`${file.path}: ${parameter} is set. Restart the agent to apply it.`);
     return 0;
   },
 });

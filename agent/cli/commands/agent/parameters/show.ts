@@ -1,4 +1,4 @@
-import { type SettingInForce, settingsInForce } from '../../../../config/settings-in-force';
+import { type EffectiveSetting, effectiveSettings } from '@/agent/config/effective-settings';
 import { agentFlags } from '../../../agent-flags';
 import { type CommandTools, type CommonOptions, defineCommand } from '../../../define-command';
 import { jsonOption } from '../../../json-option';
@@ -7,7 +7,7 @@ import { runningAgent } from '../../../running-agent';
 
 export default defineCommand({
   path: 'agent parameters show',
-  summary: 'List the settings of the agent: what is in force, where it comes from, what it is for.',
+  summary: 'List effective settings and their sources.',
   options: { json: jsonOption },
   arguments: {},
   async run(given) {
@@ -25,8 +25,8 @@ export default defineCommand({
       columns: [
         { title: 'parameter' },
         { title: 'value' },
-        { title: 'from' },
-        { title: 'what', flexible: true },
+        { title: 'source' },
+        { title: 'description', flexible: true },
       ],
       rows: parameters.map(({ parameter, value, source, place, help }) => [
         parameter,
@@ -37,15 +37,13 @@ export default defineCommand({
     });
     out.line();
     for (const { parameter, value, place } of waiting) {
-      out.line(
-        `${parameter}: ${place} says ${valueText(value)}; the agent reads it when it starts.`,
-      );
+      out.line(`${parameter}: ${place} sets ${valueText(value)}; restart the agent to apply it.`);
     }
     const whose =
       client === undefined
-        ? 'No agent runs; the next one would have these'
-        : 'Of the agent that runs';
-    out.line(out.paint('dim', `${whose}. Flags outrank the environment, it the file ${path}.`));
+        ? 'The agent is not running; settings for its next start'
+        : 'Settings of the running agent';
+    out.line(out.paint('dim', `${whose}. Precedence: flags, environment, ${path}.`));
     return 0;
   },
 });
@@ -54,11 +52,11 @@ export default defineCommand({
 function settingsOfNextStart(given: CommandTools & { readonly options: CommonOptions }) {
   const { environment, currentDirectory, packsDirectory } = given;
   const flags = agentFlags(given);
-  return settingsInForce({ environment, flags, currentDirectory, packsDirectory });
+  return effectiveSettings({ environment, flags, currentDirectory, packsDirectory });
 }
 
 /** What the file says by now that the agent has not read yet; of its flags nobody here knows. */
-function changedSince(running: readonly SettingInForce[], next: readonly SettingInForce[]) {
+function changedSince(running: readonly EffectiveSetting[], next: readonly EffectiveSetting[]) {
   const known = new Map(running.map((setting) => [setting.parameter, setting]));
   return next.filter(({ parameter, source, value }) => {
     const now = known.get(parameter);

@@ -5,18 +5,18 @@ import { negativeResult } from '../../../negative-result';
 
 export default defineCommand({
   path: 'gossip events add',
-  summary: 'Tell all members of the zone of an event, such as a deploy.',
+  summary: 'Broadcast an event to the zone.',
   options: {
-    payload: z.string().default('').describe('Up to 512 characters that go with it.'),
+    payload: z.string().default('').describe('Payload, up to 512 characters.'),
     json: jsonOption,
   },
-  arguments: { type: z.string().describe('A word of your own, such as deploy.') },
+  arguments: { type: z.string().describe('Event type, such as deploy.') },
   async run({ options, arguments: { type }, agent, out }) {
     const client = await agent();
     return negativeResult(out, async () => {
       const event = await client.tellEvent(type, options.payload);
       if (options.json) out.json(event);
-      else out.line(`The event ${event.type} is told to all members of this zone.`);
+      else out.line(`Broadcast event ${event.type} to the zone.`);
       return 0;
     });
   },

@@ -1,22 +1,22 @@
 import { z } from 'zod';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
 import { defineCommand } from '../../../define-command';
+import { namesOf } from '../../../format/member-text';
+import { timestampText } from '../../../format/timestamp-text';
 import { jsonOption } from '../../../json-option';
-import { namesOf } from '../../../member-text';
-import { momentText } from '../../../moment-text';
 import { negativeResult } from '../../../negative-result';
 import { timeoutOption } from '../../../timeout-option';
 import { waitUntil } from '../../../wait-until';
 
 export default defineCommand({
   path: 'gossip events wait',
-  summary: 'Wait until an event was told, or was in the last minutes; exit code 2 when not.',
+  summary: 'Wait for a new or recent event. Exits 2 on timeout.',
   options: {
     timeout: timeoutOption(30_000),
-    new: z.boolean().default(false).describe('Only one that is told from now on.'),
+    new: z.boolean().default(false).describe('Ignore earlier events.'),
     json: jsonOption,
   },
-  arguments: { type: z.string().describe('Its word, such as deploy.') },
+  arguments: { type: z.string().describe('Event type, such as deploy.') },
   async run({ options, arguments: { type }, agent, out }) {
     const client = await agent();
     return negativeResult(out, async () => {
@@ -31,14 +31,16 @@ export default defineCommand({
       });
       if (found === undefined) {
         const waited = formatDuration(options.timeout);
-        out.error(`Waited ${waited} for the event ${type}: nobody told it.`);
+        out.error(`Timed out after ${waited} waiting for event ${type}.`);
         return 2;
       }
       if (options.json) out.json(found);
       else {
         const nameOf = namesOf(await client.members());
         const payload = found.payload === '' ? '' : `: ${found.payload}`;
-        out.line(`${type} of ${nameOf(found.from)} at ${momentText(found.atMs)} UTC${payload}`);
+        out.line(
+          `${type} from ${nameOf(found.from)} at ${timestampText(found.atMs)} UTC${payload}`,
+        );
       }
       return 0;
     });

@@ -1,5 +1,5 @@
-import { zone as zoneForm } from '../../../../config/setting-forms';
-import type { ClusterStatus } from '../../../../local-api/cluster-api';
+import type { ClusterStatus } from '@/agent/cluster/cluster-api';
+import { zone as zoneForm } from '@/agent/config/setting-schemas';
 import { defineCommand } from '../../../define-command';
 import { jsonOption } from '../../../json-option';
 import { openConfig } from '../../../open-config';
@@ -7,7 +7,7 @@ import { runningAgent } from '../../../running-agent';
 
 export default defineCommand({
   path: 'gossip zone change',
-  summary: 'Put this node into another zone: in its configuration file, and at once.',
+  summary: 'Move this node to another zone, now and in its configuration.',
   options: { json: jsonOption },
   arguments: { name: zoneForm.describe('The zone, such as paris.') },
   async run(given) {
@@ -33,7 +33,8 @@ export default defineCommand({
 });
 
 function standingOf(cluster: Pick<ClusterStatus, 'state' | 'reason'> | undefined): string {
-  if (cluster === undefined) return 'No agent runs; the next one will read it.';
-  if (cluster.state === 'on') return 'The agent that runs is in it as well.';
-  return `The agent that runs is in it, and speaks with nobody there: ${cluster.reason}`;
+  if (cluster === undefined)
+    return 'The agent is not running. The change applies at its next start.';
+  if (cluster.state === 'on') return 'Applied to the running agent.';
+  return `The running agent changed zone but cannot gossip: ${cluster.reason}`;
 }

@@ -1,20 +1,21 @@
-import type { ZoneView } from '../../../../local-api/cluster-api';
+import type { ZoneView } from '@/agent/cluster/cluster-api';
 import { defineCommand } from '../../../define-command';
 import { jsonOption } from '../../../json-option';
 import { negativeResult } from '../../../negative-result';
+import type { Output } from '../../../output';
 import { runningAgent } from '../../../running-agent';
 import { zonesOnDisk } from '../../../zones-on-disk';
 
 const RELATIONS: Record<ZoneView['relation'], string> = {
-  own: 'ours',
-  upper: 'above ours',
-  lower: 'below ours',
-  other: 'not of ours',
+  own: 'local',
+  upper: 'ancestor',
+  lower: 'descendant',
+  other: 'unrelated',
 };
 
 export default defineCommand({
   path: 'gossip zone list',
-  summary: 'List the zones that this agent knows, and whether it has their keys.',
+  summary: 'List known zones and their key status.',
   options: { json: jsonOption },
   arguments: {},
   async run(given) {
@@ -26,25 +27,33 @@ export default defineCommand({
         out.json(zones);
         return 0;
       }
+      const hasLinks = zones.some(({ isReachable }) => isReachable !== undefined);
       await out.table({
         columns: [
           { title: 'zone' },
-          { title: 'is' },
+          { title: 'relation' },
           { title: 'key' },
           { title: 'alive', align: 'right' },
+          ...(hasLinks ? [{ title: 'relays' }] : []),
         ],
         rows: inTree(zones).map(({ zone, depth }) => [
           `${'  '.repeat(depth)}${zone.relation === 'own' ? out.paint('bold', zone.name) : zone.name}`,
           RELATIONS[zone.relation],
           zone.hasKey ? out.paint('green', '● has key') : out.paint('dim', '○ none'),
           client === undefined ? '' : String(zone.members),
+          ...(hasLinks ? [linkText(zone, out)] : []),
         ]),
       });
-      if (client === undefined) out.line('No agent runs; these are the zones of its files.');
+      if (client === undefined) out.line('The agent is not running. Showing zones from its files.');
       return 0;
     });
   },
 });
+
+function linkText({ isReachable }: ZoneView, out: Output): string {
+  if (isReachable === undefined) return '';
+  return isReachable ? out.paint('green', '● reachable') : out.paint('red', '▲ unreachable');
+}
 
 interface Leaf {
   readonly zone: ZoneView;

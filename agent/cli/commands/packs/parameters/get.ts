@@ -1,27 +1,33 @@
 import { z } from 'zod';
-import { findPack, findParameter } from '../../../../packs/find-in-pack';
-import type { PackParameter } from '../../../../packs/pack-tree';
+import { findPack, findParameter } from '@/agent/packs/find-in-pack';
+import type { PackParameter } from '@/agent/packs/pack-tree';
 import { defineCommand } from '../../../define-command';
+import { parameterView, valueText } from '../../../format/pack-text';
 import { jsonOption } from '../../../json-option';
 import type { Output } from '../../../output';
-import { parameterView, valueText } from '../../../pack-text';
-import { packsOption, readPacks } from '../../../read-packs';
+import { packsOption, readPacks, upToLevelOption } from '../../../read-packs';
 
 export default defineCommand({
   path: 'packs parameters get',
-  summary: 'Show the parameters of a pack, or one: value, who says so, what it is for.',
-  options: { packs: packsOption, json: jsonOption },
+  summary: 'Show pack parameters with values and sources.',
+  options: {
+    packs: packsOption,
+    level: upToLevelOption,
+    json: jsonOption,
+    value: z.boolean().default(false).describe('Print only the value of the named parameter.'),
+  },
   arguments: {
-    pack: z.string().describe('A pack.'),
-    parameter: z.string().optional().describe('One of its parameters.'),
+    pack: z.string().describe('Pack name.'),
+    parameter: z.string().optional().describe('Parameter name.'),
   },
   async run(given) {
     const { options, out } = given;
     const { pack: packName, parameter } = given.arguments;
-    const pack = findPack((await readPacks(given)).tree, packName);
+    const pack = findPack((await readPacks(given, options.level)).tree, packName);
     if (parameter !== undefined) {
       const one = findParameter(pack, parameter);
       if (options.json) out.json(parameterView(one));
+      else if (options.value) out.line(valueText(one));
       else printParameter(one, out);
     } else if (options.json) out.json(pack.parameters.map(parameterView));
     else for (const each of pack.parameters) printParameter(each, out);
@@ -45,7 +51,7 @@ function printParameter(parameter: PackParameter, out: Output): void {
     out.line(
       out.paint(
         'dim',
-        `  hides ${valueText({ ...each, definition })}, ${each.level}: ${each.place}`,
+        `  overrides ${valueText({ ...each, definition })}, ${each.level}: ${each.place}`,
       ),
     );
   }

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { outranks, type PackLevel } from '@/common/domain/pack';
-import { parameterValueOf } from '@/common/pack-edits/parameter-value';
-import { findPack, findParameter } from '../../../../packs/find-in-pack';
-import { overloadPlace } from '../../../../packs/overload-place';
-import type { PackParameter } from '../../../../packs/pack-tree';
-import { setParameter } from '../../../../packs/set-parameter';
+import { findPack, findParameter } from '@/agent/packs/find-in-pack';
+import { overloadLocation } from '@/agent/packs/overload-location';
+import type { PackParameter } from '@/agent/packs/pack-tree';
+import { setParameter } from '@/agent/packs/set-parameter';
+import { outranks, type PackLevel } from '@/common/base/pack';
+import { parameterValueOf } from '@/common/packs/edits/parameter-value';
 import { defineCommand } from '../../../define-command';
 import { levelOption } from '../../../level-option';
 import { packsOption, readPacks } from '../../../read-packs';
@@ -13,15 +13,15 @@ import { UsageError } from '../../../usage-error';
 
 export default defineCommand({
   path: 'packs parameters set',
-  summary: 'Set a parameter of a pack at one level; what else is in the file stays as it is.',
+  summary: 'Set a pack parameter at one level.',
   options: { packs: packsOption, level: levelOption },
   arguments: {
-    pack: z.string().describe('A pack.'),
-    parameter: z.string().describe('One of its parameters.'),
+    pack: z.string().describe('Pack name.'),
+    parameter: z.string().describe('Parameter name.'),
     value: z
       .string()
       .describe(
-        'Its value; a list as a,b,c or, with commas inside, as ["a,b", "c"]; - reads it from standard input.',
+        'Value. Write a list as a,b,c, or as ["a,b", "c"] if items contain commas. Use - to read standard input.',
       ),
   },
   async run(given) {
@@ -34,12 +34,12 @@ export default defineCommand({
     const { definition, level } = parameter;
     if (definition.secret === true && said !== '-') {
       throw new UsageError(
-        `${name} is secret, and every user of this machine may read the command line: give - and the value on standard input.`,
+        `${name} is secret, and command lines are visible to all users of this host. Use - and pass the value on standard input.`,
       );
     }
     const text = said === '-' ? readFileSync(0, 'utf8').replace(/\r?\n$/, '') : said;
     const value = parameterValueOf(name, text, definition);
-    const place = overloadPlace(pack, options.level, places);
+    const place = overloadLocation(pack, options.level, places);
     out.line(`${setParameter(place, parameter, value)}: ${name} is set.`);
     out.line(whenInForce(options.level, level));
     return 0;
@@ -51,12 +51,12 @@ function refuseBelowDefinition({ name, level, hides }: PackParameter, written: P
   const definedAt = hides.at(-1)?.level ?? level;
   if (!outranks(definedAt, written)) return;
   throw new UsageError(
-    `${name} is defined at the level ${definedAt}, and ${written} is weaker: set it with --level ${definedAt}.`,
+    `${name} is defined at level ${definedAt}, which overrides ${written}: set it with --level ${definedAt}.`,
   );
 }
 
 function whenInForce(written: PackLevel, present: PackLevel): string {
   return outranks(present, written)
-    ? `It is not in force: the level ${present} says something else.`
-    : 'An agent that runs has it within five seconds.';
+    ? `It is overridden by level ${present}.`
+    : 'A running agent applies it within five seconds.';
 }

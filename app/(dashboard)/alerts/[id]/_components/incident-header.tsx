@@ -6,10 +6,10 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { IncidentDetail } from '@/common/domain/incident';
-import { formatDuration, formatPlural } from '@/common/format';
+import type { IncidentDetail } from '@/common/alerting/incident';
+import { formatDuration, formatPlural } from '@/common/base/format';
 import { SEVERITY_STATUS, SeverityStatus } from '../../_components/severity-status';
-import { openWords } from '../../_components/standing-words';
+import { openText } from '../../_components/status-text';
 import { useIncidentActions } from '../../_components/use-incident-actions';
 
 interface IncidentHeaderProps {
@@ -55,9 +55,9 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
                   icon={Undo2}
                   busy={release.isPending}
                   onClick={() => release.mutate({ id })}
-                  title="People are reminded again, and it goes further up"
+                  title="Resume reminders and escalation"
                 >
-                  Give it back
+                  Unacknowledge
                 </Button>
               )}
             </>
@@ -78,26 +78,22 @@ function Standing({ incident }: { readonly incident: IncidentDetail }) {
       <SeverityStatus severity={severity} />
       {closedMs === null ? (
         <span>
-          began <RelativeTime atMs={openedMs} />
+          started <RelativeTime atMs={openedMs} />
         </span>
       ) : (
         <span>
-          ended <RelativeTime atMs={closedMs} />, after{' '}
+          resolved <RelativeTime atMs={closedMs} />, after{' '}
           {formatDuration((closedMs - openedMs) / 1_000)}
-          {`; it was ${SEVERITY_STATUS[worst].word.toLowerCase()}`}
+          {`; highest severity: ${SEVERITY_STATUS[worst].word.toLowerCase()}`}
         </span>
       )}
       {subjects > 1 && (
         <span className="text-ink-3">
-          {closedMs === null
-            ? `${openWords(incident)} wrong now`
-            : formatPlural(subjects, 'problem')}
+          {closedMs === null ? `${openText(incident)} firing` : formatPlural(subjects, 'problem')}
         </span>
       )}
-      {shared.length > 0 && (
-        <span className="text-ink-3">one alert, since {shared.join('; ')}</span>
-      )}
-      <span className="text-ink-3">number {id}</span>
+      {shared.length > 0 && <span className="text-ink-3">grouped because {shared.join('; ')}</span>}
+      <span className="text-ink-3">ID {id}</span>
     </div>
   );
 }
@@ -116,7 +112,7 @@ function Held({
           <span className="block first-letter:uppercase">{held}</span>
         ) : (
           <>
-            {ack.by} took it <RelativeTime atMs={ack.atMs} />
+            Acknowledged by {ack.by} <RelativeTime atMs={ack.atMs} />
             {ack.comment !== '' && `: ${ack.comment}`}
           </>
         )}

@@ -1,16 +1,17 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { parseAsString, useQueryState } from 'nuqs';
+import { CheckWhy } from '@/app/_components/check-why';
+import { Card } from '@/app/_components/ui/card';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import type { IncidentDetail } from '@/common/domain/incident';
-import { ExplainedCheck } from './explained-check';
+import type { IncidentDetail } from '@/common/alerting/incident';
 import { IncidentHeader } from './incident-header';
-import { IncidentStory } from './incident-story';
+import { IncidentTimeline } from './incident-timeline';
 import { MemberTable } from './member-table';
-import { explainedMember } from './prepare-incident';
+import { type CheckMember, explainedMember } from './prepare-incident';
 import { RelatedChanges } from './related-changes';
 import { ValueChart } from './value-chart';
 
@@ -40,8 +41,8 @@ export function IncidentView({ first, mayAct }: IncidentViewProps) {
     <>
       <IncidentHeader incident={incident} mayAct={mayAct} />
       {error !== null && (
-        <ErrorCard title="It could not be read again">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to refresh the alert">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,3fr)_minmax(0,2fr)]">
@@ -65,10 +66,30 @@ export function IncidentView({ first, mayAct }: IncidentViewProps) {
           )}
         </div>
         <div className="flex min-w-0 flex-col gap-5">
-          <IncidentStory incident={incident} mayAct={mayAct} />
+          <IncidentTimeline incident={incident} mayAct={mayAct} />
           <RelatedChanges entries={incident.related} openedMs={incident.openedMs} />
         </div>
       </div>
     </>
+  );
+}
+
+interface ExplainedCheckProps {
+  readonly member: CheckMember;
+  /** Whether this person may have checks run. */
+  readonly mayRun: boolean;
+}
+
+/** Why one check of an alert is as it is. */
+function ExplainedCheck({ member, mayRun }: ExplainedCheckProps) {
+  const { nodeId, nodeName, check } = member;
+  const trpc = useTRPC();
+  const { data } = useQuery(trpc.checks.get.queryOptions({ nodeId, check }));
+  // One that is told its results cannot be run.
+  const canRun = data?.definitions.every(({ card }) => card.way !== 'passive') ?? false;
+  return (
+    <Card title={`Explanation of ${check} on ${nodeName}`}>
+      <CheckWhy nodeId={nodeId} check={check} mayRun={mayRun && canRun} />
+    </Card>
   );
 }

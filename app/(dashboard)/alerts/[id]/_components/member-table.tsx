@@ -6,8 +6,8 @@ import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
-import type { IncidentMember } from '@/common/domain/incident';
-import { formatPlural } from '@/common/format';
+import type { IncidentMember } from '@/common/alerting/incident';
+import { formatPlural } from '@/common/base/format';
 import { SeverityStatus } from '../../_components/severity-status';
 import { isCheck } from './prepare-incident';
 
@@ -23,12 +23,12 @@ interface MemberTableProps {
 /** All that belongs to an incident: how it stands, and who was told of it or why nobody. */
 export function MemberTable({ members, total, explained, onExplain }: MemberTableProps) {
   return (
-    <Card flush title="What is wrong" note={total > 1 && formatPlural(total, 'problem')}>
+    <Card flush title="Problems" note={total > 1 && formatPlural(total, 'problem')}>
       <Table
-        caption="What belongs to this alert"
+        caption="Problems in this alert"
         className="cards-on-phones max-h-144 overflow-y-auto [&_tbody_tr:last-child>*]:border-b-0"
       >
-        <TableHead columns={['State', 'What', 'Since']} action="Explain" />
+        <TableHead columns={['State', 'Problem', 'Since']} action="Explain" />
         <tbody>
           {members.map((member) => (
             <tr
@@ -52,9 +52,9 @@ export function MemberTable({ members, total, explained, onExplain }: MemberTabl
                   <Button
                     variant="quiet"
                     onClick={() => onExplain(member.key)}
-                    aria-label={`Why ${member.check} on ${member.nodeName}`}
+                    aria-label={`Explain ${member.check} on ${member.nodeName}`}
                   >
-                    Why?
+                    Explain
                   </Button>
                 )}
               </Td>
@@ -64,7 +64,7 @@ export function MemberTable({ members, total, explained, onExplain }: MemberTabl
       </Table>
       {members.length < total && (
         <p className="border-t border-line px-4 py-2 text-small text-ink-3">
-          The first {members.length} of {total}.
+          Showing the first {members.length} of {total}.
         </p>
       )}
     </Card>
@@ -102,10 +102,10 @@ function Subject({ member }: { readonly member: IncidentMember }) {
         {isFlapping && (
           <span className="inline-flex items-center gap-1">
             <Activity aria-hidden className="size-3" />
-            comes and goes
+            flapping
           </span>
         )}
-        {toldTo.length > 0 && <span>told to {toldTo.join(', ')}</span>}
+        {toldTo.length > 0 && <span>notified: {toldTo.join(', ')}</span>}
         {why !== '' && <span>{why}</span>}
       </p>
     </>

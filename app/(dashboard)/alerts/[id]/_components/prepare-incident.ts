@@ -1,4 +1,4 @@
-import type { DeliveryRow, IncidentEvent, IncidentMember } from '@/common/domain/incident';
+import type { DeliveryRow, IncidentEvent, IncidentMember } from '@/common/alerting/incident';
 
 /** A member that is a check of a node of ours. */
 export interface CheckMember extends IncidentMember {
@@ -19,7 +19,7 @@ export function isCheck(member: IncidentMember): member is CheckMember {
   return member.kind === 'check' && member.nodeId !== null && member.check !== null;
 }
 
-export type StoryLine =
+export type TimelineLine =
   | { readonly is: 'event'; readonly atMs: number; readonly event: IncidentEvent }
   | { readonly is: 'delivery'; readonly atMs: number; readonly delivery: DeliveryRow };
 
@@ -27,12 +27,12 @@ export type StoryLine =
  * What happened and who was told, the newest first. Of what was told the messages themselves say more;
  * where they are no longer kept, the event stays.
  */
-export function storyOf(
+export function timelineOf(
   events: readonly IncidentEvent[],
   deliveries: readonly DeliveryRow[],
-): readonly StoryLine[] {
+): readonly TimelineLine[] {
   const keptMs = Math.min(...deliveries.map(({ createdMs }) => createdMs));
-  const lines: StoryLine[] = [
+  const lines: TimelineLine[] = [
     ...deliveries.map((delivery) => {
       return { is: 'delivery', atMs: delivery.createdMs, delivery } as const;
     }),

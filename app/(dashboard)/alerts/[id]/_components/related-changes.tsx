@@ -1,9 +1,8 @@
 import Link from 'next/link';
 import { Card } from '@/app/_components/ui/card';
-import type { TimelineEntry } from '@/common/domain/timeline';
-import { formatExact } from '@/common/format';
+import { formatAge, formatExact } from '@/common/base/format';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 import { EventIcon } from '../../../_components/event-icon';
-import { distanceWords } from './distance-words';
 
 interface RelatedChangesProps {
   readonly entries: readonly TimelineEntry[];
@@ -13,11 +12,9 @@ interface RelatedChangesProps {
 /** What else happened around the beginning: most often it is the cause. */
 export function RelatedChanges({ entries, openedMs }: RelatedChangesProps) {
   return (
-    <Card flush title="What changed around then" note="±30 min">
+    <Card flush title="Related changes" note="±30 min">
       {entries.length === 0 ? (
-        <p className="px-4 py-3 text-ink-2">
-          Nothing that is known: no change, no restart, no new member.
-        </p>
+        <p className="px-4 py-3 text-ink-2">No changes, restarts or new members were recorded.</p>
       ) : (
         <ol className="py-1.5">
           {entries.map((entry) => (
@@ -46,7 +43,7 @@ export function RelatedChanges({ entries, openedMs }: RelatedChangesProps) {
                 suppressHydrationWarning
                 className="shrink-0 text-small leading-5 text-ink-3"
               >
-                {distanceWords(entry.atMs - openedMs)}
+                {distanceText(entry.atMs - openedMs)}
               </time>
             </li>
           ))}
@@ -54,4 +51,10 @@ export function RelatedChanges({ entries, openedMs }: RelatedChangesProps) {
       )}
     </Card>
   );
+}
+
+/** How long before or after the beginning: `4 min before`, `12 s after`, `at once`. */
+function distanceText(distanceMs: number): string {
+  if (Math.abs(distanceMs) < 1_000) return 'at the same time';
+  return `${formatAge(Math.abs(distanceMs))} ${distanceMs < 0 ? 'before' : 'after'}`;
 }

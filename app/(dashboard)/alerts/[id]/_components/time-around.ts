@@ -1,5 +1,5 @@
 import type { TimeRange } from '@/app/_components/chart/time-range';
-import type { IncidentDetail } from '@/common/domain/incident';
+import type { IncidentDetail } from '@/common/alerting/incident';
 
 const BEFORE_MS = 30 * 60_000;
 const LAST_MS_MAX = 7 * 86_400_000;

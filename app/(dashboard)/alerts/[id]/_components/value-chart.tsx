@@ -5,7 +5,7 @@ import { ChartCard } from '@/app/_components/chart/chart-card';
 import type { TimeRange } from '@/app/_components/chart/time-range';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { IncidentDetail } from '@/common/domain/incident';
+import type { IncidentDetail } from '@/common/alerting/incident';
 import { useCollectors } from '../../../nodes/[nodeId]/_components/use-collectors';
 import { useSeriesRows } from '../../../nodes/[nodeId]/_components/use-series-rows';
 import { timeAround } from './time-around';

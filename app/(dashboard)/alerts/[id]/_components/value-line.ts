@@ -1,6 +1,6 @@
-import type { CheckExplanationPart } from '@/common/domain/check-report';
-import type { SeriesRow } from '@/common/domain/range';
 import type { ExplainedNode } from '@/common/expression/explain';
+import type { SeriesRow } from '@/common/metrics/range';
+import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 
 /** What a check compares, as a line over time, and what it compares it with. */
 export interface ValueLine {

@@ -1,5 +1,5 @@
 import type { ChartColour, ChartSeries, ChartSpec } from '@/app/_components/chart/chart-series';
-import type { Range, RangeSeries, SeriesRow } from '@/common/domain/range';
+import type { Range, RangeSeries, SeriesRow } from '@/common/metrics/range';
 import { rowsOf, type ValueLine } from './value-line';
 
 const LINES_MAX = 8;
@@ -17,7 +17,7 @@ export function valueSpecOf(
   const isShare = first.unit === 'percent';
   return {
     id: `value ${check}`,
-    title: isAsIs ? line.path : `What ${check} looks at`,
+    title: isAsIs ? line.path : `Values used by ${check}`,
     collector: first.path.split('.')[0] ?? '',
     select: meant.map(({ metric, labels }) => ({ metric, labels })),
     unit: isAsIs || isShare ? first.unit : 'ratio',
@@ -49,7 +49,7 @@ function thresholdFor({ name, value }: ValueLine['thresholds'][number], range: R
   const colour = name === 'critical' ? 5 : 2;
   return {
     key: name,
-    label: `${name} from`,
+    label: `${name} threshold`,
     colour,
     mean: flat,
     min: flat,

@@ -1,5 +1,5 @@
-import { asCsv } from '@/common/csv';
-import type { IncidentRow } from '@/common/domain/incident';
+import type { IncidentRow } from '@/common/alerting/incident';
+import { asCsv } from '@/common/base/csv';
 
 const HEAD = ['number', 'title', 'worst', 'opened', 'closed', 'seconds', 'problems', 'told'];
 

@@ -1,26 +1,26 @@
 import Link from 'next/link';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import type { IncidentPage } from '@/common/domain/incident';
-import { formatCount, formatDuration } from '@/common/format';
+import type { IncidentPage } from '@/common/alerting/incident';
+import { formatCount, formatDuration } from '@/common/base/format';
 import { SeverityStatus } from '../../_components/severity-status';
 
 /** Alerts that are over: how bad each was, and for how long. */
 export function HistoryTable({ page }: { readonly page: IncidentPage }) {
   return (
     <Table
-      caption="Past alerts"
+      caption="Alert history"
       rowCount={page.total + 1}
       className="cards-on-phones rounded-lg [&_tbody_tr:last-child>*]:border-b-0"
     >
       <thead>
         <tr>
-          <Th>Was</Th>
+          <Th>Severity</Th>
           <Th>Alert</Th>
           <Th numeric>Problems</Th>
-          <Th>Lasted</Th>
-          <Th>Ended</Th>
-          <Th numeric>Number</Th>
+          <Th>Duration</Th>
+          <Th>Resolved</Th>
+          <Th numeric>ID</Th>
         </tr>
       </thead>
       <tbody>
@@ -37,18 +37,20 @@ export function HistoryTable({ page }: { readonly page: IncidentPage }) {
               >
                 {title}
               </Link>
-              {toldMs === null && <span className="text-small text-ink-3"> nobody was told</span>}
+              {toldMs === null && (
+                <span className="text-small text-ink-3"> no notifications sent</span>
+              )}
             </RowTh>
             <Td numeric label="Problems" className="text-ink-2">
               {formatCount(subjects)}
             </Td>
-            <Td label="Lasted" className="whitespace-nowrap text-ink-2">
+            <Td label="Duration" className="whitespace-nowrap text-ink-2">
               {closedMs !== null && formatDuration((closedMs - openedMs) / 1_000)}
             </Td>
-            <Td label="Ended" className="whitespace-nowrap text-ink-2">
+            <Td label="Resolved" className="whitespace-nowrap text-ink-2">
               {closedMs !== null && <RelativeTime atMs={closedMs} />}
             </Td>
-            <Td numeric label="Number" className="text-ink-3">
+            <Td numeric label="ID" className="text-ink-3">
               {id}
             </Td>
           </tr>

@@ -10,8 +10,8 @@ import { cx } from '@/app/_lib/cx';
 import { saveFile } from '@/app/_lib/save-file';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import type { IncidentPage } from '@/common/domain/incident';
-import { formatPlural } from '@/common/format';
+import type { IncidentPage } from '@/common/alerting/incident';
+import { formatPlural } from '@/common/base/format';
 import { AlertFilter } from '../../_components/alert-filter';
 import {
   type AlertParams,
@@ -65,7 +65,7 @@ export function HistoryView({ first, firstParams }: HistoryViewProps) {
       <AlertFilter params={params} onChange={change} />
       {error !== null && (
         <ErrorCard
-          title="The alerts could not be read"
+          title="Failed to load the alerts"
           action={<Button onClick={() => void refetch()}>Try again</Button>}
         >
           <p className="whitespace-pre-wrap">{error.message}</p>
@@ -74,7 +74,7 @@ export function HistoryView({ first, firstParams }: HistoryViewProps) {
       {page !== undefined && (
         <>
           <section
-            aria-label="Past alerts"
+            aria-label="Alert history"
             aria-busy={isPlaceholderData}
             className={cx(
               'min-w-0 rounded-lg border border-line bg-surface transition-opacity',
@@ -85,14 +85,16 @@ export function HistoryView({ first, firstParams }: HistoryViewProps) {
             {page.rows.length === 0 && (
               <EmptyState
                 icon={History}
-                title={isFiltered(params) ? 'No past alert matches' : 'Nothing was wrong yet'}
+                title={
+                  isFiltered(params) ? 'No matching resolved alerts' : 'No resolved alerts yet'
+                }
                 action={
                   isFiltered(params) && (
-                    <Button onClick={() => change(NO_FILTER)}>Clear the filters</Button>
+                    <Button onClick={() => change(NO_FILTER)}>Clear filters</Button>
                   )
                 }
               >
-                Each alert stands here once it is over, with who was told of it and when.
+                Resolved alerts and their notifications appear here.
               </EmptyState>
             )}
           </section>
@@ -104,5 +106,5 @@ export function HistoryView({ first, firstParams }: HistoryViewProps) {
 }
 
 function noteOf(page: IncidentPage | undefined): string | undefined {
-  return page && formatPlural(page.total, 'alert is over', 'alerts are over');
+  return page && formatPlural(page.total, 'resolved alert', 'resolved alerts');
 }

@@ -6,12 +6,12 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { NoiseReport } from '@/common/domain/incident';
-import { formatPlural } from '@/common/format';
+import type { NoiseReport } from '@/common/alerting/incident';
+import { formatPlural } from '@/common/base/format';
 import { AlertTabs } from '../../_components/alert-tabs';
-import { FlapperTable } from './flapper-table';
+import { FlappingCheckTable } from './flapping-check-table';
 import { noiseParams } from './noise-params';
-import { TalkerTable } from './talker-table';
+import { NoisyCheckTable } from './noisy-check-table';
 
 const DAYS = [
   { value: '1', label: 'Day' },
@@ -36,7 +36,7 @@ export function NoiseView({ first, firstDays }: NoiseViewProps) {
       placeholderData: keepPreviousData,
     }),
   );
-  useCopyCall({ title: 'The noise report', path: 'alerts.noise', type: 'query', input });
+  useCopyCall({ title: 'Noise report', path: 'alerts.noise', type: 'query', input });
   const report = data ?? first;
   return (
     <>
@@ -47,15 +47,17 @@ export function NoiseView({ first, firstDays }: NoiseViewProps) {
       <AlertTabs />
       <div>
         <Segmented
-          label="Of the last"
+          label="Period"
           options={DAYS}
           value={days}
           onChange={(wanted) => void setDays(wanted)}
         />
       </div>
-      {error !== null && <ErrorCard title="It could not be reckoned">{error.message}</ErrorCard>}
-      <TalkerTable talkers={report.talkers} />
-      <FlapperTable flappers={report.flappers} />
+      {error !== null && (
+        <ErrorCard title="Failed to load the noise report">{error.message}</ErrorCard>
+      )}
+      <NoisyCheckTable talkers={report.talkers} />
+      <FlappingCheckTable flappers={report.flappers} />
     </>
   );
 }

@@ -8,9 +8,9 @@ import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { SilenceRow } from '@/common/domain/silence-view';
-import { formatPlural } from '@/common/format';
-import { momentWords } from '../../_components/span-words';
+import type { SilenceRow } from '@/common/alerting/silence-view';
+import { formatPlural } from '@/common/base/format';
+import { momentText } from '../../_components/span-text';
 
 interface SilenceVerbProps {
   readonly silence: SilenceRow;
@@ -25,8 +25,8 @@ export function EndDialog({ silence, onDone, onClose }: SilenceVerbProps) {
   const { id, reason, holding, recurrence } = silence;
   return (
     <ConfirmDialog
-      title={`End “${reason}”`}
-      does="End it"
+      title={`Expire “${reason}”`}
+      does="Expire silence"
       harmless
       busy={end.isPending}
       error={end.error?.message}
@@ -35,9 +35,9 @@ export function EndDialog({ silence, onDone, onClose }: SilenceVerbProps) {
     >
       <p>
         {holding === 0
-          ? 'It holds back nothing just now. From now on people are told as usual.'
-          : `It holds back ${formatPlural(holding, 'problem')}: people are told of what is still wrong.`}
-        {recurrence !== null && ' It does not come again either.'}
+          ? 'This silence is not suppressing any problems. Notifications will resume.'
+          : `This silence suppresses ${formatPlural(holding, 'problem')}. Notifications will be sent for any that are still firing.`}
+        {recurrence !== null && ' Future occurrences are also cancelled.'}
       </p>
     </ConfirmDialog>
   );
@@ -46,10 +46,10 @@ export function EndDialog({ silence, onDone, onClose }: SilenceVerbProps) {
 const HOUR_MS = 3_600_000;
 
 const LONGER = [
-  { value: '1', label: 'by an hour' },
-  { value: '4', label: 'by 4 hours' },
-  { value: '24', label: 'by a day' },
-  { value: '168', label: 'by a week' },
+  { value: '1', label: '1 hour' },
+  { value: '4', label: '4 hours' },
+  { value: '24', label: '1 day' },
+  { value: '168', label: '1 week' },
 ] as const;
 
 /** Has a silence go on; one that comes again lasts longer each time. */
@@ -67,13 +67,13 @@ export function ExtendDialog({ silence, onDone, onClose }: SilenceVerbProps) {
 
   return (
     <Dialog title={`Extend “${reason}”`} onClose={onClose}>
-      <DialogForm onSubmit={submit} does="Extend it" saving={extend} onCancel={onClose}>
+      <DialogForm onSubmit={submit} does="Extend silence" saving={extend} onCancel={onClose}>
         <SelectField
-          label="Longer"
+          label="Extend by"
           value={hours}
           onChange={setHours}
           options={LONGER}
-          hint={`Then it holds until ${momentWords(untilMs)}${recurrence === null ? '' : ', and as long each time'}.`}
+          hint={`The silence will end at ${momentText(untilMs)}${recurrence === null ? '' : ', and each recurrence is extended equally'}.`}
         />
         <CopyAs path="silences.extend" input={{ id, untilMs }} />
       </DialogForm>

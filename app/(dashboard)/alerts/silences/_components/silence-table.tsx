@@ -6,10 +6,10 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
-import type { SilenceRow } from '@/common/domain/silence-view';
-import { formatPlural } from '@/common/format';
+import type { SilenceRow } from '@/common/alerting/silence-view';
+import { formatPlural } from '@/common/base/format';
 import { LocalTime } from '../../_components/local-time';
-import { matcherWords } from '../../_components/matcher-words';
+import { matcherText } from '../../_components/matcher-text';
 import { EndDialog, ExtendDialog } from './silence-end-dialogs';
 
 interface SilenceTableProps {
@@ -19,9 +19,9 @@ interface SilenceTableProps {
 }
 
 const STATES: Readonly<Record<SilenceRow['state'], { kind: StatusKind; word: string }>> = {
-  active: { kind: 'warning', word: 'Holds' },
-  coming: { kind: 'pending', word: 'To come' },
-  over: { kind: 'stale', word: 'Over' },
+  active: { kind: 'warning', word: 'Active' },
+  coming: { kind: 'pending', word: 'Scheduled' },
+  over: { kind: 'stale', word: 'Expired' },
 };
 
 /** Silences, those that hold now first. */
@@ -41,8 +41,8 @@ export function SilenceTable({ silences, mayAct, onChanged }: SilenceTableProps)
         className="cards-on-phones rounded-lg [&_tbody_tr:last-child>*]:border-b-0"
       >
         <TableHead
-          columns={['State', 'What, and why', 'When', 'Holds back now']}
-          action="What can be done"
+          columns={['State', 'Scope and reason', 'Schedule', 'Suppressing']}
+          action="Actions"
         />
         <tbody>
           {silences.map((silence) => (
@@ -57,7 +57,7 @@ export function SilenceTable({ silences, mayAct, onChanged }: SilenceTableProps)
                 <When silence={silence} />
               </Td>
               <Td
-                label="Holds back now"
+                label="Suppressing"
                 className={cx(
                   'align-top whitespace-nowrap text-ink-2',
                   silence.state !== 'active' && 'max-sm:hidden!',
@@ -75,7 +75,7 @@ export function SilenceTable({ silences, mayAct, onChanged }: SilenceTableProps)
                       Extend
                     </Button>
                     <Button variant="quiet" onClick={() => setOpen({ of: silence, verb: 'end' })}>
-                      End
+                      Expire
                     </Button>
                   </span>
                 )}
@@ -98,7 +98,7 @@ function About({ silence }: { readonly silence: SilenceRow }) {
         {kind === 'maintenance' && 'Maintenance: '}
         {reason}
       </p>
-      <p className="text-ink-2 [overflow-wrap:anywhere]">{matcherWords(matcher, nodeNames)}</p>
+      <p className="text-ink-2 [overflow-wrap:anywhere]">{matcherText(matcher, nodeNames)}</p>
       <p className="flex flex-wrap gap-x-3 text-small text-ink-3">
         <span>
           {createdBy}, <RelativeTime atMs={createdMs} />
@@ -139,7 +139,7 @@ function When({
       {recurrence !== null && (
         <p className="inline-flex items-center gap-1 text-small text-ink-3" title={recurrence.rule}>
           <Repeat2 aria-hidden className="size-3" />
-          comes again, by the clocks of {recurrence.timeZone}
+          recurring ({recurrence.timeZone})
         </p>
       )}
     </>

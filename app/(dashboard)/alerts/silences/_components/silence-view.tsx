@@ -12,8 +12,8 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import type { SilenceRow } from '@/common/domain/silence-view';
-import { formatPlural } from '@/common/format';
+import type { SilenceRow } from '@/common/alerting/silence-view';
+import { formatPlural } from '@/common/base/format';
 import { AlertTabs } from '../../_components/alert-tabs';
 import { silenceParams } from './silence-params';
 import { SilenceTable } from './silence-table';
@@ -74,19 +74,19 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
       <AlertTabs />
       <div>
         <Chip pressed={all} onPress={() => void setParams({ all: !all })}>
-          Also those that are over
+          Show expired
         </Chip>
       </div>
       {error !== null && (
-        <ErrorCard title="The silences could not be read again">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the silences">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       <section aria-label="Silences" className="min-w-0 rounded-lg border border-line bg-surface">
         {silences.length === 0 ? (
-          <EmptyState icon={BellOff} title="Nothing is silenced">
-            Before work on a machine, say for how long nobody should be told of it. History goes on,
-            and what is still wrong at the end is told. In a script:{' '}
+          <EmptyState icon={BellOff} title="No silences">
+            Create a silence to suppress notifications during maintenance. History is still
+            recorded, and problems that remain when it expires send notifications. From a script:{' '}
             <code className="font-mono text-small">opsbro silence --for 30m -- reason</code>
           </EmptyState>
         ) : (
@@ -109,6 +109,6 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
 function noteOf(silences: readonly SilenceRow[]): string {
   const active = silences.filter(({ state }) => state === 'active').length;
   return active === 0
-    ? 'People are told of everything'
-    : `${formatPlural(active, 'silence holds', 'silences hold')} now`;
+    ? 'No active silences'
+    : `${formatPlural(active, 'silence', 'silences')} active`;
 }

@@ -2,16 +2,16 @@
 import { type FormEvent, useState } from 'react';
 import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { TextField } from '@/app/_components/ui/text-field';
-import { focusFault } from '@/app/_lib/focus-fault';
-import type { CheckCard } from '@/common/domain/check-told';
-import type { ParameterTold } from '@/common/domain/pack-told';
+import { focusError } from '@/app/_lib/focus-error';
+import type { ReportedParameter } from '@/common/base/pack-descriptor';
+import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import { durationText } from '../../../alerts/_components/duration-text';
 import { FOR, keepPath, readValues, type TriedValues } from './backtest-values';
 
 interface BacktestFormProps {
   /** Undefined where no node told it. */
-  readonly card: CheckCard | undefined;
-  readonly offered: readonly ParameterTold[];
+  readonly card: CheckDescriptor | undefined;
+  readonly offered: readonly ReportedParameter[];
   readonly tried: TriedValues;
   readonly isBusy: boolean;
   readonly mayKeep: boolean;
@@ -30,7 +30,7 @@ export function BacktestForm({ card, offered, tried, isBusy, mayKeep, onTry }: B
   function submit(event: FormEvent<HTMLFormElement>) {
     event.preventDefault();
     setIsTried(true);
-    if (Object.keys(errors).length > 0) focusFault(event.currentTarget);
+    if (Object.keys(errors).length > 0) focusError(event.currentTarget);
     else onTry(values);
   }
 
@@ -52,10 +52,10 @@ export function BacktestForm({ card, offered, tried, isBusy, mayKeep, onTry }: B
           />
         ))}
         <TextField
-          label="A problem must last"
+          label="Pending period"
           name="try-for"
           autoComplete="off"
-          placeholder={card === undefined ? '' : durationText(card.forMs) || 'no time'}
+          placeholder={card === undefined ? '' : durationText(card.forMs) || 'none'}
           value={values[FOR] ?? ''}
           error={errorOf(FOR)}
           onChange={({ target }) => change(FOR, target.value)}
@@ -63,19 +63,19 @@ export function BacktestForm({ card, offered, tried, isBusy, mayKeep, onTry }: B
       </div>
       <div className="flex flex-wrap items-center gap-2">
         <Button type="submit" busy={isBusy && Object.keys(tried).length > 0}>
-          Try these values
+          Run backtest
         </Button>
         {Object.keys(tried).length > 0 && (
           <Button variant="quiet" onClick={() => onTry({})}>
-            As it is
+            Reset
           </Button>
         )}
         {kept !== undefined && (
-          <ButtonLink href={kept} title="Shows what it changes before it is in force">
+          <ButtonLink href={kept} title="Preview the changes before deploying">
             Use these values
           </ButtonLink>
         )}
-        <span className="text-small text-ink-3">Nothing is changed by a try.</span>
+        <span className="text-small text-ink-3">A backtest does not change the configuration.</span>
       </div>
     </form>
   );

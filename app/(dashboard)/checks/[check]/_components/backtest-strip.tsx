@@ -1,4 +1,4 @@
-import type { PastAlerts } from '@/common/domain/incident';
+import type { PastAlerts } from '@/common/alerting/incident';
 
 const LOOKS = {
   critical: { className: 'fill-critical', y: 2, height: 20 },

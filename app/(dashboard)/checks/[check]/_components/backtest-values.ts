@@ -1,9 +1,9 @@
 import { createSerializer, parseAsArrayOf, parseAsString, parseAsStringLiteral } from 'nuqs/server';
-import type { BacktestRequest } from '@/common/domain/alert-query';
-import type { CheckDetail } from '@/common/domain/check-view';
-import type { ParameterTold } from '@/common/domain/pack-told';
-import { parameterMisfit } from '@/common/domain/parameter';
-import { DURATION_FORM, parseDuration } from '@/common/duration';
+import type { BacktestRequest } from '@/common/alerting/alert-query';
+import { DURATION_FORM, parseDuration } from '@/common/base/duration';
+import type { ReportedParameter } from '@/common/base/pack-descriptor';
+import { parameterMismatch } from '@/common/base/parameter';
+import type { CheckDetail } from '@/common/monitoring/check-view';
 
 /** What is tried stands in the address: `?days=14&with=memory_warning=95,for=5m` */
 export const backtestParams = {
@@ -27,8 +27,8 @@ export interface ReadValues {
 }
 
 /** Each name once, with the value that most nodes have; those that nobody tries out are left out. */
-export function triedParameters({ parameters }: CheckDetail): readonly ParameterTold[] {
-  const byName = new Map<string, ParameterTold>();
+export function triedParameters({ parameters }: CheckDetail): readonly ReportedParameter[] {
+  const byName = new Map<string, ReportedParameter>();
   for (const { parameter } of parameters) {
     const isOffered = !parameter.isSecret && parameter.type !== 'strings';
     if (isOffered && !byName.has(parameter.name)) byName.set(parameter.name, parameter);
@@ -44,7 +44,7 @@ export function valuesFrom(words: readonly string[]): TriedValues {
   return Object.fromEntries(pairs.filter(([name]) => name !== ''));
 }
 
-export function wordsFrom(values: TriedValues): string[] {
+export function textFrom(values: TriedValues): string[] {
   return Object.entries(values).flatMap(([name, value]) => {
     return value.trim() === '' ? [] : [`${name}=${value.trim()}`];
   });
@@ -52,19 +52,19 @@ export function wordsFrom(values: TriedValues): string[] {
 
 /** Where the values that were tried can be given to all nodes; undefined where none is a parameter. */
 export function keepPath(pack: string, tried: TriedValues): string | undefined {
-  const words = wordsFrom({ ...tried, [FOR]: '' });
+  const words = textFrom({ ...tried, [FOR]: '' });
   const path = `/packs/${encodeURIComponent(pack)}`;
   return words.length === 0 ? undefined : createSerializer(keepParams)(path, { set: words });
 }
 
-export function readValues(values: TriedValues, offered: readonly ParameterTold[]): ReadValues {
+export function readValues(values: TriedValues, offered: readonly ReportedParameter[]): ReadValues {
   const parameters: Record<string, string | number | boolean> = {};
   const errors: Record<string, string> = {};
   for (const { name, type } of offered) {
     const text = values[name]?.trim() ?? '';
     if (text === '') continue;
     const value = readValue(text, type);
-    const expected = parameterMisfit({ type }, value);
+    const expected = parameterMismatch({ type }, value);
     if (expected === undefined) parameters[name] = value;
     else errors[name] = `Expected ${expected}.`;
   }
@@ -75,7 +75,7 @@ export function readValues(values: TriedValues, offered: readonly ParameterTold[
   return { request: { parameters }, errors: { ...errors, [FOR]: `Expected ${DURATION_FORM}.` } };
 }
 
-function readValue(text: string, type: ParameterTold['type']): string | number | boolean {
+function readValue(text: string, type: ReportedParameter['type']): string | number | boolean {
   if (type === 'int' || type === 'float') return Number(text.replace(',', '.'));
   return type === 'bool' && /^(true|false)$/.test(text) ? text === 'true' : text;
 }

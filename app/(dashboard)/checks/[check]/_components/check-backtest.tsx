@@ -1,21 +1,25 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import Link from 'next/link';
 import { useQueryStates } from 'nuqs';
 import { Card } from '@/app/_components/ui/card';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { CheckDetail } from '@/common/domain/check-view';
+import type { PastAlerts as Alerts } from '@/common/alerting/incident';
+import { formatCount, formatDuration } from '@/common/base/format';
+import type { CheckDetail } from '@/common/monitoring/check-view';
 import { BacktestForm } from './backtest-form';
+import { BacktestStrip } from './backtest-strip';
 import {
   backtestParams,
   readValues,
+  textFrom,
   triedParameters,
   valuesFrom,
-  wordsFrom,
 } from './backtest-values';
-import { PastAlerts } from './past-alerts';
+import { messageText, problemText } from './prepare-backtest';
 
 const DAYS = [
   { value: '1', label: '1d' },
@@ -45,17 +49,17 @@ export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
     trpc.alerts.backtest.queryOptions(input, { placeholderData: keepPreviousData, retry: false }),
   );
   useCopyCall({
-    title: 'What it would have alerted of',
+    title: 'Check backtest',
     path: 'alerts.backtest',
     type: 'query',
     input,
   });
   return (
     <Card
-      title="What would have alerted"
+      title="Backtest"
       actions={
         <Segmented
-          label="Of the last"
+          label="Period"
           options={DAYS}
           value={params.days}
           onChange={(days) => void setParams({ days })}
@@ -70,14 +74,14 @@ export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
           tried={tried}
           isBusy={isFetching}
           mayKeep={mayKeep}
-          onTry={(values) => void setParams({ with: wordsFrom(values) })}
+          onTry={(values) => void setParams({ with: textFrom(values) })}
         />
         <div role="status" aria-busy={isFetching} className="flex flex-col gap-4">
           {error !== null && <p className="text-critical">{error.message}</p>}
           {error === null && data === undefined && <Skeleton className="h-20" />}
           {error === null && data !== undefined && (
             <>
-              <PastAlerts title="As it was" alerts={data.was} />
+              <PastAlerts title="Actual" alerts={data.was} />
               {data.would !== null && <PastAlerts title="With these values" alerts={data.would} />}
               {data.notes.map((note) => (
                 <p key={note} className="text-small text-ink-2 [overflow-wrap:anywhere]">
@@ -89,5 +93,42 @@ export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
         </div>
       </div>
     </Card>
+  );
+}
+
+interface PastAlertsProps {
+  readonly title: string;
+  readonly alerts: Alerts;
+}
+
+/** What a check alerted people of, or would have: how often, when, whom, and where most. */
+export function PastAlerts({ title, alerts }: PastAlertsProps) {
+  const messages = messageText(alerts);
+  return (
+    <section aria-label={title} className="flex min-w-0 flex-col gap-1.5">
+      <p>
+        <span className="font-medium">{title}:</span> {problemText(alerts)}
+      </p>
+      <BacktestStrip ticks={alerts.ticks} />
+      {messages !== '' && (
+        <p className="text-small text-ink-2 first-letter:uppercase [overflow-wrap:anywhere]">
+          {messages}.
+        </p>
+      )}
+      {alerts.nodes.length > 0 && (
+        <ul className="flex flex-wrap gap-x-4 gap-y-1 text-small text-ink-2">
+          {alerts.nodes.map(({ id, name, problems, lastedMs }) => (
+            <li key={id} className="flex min-w-0 gap-1 [overflow-wrap:anywhere]">
+              <Link href={`/nodes/${encodeURIComponent(id)}/checks`} className="text-accent">
+                {name}
+              </Link>
+              <span>
+                {formatCount(problems)}×, {formatDuration(lastedMs / 1_000)}
+              </span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </section>
   );
 }

@@ -1,7 +1,7 @@
 import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
-import type { CheckDefinitionView, CheckDetail } from '@/common/domain/check-view';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { CheckDefinitionView, CheckDetail } from '@/common/monitoring/check-view';
 import { definitionLines } from './prepare-definition';
 
 /** What the check says, in which file of which level; where nodes differ, each way with its number. */
@@ -14,7 +14,7 @@ export function CheckDefinitions({ detail }: { readonly detail: CheckDetail }) {
       note={nodesLookedAt > 1 ? `on ${formatPlural(nodesLookedAt, 'node')}` : undefined}
     >
       {definitions.length === 0 && (
-        <p className="p-4 text-ink-2">No node has told how it defines this check.</p>
+        <p className="p-4 text-ink-2">No node has reported a definition for this check.</p>
       )}
       {definitions.map((definition) => (
         <Definition
@@ -36,15 +36,14 @@ function Definition({ definition: { card, nodes }, isOnly }: DefinitionProps) {
   return (
     <section className="border-line px-4 py-3 not-first:border-t">
       <p className="mb-2 flex flex-wrap items-center gap-2 text-small text-ink-3">
-        <Badge title="The pack that brings it">{card.pack}</Badge>
+        <Badge title="Pack that defines this check">{card.pack}</Badge>
         <Badge title="core < global < zone < local">level {card.level}</Badge>
         {!isOnly && <span>{formatPlural(nodes, 'node')}</span>}
         <code className="font-mono [overflow-wrap:anywhere]">{card.path}</code>
       </p>
       {card.hides.map(({ level, path }) => (
         <p key={path} className="mb-2 text-small text-ink-3">
-          stands before level {level}{' '}
-          <code className="font-mono [overflow-wrap:anywhere]">{path}</code>
+          overrides level {level} <code className="font-mono [overflow-wrap:anywhere]">{path}</code>
         </p>
       ))}
       <dl className="grid grid-cols-[max-content_minmax(0,1fr)] gap-x-3 gap-y-1 font-mono text-small max-sm:grid-cols-1">

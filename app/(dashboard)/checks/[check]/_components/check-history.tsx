@@ -11,7 +11,7 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
-import type { CheckHistoryRow } from '@/common/domain/check-view';
+import type { CheckHistoryRow } from '@/common/monitoring/check-view';
 
 interface CheckHistoryProps {
   readonly check: string;
@@ -33,14 +33,14 @@ export function CheckHistory({ check, nodeId, first, pageSize, onAllNodes }: Che
       actions={
         nodeId !== undefined && (
           <Button variant="quiet" onClick={onAllNodes}>
-            Of all nodes
+            Show all nodes
           </Button>
         )
       }
     >
       {rows.length === 0 ? (
-        <EmptyState icon={History} title="Nothing has happened yet">
-          Each change of its state stands here as it happens, for ninety days.
+        <EmptyState icon={History} title="No events yet">
+          State changes appear here and are retained for 90 days.
         </EmptyState>
       ) : (
         <ol className="py-1.5">
@@ -50,7 +50,7 @@ export function CheckHistory({ check, nodeId, first, pageSize, onAllNodes }: Che
         </ol>
       )}
       {older.error !== undefined && (
-        <ErrorCard title="It could not be read">{older.error.message}</ErrorCard>
+        <ErrorCard title="Failed to load the history">{older.error.message}</ErrorCard>
       )}
       {older.more && (
         <div className="border-t border-line p-3">
@@ -137,7 +137,7 @@ function Change({ row: { kind, from, to } }: { readonly row: CheckHistoryRow }) 
     return (
       <>
         <Activity aria-hidden className="size-4 text-ink-3" />
-        {kind === 'flapping-started' ? 'began to flap' : 'flaps no more'}
+        {kind === 'flapping-started' ? 'started flapping' : 'stopped flapping'}
       </>
     );
   }

@@ -13,10 +13,10 @@ import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
-import type { CheckSpan } from '@/common/domain/check-span';
-import type { CheckPage, CheckRow } from '@/common/domain/check-view';
-import { nodeStanding } from '@/common/domain/node';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import { nodeStatus } from '@/common/fleet/node';
+import type { CheckSpan } from '@/common/monitoring/check-span';
+import type { CheckPage, CheckRow } from '@/common/monitoring/check-view';
 
 interface CheckNodesProps {
   readonly check: string;
@@ -35,8 +35,8 @@ export function CheckNodes(props: CheckNodesProps) {
   const { check, page, firstSpans, explained, onExplain, onAfter, isFurther } = props;
   const spans = useSpans(check, page, firstSpans);
   return (
-    <Card flush title="On nodes" note={formatPlural(page.total, 'node')}>
-      <Table caption={`${check} on its nodes`} className="cards-on-phones">
+    <Card flush title="Nodes" note={formatPlural(page.total, 'node')}>
+      <Table caption={`${check} by node`} className="cards-on-phones">
         <TableHead columns={['State', 'Node', 'Last 24 h', 'Output', 'Since']} action="Explain" />
         <tbody>
           {page.rows.map((row, index) => (
@@ -51,7 +51,7 @@ export function CheckNodes(props: CheckNodesProps) {
         </tbody>
       </Table>
       {(isFurther || page.next !== null) && (
-        <nav aria-label="Pages of nodes" className="flex gap-2 border-t border-line p-3">
+        <nav aria-label="Node pages" className="flex gap-2 border-t border-line p-3">
           {isFurther && <Button onClick={() => onAfter(null)}>First</Button>}
           {page.next !== null && <Button onClick={() => onAfter(page.next)}>Next</Button>}
         </nav>
@@ -85,14 +85,14 @@ interface NodeOfCheckProps {
 }
 
 function NodeOfCheck({ row, spans, isExplained, onExplain }: NodeOfCheckProps) {
-  const isOld = useNow((nowMs) => nodeStanding(row, nowMs) !== 'live');
+  const isOld = useNow((nowMs) => nodeStatus(row, nowMs) !== 'live');
   return (
     <tr className={cx('align-top', isExplained ? 'bg-accent-tint/40' : 'hover:bg-hover/60')}>
       <Td className="align-top">
         {row.applies ? (
           <CheckStatus state={row.state} isOld={isOld} />
         ) : (
-          <Status kind="pending" word="Does not apply" />
+          <Status kind="pending" word="Not applicable" />
         )}
       </Td>
       <RowTh className="align-top sm:max-w-56">
@@ -118,8 +118,8 @@ function NodeOfCheck({ row, spans, isExplained, onExplain }: NodeOfCheckProps) {
       </Td>
       <Td className="text-right align-top">
         {row.applies && !isExplained && (
-          <Button variant="quiet" onClick={onExplain} aria-label={`Why? On ${row.nodeName}`}>
-            Why?
+          <Button variant="quiet" onClick={onExplain} aria-label={`Explain on ${row.nodeName}`}>
+            Explain
           </Button>
         )}
       </Td>

@@ -1,5 +1,5 @@
 import { type inferParserType, parseAsString } from 'nuqs/server';
-import { type CheckQuery, checkQuery } from '@/common/domain/check-query';
+import { type CheckQuery, checkQuery } from '@/common/monitoring/check-query';
 
 /** What of a check's page stands in the address. */
 export const checkPageParams = {

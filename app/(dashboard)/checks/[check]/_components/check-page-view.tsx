@@ -1,24 +1,29 @@
 'use client';
+import { useSearchParams } from 'next/navigation';
 import { useQueryStates } from 'nuqs';
 import { AvailabilityCard } from '@/app/_components/availability-card';
 import { CheckWhy } from '@/app/_components/check-why';
-import { TellCheck } from '@/app/_components/tell-check';
+import { ParameterTable } from '@/app/_components/parameter-table';
+import { SubmitResult } from '@/app/_components/submit-result';
+import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
 import { Card } from '@/app/_components/ui/card';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
-import type { Availability } from '@/common/domain/availability';
-import { sumOfCounts } from '@/common/domain/check-counts';
-import type { CheckSpan } from '@/common/domain/check-span';
-import type { CheckDetail, CheckHistoryRow, CheckPage } from '@/common/domain/check-view';
-import { formatPlural } from '@/common/format';
+import { useNow } from '@/app/_lib/now';
+import { sumOfCounts } from '@/common/base/check-counts';
+import { formatPlural } from '@/common/base/format';
+import { nodeStatus } from '@/common/fleet/node';
+import type { Availability } from '@/common/monitoring/availability';
+import type { CheckSpan } from '@/common/monitoring/check-span';
+import type { CheckDetail, CheckHistoryRow, CheckPage } from '@/common/monitoring/check-view';
 import { useChecks } from '../../_components/use-checks';
 import { CheckBacktest } from './check-backtest';
 import { CheckDefinitions } from './check-definitions';
 import { CheckHistory } from './check-history';
 import { CheckNodes } from './check-nodes';
 import { type CheckPageParams, checkPageParams, statesQuery } from './check-page-params';
-import { CheckParameters } from './check-parameters';
+import { CheckThresholds } from './check-thresholds';
 
 interface CheckPageViewProps {
   readonly detail: CheckDetail;
@@ -50,12 +55,19 @@ export function CheckPageView(props: CheckPageViewProps) {
     held: false,
   });
   useCopyCall({
-    title: 'This check on its nodes',
+    title: 'Check status by node',
     path: 'checks.list',
     type: 'query',
     input: statesQuery(check, params),
   });
-  const nodeId = params.node ?? page.rows.find(({ applies }) => applies)?.nodeId;
+  const liveId = useNow(
+    (nowMs) =>
+      page.rows.find((row) => row.applies && nodeStatus(row, nowMs) === 'live')?.nodeId ?? '',
+  );
+  const nodeId = params.node ?? (liveId || page.rows.find(({ applies }) => applies)?.nodeId);
+  const chosenId = params.node ?? undefined;
+  const isDefined = detail.definitions.length > 0;
+  const startsOpen = useSearchParams().has('edit');
   const explained = page.rows.find((row) => row.nodeId === nodeId);
   const isPassive = detail.definitions.some(({ card }) => card.way === 'passive');
   return (
@@ -64,22 +76,26 @@ export function CheckPageView(props: CheckPageViewProps) {
         title={check}
         trail={[{ href: '/checks', label: 'Checks' }]}
         note={<Note detail={detail} page={page} />}
+        actions={
+          isDefined && <EditThresholds check={check} nodeId={chosenId} startsOpen={startsOpen} />
+        }
       />
       {nodeId !== undefined && (
-        <Card title={`Why, on ${explained?.nodeName ?? nodeId}`}>
+        <Card title={`Explanation on ${explained?.nodeName ?? nodeId}`}>
           <CheckWhy key={nodeId} nodeId={nodeId} check={check} mayRun={mayRun && !isPassive} />
-          {isPassive && mayRun && <TellCheck nodeId={nodeId} check={check} />}
+          {isPassive && mayRun && <SubmitResult nodeId={nodeId} check={check} />}
         </Card>
       )}
       <div className="grid items-start gap-5 xl:grid-cols-2">
         <CheckDefinitions detail={detail} />
         <div className="flex min-w-0 flex-col gap-5">
+          {isDefined && <CheckThresholds check={check} nodeId={chosenId} />}
           <CheckParameters detail={detail} />
           <AvailabilityCard
             availability={props.availability}
-            note={params.node === null ? 'of all its nodes together' : undefined}
+            note={params.node === null ? 'mean per node' : undefined}
           />
-          <CheckBacktest detail={detail} nodeId={params.node ?? undefined} mayKeep={mayRun} />
+          <CheckBacktest detail={detail} nodeId={chosenId} mayKeep={mayRun} />
         </div>
       </div>
       <CheckNodes
@@ -93,7 +109,7 @@ export function CheckPageView(props: CheckPageViewProps) {
       />
       <CheckHistory
         check={check}
-        nodeId={params.node ?? undefined}
+        nodeId={chosenId}
         first={first.history}
         pageSize={historySize}
         onAllNodes={() => void setParams({ node: null })}
@@ -111,5 +127,34 @@ function Note({ detail, page }: { readonly detail: CheckDetail; readonly page: C
       <CheckNumbers counts={detail.counts} />
       {old > 0 && <span className="text-ink-3">{formatPlural(old, 'node')} without data</span>}
     </div>
+  );
+}
+
+/** The thresholds in force, and who set them where. */
+function CheckParameters({ detail }: { readonly detail: CheckDetail }) {
+  const { parameters, definitions } = detail;
+  const pack = definitions[0]?.card.pack;
+  return (
+    <Card flush title="Effective parameters">
+      {parameters.length === 0 ? (
+        <p className="p-4 text-ink-2">
+          {definitions.length === 0
+            ? 'Unavailable without the check definition.'
+            : 'This check has no parameters.'}
+        </p>
+      ) : (
+        <>
+          <ParameterTable parameters={parameters} of={detail.nodesLookedAt} />
+          {pack !== undefined && (
+            <p className="px-4 py-3 text-small text-ink-3 [overflow-wrap:anywhere]">
+              To set a value on the host itself, run{' '}
+              <code className="font-mono text-ink-2">
+                opsbro packs parameters set {pack} {parameters[0]?.parameter.name} VALUE
+              </code>
+            </p>
+          )}
+        </>
+      )}
+    </Card>
   );
 }

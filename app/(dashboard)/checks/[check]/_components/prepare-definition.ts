@@ -1,6 +1,6 @@
-import { delayWords } from '@/common/domain/check-delay';
-import type { CheckCard } from '@/common/domain/check-told';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
+import { delayText } from '@/common/monitoring/check-delay';
+import type { CheckDescriptor } from '@/common/monitoring/check-status';
 
 export interface DefinitionLine {
   readonly key: string;
@@ -8,7 +8,7 @@ export interface DefinitionLine {
 }
 
 /** A check as its file says it, line by line, in the file's own words. */
-export function definitionLines(card: CheckCard): DefinitionLine[] {
+export function definitionLines(card: CheckDescriptor): DefinitionLine[] {
   const { expressions, command, group, intervalMs, retryMs, attempts, forMs } = card;
   const { expectEveryMs, delay } = card;
   const lines: (readonly [key: string, value: string | false])[] = [
@@ -18,7 +18,7 @@ export function definitionLines(card: CheckCard): DefinitionLine[] {
     ['run', command.join(' ')],
     ['passive', card.way === 'passive' && 'true'],
     ['interval', intervalMs > 0 && formatDuration(intervalMs)],
-    ['delay', delay !== null && delayWords(delay)],
+    ['delay', delay !== null && delayText(delay)],
     ['retry_interval', retryMs !== null && formatDuration(retryMs)],
     ['expect_every', expectEveryMs !== null && formatDuration(expectEveryMs)],
     ['attempts', String(attempts)],

@@ -8,7 +8,7 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import { dashboardNameFault } from '@/common/domain/dashboard-name';
+import { dashboardNameError } from '@/common/metrics/dashboard-name';
 
 interface AddToDashboardProps {
   readonly targets: readonly string[];
@@ -48,7 +48,7 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
 
   function submit(event: FormEvent) {
     event.preventDefault();
-    if (dashboardNameFault(name) !== undefined || title.trim() === '') return;
+    if (dashboardNameError(name) !== undefined || title.trim() === '') return;
     const panel = { title: title.trim(), help: '', unit: null, group, targets: [...targets] };
     add.mutate({ name, panel });
   }
@@ -57,12 +57,12 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
     <Dialog title="Add to a dashboard" onClose={onClose}>
       <form onSubmit={submit} noValidate className="flex flex-col gap-4 p-4">
         <TextField
-          label="Title of the panel"
+          label="Panel title"
           name="title"
           autoComplete="off"
           maxLength={120}
           value={title}
-          validate={(text) => (text.trim() === '' ? 'What does it show?' : undefined)}
+          validate={(text) => (text.trim() === '' ? 'Enter a title.' : undefined)}
           onChange={({ target }) => setTitle(target.value)}
         />
         <TextField
@@ -73,8 +73,8 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
           autoCapitalize="none"
           spellCheck={false}
           value={name}
-          validate={dashboardNameFault}
-          hint="One of yours, or a new one, such as shop-front."
+          validate={dashboardNameError}
+          hint="An existing custom dashboard or a new name, such as shop-front."
           onChange={({ target }) => setName(target.value)}
         />
         <datalist id={id}>

@@ -9,10 +9,9 @@ import { QueryField } from '@/app/_components/ui/query-field';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { cx } from '@/app/_lib/cx';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { Catalogue } from '@/common/domain/explore';
-import { formatCount, formatPlural } from '@/common/format';
+import { formatCount, formatPlural } from '@/common/base/format';
+import type { Catalogue, CatalogueMetric } from '@/common/metrics/explore';
 import { CatalogueTree } from './catalogue-tree';
-import { foundMetrics } from './find-metrics';
 
 interface Choice {
   readonly group: string;
@@ -41,17 +40,17 @@ export function CataloguePanel(props: CataloguePanelProps) {
   const found = foundMetrics(catalogue?.metrics ?? [], query);
   return (
     <section
-      aria-label="Metrics to choose from"
+      aria-label="Available metrics"
       className={cx(
         'flex min-w-0 flex-col gap-3 lg:sticky lg:top-19 lg:max-h-[calc(100dvh-6rem)]',
         className,
       )}
     >
       <div className="flex flex-col gap-1.5">
-        <span className="font-medium">Nodes in</span>
+        <span className="font-medium">Groups</span>
         <GroupSetField
           label="Nodes in these groups"
-          placeholder="every group"
+          placeholder="all groups"
           value={group}
           onChange={(next) => onChoice({ group: next })}
         />
@@ -64,7 +63,7 @@ export function CataloguePanel(props: CataloguePanelProps) {
         onChange={setQuery}
       />
       <CheckField
-        label="Also what is over"
+        label="Include inactive series"
         checked={over}
         onChange={(next) => onChoice({ over: next })}
       />
@@ -73,7 +72,9 @@ export function CataloguePanel(props: CataloguePanelProps) {
         {catalogue === undefined && error === undefined && <Skeleton className="h-64" />}
         {catalogue !== undefined && found.length === 0 && (
           <p className="py-2 text-ink-2">
-            {query === '' ? 'These nodes had no series then.' : 'No metric matches.'}
+            {query === ''
+              ? 'These nodes have no series in this time range.'
+              : 'No matching metrics.'}
           </p>
         )}
         <CatalogueTree metrics={found} isSearch={query.trim() !== ''} onAdd={onAdd} />
@@ -82,7 +83,7 @@ export function CataloguePanel(props: CataloguePanelProps) {
         <p className="text-small text-ink-3">
           {formatPlural(found.length, 'metric')} on {formatPlural(catalogue.nodes, 'node')}
           {catalogue.nodesRead < catalogue.nodes &&
-            `; looked at the ${formatCount(catalogue.nodesRead)} that reported last`}
+            `; based on the ${formatCount(catalogue.nodesRead)} that reported most recently`}
         </p>
       )}
     </section>
@@ -115,4 +116,25 @@ function ChosenNode({ node, onNode }: ChosenNodeProps) {
       )}
     </div>
   );
+}
+
+/** Those that have every word of a query in their name, their help or what their labels say. */
+function foundMetrics(
+  metrics: readonly CatalogueMetric[],
+  query: string,
+): readonly CatalogueMetric[] {
+  const words = query.toLowerCase().split(/\s+/).filter(Boolean);
+  if (words.length === 0) return metrics;
+  return metrics.filter((metric) => {
+    const text = textOf(metric);
+    return words.every((word) => text.includes(word));
+  });
+}
+
+function textOf({ metric, help, labels }: CatalogueMetric): string {
+  const said = Object.entries(labels).flatMap(([label, values]) => [
+    label,
+    ...values.map(({ value }) => value),
+  ]);
+  return [metric, help, ...said].join(' ').toLowerCase();
 }

@@ -1,8 +1,8 @@
 import { ChevronRight, Plus } from 'lucide-react';
 import { useState } from 'react';
-import type { CatalogueMetric } from '@/common/domain/explore';
-import { formatPlural } from '@/common/format';
-import { grouped } from '@/common/grouped';
+import { formatPlural } from '@/common/base/format';
+import { grouped } from '@/common/base/grouped';
+import type { CatalogueMetric } from '@/common/metrics/explore';
 import { patternOf } from './target-text';
 
 interface CatalogueTreeProps {

@@ -7,10 +7,10 @@ import { useChanges } from '@/app/_components/chart/use-changes';
 import { Button } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { Skeleton } from '@/app/_components/ui/skeleton';
-import type { Explored, NodeChoice } from '@/common/domain/explore';
+import type { Explored, NodeChoice } from '@/common/metrics/explore';
 import type { Comparison } from './explore-params';
 import { exploredLooks } from './explored-look';
-import { type ExploredAnswer, useExplored } from './use-explored';
+import { type ExploredResponse, useExplored } from './use-explored';
 
 interface ExploreChartsProps {
   readonly targets: readonly string[];
@@ -18,7 +18,7 @@ interface ExploreChartsProps {
   readonly compare: Comparison;
   readonly time: TimeRange;
   readonly onTime: (time: TimeRange) => void;
-  readonly answer: ExploredAnswer;
+  readonly answer: ExploredResponse;
 }
 
 const DAY_MS = 86_400_000;
@@ -42,7 +42,7 @@ export function ExploreCharts({ targets, choice, compare, answer, ...rest }: Exp
   if (error !== undefined) {
     return (
       <ErrorCard
-        title="The series could not be read"
+        title="Failed to load the series"
         action={<Button onClick={retry}>Try again</Button>}
       >
         {error.message}
@@ -72,8 +72,8 @@ function Chart({ look, explored, retry, time, onTime }: ChartProps) {
 }
 
 function earlierOf(compare: Comparison, time: TimeRange) {
-  if (compare === 'day') return { shiftMs: DAY_MS, words: 'a day before' };
-  if (compare === 'week') return { shiftMs: 7 * DAY_MS, words: 'a week before' };
+  if (compare === 'day') return { shiftMs: DAY_MS, words: 'previous day' };
+  if (compare === 'week') return { shiftMs: 7 * DAY_MS, words: 'previous week' };
   const durationMs = time.kind === 'last' ? time.durationMs : time.toMs - time.fromMs;
   return { shiftMs: durationMs, words: 'before' };
 }

@@ -6,7 +6,7 @@ import {
   parseAsStringLiteral,
   useQueryStates,
 } from 'nuqs';
-import { TARGETS_MAX } from '@/common/domain/target-limit';
+import { TARGETS_MAX } from '@/common/metrics/target-limit';
 
 /** What each line is compared with: as long before, or the same time of another day. */
 export const COMPARISONS = ['nothing', 'period', 'day', 'week'] as const;

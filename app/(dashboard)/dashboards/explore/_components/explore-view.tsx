@@ -23,9 +23,9 @@ import { useExplored } from './use-explored';
 
 const COMPARED: readonly { readonly value: Comparison; readonly label: string }[] = [
   { value: 'nothing', label: 'nothing' },
-  { value: 'period', label: 'the time before' },
-  { value: 'day', label: 'a day before' },
-  { value: 'week', label: 'a week before' },
+  { value: 'period', label: 'previous period' },
+  { value: 'day', label: 'previous day' },
+  { value: 'week', label: 'previous week' },
 ];
 
 const DAY_MS = 86_400_000;
@@ -52,7 +52,7 @@ export function ExploreView({ mayEdit }: { mayEdit: boolean }) {
     ),
   );
   useCopyCall({
-    title: 'What these charts show',
+    title: 'Chart data',
     path: 'metrics.chart',
     type: 'query',
     input: { targets, ...choice, fromMs, toMs },
@@ -64,7 +64,7 @@ export function ExploreView({ mayEdit }: { mayEdit: boolean }) {
 
   return (
     <>
-      <PageHeader title="Explore" note="Any series of any nodes, side by side." />
+      <PageHeader title="Explore" note="Query and compare metrics across nodes." />
       <MetricTabs />
       {targets.length > 0 && (
         <Button

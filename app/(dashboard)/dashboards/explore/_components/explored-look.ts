@@ -1,7 +1,7 @@
 import type { ChartColour, ChartLook, ChartSeries } from '@/app/_components/chart/chart-series';
-import type { Explored } from '@/common/domain/explore';
-import type { Unit } from '@/common/domain/metric';
-import type { Range, RangeSeries } from '@/common/domain/range';
+import type { Unit } from '@/common/base/metric';
+import type { Explored } from '@/common/metrics/explore';
+import type { Range, RangeSeries } from '@/common/metrics/range';
 import { shortNames } from './target-text';
 
 const COLOURS = 8;
@@ -105,6 +105,6 @@ function earlier(
     });
   const [mean, min, max] = [column(found.mean), column(found.min), column(found.max)];
   if (mean.every((value) => value === null)) return [];
-  const name = { key: `${metric} before`, label: `${label}, ${before.words}`, colour };
+  const name = { key: `${metric} (previous)`, label: `${label}, ${before.words}`, colour };
   return [{ ...name, mean, min, max, role: 'peak' }];
 }

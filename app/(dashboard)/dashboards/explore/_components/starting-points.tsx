@@ -1,7 +1,7 @@
 import { ChartLine } from 'lucide-react';
 import { Button } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
-import type { Catalogue } from '@/common/domain/explore';
+import type { Catalogue } from '@/common/metrics/explore';
 import { patternOf } from './target-text';
 
 interface StartingPointsProps {
@@ -13,27 +13,26 @@ interface StartingPointsProps {
 /** What people look at first, where nodes have it. */
 const POINTS: readonly (readonly [metric: string, words: string])[] = [
   ['loadaverage.load1', 'Load'],
-  ['memory.phys_used_pct', 'Memory in use'],
-  ['diskusage.pct_used', 'Disk use'],
-  ['pressure.cpu.some.avg60', 'Waiting for a processor'],
-  ['networktraffic.recv_bytes/s', 'Network, received'],
+  ['memory.phys_used_pct', 'Memory usage'],
+  ['diskusage.pct_used', 'Disk usage'],
+  ['pressure.cpu.some.avg60', 'CPU pressure'],
+  ['networktraffic.recv_bytes/s', 'Network received'],
 ];
 
 /** The page before anything was chosen. */
 export function StartingPoints({ catalogue, onAdd }: StartingPointsProps) {
   if (catalogue?.nodes === 0) {
     return (
-      <EmptyState icon={ChartLine} title="No node is meant">
-        No node is in these groups. Take some away, or leave the field empty for all nodes.
+      <EmptyState icon={ChartLine} title="No matching nodes">
+        No nodes are in these groups. Remove some groups, or clear the field to select all nodes.
       </EmptyState>
     );
   }
   if (catalogue?.metrics.length === 0) {
     return (
       <EmptyState icon={ChartLine} title="No series">
-        These nodes sent no samples in this time. An agent sends the first about ten seconds after
-        it has joined; they appear here by themselves. “Also what is over” lists what there was
-        before.
+        These nodes sent no samples in this time range. The first samples appear about ten seconds
+        after an agent joins. Select “Include inactive series” to list older series.
       </EmptyState>
     );
   }
@@ -55,7 +54,7 @@ export function StartingPoints({ catalogue, onAdd }: StartingPointsProps) {
         </div>
       }
     >
-      From the list, or begin with one of these: a line for each node.
+      Select one from the list or start with a suggestion. Each node is drawn as one line.
     </EmptyState>
   );
 }

@@ -3,8 +3,8 @@ import { useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
 import { Button } from '@/app/_components/ui/button';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ExploredTarget } from '@/common/domain/explore';
-import { TARGETS_MAX } from '@/common/domain/target-limit';
+import type { ExploredTarget } from '@/common/metrics/explore';
+import { TARGETS_MAX } from '@/common/metrics/target-limit';
 import { TargetRow } from './target-row';
 
 interface TargetListProps {
@@ -22,7 +22,7 @@ export function TargetList({ targets, told, onChange }: TargetListProps) {
   );
   if (targets.length === 0) return null;
   return (
-    <section aria-label="What is drawn" className="flex flex-col gap-2">
+    <section aria-label="Queries" className="flex flex-col gap-2">
       {targets.map((target, index) => (
         <TargetRow
           // A target that is written over is another one, with a text of its own.

@@ -3,9 +3,9 @@ import { X } from 'lucide-react';
 import { useId, useState } from 'react';
 import { IconButton } from '@/app/_components/ui/button';
 import { Input } from '@/app/_components/ui/input';
-import type { ExploredTarget } from '@/common/domain/explore';
-import { formatPlural } from '@/common/format';
-import { grouped } from '@/common/grouped';
+import { formatPlural } from '@/common/base/format';
+import { grouped } from '@/common/base/grouped';
+import type { ExploredTarget } from '@/common/metrics/explore';
 import { type FunctionParameter, wrapped } from './target-text';
 
 interface FunctionDoc {
@@ -74,9 +74,9 @@ export function TargetRow(props: TargetRowProps) {
 }
 
 function foundWords(found: number): string {
-  if (found === 0) return 'No series has this name on these nodes.';
+  if (found === 0) return 'No matching series on these nodes.';
   if (found <= LINES_SHOWN_MAX) return found === 1 ? '' : formatPlural(found, 'line');
-  return `${formatPlural(found, 'line')}, of which the ${LINES_SHOWN_MAX} highest are shown: a function such as averageSeries makes fewer of them.`;
+  return `${formatPlural(found, 'line')}; showing the highest ${LINES_SHOWN_MAX}. Aggregate them with a function such as averageSeries.`;
 }
 
 interface FunctionPickerProps {

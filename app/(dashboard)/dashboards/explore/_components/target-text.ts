@@ -1,4 +1,4 @@
-import type { CatalogueMetric, PathWord } from '@/common/domain/explore';
+import type { CatalogueMetric, PathWord } from '@/common/metrics/explore';
 
 /**
  * `*.diskusage.*.pct_used`: a metric on every node.

@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { spanOf, type TimeRange } from '@/app/_components/chart/time-range';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { Explored, NodeChoice } from '@/common/domain/explore';
+import type { Explored, NodeChoice } from '@/common/metrics/explore';
 
 const REFRESH_MS_MIN = 10_000;
 const REFRESH_MS_MAX = 300_000;
@@ -16,7 +16,7 @@ export interface ExploredQuery extends NodeChoice {
   readonly isWanted?: boolean;
 }
 
-export interface ExploredAnswer {
+export interface ExploredResponse {
   /** The old one stays until the new one is here. */
   readonly explored: Explored | undefined;
   readonly error: Error | undefined;
@@ -24,7 +24,7 @@ export interface ExploredAnswer {
 }
 
 /** Lines of many nodes, asked for again as time goes on. */
-export function useExplored(query: ExploredQuery): ExploredAnswer {
+export function useExplored(query: ExploredQuery): ExploredResponse {
   const { targets, time, shiftMs = 0, isWanted = true, group, nodeId } = query;
   const trpc = useTRPC();
   const everyMs = time.kind === 'fixed' ? REFRESH_MS_MIN : refreshOf(time.durationMs);

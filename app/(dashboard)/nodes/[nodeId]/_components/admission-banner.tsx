@@ -8,7 +8,7 @@ import { NODE_STATUS } from '@/app/_components/ui/node-status';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { NodeDetail } from '@/common/domain/node';
+import type { NodeDetail } from '@/common/fleet/node';
 
 interface AdmissionBannerProps {
   readonly node: NodeDetail;
@@ -40,7 +40,7 @@ export function AdmissionBanner({ node, mayDecide, onChanged }: AdmissionBannerP
       )}
       {node.admission === 'quarantined' && (
         <Link href="/settings/enrolment" className="font-medium text-accent hover:underline">
-          See both and decide
+          Resolve conflict
         </Link>
       )}
     </section>
@@ -49,14 +49,14 @@ export function AdmissionBanner({ node, mayDecide, onChanged }: AdmissionBannerP
 
 const WORDS: Readonly<Record<Exclude<NodeDetail['admission'], 'active'>, ReactNode>> = {
   pending:
-    'Nothing is taken from this machine and nothing is sent to it until an admin has approved it. Compare what it says of itself with the machine.',
+    'No data is exchanged with this host until an admin approves it. Verify the reported details against the host first.',
   quarantined:
-    'Two machines show this identity, so neither is heard. Both keep what they collect until somebody says which is the node.',
+    'Two hosts use this identity, so reports from both are rejected. Both buffer their data until the conflict is resolved.',
   revoked: (
     <>
-      This node’s key opens nothing any more. Its history stays until the node is removed. To let
-      the machine in again, run <code className="font-mono">sudo opsbro agent rekey</code> on it,
-      and join it as a new node.
+      This node’s key is revoked. Its history is retained until the node is removed. To enrol the
+      host again, run <code className="font-mono">sudo opsbro agent rekey</code> on it and join it
+      as a new node.
     </>
   ),
 };
@@ -68,7 +68,7 @@ function Decision({ nodeId, onChanged }: { nodeId: string; onChanged: () => void
   return (
     <div className="flex flex-wrap gap-2">
       <Button variant="danger" busy={refuse.isPending} onClick={() => refuse.mutate({ nodeId })}>
-        Refuse
+        Reject
       </Button>
       <Button variant="primary" busy={approve.isPending} onClick={() => approve.mutate({ nodeId })}>
         Approve

@@ -1,5 +1,5 @@
 import type { ChartColour, ChartSeries, ChartSpec } from '@/app/_components/chart/chart-series';
-import type { Range, RangeSeries } from '@/common/domain/range';
+import type { Range, RangeSeries } from '@/common/metrics/range';
 
 const COLOURS: readonly ChartColour[] = [1, 2, 3, 4, 6, 5, 7, 8];
 
@@ -9,7 +9,7 @@ const MOUNTS_MAX = 8;
 
 export const DISK_USE: ChartSpec = {
   id: 'disk-use',
-  title: 'Disk use',
+  title: 'Disk usage',
   collector: 'diskusage',
   select: [{ metric: 'diskusage.pct_used', labels: {} }],
   unit: 'percent',

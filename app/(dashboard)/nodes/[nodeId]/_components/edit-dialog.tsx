@@ -9,7 +9,7 @@ import { Disclosure } from '@/app/_components/ui/disclosure';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { NodeDetail } from '@/common/domain/node';
+import type { NodeDetail } from '@/common/fleet/node';
 import { type EditFields, editOf, fieldsOf, groupsError, nameError } from './edit-form';
 import { IntervalFields } from './interval-fields';
 
@@ -37,7 +37,7 @@ export function EditDialog({ node, onClose }: EditDialogProps) {
     <Dialog title={`Edit ${node.name}`} onClose={onClose}>
       <DialogForm
         onSubmit={submit}
-        does="Save and send"
+        does="Save and apply"
         saving={save}
         disabled={!edit}
         onCancel={onClose}
@@ -49,7 +49,7 @@ export function EditDialog({ node, onClose }: EditDialogProps) {
           placeholder={node.hostname}
           value={fields.displayName}
           validate={nameError}
-          hint="Empty: the host name."
+          hint="Default: the host name."
           onChange={({ target }) => setFields({ ...fields, displayName: target.value })}
         />
         <TextField
@@ -60,7 +60,7 @@ export function EditDialog({ node, onClose }: EditDialogProps) {
           autoCapitalize="none"
           value={fields.groups}
           validate={groupsError}
-          hint="Separated by spaces: web canary par"
+          hint="Space-separated, for example: web canary par"
           onChange={({ target }) => setFields({ ...fields, groups: target.value })}
         />
         <Intervals node={node} fields={fields} onChange={setFields} />
@@ -100,9 +100,7 @@ function Intervals({ node, fields, onChange }: IntervalsProps) {
   return (
     <Disclosure
       summary="Collector intervals"
-      note={
-        changed === 0 ? 'all at the packs’ defaults' : `${changed} of ${collectors.length} changed`
-      }
+      note={changed === 0 ? 'pack defaults' : `${changed} of ${collectors.length} changed`}
       open={changed > 0}
     >
       <IntervalFields
@@ -129,12 +127,12 @@ function Sent({ node, revision, onClose }: SentProps) {
         <p role="status" className="flex items-start gap-2">
           <StatusIcon kind={isRunning ? 'ok' : 'pending'} className="mt-0.5" />
           {isRunning
-            ? `The agent runs revision ${revision}.`
-            : `Saved as revision ${revision} and sent; the agent runs ${node.appliedRevision}. If it is not connected, it takes it over when it is back.`}
+            ? `The agent is running revision ${revision}.`
+            : `Revision ${revision} was saved and sent; the agent is running ${node.appliedRevision}. An offline agent applies it when it reconnects.`}
         </p>
         <div className="flex justify-end">
           <Button variant="primary" onClick={onClose}>
-            {isRunning ? 'Done' : 'Close, without waiting'}
+            {isRunning ? 'Done' : 'Close without waiting'}
           </Button>
         </div>
       </div>

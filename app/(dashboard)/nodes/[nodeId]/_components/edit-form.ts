@@ -1,5 +1,5 @@
-import { groupName } from '@/common/domain/desired-state';
-import type { CollectorView, NodeDetail, NodeEdit } from '@/common/domain/node';
+import { groupName } from '@/common/fleet/desired-state';
+import type { CollectorView, NodeDetail, NodeEdit } from '@/common/fleet/node';
 
 /** What stands in the fields of the dialog. */
 export interface EditFields {
@@ -27,12 +27,12 @@ export function fieldsOf(node: NodeDetail): EditFields {
 /** @returns what is wrong, in a sentence; undefined when nothing is */
 export function nameError(name: string): string | undefined {
   if (name.trim().length <= NAME_LENGTH_MAX) return undefined;
-  return `A name has at most ${NAME_LENGTH_MAX} characters.`;
+  return `The name must be at most ${NAME_LENGTH_MAX} characters.`;
 }
 
 export function groupsError(text: string): string | undefined {
   const groups = groupsOf(text);
-  if (groups.length > GROUPS_MAX) return `A node is in at most ${GROUPS_MAX} groups.`;
+  if (groups.length > GROUPS_MAX) return `A node can be in at most ${GROUPS_MAX} groups.`;
   for (const group of groups) {
     const { error } = groupName.safeParse(group);
     const [issue] = error?.issues ?? [];
@@ -43,7 +43,7 @@ export function groupsError(text: string): string | undefined {
 
 export function intervalError(text: string): string | undefined {
   if (text.trim() === '' || intervalSecondsOf(text) !== undefined) return undefined;
-  return 'Write 1 s to 24 h in whole seconds, such as 30, 30 s or 2 min.';
+  return 'Enter whole seconds from 1 s to 24 h, such as 30, 30 s or 2 min.';
 }
 
 const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600 };

@@ -1,7 +1,7 @@
 'use client';
 import { useId, useState } from 'react';
 import { Input } from '@/app/_components/ui/input';
-import type { CollectorView, NodeDetail } from '@/common/domain/node';
+import type { CollectorView, NodeDetail } from '@/common/fleet/node';
 import { intervalError, intervalHint } from './edit-form';
 
 interface IntervalFieldsProps {

@@ -6,7 +6,7 @@ import {
   seriesOf,
   type Values,
 } from '@/app/_components/chart/chart-series';
-import type { RangeSeries } from '@/common/domain/range';
+import type { RangeSeries } from '@/common/metrics/range';
 
 export const MEMORY: ChartSpec = {
   id: 'memory',

@@ -4,8 +4,8 @@ import { CopyButton } from '@/app/_components/ui/copy-button';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
-import { type NodeDetail, nodeState } from '@/common/domain/node';
-import { formatBytes, formatDuration, formatMs, NOT_KNOWN } from '@/common/format';
+import { formatBytes, formatDuration, formatMs, NOT_KNOWN } from '@/common/base/format';
+import { type NodeDetail, nodeState } from '@/common/fleet/node';
 
 const SKEW_MS_SHOWN = 2_000;
 
@@ -27,11 +27,11 @@ export function NodeFacts({ node }: { node: NodeDetail }) {
       </Fact>
       <Fact name="System">{node.os ?? NOT_KNOWN}</Fact>
       <Fact name="Kernel">{kernel || NOT_KNOWN}</Fact>
-      <Fact name="Processors">{cpuCount ?? NOT_KNOWN}</Fact>
+      <Fact name="CPUs">{cpuCount ?? NOT_KNOWN}</Fact>
       <Fact name="Memory">
         {memoryTotalBytes === null ? NOT_KNOWN : formatBytes(memoryTotalBytes)}
       </Fact>
-      <Fact name="Up for">
+      <Fact name="Uptime">
         {uptimeSeconds === null ? NOT_KNOWN : formatDuration(uptimeSeconds)}
       </Fact>
       <Fact name="Agent">{node.agentVersion || NOT_KNOWN}</Fact>
@@ -60,7 +60,7 @@ function Addresses({ addresses }: { addresses: readonly string[] }) {
     <span className="-my-1.5 inline-flex items-center gap-1" title={addresses.join('\n')}>
       <span className="font-mono text-small">{first}</span>
       {others.length > 0 && <span className="text-small text-ink-3">+{others.length}</span>}
-      <CopyButton text={first} label="Copy the address" />
+      <CopyButton text={first} label="Copy address" />
     </span>
   );
 }
@@ -69,7 +69,7 @@ function Revision({
   desiredRevision,
   appliedRevision,
 }: Pick<NodeDetail, 'desiredRevision' | 'appliedRevision'>) {
-  if (desiredRevision === 0) return 'nothing set here: as on the node';
+  if (desiredRevision === 0) return 'local configuration only';
   if (appliedRevision >= desiredRevision) return `revision ${desiredRevision}, running`;
   return (
     <span className="inline-flex items-start gap-1.5">
@@ -87,7 +87,7 @@ function ClockSkew({ clockSkewMs }: Pick<NodeDetail, 'clockSkewMs'>) {
     <Fact name="Clock">
       <span className="inline-flex items-start gap-1.5 text-warning">
         <StatusIcon kind="warning" className="mt-0.5" />
-        {formatMs(Math.abs(clockSkewMs))} {direction} the server’s
+        {formatMs(Math.abs(clockSkewMs))} {direction} the server
       </span>
     </Fact>
   );

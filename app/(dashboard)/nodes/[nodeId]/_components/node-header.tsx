@@ -3,28 +3,52 @@ import { Pencil } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import Link from 'next/link';
 import { useState } from 'react';
+import { peerText } from '@/app/_components/membership/peer-text';
+import { useEvidence } from '@/app/_components/membership/use-evidence';
 import { Badge } from '@/app/_components/ui/badge';
 import { Button } from '@/app/_components/ui/button';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
+import { NodeHealth } from '@/app/_components/ui/node-health';
 import { NodeStatus } from '@/app/_components/ui/node-status';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import { useNow } from '@/app/_lib/now';
+import { formatAgo, formatExact } from '@/common/base/format';
 import {
   groupsInOrder,
   type NodeDetail,
   type NodeState,
-  nodeStanding,
   nodeState,
+  nodeStatus,
   STALE_AFTER_MS,
-} from '@/common/domain/node';
-import { formatAgo, formatExact } from '@/common/format';
+} from '@/common/fleet/node';
 import { AdmissionBanner } from './admission-banner';
 import { NodeFacts } from './node-facts';
 import { NodeMenu } from './node-menu';
-import { PeerEvidence } from './peer-evidence';
 import { useNode } from './use-node';
+
+const DOUBTED_MS = 3_000;
+const CALM_MS = 20_000;
+
+/** What its peers say of the node, in one line: who suspects it by which probes, or who reaches it. */
+function PeerEvidence({ node }: { node: NodeDetail }) {
+  const standing = useNow((nowMs) => nodeStatus(node, nowMs));
+  const isDoubted = standing !== 'live' || node.peers !== null;
+  const { data } = useEvidence(node.id, isDoubted ? DOUBTED_MS : CALM_MS);
+  if (data === undefined) return null;
+  const words = peerText(data, standing);
+  if (words === '') return null;
+  return (
+    <Link
+      href={`/nodes/${node.id}/cluster`}
+      prefetch={false}
+      className="text-ink-3 [overflow-wrap:anywhere] hover:text-ink hover:underline"
+    >
+      {words}
+    </Link>
+  );
+}
 
 const EditDialog = dynamic(() => import('./edit-dialog').then((module) => module.EditDialog), {
   ssr: false,
@@ -80,6 +104,13 @@ function Evidence({ node }: { node: NodeDetail }) {
   const heard = useNow((nowMs) => heardWords(node, nowMs));
   return (
     <div className="mt-1 flex flex-wrap items-center gap-x-2 gap-y-1.5">
+      <Link
+        href={`/nodes/${node.id}/checks`}
+        prefetch={false}
+        className="touch-target flex rounded-sm empty:hidden hover:underline"
+      >
+        <NodeHealth node={node} />
+      </Link>
       <NodeStatus signs={node} />
       <MaintenanceMark maintenance={node.maintenance} />
       <span
@@ -95,7 +126,7 @@ function Evidence({ node }: { node: NodeDetail }) {
           key={group}
           href={`/nodes/groups/${encodeURIComponent(group)}`}
           className="touch-target rounded-sm hover:brightness-95"
-          title={`Who else is in ${group}, and why`}
+          title={`Show members of ${group}`}
         >
           <Badge>{group}</Badge>
         </Link>
@@ -108,14 +139,14 @@ function Evidence({ node }: { node: NodeDetail }) {
 function heardWords(node: NodeDetail, nowMs: number): string {
   if (node.lastReportMs === null) return 'no report yet';
   const heard = `last report ${formatAgo(nowMs - node.lastReportMs)}`;
-  if (nodeStanding(node, nowMs) !== 'live') return heard;
-  return `${heard}; “No data” after ${STALE_AFTER_MS / 1_000} s without one`;
+  if (nodeStatus(node, nowMs) !== 'live') return heard;
+  return `${heard}; marked “No data” after ${STALE_AFTER_MS / 1_000} s without a report`;
 }
 
 const SILENCES: Readonly<Partial<Record<NodeState, string>>> = {
-  down: 'This node is down: neither its peers nor this server reach it.',
-  unreporting: 'This node is up, as its peers see it, but does not report to this server.',
-  left: 'This node has left the cluster, and does not report.',
+  down: 'This node is down: it is unreachable from its peers and this server.',
+  unreporting: 'This node is reachable from its peers but is not reporting to this server.',
+  left: 'This node has left the cluster and is not reporting.',
 };
 
 const HOUR_MS = 3_600_000;
@@ -131,13 +162,13 @@ function OfflineBanner({ node }: { node: NodeDetail }) {
       className="rounded-md border border-line bg-stale-tint px-3 py-2 text-stale"
       suppressHydrationWarning
     >
-      {SILENCES[state] ?? 'No data from this node.'} Everything here is as of{' '}
-      {formatExact(lastReportMs)}. The agent keeps what it collects, and sends it when it is back.{' '}
+      {SILENCES[state] ?? 'No data from this node.'} Showing data as of {formatExact(lastReportMs)}.
+      The agent buffers data and sends it when it reconnects.{' '}
       <Link
         href={`/nodes/${id}?from=${lastReportMs - HOUR_MS}&to=${lastReportMs}`}
         className="font-medium text-accent hover:underline"
       >
-        Show its last hour
+        Show the last hour of data
       </Link>
     </p>
   );

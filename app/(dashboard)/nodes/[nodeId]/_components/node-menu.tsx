@@ -12,7 +12,7 @@ import dynamic from 'next/dynamic';
 import { useRouter } from 'next/navigation';
 import { useState } from 'react';
 import { Menu, MenuItem } from '@/app/_components/ui/menu';
-import type { NodeDetail } from '@/common/domain/node';
+import type { NodeDetail } from '@/common/fleet/node';
 
 const EnrolmentDialog = dynamic(
   () => import('./enrolment-dialog').then((module) => module.EnrolmentDialog),
@@ -58,17 +58,17 @@ export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
   return (
     <>
       <Menu
-        label="More about this node"
+        label="Node actions"
         button={<Ellipsis aria-hidden className="size-4" strokeWidth={1.75} />}
         buttonClassName="touch-target inline-flex size-8 items-center justify-center rounded-md border border-line-strong bg-surface transition-colors hover:bg-hover max-md:size-10"
       >
         <MenuItem onSelect={() => setOpen('enrolment')}>
           <ShieldQuestion aria-hidden {...ICON} />
-          How it was enrolled
+          Enrolment details
         </MenuItem>
         <MenuItem onSelect={() => router.push(`/nodes/compare?left=${node.id}`)}>
           <GitCompareArrows aria-hidden {...ICON} />
-          Compare with another…
+          Compare with another node…
         </MenuItem>
         {mayDecide && (
           <>
@@ -81,7 +81,7 @@ export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
                 </MenuItem>
                 <MenuItem onSelect={() => setOpen('key')}>
                   <KeyRound aria-hidden {...ICON} />
-                  Ask for a new key…
+                  Rotate key…
                 </MenuItem>
                 <MenuItem onSelect={() => setOpen('revoke')}>
                   <Link2Off aria-hidden {...ICON} />
@@ -91,7 +91,7 @@ export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
             )}
             <MenuItem onSelect={() => setOpen('remove')}>
               <Trash2 aria-hidden {...ICON} />
-              Remove with its history…
+              Remove node and history…
             </MenuItem>
           </>
         )}

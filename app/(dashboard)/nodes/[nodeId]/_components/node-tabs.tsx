@@ -7,6 +7,10 @@ const TABS = [
   { path: '', label: 'Summary' },
   { path: '/dashboards', label: 'Dashboards' },
   { path: '/checks', label: 'Checks' },
+  { path: '/processes', label: 'Processes' },
+  { path: '/services', label: 'Services' },
+  { path: '/containers', label: 'Containers' },
+  { path: '/logs', label: 'Logs' },
   { path: '/compliance', label: 'Compliance' },
   { path: '/collectors', label: 'Collectors' },
   { path: '/facts', label: 'Facts' },
@@ -21,7 +25,7 @@ export function NodeTabs({ nodeId }: { nodeId: string }) {
   const kept = keptParams(useSearchParams());
   return (
     <nav
-      aria-label="Parts of the node"
+      aria-label="Node sections"
       className="-mx-4 flex gap-1 overflow-x-auto border-b border-line px-4 sm:-mx-6 sm:px-6"
     >
       {TABS.map((tab) => {

@@ -1,5 +1,5 @@
 import type { StatusKind } from '@/app/_components/ui/status';
-import type { CollectorView } from '@/common/domain/node';
+import type { CollectorView } from '@/common/fleet/node';
 
 type State = CollectorView['state'];
 
@@ -7,7 +7,7 @@ export const COLLECTOR_STATUS: Readonly<Record<State, readonly [StatusKind, stri
   ok: ['ok', 'OK'],
   error: ['critical', 'Error'],
   'missing-configuration': ['warning', 'Needs configuration'],
-  'not-eligible': ['pending', 'Not on this machine'],
+  'not-eligible': ['pending', 'Not applicable'],
   pending: ['pending', 'Not run yet'],
 };
 

@@ -1,22 +1,22 @@
-import { CLOCK_SKEW_MS_MAX, type NodeDetail } from '@/common/domain/node';
-import { formatMs } from '@/common/format';
+import { formatMs } from '@/common/base/format';
+import { CLOCK_SKEW_MS_MAX, type NodeDetail } from '@/common/fleet/node';
 
 /** Below this, two clocks are taken to agree. */
 const SKEW_MS_SHOWN = 2_000;
 
 /** How far a node's clock is off, and whether that matters. */
-export function clockWords(clockSkewMs: number | null): string {
-  if (clockSkewMs === null) return 'not compared yet';
+export function clockText(clockSkewMs: number | null): string {
+  if (clockSkewMs === null) return 'not measured yet';
   const offMs = Math.abs(clockSkewMs);
-  if (offMs < SKEW_MS_SHOWN) return 'agrees with the server’s';
+  if (offMs < SKEW_MS_SHOWN) return 'in sync with the server';
   const direction = clockSkewMs > 0 ? 'ahead of' : 'behind';
-  const off = `${formatMs(offMs)} ${direction} the server’s`;
+  const off = `${formatMs(offMs)} ${direction} the server`;
   if (offMs <= CLOCK_SKEW_MS_MAX) return off;
-  return `${off}. Times on its pages are off as much: let it follow a time server (NTP)`;
+  return `${off}. Its timestamps are off by the same amount. Synchronise the clock with NTP`;
 }
 
-export function keyWords(keyRotation: NodeDetail['keyRotation']): string {
+export function keyText(keyRotation: NodeDetail['keyRotation']): string {
   return keyRotation === 'asked'
-    ? 'a new one was asked for; the agent makes it when it is connected'
-    : 'its own, made on the machine; only its public half is here';
+    ? 'rotation requested; the agent generates a new key when connected'
+    : 'generated on the host; the server stores only the public key';
 }

@@ -1,4 +1,4 @@
-import type { FactValue } from '@/common/domain/fact';
+import type { FactValue } from '@/common/base/fact';
 
 /**
  * What of a tree of facts matches: a branch whose name matches is kept whole, of others the leaves
@@ -90,7 +90,7 @@ function isLeaf(value: FactValue): boolean {
 }
 
 function leafText(value: FactValue): string {
-  if (value === null) return 'not known';
+  if (value === null) return 'unknown';
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   return value === '' ? 'empty' : String(value);
 }

@@ -1,4 +1,4 @@
-import type { SeriesRow } from '@/common/domain/range';
+import type { SeriesRow } from '@/common/metrics/range';
 
 export interface MountUse {
   readonly mount: string;

@@ -1,5 +1,5 @@
-import type { FactValue } from '@/common/domain/fact';
-import type { CollectorView } from '@/common/domain/node';
+import type { FactValue } from '@/common/base/fact';
+import type { CollectorView } from '@/common/fleet/node';
 
 export interface TopProcess {
   readonly pid: number;
@@ -16,7 +16,9 @@ export interface TopProcesses {
 }
 
 /** The largest processes, from the facts of `processes`; undefined where there are none. */
-export function topProcessesOf(collectors: readonly CollectorView[]): TopProcesses | undefined {
+export function topProcessesOf(
+  collectors: readonly Pick<CollectorView, 'collector' | 'facts'>[],
+): TopProcesses | undefined {
   const facts = collectors.find(({ collector }) => collector === 'processes')?.facts;
   const byCpu = listOf(fieldOf(facts, 'by_cpu'));
   const byMemory = listOf(fieldOf(facts, 'by_memory'));
@@ -36,7 +38,7 @@ function listOf(value: FactValue | undefined): readonly TopProcess[] {
   });
 }
 
-function fieldOf(value: FactValue | undefined, key: string): FactValue | undefined {
+export function fieldOf(value: FactValue | undefined, key: string): FactValue | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   return (value as Readonly<Record<string, FactValue>>)[key];
 }

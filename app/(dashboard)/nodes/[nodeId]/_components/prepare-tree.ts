@@ -1,6 +1,6 @@
-import type { FactValue } from '@/common/domain/fact';
-import type { SeriesRow } from '@/common/domain/range';
-import { formatValue } from '@/common/format';
+import type { FactValue } from '@/common/base/fact';
+import { formatValue } from '@/common/base/format';
+import type { SeriesRow } from '@/common/metrics/range';
 
 /** One leaf of what a collector gave, as expressions and the command name it. */
 export interface TreeLine {

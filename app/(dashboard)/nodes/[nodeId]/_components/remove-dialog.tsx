@@ -3,7 +3,7 @@ import { useMutation } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { NodeDetail } from '@/common/domain/node';
+import type { NodeDetail } from '@/common/fleet/node';
 import { ZoneKeyNote } from './zone-key-note';
 
 interface RemoveDialogProps {
@@ -21,7 +21,7 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
   return (
     <ConfirmDialog
       title={`Remove ${node.name}`}
-      does="Remove it with its history"
+      does="Remove node and history"
       typedName={node.name}
       busy={remove.isPending || remove.isSuccess}
       error={remove.error?.message}
@@ -29,14 +29,13 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
       onClose={onClose}
     >
       <p>
-        Its measurements, facts, collectors and timeline are deleted here, and its key opens nothing
-        here any more. Only the audit log keeps that it was there. A backup from before is the only
-        way back.
+        This deletes the node’s metrics, facts, collectors and timeline, and revokes its key. Only
+        audit log entries remain. It can be undone only by restoring a backup.
       </p>
       <ZoneKeyNote />
       <p>
-        On the machine itself the agent stays:{' '}
-        <code className="font-mono">sudo opsbro agent uninstall</code> takes it away.
+        The agent stays installed on the host. Run{' '}
+        <code className="font-mono">sudo opsbro agent uninstall</code> to remove it.
       </p>
     </ConfirmDialog>
   );

@@ -2,7 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { NodeDetail } from '@/common/domain/node';
+import type { NodeDetail } from '@/common/fleet/node';
 import { ZoneKeyNote } from './zone-key-note';
 
 interface RevokeDialogProps {
@@ -18,7 +18,7 @@ export function RevokeDialog({ node, onDone, onClose }: RevokeDialogProps) {
   return (
     <ConfirmDialog
       title={`Revoke ${node.name}`}
-      does="Revoke it"
+      does="Revoke node"
       typedName={node.name}
       busy={revoke.isPending}
       error={revoke.error?.message}
@@ -26,11 +26,11 @@ export function RevokeDialog({ node, onDone, onClose }: RevokeDialogProps) {
       onClose={onClose}
     >
       <p>
-        Its connection is closed within a second, and its key opens nothing here from then on. The
-        agent keeps running there and keeps what it collects. Its history stays here.
+        The node is disconnected within a second and its key is no longer accepted. The agent keeps
+        running and stores data locally. The node’s history is retained.
       </p>
       <ZoneKeyNote />
-      <p>This does not come back: the machine joins again with a new key, as a new node.</p>
+      <p>This cannot be undone. The host can rejoin only as a new node with a new key.</p>
     </ConfirmDialog>
   );
 }

@@ -5,14 +5,19 @@ import { ChangesButton } from '@/app/_components/chart/changes-button';
 import { ChartCard } from '@/app/_components/chart/chart-card';
 import { TimeControls } from '@/app/_components/chart/time-controls';
 import { useTimeRange } from '@/app/_components/chart/use-time-range';
+import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
+import { Card } from '@/app/_components/ui/card';
+import { Meter } from '@/app/_components/ui/meter';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useConnection } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { CollectorView, NodeDetail } from '@/common/domain/node';
+import { formatBytes, formatPercent } from '@/common/base/format';
+import type { CollectorView, NodeDetail } from '@/common/fleet/node';
+import type { SeriesRow } from '@/common/metrics/range';
+import { CPU, loadChart, PRESSURE } from './cpu-charts';
 import { DISK_TRAFFIC, DISK_USE, NETWORK_TRAFFIC, TEMPERATURES } from './device-charts';
-import { DiskBars } from './disk-bars';
 import { MEMORY, SWAP } from './memory-charts';
-import { CPU, loadChart, PRESSURE } from './processor-charts';
+import { mountsOf } from './prepare-mounts';
 import { TopProcesses } from './top-processes';
 import { useCollectors } from './use-collectors';
 import { useSeriesRows } from './use-series-rows';
@@ -28,7 +33,7 @@ export function SummaryCharts({ node, first }: SummaryChartsProps) {
   const collectors = useCollectors(node.id, first);
   const rows = useSeriesRows(node.id);
   useCopyCall({
-    title: 'Every series with its last sample',
+    title: 'Latest sample of each series',
     path: 'metrics.rows',
     type: 'query',
     input: { nodeId: node.id },
@@ -71,7 +76,7 @@ export function SummaryCharts({ node, first }: SummaryChartsProps) {
               onTime={onTime}
             />
           ))}
-        <DiskBars rows={rows} />
+        <DiskBars nodeId={node.id} rows={rows} />
         <TopProcesses collectors={collectors} />
       </div>
     </>
@@ -90,4 +95,44 @@ function useFreshAfterLoss(): void {
     wasLost.current = false;
     void cache.invalidateQueries(trpc.metrics.range.pathFilter());
   }, [state, cache, trpc]);
+}
+
+/** Every file system and how full it is, the fullest first. */
+function DiskBars({ nodeId, rows }: { nodeId: string; rows: readonly SeriesRow[] }) {
+  const mounts = mountsOf(rows);
+  if (mounts.length === 0) return null;
+  return (
+    <Card title="File systems" note="fullest first">
+      <ul className="flex flex-col gap-2.5">
+        {mounts.map(({ mount, percent, usedBytes, freeBytes, totalBytes }) => (
+          <li
+            key={mount}
+            className="grid grid-cols-[minmax(0,1fr)_auto_auto] items-center gap-x-3 gap-y-1"
+          >
+            <span className="truncate font-mono text-small leading-5" title={mount}>
+              {mount}
+            </span>
+            <span
+              className="whitespace-nowrap"
+              title={totalBytes === null ? undefined : `${formatBytes(totalBytes)} total`}
+            >
+              {formatPercent(percent)}{' '}
+              {usedBytes !== null && freeBytes !== null && (
+                <span className="text-small text-ink-3">
+                  {formatBytes(usedBytes)} used, {formatBytes(freeBytes)} free
+                </span>
+              )}
+            </span>
+            <EditThresholds
+              check="linux.disks"
+              nodeId={nodeId}
+              mount={mount}
+              iconLabel={`Thresholds of ${mount}`}
+            />
+            <Meter percent={percent} className="col-span-3" />
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
 }

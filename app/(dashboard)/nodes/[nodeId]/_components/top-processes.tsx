@@ -1,18 +1,22 @@
 import { Card } from '@/app/_components/ui/card';
 import { Table, Td, Th } from '@/app/_components/ui/table';
-import type { CollectorView } from '@/common/domain/node';
-import { formatBytes, formatValue } from '@/common/format';
+import { formatBytes, formatValue } from '@/common/base/format';
+import type { CollectorView } from '@/common/fleet/node';
 import { type TopProcess, topProcessesOf } from './prepare-processes';
 
 /** Who uses the processor and the memory now. */
-export function TopProcesses({ collectors }: { collectors: readonly CollectorView[] }) {
+export function TopProcesses({
+  collectors,
+}: {
+  collectors: readonly Pick<CollectorView, 'collector' | 'facts'>[];
+}) {
   const top = topProcessesOf(collectors);
   if (top === undefined) return null;
   return (
     <>
       <ProcessTable
         title="Processes by CPU"
-        note="in percent of one processor"
+        note="percent of one CPU"
         head="CPU"
         processes={top.byCpu}
         shownOf={({ cpuPercent }) => formatValue(cpuPercent, 'percent')}

@@ -3,7 +3,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useSubscription } from '@trpc/tanstack-react-query';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
-import type { CollectorView } from '@/common/domain/node';
+import type { CollectorView } from '@/common/fleet/node';
 
 /** The collectors of a node as the page was rendered with them, kept current over the socket. */
 export function useCollectors(

@@ -5,7 +5,7 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useHeld } from '@/app/_lib/use-held';
 import { useRefetch } from '@/app/_lib/use-refetch';
-import type { NodeDetail, NodeRow } from '@/common/domain/node';
+import type { NodeDetail, NodeRow } from '@/common/fleet/node';
 
 const REFRESH_MS = 10_000;
 /** While an edit is on its way down and back. */

@@ -2,7 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { SeriesRow } from '@/common/domain/range';
+import type { SeriesRow } from '@/common/metrics/range';
 
 const REFRESH_MS = 30_000;
 const NONE: readonly SeriesRow[] = [];

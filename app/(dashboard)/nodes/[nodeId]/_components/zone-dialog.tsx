@@ -5,8 +5,8 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import { DEFAULT_ZONE } from '@/common/domain/member';
-import type { NodeDetail } from '@/common/domain/node';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
+import type { NodeDetail } from '@/common/fleet/node';
 
 interface ZoneDialogProps {
   readonly node: NodeDetail;
@@ -29,17 +29,17 @@ export function ZoneDialog({ node, onDone, onClose }: ZoneDialogProps) {
   }
 
   return (
-    <Dialog title={`The zone of ${node.name}`} onClose={onClose}>
+    <Dialog title={`Change zone of ${node.name}`} onClose={onClose}>
       <DialogForm
         onSubmit={submit}
-        does="Move it"
+        does="Move node"
         saving={{ isPending: move.isPending, error: move.error ?? error }}
         disabled={zone === now}
         onCancel={onClose}
       >
         <p className="text-ink-2">
-          Its agent gets the keys of the new zone over its connection to this server, and loses
-          those of {now}. Agents whose own configuration names a zone stay in that.
+          The agent receives the new zone’s keys from this server and discards the keys for {now}.
+          An agent with a zone in its local configuration stays in that zone.
         </p>
         <SelectField
           label="Zone"

@@ -2,11 +2,11 @@
 export function ZoneKeyNote() {
   return (
     <p>
-      The keys under which its zone gossips are changed: until all others use the new one, which
-      takes seconds, it still hears them. While a node is away that reports through relays alone,
-      the old key is taken for up to three days: Settings → Zones names that node, and goes on
-      without it if you say so. Keys that were put on the machines by hand are yours to change:{' '}
-      <code className="font-mono">opsbro gossip zone key --help</code> says how.
+      The zone’s gossip keys will be rotated. This node can read gossip until all others switch to
+      the new key, usually within seconds. If a relay-only node is offline, the old key stays valid
+      for up to three days; Settings → Zones lists that node and lets you force the rotation.
+      Manually installed keys must be rotated manually: see{' '}
+      <code className="font-mono">opsbro gossip zone key --help</code>.
     </p>
   );
 }

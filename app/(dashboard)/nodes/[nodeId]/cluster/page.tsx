@@ -2,6 +2,7 @@ import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { findNode } from '../find-node';
 import { NodeCluster } from './_components/node-cluster';
+import { NodeModules } from './_components/node-modules';
 
 const EVENTS_SHOWN = 50;
 
@@ -16,5 +17,10 @@ export default async function NodeClusterPage({ params }: PageProps<'/nodes/[nod
     api.membership.evidence({ nodeId }),
     api.membership.history({ nodeId, limit: EVENTS_SHOWN }),
   ]);
-  return <NodeCluster first={first} events={events} />;
+  return (
+    <>
+      <NodeCluster first={first} events={events} />
+      <NodeModules nodeId={nodeId} />
+    </>
+  );
 }

@@ -6,7 +6,7 @@ import { useState } from 'react';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { ExactTime } from '@/app/_components/ui/exact-time';
-import type { NodeRow } from '@/common/domain/node';
+import type { NodeRow } from '@/common/fleet/node';
 
 const MomentDialog = dynamic(
   () => import('@/app/_components/shell/moment-dialog').then((module) => module.MomentDialog),
@@ -31,7 +31,7 @@ export function CompareForm({ left, right }: CompareFormProps) {
   return (
     <div className="grid items-end gap-3 sm:grid-cols-[minmax(0,1fr)_auto_minmax(0,1fr)]">
       <SideFields label="Left" side={left} onChange={(side) => go(side, right)} />
-      <IconButton label="Swap the sides" icon={ArrowLeftRight} onClick={() => go(right, left)} />
+      <IconButton label="Swap sides" icon={ArrowLeftRight} onClick={() => go(right, left)} />
       <SideFields label="Right" side={right} onChange={(side) => go(left, side)} />
     </div>
   );
@@ -52,7 +52,7 @@ function SideFields({ label, side, onChange }: SideFieldsProps) {
       <NodePicker node={node} onPick={(picked) => onChange({ node: picked, atMs })} />
       <div className="flex flex-wrap gap-2">
         <Button onClick={() => setChoosing(true)}>
-          {atMs === undefined ? 'As it is now' : <ExactTime atMs={atMs} />}
+          {atMs === undefined ? 'Use the current state' : <ExactTime atMs={atMs} />}
         </Button>
         {atMs !== undefined && (
           <Button variant="quiet" onClick={() => onChange({ node, atMs: undefined })}>

@@ -1,26 +1,26 @@
-import { PART_WORDS } from '@/app/_components/past-parts';
+import { PART_LABELS } from '@/app/_components/snapshot-parts';
 import { Card } from '@/app/_components/ui/card';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import type { PartDifference } from '@/common/domain/node-past';
-import { formatCount } from '@/common/format';
+import { formatCount } from '@/common/base/format';
+import type { PartDifference } from '@/common/fleet/node-snapshot';
 
 /** What of one part is not the same on both sides. */
 export function PartDifferences({ difference }: { readonly difference: PartDifference }) {
   const { part, differences, total, same, isKnown } = difference;
-  const title = PART_WORDS[part];
+  const title = PART_LABELS[part];
   const missing = missingWords(isKnown);
-  const note = `${formatCount(total)} different, ${formatCount(same)} the same`;
+  const note = `${formatCount(total)} different, ${formatCount(same)} identical`;
   return (
     <Card flush title={title} note={missing ?? note}>
       {missing === undefined && total === 0 && (
-        <p className="px-4 py-3 text-ink-3">The same on both sides.</p>
+        <p className="px-4 py-3 text-ink-3">No differences.</p>
       )}
       {missing === undefined && total > 0 && (
         <Table
-          caption={`${title} that differ`}
+          caption={`Differences: ${title}`}
           className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0"
         >
-          <TableHead columns={['What', 'Left', 'Right']} />
+          <TableHead columns={['Item', 'Left', 'Right']} />
           <tbody>
             {differences.map(({ key, left, right }) => (
               <tr key={key} className="hover:bg-hover/60">
@@ -34,7 +34,7 @@ export function PartDifferences({ difference }: { readonly difference: PartDiffe
       )}
       {missing === undefined && total > differences.length && (
         <p className="border-t border-line px-4 py-2 text-small text-ink-3">
-          The first {formatCount(differences.length)} of {formatCount(total)}.
+          Showing the first {formatCount(differences.length)} of {formatCount(total)}.
         </p>
       )}
     </Card>
@@ -44,7 +44,7 @@ export function PartDifferences({ difference }: { readonly difference: PartDiffe
 function Side({ label, text }: { readonly label: string; readonly text: string | null }) {
   return (
     <Td label={label} className="[overflow-wrap:anywhere] sm:w-1/3">
-      {text ?? <span className="text-ink-3">not there</span>}
+      {text ?? <span className="text-ink-3">absent</span>}
     </Td>
   );
 }
@@ -52,6 +52,6 @@ function Side({ label, text }: { readonly label: string; readonly text: string |
 /** Nothing known is not the same as nothing there. */
 function missingWords([left, right]: PartDifference['isKnown']): string | undefined {
   if (left && right) return undefined;
-  if (!left && !right) return 'not known on either side';
-  return `not known on the ${left ? 'right' : 'left'}`;
+  if (!left && !right) return 'no data on either side';
+  return `no data on the ${left ? 'right' : 'left'}`;
 }

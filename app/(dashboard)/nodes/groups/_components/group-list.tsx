@@ -15,11 +15,11 @@ import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupPulse } from '@/app/_lib/use-group-pulse';
-import type { GroupRow, GroupList as Groups } from '@/common/domain/group-view';
-import { formatCount, formatPlural } from '@/common/format';
-import { findAll } from '@/common/fuzzy';
+import { formatCount, formatPlural } from '@/common/base/format';
+import { findAll } from '@/common/base/fuzzy';
+import type { GroupRow, GroupList as Groups } from '@/common/monitoring/group-view';
 import { FleetTabs } from '../../_components/fleet-tabs';
-import { sourcesInWords } from './source-words';
+import { sourcesText } from './source-text';
 
 const REFRESH_MS = 30_000;
 
@@ -46,12 +46,12 @@ export function GroupList({ first }: { first: Groups }) {
     <>
       <PageHeader
         title="Groups"
-        note={`${formatPlural(data.total, 'group')} over ${formatPlural(data.nodeCount, 'node')}`}
+        note={`${formatPlural(data.total, 'group')} across ${formatPlural(data.nodeCount, 'node')}`}
       />
       <FleetTabs />
       {error !== null && (
-        <ErrorCard title="The groups could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the groups">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       <search className="flex flex-wrap items-start gap-2">
@@ -66,8 +66,8 @@ export function GroupList({ first }: { first: Groups }) {
           />
         </div>
         <GroupSetField
-          label="Try a group set"
-          placeholder="Try a set: debian & !db"
+          label="Test a group expression"
+          placeholder="Expression: debian & !db"
           value={set}
           onChange={(next) => void setParams({ set: next || null })}
           className="w-full sm:w-80"
@@ -85,8 +85,8 @@ export function GroupList({ first }: { first: Groups }) {
       </Card>
       {data.total > data.groups.length && (
         <p className="text-ink-3">
-          The first {formatCount(data.groups.length)} of {formatCount(data.total)} by name; the
-          palette finds the others.
+          Showing the first {formatCount(data.groups.length)} of {formatCount(data.total)} by name.
+          Use search to find the others.
         </p>
       )}
     </>
@@ -96,7 +96,7 @@ export function GroupList({ first }: { first: Groups }) {
 function GroupTable({ groups, nodeCount }: { groups: readonly GroupRow[]; nodeCount: number }) {
   return (
     <Table caption="Groups" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-      <TableHead columns={['Group', 'Nodes', 'Why', 'Detectors']} />
+      <TableHead columns={['Group', 'Nodes', 'Source', 'Detectors']} />
       <tbody>
         {groups.map((group) => (
           <tr key={group.name} className="hover:bg-hover/60">
@@ -119,8 +119,8 @@ function GroupTable({ groups, nodeCount }: { groups: readonly GroupRow[]; nodeCo
                 </span>
               </span>
             </Td>
-            <Td label="Why" className="text-ink-2">
-              {sourcesInWords(group.bySource)}
+            <Td label="Source" className="text-ink-2">
+              {sourcesText(group.bySource)}
             </Td>
             <Td label="Detectors" className="font-mono text-small text-ink-2">
               {group.detectors.join(', ') || <span className="font-sans text-ink-3">none</span>}
@@ -134,13 +134,13 @@ function GroupTable({ groups, nodeCount }: { groups: readonly GroupRow[]; nodeCo
 
 function Nothing({ isFiltered }: { isFiltered: boolean }) {
   return isFiltered ? (
-    <EmptyState icon={Tag} title="No group matches">
-      The filter looks at names of groups and of their detectors.
+    <EmptyState icon={Tag} title="No matching groups">
+      The filter searches group and detector names.
     </EmptyState>
   ) : (
-    <EmptyState icon={Tag} title="No node is in a group yet">
-      Detectors of packs put nodes into groups such as <code>linux</code> and <code>debian</code>{' '}
-      within seconds of the agent’s start. People give them on the page of a node, under Edit.
+    <EmptyState icon={Tag} title="No groups yet">
+      Detectors assign groups such as <code>linux</code> and <code>debian</code> within seconds of
+      agent startup. You can also assign groups with Edit on a node’s page.
     </EmptyState>
   );
 }

@@ -12,15 +12,15 @@ import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupPulse } from '@/app/_lib/use-group-pulse';
-import type { RoleRow } from '@/common/domain/role-view';
-import { formatCount, formatPlural } from '@/common/format';
+import { formatCount, formatPlural } from '@/common/base/format';
+import type { RoleRow } from '@/common/monitoring/role-view';
 import { FleetTabs } from '../../_components/fleet-tabs';
 import { RoleSum } from './role-status';
 
 const REFRESH_MS = 30_000;
 
 const SAMPLE = `# packs/shop/roles/web.yaml
-summary: The shop answers.
+summary: The shop is available.
 group: web & !staging
 healthy_if: '{{checks.http.shop.state}} == "ok"'`;
 
@@ -45,11 +45,11 @@ export function RoleList({ first }: { first: readonly RoleRow[] }) {
       <PageHeader title="Roles" note={formatPlural(data.length, 'role')} />
       <FleetTabs />
       {error !== null && (
-        <ErrorCard title="The roles could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the roles">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      <Card flush title="Roles" note="what nodes do for others, and whether they do it">
+      <Card flush title="Roles" note="services provided by nodes, and their health">
         {data.length === 0 ? <NoRole /> : <RoleTable roles={data} />}
       </Card>
     </>
@@ -100,7 +100,7 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
             </Td>
             <Td label="Failing since" className="text-ink-2">
               {role.failingSinceMs === null ? (
-                <span className="text-ink-3">it does not</span>
+                <span className="text-ink-3">not failing</span>
               ) : (
                 <RelativeTime atMs={role.failingSinceMs} />
               )}
@@ -114,12 +114,13 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
 
 function NoRole() {
   return (
-    <EmptyState icon={Boxes} title="No node plays a role yet">
+    <EmptyState icon={Boxes} title="No roles yet">
       <p>
-        A role is what nodes do for others, such as a shop or a database. Declare one in a pack; it
-        passes where an expression over checks holds, and appears here within seconds.
+        A role is a service that nodes provide, such as a shop or database. It passes when its
+        health expression over checks is true. Define one in a pack and it appears here within
+        seconds.
       </p>
-      <CodeLine wrapped className="mt-3" text={SAMPLE} copyLabel="Copy the sample" />
+      <CodeLine wrapped className="mt-3" text={SAMPLE} copyLabel="Copy example" />
     </EmptyState>
   );
 }

@@ -1,7 +1,7 @@
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import type { RoleHealth } from '@/common/domain/role';
-import type { RoleCounts } from '@/common/domain/role-view';
-import { formatCount } from '@/common/format';
+import { formatCount } from '@/common/base/format';
+import type { RoleHealth } from '@/common/monitoring/role';
+import type { RoleCounts } from '@/common/monitoring/role-view';
 
 const HEALTH_STATUS: Readonly<Record<RoleHealth, readonly [StatusKind, string]>> = {
   passing: ['ok', 'Passing'],

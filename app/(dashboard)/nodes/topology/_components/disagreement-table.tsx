@@ -2,8 +2,8 @@
 import Link from 'next/link';
 import { MemberStatus } from '@/app/_components/membership/member-status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import type { ZonePartition, ZoneView } from '@/common/domain/membership-view';
-import { formatCount, formatPlural } from '@/common/format';
+import { formatCount, formatPlural } from '@/common/base/format';
+import type { ZonePartition, ZoneView } from '@/common/fleet/membership-view';
 
 /** Views as columns, members on which they do not agree as rows. */
 export function DisagreementTable({ partition }: { partition: ZonePartition }) {
@@ -16,14 +16,14 @@ export function DisagreementTable({ partition }: { partition: ZonePartition }) {
             <span className="font-medium">{letterOf(index)}</span>{' '}
             <span className="text-ink-2">{membersOf(view)}</span>
             {view.problem !== '' && (
-              <span className="text-warning"> · did not answer: {view.problem}</span>
+              <span className="text-warning"> · no response: {view.problem}</span>
             )}
           </li>
         ))}
       </ul>
       {disagreements.length > 0 && (
         <Table
-          caption="Members on which the views differ"
+          caption="Members with conflicting states"
           className="rounded-md border border-line [&_tbody_tr:last-child>*]:border-b-0"
         >
           <thead>
@@ -47,7 +47,7 @@ export function DisagreementTable({ partition }: { partition: ZonePartition }) {
                 {views.map((view, index) => (
                   <Td key={view.digest}>
                     {view.problem !== '' ? (
-                      <span className="text-ink-3">no answer</span>
+                      <span className="text-ink-3">no response</span>
                     ) : (
                       <MemberStatus state={states[index] ?? null} />
                     )}
@@ -60,7 +60,7 @@ export function DisagreementTable({ partition }: { partition: ZonePartition }) {
       )}
       {disagreementCount > disagreements.length && (
         <p className="text-ink-3">
-          The first {disagreements.length} of {formatCount(disagreementCount)}.
+          Showing the first {disagreements.length} of {formatCount(disagreementCount)}.
         </p>
       )}
     </>

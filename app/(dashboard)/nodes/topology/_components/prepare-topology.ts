@@ -1,7 +1,7 @@
-import type { Topology, TopologyEdge, TopologyNode } from '@/common/domain/membership-view';
-import { type NodeStanding, nodeStanding } from '@/common/domain/node';
-import { ZoneTree } from '@/common/domain/zone-tree';
-import { formatCount, formatPlural, NOT_KNOWN } from '@/common/format';
+import { formatCount, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import type { Topology, TopologyEdge, TopologyNode } from '@/common/fleet/membership-view';
+import { type NodeStatusName, nodeStatus } from '@/common/fleet/node';
+import { ZoneTree } from '@/common/fleet/zone-tree';
 
 export interface Zone {
   /** Empty for nodes that told of none. */
@@ -40,7 +40,7 @@ function relaysFirst(nodes: readonly TopologyNode[]): TopologyNode[] {
 }
 
 export interface ZoneCounts {
-  readonly standings: Readonly<Partial<Record<NodeStanding, number>>>;
+  readonly standings: Readonly<Partial<Record<NodeStatusName, number>>>;
   /** How many ways of seeing the zone its reporting agents have. */
   readonly views: number;
   /** What stands on the list of one of them: of all, where there is one view. */
@@ -48,21 +48,21 @@ export interface ZoneCounts {
 }
 
 export function countZone({ nodes }: Pick<Zone, 'nodes'>, nowMs: number): ZoneCounts {
-  const standings: Partial<Record<NodeStanding, number>> = {};
+  const standings: Partial<Record<NodeStatusName, number>> = {};
   const lists = new Map<string, string>();
   for (const node of nodes) {
-    const standing = nodeStanding(node, nowMs);
+    const standing = nodeStatus(node, nowMs);
     standings[standing] = (standings[standing] ?? 0) + 1;
-    if (standing === 'live' && node.digest !== '') lists.set(node.digest, listWords(node));
+    if (standing === 'live' && node.digest !== '') lists.set(node.digest, listText(node));
   }
   const [list = NOT_KNOWN] = lists.values();
   return { standings, views: lists.size, list };
 }
 
 /** What a node has on its own list: `10 members, 2 not alive`. */
-export function listWords({ members, gone }: Pick<TopologyNode, 'members' | 'gone'>): string {
+export function listText({ members, gone }: Pick<TopologyNode, 'members' | 'gone'>): string {
   if (members === 0) return NOT_KNOWN;
-  if (members === 1) return 'nobody but itself';
+  if (members === 1) return 'no peers';
   const states = gone === 0 ? 'all alive' : `${formatCount(gone)} not alive`;
   return `${formatPlural(members, 'member')}, ${states}`;
 }

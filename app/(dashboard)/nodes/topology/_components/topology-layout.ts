@@ -1,4 +1,4 @@
-import type { TopologyEdge, TopologyNode } from '@/common/domain/membership-view';
+import type { TopologyEdge, TopologyNode } from '@/common/fleet/membership-view';
 import type { Zone } from './prepare-topology';
 
 export interface PlacedNode {

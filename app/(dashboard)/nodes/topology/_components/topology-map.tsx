@@ -1,11 +1,11 @@
 'use client';
-import { useMemo, useState } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import { nodeStatusKind, nodeStatusWord } from '@/app/_components/ui/node-status';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
-import type { Topology } from '@/common/domain/membership-view';
-import { formatMs, formatPlural } from '@/common/format';
+import { formatMs, formatPlural } from '@/common/base/format';
+import type { Topology } from '@/common/fleet/membership-view';
 import { zonesOf } from './prepare-topology';
 import {
   type Layout,
@@ -14,7 +14,6 @@ import {
   type PlacedNode,
   type PlacedZone,
 } from './topology-layout';
-import { useWidth } from './use-width';
 
 const WIDTH_GUESS = 1_100;
 
@@ -32,7 +31,7 @@ export function TopologyMap({ topology }: { topology: Topology }) {
   return (
     <div ref={element} className="overflow-hidden">
       <p className="sr-only">
-        A map of {formatPlural(topology.nodes.length, 'node')}. “Table” says the same in words.
+        Map of {formatPlural(topology.nodes.length, 'node')}. Select “Table” for a text version.
       </p>
       <svg
         aria-hidden
@@ -71,16 +70,16 @@ function Legend() {
         <svg aria-hidden width={14} height={14}>
           <circle cx={7} cy={7} r={5.5} fill="none" strokeWidth={2} className="stroke-accent" />
         </svg>
-        relay, speaks for its zone
+        zone relay
       </span>
       <span className="flex items-center gap-1.5">
         <svg aria-hidden width={18} height={14}>
           <line x1={0} y1={7} x2={18} y2={7} className="stroke-line-strong" />
         </svg>
         <span>
-          the nearest
-          <span className="pointer-coarse:hidden">; point at a node for how far</span>
-          <span className="hidden pointer-coarse:inline">; “Table” says how far</span>
+          nearest peers
+          <span className="pointer-coarse:hidden">; hover over a node for latency</span>
+          <span className="hidden pointer-coarse:inline">; see “Table” for latency</span>
         </span>
       </span>
     </p>
@@ -210,4 +209,20 @@ function MapNode({ placed: { node, x, y }, isNamed, isChosen, onChoose }: MapNod
       )}
     </a>
   );
+}
+
+/** How wide an element is, in pixels; before it is known, what the server guesses. */
+function useWidth<Of extends HTMLElement>(guess: number) {
+  const element = useRef<Of>(null);
+  const [width, setWidth] = useState(guess);
+  useEffect(() => {
+    const { current } = element;
+    if (current === null) return;
+    const observer = new ResizeObserver(([entry]) => {
+      if (entry !== undefined) setWidth(Math.max(1, Math.floor(entry.contentRect.width)));
+    });
+    observer.observe(current);
+    return () => observer.disconnect();
+  }, []);
+  return { element, width };
 }

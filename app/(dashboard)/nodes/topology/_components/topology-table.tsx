@@ -5,10 +5,10 @@ import { Card } from '@/app/_components/ui/card';
 import { NodeStatus } from '@/app/_components/ui/node-status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
-import type { Topology, TopologyEdge, TopologyNode } from '@/common/domain/membership-view';
-import { nodeStanding } from '@/common/domain/node';
-import { formatMs, formatPlural, NOT_KNOWN } from '@/common/format';
-import { listWords, nearestOf, type Zone, zonesOf } from './prepare-topology';
+import { formatMs, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import type { Topology, TopologyEdge, TopologyNode } from '@/common/fleet/membership-view';
+import { nodeStatus } from '@/common/fleet/node';
+import { listText, nearestOf, type Zone, zonesOf } from './prepare-topology';
 
 /** What the map shows, in words. */
 export function TopologyTable({ topology }: { topology: Topology }) {
@@ -34,7 +34,7 @@ function ZoneTable({ zone, edges, names }: ZoneTableProps) {
   return (
     <Card flush title={title} note={zoneNote(zone)}>
       <Table caption={title} className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-        <TableHead columns={['Node', 'State', 'Relay', 'Nearest', 'Its own list']} />
+        <TableHead columns={['Node', 'State', 'Relay', 'Nearest', 'Member list']} />
         <tbody>
           {zone.nodes.map((node) => (
             <NodeRow key={node.id} node={node} edges={edges} names={names} />
@@ -51,11 +51,11 @@ interface NodeRowProps extends Pick<ZoneTableProps, 'edges' | 'names'> {
 
 /** Of a node that is not there, or says nothing, only what it said last is known. */
 function NodeRow({ node, edges, names }: NodeRowProps) {
-  const standing = useNow((nowMs) => nodeStanding(node, nowMs));
+  const standing = useNow((nowMs) => nodeStatus(node, nowMs));
   const isLive = standing === 'live';
   const isUp = isLive || standing === 'unreporting';
-  const list = listWords(node);
-  const relay = isUp ? <Badge>relay</Badge> : 'was one';
+  const list = listText(node);
+  const relay = isUp ? <Badge>relay</Badge> : 'former relay';
   return (
     <tr className="hover:bg-hover/60">
       <RowTh className="font-medium">
@@ -72,7 +72,7 @@ function NodeRow({ node, edges, names }: NodeRowProps) {
       </Td>
       <Td label="Relay">{node.isRelay ? relay : 'no'}</Td>
       <Td label="Nearest">{isUp ? nearest(node.id, edges, names) : NOT_KNOWN}</Td>
-      <Td label="Its own list" className={isLive ? 'text-ink-2' : 'text-ink-3'}>
+      <Td label="Member list" className={isLive ? 'text-ink-2' : 'text-ink-3'}>
         {isLive || list === NOT_KNOWN ? list : `last: ${list}`}
       </Td>
     </tr>

@@ -1,6 +1,10 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
+import { Network } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
+import { parseAsString, parseAsStringLiteral } from 'nuqs/server';
+import { CodeLine } from '@/app/_components/ui/code-line';
+import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Segmented } from '@/app/_components/ui/segmented';
@@ -8,17 +12,54 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { Topology } from '@/common/domain/membership-view';
-import type { TimelineEntry } from '@/common/domain/timeline';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { Topology } from '@/common/fleet/membership-view';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Timeline } from '../../../_components/timeline/timeline';
 import { FleetTabs } from '../../_components/fleet-tabs';
-import { LoneCluster } from './lone-cluster';
 import { zoneAlone, zonesOf } from './prepare-topology';
 import { TopologyMap } from './topology-map';
-import { TOPOLOGY_OPTIONS, topologyParams } from './topology-params';
 import { TopologyTable } from './topology-table';
 import { ZoneViews } from './zone-views';
+
+/** What there is to see once there are more. */
+function StandaloneCluster() {
+  return (
+    <div className="rounded-lg border border-line bg-surface">
+      <EmptyState icon={Network} title="Single-node cluster">
+        <p>
+          Agents in a zone probe each other and detect failures within seconds, without the server.
+          A zone is a network segment, typically bounded by a firewall or slow link. Relays connect
+          zones.
+        </p>
+        <p className="mt-2">
+          Add a node to see both here. If the agents do not discover each other, join one to the
+          other’s address. Agents on different hosts need the same zone key.
+        </p>
+        <div className="mt-3 flex max-w-xl flex-col gap-2">
+          <CodeLine text="opsbro gossip zone key generate" copyLabel="Copy command" />
+          <CodeLine text="opsbro gossip join 192.0.2.7" copyLabel="Copy command" />
+        </div>
+      </EmptyState>
+    </div>
+  );
+}
+
+const TOPOLOGY_VIEWS = ['map', 'table', 'views', 'history'] as const;
+type TopologyShown = (typeof TOPOLOGY_VIEWS)[number];
+
+/** What of the page stands in the address. */
+const topologyParams = {
+  view: parseAsStringLiteral(TOPOLOGY_VIEWS).withDefault('map'),
+  zone: parseAsString,
+};
+
+const TOPOLOGY_OPTIONS: readonly { value: TopologyShown; label: string }[] = [
+  { value: 'map', label: 'Map' },
+  { value: 'table', label: 'Table' },
+  { value: 'views', label: 'Views' },
+  { value: 'history', label: 'History' },
+];
 
 const REFRESH_MS = 5_000;
 
@@ -40,7 +81,7 @@ export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
     }),
   );
   useCopyCall({
-    title: 'The cluster',
+    title: 'Cluster topology',
     path: 'membership.topology',
     type: 'query',
     onNode: 'opsbro gossip members',
@@ -56,13 +97,13 @@ export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
       />
       <FleetTabs />
       {error !== null && (
-        <ErrorCard title="The cluster could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the cluster">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       <div className="flex flex-wrap items-center gap-x-6 gap-y-2">
         <Segmented
-          label="What is shown"
+          label="Topology view"
           options={TOPOLOGY_OPTIONS}
           value={view}
           onChange={(next) => void setParams({ view: next })}
@@ -75,7 +116,7 @@ export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
           />
         )}
       </div>
-      {data.nodes.length <= 1 && view !== 'history' && <LoneCluster />}
+      {data.nodes.length <= 1 && view !== 'history' && <StandaloneCluster />}
       {view === 'map' && <TopologyMap topology={shown} />}
       {view === 'table' && <TopologyTable topology={shown} />}
       {view === 'views' && <ZoneViews topology={shown} />}
@@ -85,7 +126,7 @@ export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
           of={{ about: 'cluster' }}
           first={history}
           pageSize={pageSize}
-          empty="When an agent joins the cluster, dies, comes back or leaves, that will be listed here, with who saw it."
+          empty="Cluster joins, failures, recoveries and departures appear here, with the peers that reported them."
         />
       )}
     </>

@@ -6,8 +6,8 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { Topology, ZonePartition } from '@/common/domain/membership-view';
-import { formatExact, formatPlural } from '@/common/format';
+import { formatExact, formatPlural } from '@/common/base/format';
+import type { Topology, ZonePartition } from '@/common/fleet/membership-view';
 import { DisagreementTable } from './disagreement-table';
 import { countZone, type Zone, zonesOf } from './prepare-topology';
 
@@ -26,15 +26,15 @@ function ZoneView({ zone }: { zone: Zone }) {
       {views === 0 && (
         <p className="flex items-start gap-2 text-ink-2">
           <StatusIcon kind="stale" className="mt-0.5" />
-          No agent of this zone reports, so nobody knows what they see.
+          No agents in this zone are reporting, so their member lists are unavailable.
         </p>
       )}
       {views === 1 && (
         <p className="flex items-start gap-2 text-ink-2">
           <StatusIcon kind="ok" className="mt-0.5" />
           {agents === 1
-            ? 'The one agent that reports has nobody to disagree with.'
-            : `All ${agents} agents that report see the same: ${list}.`}
+            ? 'Only one agent is reporting, so there is nothing to compare.'
+            : `All ${agents} reporting agents agree: ${list}.`}
         </p>
       )}
       {views > 1 && <Partition zone={zone.name} agents={agents} />}
@@ -55,23 +55,21 @@ function Partition({ zone, agents }: { zone: string; agents: number }) {
         <StatusIcon kind="warning" className="mt-0.5" />
         <span>
           {data === undefined
-            ? `The ${agents} agents that report do not all see the same. Asking them…`
+            ? `The ${agents} reporting agents disagree. Fetching their member lists…`
             : summary(data)}
         </span>
       </p>
-      {error !== null && (
-        <ErrorCard title="The agents could not be asked">{error.message}</ErrorCard>
-      )}
+      {error !== null && <ErrorCard title="Failed to query the agents">{error.message}</ErrorCard>}
       {data !== undefined && <DisagreementTable partition={data} />}
       <div className="flex flex-wrap items-center gap-3 text-small text-ink-3">
         <Button busy={isFetching} onClick={() => void refetch()}>
-          Ask again
+          Refresh
         </Button>
-        {data !== undefined && <span>asked {formatExact(data.askedMs)}</span>}
+        {data !== undefined && <span>fetched {formatExact(data.askedMs)}</span>}
       </div>
       {data !== undefined && data.silentCount > 0 && (
         <p className="text-ink-2">
-          Not counted, since they do not report: {data.silent.map(({ name }) => name).join(', ')}
+          Excluded (not reporting): {data.silent.map(({ name }) => name).join(', ')}
           {data.silentCount > data.silent.length && ' and others'}.
         </p>
       )}
@@ -81,10 +79,10 @@ function Partition({ zone, agents }: { zone: string; agents: number }) {
 
 function summary({ views, disagreementCount, viewsLeftOut }: ZonePartition): string {
   const all = views.length + viewsLeftOut;
-  if (all < 2) return 'By now they see the same: news takes a moment to reach all.';
+  if (all < 2) return 'The agents now agree. Updates take a moment to propagate.';
   const about =
     disagreementCount === 0
-      ? 'nothing that their lists of this moment still show'
+      ? 'no members in the latest lists'
       : formatPlural(disagreementCount, 'member');
   return `${all} views of this zone; they differ in ${about}.`;
 }

@@ -15,8 +15,8 @@ interface BeginDialogProps {
 
 const NOT_SAVED = { isPending: false, error: null };
 const WAYS = [
-  { value: 'overload', label: 'Change a file of it' },
-  { value: 'copy', label: 'Make a pack of your own from it' },
+  { value: 'overload', label: 'Override a file' },
+  { value: 'copy', label: 'Copy to a new pack' },
 ] as const;
 
 /** Which file to change, or how a copy is called; what comes of it is shown next. */
@@ -34,31 +34,31 @@ export function BeginDialog({ name: pack, scopes, onChoose, onClose }: BeginDial
   }
 
   return (
-    <Dialog title={`Change ${pack}`} onClose={onClose}>
+    <Dialog title={`Customise ${pack}`} onClose={onClose}>
       <DialogForm
         onSubmit={submit}
-        does="Go on"
+        does="Continue"
         saving={NOT_SAVED}
         disabled={isCopy && text === ''}
         onCancel={onClose}
       >
-        <SelectField label="What" value={way} options={WAYS} onChange={setWay} />
+        <SelectField label="Action" value={way} options={WAYS} onChange={setWay} />
         <SelectField
-          label="For"
+          label="Scope"
           value={scope}
           options={scopes.map((value) => ({ value, label: value }))}
           onChange={setScope}
         />
         <TextField
-          label={isCopy ? 'Its name' : 'File'}
+          label={isCopy ? 'Pack name' : 'File'}
           name="word"
           autoComplete="off"
           spellCheck={false}
           value={word}
           hint={
             isCopy
-              ? 'Small letters, digits and -.'
-              : 'Such as checks/memory.yaml; without one, the parameters.'
+              ? 'Lowercase letters, digits and hyphens.'
+              : 'For example checks/memory.yaml. Leave empty for the parameters file.'
           }
           onChange={({ target }) => setWord(target.value)}
         />

@@ -5,26 +5,26 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { PackEditDraft } from '@/common/domain/pack-revision';
+import type { PackEditDraft } from '@/common/packs/pack-revision';
 import { FileDifference } from '../../revisions/_components/file-difference';
-import { FileEditor, type KnownWords } from '../../revisions/_components/file-editor';
+import { FileEditor, type KnownNames } from '../../revisions/_components/file-editor';
 import { PushPreview } from '../../revisions/_components/push-preview';
-import { rolloutOf, WavesField } from '../../revisions/_components/waves-field';
+import { DEFAULT_WAVES, rolloutOf, WavesField } from '../../revisions/_components/waves-field';
 import type { WantedEdit } from './pack-levels';
 
 interface EditDialogProps {
   readonly wanted: WantedEdit;
-  readonly known: KnownWords;
+  readonly known: KnownNames;
   readonly onClose: () => void;
 }
 
 const TITLES: Readonly<Record<WantedEdit['edit']['does'], string>> = {
-  overload: 'Change a file',
-  copy: 'A pack of your own',
-  promote: 'Give it to all nodes',
-  delete: 'Take it away',
+  overload: 'Override a file',
+  copy: 'Copy to a new pack',
+  promote: 'Promote to all nodes',
+  delete: 'Remove override',
   set: 'Parameters',
-  update: 'Update from the shipped pack',
+  update: 'Update from built-in pack',
 };
 
 /** What an edit comes to, which may be changed once more and is then handed out. */
@@ -38,7 +38,7 @@ export function EditDialog({ wanted, known, onClose }: EditDialogProps) {
     <Dialog title={`${TITLES[edit.does]}: ${edit.pack}`} onClose={onClose} className="sm:max-w-3xl">
       {data === undefined ? (
         <p className={error === null ? 'p-4 text-ink-2' : 'p-4 text-critical'}>
-          {error?.message ?? 'Working it out …'}
+          {error?.message ?? 'Preparing changes…'}
         </p>
       ) : (
         <DraftForm draft={data} edit={edit} known={known} onClose={onClose} />
@@ -57,7 +57,7 @@ function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
   const { scope, base, before, conflicts, notes, follows } = draft;
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
   const [reason, setReason] = useState('');
-  const [waves, setWaves] = useState('1, 10%, all');
+  const [waves, setWaves] = useState(draft.modifiesHosts ? DEFAULT_WAVES : '');
   const saving = useMutation(packs.push.mutationOptions({ onSuccess: onClose }));
   const changes = draft.changes.map(({ path, text }) => ({
     path,
@@ -78,13 +78,13 @@ function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
     <DialogForm
       onSubmit={submit}
       noValidate
-      does="Hand it out"
+      does="Deploy"
       saving={saving}
       disabled={!isReady}
-      note={isOpen ? 'Lines between <<<<<<< and >>>>>>> are not settled.' : undefined}
+      note={isOpen ? 'Resolve the merge conflicts between <<<<<<< and >>>>>>>.' : undefined}
       onCancel={onClose}
     >
-      {changes.length === 0 && <p>There is nothing to change.</p>}
+      {changes.length === 0 && <p>No changes.</p>}
       {notes.map((note) => (
         <p key={note} className="text-ink-2 [overflow-wrap:anywhere]">
           {note}
@@ -107,12 +107,12 @@ function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
         ),
       )}
       <TextField
-        label="Why"
+        label="Reason"
         name="reason"
         autoComplete="off"
         maxLength={500}
         value={reason}
-        hint="For whoever reads the history."
+        hint="Shown in the revision history."
         onChange={({ target }) => setReason(target.value)}
       />
       <WavesField waves={waves} onChange={setWaves} />

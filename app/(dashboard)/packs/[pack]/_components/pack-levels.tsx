@@ -5,13 +5,13 @@ import { useState } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
+import type { PackEdit } from '@/common/packs/edits/pack-edit';
 import {
   type CatalogueFile,
   type CatalogueLevel,
   GLOBAL_SCOPE,
-} from '@/common/domain/pack-revision';
-import type { PackEdit } from '@/common/pack-edits/pack-edit';
-import type { KnownWords } from '../../revisions/_components/file-editor';
+} from '@/common/packs/pack-revision';
+import type { KnownNames } from '../../revisions/_components/file-editor';
 import { BeginDialog } from './begin-dialog';
 import { EditDialog } from './edit-dialog';
 import { ParametersDialog } from './parameters-dialog';
@@ -22,7 +22,7 @@ interface PackLevelsProps {
   readonly scopes: readonly string[];
   readonly levels: readonly CatalogueLevel[];
   readonly mayChange: boolean;
-  readonly known: KnownWords;
+  readonly known: KnownNames;
 }
 
 export interface WantedEdit {
@@ -31,10 +31,10 @@ export interface WantedEdit {
 }
 
 const LINEAGES: Readonly<Record<CatalogueFile['lineage'], string>> = {
-  own: 'not shipped',
-  current: 'over the shipped one',
-  behind: 'the shipped one has changed since',
-  unknown: 'over a shipped one, nobody noted which',
+  own: 'custom file',
+  current: 'overrides built-in file',
+  behind: 'built-in file has changed',
+  unknown: 'overrides built-in file (base version unknown)',
 };
 
 /** What this server lays over a pack, and what can be done with all of it at once. */
@@ -61,10 +61,8 @@ export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevel
     },
   };
   return (
-    <Card flush title="From this server" note="laid over what is shipped">
-      {levels.length === 0 && (
-        <p className="px-4 pt-4 text-ink-2">Nothing: it is as it is shipped.</p>
-      )}
+    <Card flush title="Server overrides" note="applied on top of the built-in pack">
+      {levels.length === 0 && <p className="px-4 pt-4 text-ink-2">No overrides.</p>}
       <ul className="divide-y divide-line">
         {levels.map((level) => (
           <li key={level.scope} className="flex flex-col gap-2 p-4">
@@ -76,7 +74,7 @@ export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevel
       {mayChange && (
         <div className="flex flex-wrap gap-2 p-4">
           <Button onClick={() => setBegun('parameters')}>Set parameters</Button>
-          <Button onClick={() => setBegun('change')}>Change or copy it</Button>
+          <Button onClick={() => setBegun('change')}>Override or copy</Button>
         </div>
       )}
       {begun === 'parameters' && <ParametersDialog {...beginning} />}
@@ -119,17 +117,15 @@ function LevelActions({ name: pack, level: { scope, files }, onChoose }: LevelAc
   return (
     <div className="flex flex-wrap gap-2">
       {files.some(({ lineage }) => lineage === 'behind') && (
-        <Button onClick={() => choose({ does: 'update', pack })}>
-          Update from the shipped one
-        </Button>
+        <Button onClick={() => choose({ does: 'update', pack })}>Update from built-in pack</Button>
       )}
       {scope !== 'global' && (
         <Button onClick={() => choose({ does: 'promote', pack, from: scope }, 'global')}>
-          Give it to all nodes
+          Promote to all nodes
         </Button>
       )}
       <Button variant="danger" onClick={() => choose({ does: 'delete', pack })}>
-        Take it away
+        Remove override
       </Button>
     </div>
   );

@@ -1,18 +1,19 @@
 'use client';
 import Link from 'next/link';
 import { ParameterTable } from '@/app/_components/parameter-table';
+import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
+import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
-import type { CheckGroupRow } from '@/common/domain/check-view';
-import type { PackDetail } from '@/common/domain/configuration-view';
-import type { CatalogueLevel } from '@/common/domain/pack-revision';
-import { formatPlural } from '@/common/format';
-import type { KnownWords } from '../../revisions/_components/file-editor';
-import { PackFaultList } from './pack-fault-list';
-import { PackForms } from './pack-forms';
+import { filesText } from '@/app/_lib/files-text';
+import { formatPlural } from '@/common/base/format';
+import type { CheckGroupRow } from '@/common/monitoring/check-view';
+import type { PackDetail, PackForm } from '@/common/packs/configuration-view';
+import type { CatalogueLevel } from '@/common/packs/pack-revision';
+import type { KnownNames } from '../../revisions/_components/file-editor';
 import { PackLevels } from './pack-levels';
 
 interface PackViewProps {
@@ -22,7 +23,7 @@ interface PackViewProps {
   readonly levels: readonly CatalogueLevel[];
   readonly scopes: readonly string[];
   readonly mayChange: boolean;
-  readonly known: KnownWords;
+  readonly known: KnownNames;
 }
 
 /** A pack: what it is, what is wrong with it, its checks, its parameters as they are in force. */
@@ -30,7 +31,7 @@ export function PackView({ detail, checks, ...server }: PackViewProps) {
   const { name, forms, parameters, faults, nodesLookedAt } = detail;
   const summary = forms[0]?.card.summary ?? '';
   useCopyCall({
-    title: 'This pack on its nodes',
+    title: 'Pack status by node',
     path: 'configuration.pack',
     type: 'query',
     input: { pack: name },
@@ -41,24 +42,24 @@ export function PackView({ detail, checks, ...server }: PackViewProps) {
       <PageHeader
         title={name}
         trail={[{ href: '/packs', label: 'Packs' }]}
-        note={summary === '' ? 'Told by nodes, and in force on none' : summary}
+        note={summary === '' ? 'Reported by nodes, but not active on any' : summary}
       />
-      <PackFaultList faults={faults} />
+      <PackErrorList faults={faults} />
       {forms.length > 0 && <PackForms forms={forms} />}
       <PackLevels name={name} {...server} />
       <PackChecks name={name} checks={checks} />
       <Card
         flush
-        title="Parameters in force"
-        note={`as ${formatPlural(nodesLookedAt, 'node')} told them`}
+        title="Effective parameters"
+        note={`reported by ${formatPlural(nodesLookedAt, 'node')}`}
       >
         {parameters.length === 0 ? (
-          <p className="p-4 text-ink-2">It has none.</p>
+          <p className="p-4 text-ink-2">This pack has no parameters.</p>
         ) : (
           <>
             <ParameterTable parameters={parameters} of={nodesLookedAt} />
             <p className="px-4 py-3 text-small text-ink-3 [overflow-wrap:anywhere]">
-              Changed on a node by{' '}
+              To change a value on a node, run{' '}
               <code className="font-mono text-ink-2">
                 opsbro packs parameters set {name} {parameters[0]?.parameter.name} VALUE
               </code>
@@ -91,10 +92,10 @@ function PackChecks({
       }
     >
       {checks.length === 0 ? (
-        <p className="p-4 text-ink-2">None of it is for any node.</p>
+        <p className="p-4 text-ink-2">No checks in this pack apply to any node.</p>
       ) : (
-        <Table caption={`Checks of ${name}`} className="[&_tbody_tr:last-child>*]:border-b-0">
-          <TableHead columns={['Check', 'How it stands']} />
+        <Table caption={`Checks in ${name}`} className="[&_tbody_tr:last-child>*]:border-b-0">
+          <TableHead columns={['Check', 'Status']} />
           <tbody>
             {checks.map(({ key, counts }) => (
               <tr key={key} className="hover:bg-hover/60">
@@ -115,6 +116,63 @@ function PackChecks({
           </tbody>
         </Table>
       )}
+    </Card>
+  );
+}
+
+/** What is wrong with files of a pack, and on how many nodes; nothing where all are right. */
+function PackErrorList({ faults }: Pick<PackDetail, 'faults'>) {
+  if (faults.length === 0) return null;
+  return (
+    <ErrorCard title={`Errors in ${formatPlural(faults.length, 'file')}`}>
+      <p>The last valid version of each file stays active until the error is fixed.</p>
+      <ul className="mt-2 flex flex-col gap-2">
+        {faults.map(({ fault: { level, path, message }, nodes }) => (
+          <li key={`${path} ${message}`}>
+            <span className="text-small text-ink-3">
+              level {level}, on {formatPlural(nodes, 'node')}
+            </span>
+            <code className="block font-mono text-small whitespace-pre-wrap [overflow-wrap:anywhere]">
+              {message}
+            </code>
+          </li>
+        ))}
+      </ul>
+    </ErrorCard>
+  );
+}
+
+/** Where nodes have a pack from: versions, levels, files. */
+function PackForms({ forms }: { readonly forms: readonly PackForm[] }) {
+  return (
+    <Card
+      flush
+      title="Active versions"
+      note={forms.length > 1 ? `${forms.length} variants` : undefined}
+    >
+      <ul className="divide-y divide-line">
+        {forms.map(({ card, nodes }) => (
+          <li key={JSON.stringify(card)} className="flex flex-col gap-1 px-4 py-2.5">
+            <p className="flex flex-wrap items-center gap-x-2 gap-y-1">
+              <span className="font-medium">{card.version}</span>
+              <Badge>{card.level}</Badge>
+              <span className="text-ink-3">on {formatPlural(nodes, 'node')}</span>
+              <span className="text-small text-ink-3">{filesText(card)}</span>
+            </p>
+            {card.directories.map(({ level, path }) => (
+              <p key={path} className="flex items-baseline gap-2 text-small text-ink-2">
+                <Badge>{level}</Badge>
+                <code className="min-w-0 font-mono [overflow-wrap:anywhere]">{path}</code>
+              </p>
+            ))}
+            {card.notLoaded.length > 0 && (
+              <p className="text-small text-warning [overflow-wrap:anywhere]">
+                Not loaded (unsupported type): {card.notLoaded.join(', ')}
+              </p>
+            )}
+          </li>
+        ))}
+      </ul>
     </Card>
   );
 }

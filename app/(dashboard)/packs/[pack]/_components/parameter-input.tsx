@@ -2,8 +2,8 @@ import { PasswordField } from '@/app/_components/ui/password-field';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { TextField } from '@/app/_components/ui/text-field';
-import { type ParameterValue, parameterMisfit } from '@/common/domain/parameter';
-import type { ParameterField } from '@/common/pack-edits/parameter-fields';
+import { type ParameterValue, parameterMismatch } from '@/common/base/parameter';
+import type { ParameterField } from '@/common/packs/edits/parameter-fields';
 
 interface ParameterInputProps {
   readonly field: ParameterField;
@@ -20,27 +20,27 @@ export function ParameterInput({ field, text, onChange }: ParameterInputProps) {
   const choices = type === 'bool' ? ['true', 'false'] : field.choices?.map(String);
   if (choices !== undefined) {
     const options = choices.map((value) => ({ value, label: value }));
-    options.unshift({ value: '', label: `As below: ${otherwise}` });
+    options.unshift({ value: '', label: `Default: ${otherwise}` });
     return <SelectField {...{ label, hint: help, value: text, options, onChange }} />;
   }
   const common = {
     ...{ label, name, value: text, autoComplete: 'off', spellCheck: false },
-    hint: otherwise === '' ? help : `${help} Without it: ${otherwise}.`,
+    hint: otherwise === '' ? help : `${help} Default: ${otherwise}.`,
     onChange: ({ target }: { readonly target: { readonly value: string } }) =>
       onChange(target.value),
   };
   if (isSecret) {
-    return <PasswordField {...common} placeholder={isSet ? 'Set, and not shown' : undefined} />;
+    return <PasswordField {...common} placeholder={isSet ? 'Set (hidden)' : undefined} />;
   }
   if (type === 'strings') {
-    return <TextArea {...common} hint={`${common.hint} One a line.`} rows={3} />;
+    return <TextArea {...common} hint={`${common.hint} One per line.`} rows={3} />;
   }
   return <TextField {...common} {...(type !== 'string' && numberProps(field, text))} />;
 }
 
 function numberProps(field: ParameterField, text: string) {
   const { type, min, max } = field;
-  const misfit = text === '' ? undefined : parameterMisfit(field, Number(text));
+  const misfit = text === '' ? undefined : parameterMismatch(field, Number(text));
   return {
     ...{ type: 'number', step: type === 'int' ? 1 : 'any', min, max },
     error: misfit && `Expected ${misfit}.`,

@@ -5,7 +5,7 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ParameterField } from '@/common/pack-edits/parameter-fields';
+import type { ParameterField } from '@/common/packs/edits/parameter-fields';
 import type { WantedEdit } from './pack-levels';
 import { ParameterInput, textOfParameter, writtenParameter } from './parameter-input';
 
@@ -44,13 +44,13 @@ export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: Para
     <Dialog title={`Parameters of ${pack}`} onClose={onClose}>
       <DialogForm
         onSubmit={submit}
-        does="Go on"
+        does="Continue"
         saving={{ ...NOT_SAVED, error: fields.error }}
         disabled={changed.length === 0}
         onCancel={onClose}
       >
         <SelectField
-          label="For"
+          label="Scope"
           value={scope}
           options={scopes.map((value) => ({ value, label: value }))}
           onChange={(chosen) => {
@@ -58,7 +58,9 @@ export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: Para
             setTexts({});
           }}
         />
-        {fields.data?.length === 0 && <p>It has none that a server may set.</p>}
+        {fields.data?.length === 0 && (
+          <p>This pack has no parameters that can be set from the server.</p>
+        )}
         {fields.data?.map((field) => (
           <ParameterInput
             key={`${scope} ${field.name}`}

@@ -3,9 +3,9 @@ import { useQuery } from '@tanstack/react-query';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { KvRecord } from '@/common/domain/kv';
+import type { KvRecord } from '@/common/fleet/kv';
 import { KvForm } from './kv-form';
-import { KvStanding } from './kv-standing';
+import { KvStatus } from './kv-status';
 
 interface KvDialogProps {
   readonly nodeId: string;
@@ -28,10 +28,10 @@ export function KvDialog({ nodeId, name, mayWrite, onClose }: KvDialogProps) {
   );
   const first = isNew ? null : data;
   return (
-    <Dialog title={isNew ? 'A new value' : name} onClose={onClose} className="sm:max-w-2xl">
+    <Dialog title={isNew ? 'New value' : name} onClose={onClose} className="sm:max-w-2xl">
       {first === undefined && (
         <div className="p-4 text-ink-2">
-          {error === null ? 'Asking the agent…' : <FormError>{error.message}</FormError>}
+          {error === null ? 'Querying the agent…' : <FormError>{error.message}</FormError>}
         </div>
       )}
       {first !== undefined && mayWrite && (
@@ -46,13 +46,13 @@ export function KvDialog({ nodeId, name, mayWrite, onClose }: KvDialogProps) {
 function KvShown({ record }: { readonly record: KvRecord | null }) {
   return (
     <div className="flex flex-col gap-3 p-4">
-      <KvStanding known={record} isBeaten={false} />
+      <KvStatus known={record} isBeaten={false} />
       <pre className="max-h-96 overflow-auto rounded-md border border-line bg-canvas p-2 font-mono text-small">
-        {record?.value ?? 'Nothing stands here.'}
+        {record?.value ?? 'This key has no value.'}
       </pre>
       <p className="text-small text-ink-3">
-        To change it you need the role operator and the extra permission to enforce, since files may
-        be generated from it; an admin gives both.
+        Editing requires the operator role and the enforce permission, because values can be used in
+        generated files. Ask an admin to grant both.
       </p>
     </div>
   );

@@ -1,5 +1,5 @@
-import type { KvRecord, KvWrite } from '@/common/domain/kv';
-import { DURATION_FORM, parseDuration } from '@/common/duration';
+import { DURATION_FORM, parseDuration } from '@/common/base/duration';
+import type { KvRecord, KvWrite } from '@/common/fleet/kv';
 
 /** What somebody writes for a value that is to stand for good, though it has an end now. */
 const NEVER = 'never';
@@ -19,6 +19,6 @@ export function endOf(
 }
 
 /** @returns what is wrong with a span */
-export function faultOfSpan(span: string): string | undefined {
+export function errorOfSpan(span: string): string | undefined {
   return endOf(span, null).ttlMs === 0 ? `Expected ${DURATION_FORM}, or ${NEVER}.` : undefined;
 }

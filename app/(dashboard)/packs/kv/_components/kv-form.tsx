@@ -5,10 +5,10 @@ import { Button } from '@/app/_components/ui/button';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { TextField } from '@/app/_components/ui/text-field';
-import { type KvRecord, kvKey, kvWrite } from '@/common/domain/kv';
+import { type KvRecord, kvKey, kvWrite } from '@/common/fleet/kv';
 import { LocalTime } from '../../../alerts/_components/local-time';
-import { endOf, faultOfSpan } from './kv-end';
-import { KvStanding } from './kv-standing';
+import { endOf, errorOfSpan } from './kv-end';
+import { KvStatus } from './kv-status';
 import { useKvWrite } from './use-kv-write';
 
 interface KvFormProps {
@@ -40,13 +40,13 @@ export function KvForm({ nodeId, name, first, onClose }: KvFormProps) {
     <DialogForm
       onSubmit={submit}
       noValidate
-      does={isBeaten ? 'Write mine over it' : 'Write'}
+      does={isBeaten ? 'Overwrite' : 'Save'}
       saving={state}
       disabled={!isRight}
       note={
         known !== null && (
           <Button variant="danger" onClick={store.delete}>
-            Delete it
+            Delete
           </Button>
         )
       }
@@ -59,37 +59,37 @@ export function KvForm({ nodeId, name, first, onClose }: KvFormProps) {
           autoComplete="off"
           spellCheck={false}
           value={key}
-          hint="Such as web/weight."
+          hint="For example web/weight."
           validate={(text) => kvKey.safeParse(text).error?.issues[0]?.message}
           onChange={({ target }) => setKey(target.value)}
         />
       )}
-      <KvStanding known={known} isBeaten={isBeaten} />
+      <KvStatus known={known} isBeaten={isBeaten} />
       <TextArea
-        label={isBeaten ? 'Yours' : 'Value'}
+        label={isBeaten ? 'Your value' : 'Value'}
         name="value"
         rows={6}
         spellCheck={false}
         className="font-mono"
         value={value}
-        hint="Every agent of the zone keeps it: no place for secrets."
+        hint="Replicated to every agent in the zone. Do not store secrets here."
         onChange={({ target }) => setValue(target.value)}
       />
       <TextField
-        label="Ends after"
+        label="Expires after"
         name="ttl"
         autoComplete="off"
-        placeholder={endsMs === null ? 'never' : 'as it is'}
+        placeholder={endsMs === null ? 'never' : 'unchanged'}
         value={span}
         hint={
           endsMs === null ? undefined : (
             <>
-              It ends <LocalTime atMs={endsMs} />. Leave this empty to keep that; “never” lets it
-              stand.
+              Expires <LocalTime atMs={endsMs} />. Leave empty to keep this expiry, or enter “never”
+              to remove it.
             </>
           )
         }
-        validate={faultOfSpan}
+        validate={errorOfSpan}
         onChange={({ target }) => setSpan(target.value)}
       />
       <CopyAs path="kv.put" isProven input={isRight ? { nodeId, ...write } : undefined} />

@@ -1,6 +1,6 @@
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import type { KvList } from '@/common/domain/kv';
+import type { KvList } from '@/common/fleet/kv';
 import { LocalTime } from '../../../alerts/_components/local-time';
 
 interface KvTableProps {
@@ -13,14 +13,14 @@ export function KvTable({ list: { records }, onOpen }: KvTableProps) {
   if (records.length === 0) {
     return (
       <p className="p-4 text-ink-2">
-        Nothing stands here. <code>opsbro kv-store put web/weight 10</code> on any node of the zone
-        writes a value.
+        No keys found. To add one, run <code>opsbro kv-store put web/weight 10</code> on any node in
+        the zone.
       </p>
     );
   }
   return (
     <Table caption="Values" className="[&_tbody_tr:last-child>*]:border-b-0">
-      <TableHead columns={['Key', 'Value', 'Written']} />
+      <TableHead columns={['Key', 'Value', 'Updated']} />
       <tbody>
         {records.map(({ key, value, writerName, writtenMs, expiresMs }) => (
           <tr key={key} className="hover:bg-hover/60">

@@ -2,6 +2,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { KeyRound, Plus } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
+import { parseAsString } from 'nuqs/server';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
@@ -12,11 +13,20 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useChosenNode } from '@/app/_lib/use-chosen-node';
-import type { NodeRow } from '@/common/domain/node';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { NodeRow } from '@/common/fleet/node';
 import { KvDialog } from './kv-dialog';
-import { kvParams } from './kv-params';
 import { KvTable } from './kv-table';
+
+/** What stands in the address, so that a value can be sent to somebody. */
+const kvParams = {
+  /** Whose agent is asked. */
+  node: parseAsString,
+  /** What keys begin with. */
+  prefix: parseAsString.withDefault(''),
+  /** The one that is open; empty for one that is not there yet. */
+  key: parseAsString,
+};
 
 interface KvViewProps {
   /** Some of all, those that reported last first. */
@@ -42,7 +52,7 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
     }),
   );
   useCopyCall({
-    ...{ title: 'The values of this list', path: 'kv.list', type: 'query', input: asked },
+    ...{ title: 'Listed values', path: 'kv.list', type: 'query', input: asked },
     onNode: `opsbro kv-store list ${asked.prefix}`.trim(),
   });
   const zone = data === undefined ? '' : `zone ${data.zone}`;
@@ -51,7 +61,7 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
       <PageHeader
         title="Key-value store"
         trail={[{ href: '/packs', label: 'Packs' }]}
-        note="Values that all agents of a zone share: checks and generated files read them by kv_get(key)."
+        note="Values shared by all agents in a zone. Checks and generated files read them with kv_get(key)."
         actions={
           mayWrite &&
           node !== undefined && (
@@ -65,8 +75,8 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
         <QueryField
           value={params.prefix}
           onChange={(prefix) => void setParams({ prefix: prefix || null })}
-          label="Keys that begin with"
-          placeholder="Keys that begin with…"
+          label="Key prefix"
+          placeholder="Filter by key prefix…"
         />
         <div className="w-full sm:w-64">
           <NodePicker node={node} onPick={({ id }) => void setParams({ node: id })} isInline />
@@ -75,10 +85,10 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
       <Card
         flush
         title="Values"
-        note={[zone, node && `as ${node.name} knows it`].filter(Boolean).join(', ')}
+        note={[zone, node && `read from ${node.name}`].filter(Boolean).join(', ')}
       >
         {data === undefined || error !== null ? (
-          <EmptyState icon={KeyRound} title={error === null ? 'Asking the agent' : 'No answer'}>
+          <EmptyState icon={KeyRound} title={error === null ? 'Querying the agent' : 'No response'}>
             {error?.message}
           </EmptyState>
         ) : (
@@ -86,7 +96,9 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
         )}
       </Card>
       {data !== undefined && data.more > 0 && (
-        <p className="text-ink-2">{formatPlural(data.more, 'more key')}: type how theirs begin.</p>
+        <p className="text-ink-2">
+          {formatPlural(data.more, 'more key')}. Filter by prefix to narrow the list.
+        </p>
       )}
       {node !== undefined && params.key !== null && (
         <KvDialog

@@ -2,7 +2,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { KvRecord, KvWrite } from '@/common/domain/kv';
+import type { KvRecord, KvWrite } from '@/common/fleet/kv';
 
 interface Place {
   readonly nodeId: string;

@@ -7,10 +7,11 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { PackFileText } from '@/common/domain/pack-revision';
-import { FileEditor, type KnownWords } from './file-editor';
+import { modifiesHosts } from '@/common/packs/change-kind';
+import type { PackFileText } from '@/common/packs/pack-revision';
+import { FileEditor, type KnownNames } from './file-editor';
 import { PushPreview } from './push-preview';
-import { rolloutOf, WavesField } from './waves-field';
+import { DEFAULT_WAVES, rolloutOf, WavesField } from './waves-field';
 
 interface FileDialogProps {
   readonly scope: string;
@@ -18,7 +19,7 @@ interface FileDialogProps {
   readonly base: number;
   /** A new one without. */
   readonly file: PackFileText | undefined;
-  readonly known: KnownWords;
+  readonly known: KnownNames;
   readonly onClose: () => void;
 }
 
@@ -29,7 +30,8 @@ export function FileDialog({ scope, base, file, known, onClose }: FileDialogProp
   const [text, setText] = useState(file?.text ?? '');
   const [reason, setReason] = useState('');
   const [isRemoved, setIsRemoved] = useState(false);
-  const [waves, setWaves] = useState('1, 10%, all');
+  const [typedWaves, setWaves] = useState<string>();
+  const waves = typedWaves ?? (modifiesHosts(path.trim()) ? DEFAULT_WAVES : '');
   const saving = useMutation(packs.push.mutationOptions({ onSuccess: onClose }));
   const changes = [{ path: path.trim(), text: isRemoved ? null : text }];
   const push = { scope, base, reason: reason.trim(), changes, rollout: rolloutOf(waves) };
@@ -42,11 +44,11 @@ export function FileDialog({ scope, base, file, known, onClose }: FileDialogProp
   }
 
   return (
-    <Dialog title={file?.path ?? 'A new file'} onClose={onClose} className="sm:max-w-3xl">
+    <Dialog title={file?.path ?? 'New file'} onClose={onClose} className="sm:max-w-3xl">
       <DialogForm
         onSubmit={submit}
         noValidate
-        does="Hand it out"
+        does="Deploy"
         saving={saving}
         disabled={!isReady}
         onCancel={onClose}
@@ -58,12 +60,12 @@ export function FileDialog({ scope, base, file, known, onClose }: FileDialogProp
             autoComplete="off"
             spellCheck={false}
             value={path}
-            hint="Such as linux/checks/memory.yaml: the pack, then where it lies in it."
+            hint="Pack name followed by the path, for example linux/checks/memory.yaml."
             onChange={({ target }) => setPath(target.value)}
           />
         )}
         <FileEditor
-          label="Text"
+          label="Content"
           path={path.trim()}
           value={text}
           onChange={setText}
@@ -71,15 +73,15 @@ export function FileDialog({ scope, base, file, known, onClose }: FileDialogProp
           {...{ isDrafted, isRemoved, known }}
         />
         {file !== undefined && (
-          <CheckField label="Take this file away" checked={isRemoved} onChange={setIsRemoved} />
+          <CheckField label="Delete this file" checked={isRemoved} onChange={setIsRemoved} />
         )}
         <TextField
-          label="Why"
+          label="Reason"
           name="reason"
           autoComplete="off"
           maxLength={500}
           value={reason}
-          hint="For whoever reads the history."
+          hint="Shown in the revision history."
           onChange={({ target }) => setReason(target.value)}
         />
         <WavesField waves={waves} onChange={setWaves} />

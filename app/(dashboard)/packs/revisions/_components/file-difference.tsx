@@ -1,6 +1,6 @@
 import { cx } from '@/app/_lib/cx';
-import type { TextDifference } from '@/common/domain/pack-revision';
-import { lineDifference } from '@/common/line-difference';
+import { lineDifference } from '@/common/base/line-difference';
+import type { TextDifference } from '@/common/packs/pack-revision';
 
 const SIGNS = { same: ' ', added: '+', removed: '−' } as const;
 

@@ -7,7 +7,7 @@ import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { shownNowMs, useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { RolloutPolicy } from '@/common/domain/rollout-policy';
+import type { RolloutPolicy } from '@/common/packs/rollout-policy';
 import { fieldsFor, silenceOf } from '../../../alerts/_components/silence-form';
 import { SilenceTime } from '../../../alerts/_components/silence-time';
 
@@ -40,7 +40,7 @@ export function FreezeDialog({ policy, onClose }: FreezeDialogProps) {
   }
 
   return (
-    <Dialog title="A freeze" onClose={onClose} className="sm:max-w-2xl">
+    <Dialog title="New change freeze" onClose={onClose} className="sm:max-w-2xl">
       <DialogForm
         onSubmit={submit}
         noValidate
@@ -55,7 +55,7 @@ export function FreezeDialog({ policy, onClose }: FreezeDialogProps) {
           autoComplete="off"
           maxLength={100}
           value={fields.reason}
-          hint="Such as Christmas: whoever wonders why nothing goes out reads it."
+          hint="Shown when a deployment is blocked, for example Christmas."
           onChange={({ target }) => setFields({ ...fields, reason: target.value })}
         />
         <SilenceTime

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { RolloutView } from '@/common/domain/rollout';
+import type { RolloutView } from '@/common/packs/rollout';
 import { RolloutBoard } from './rollout-board';
 
 interface LastRolloutProps {

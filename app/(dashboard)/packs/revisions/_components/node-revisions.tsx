@@ -1,7 +1,7 @@
 import Link from 'next/link';
 import { Card } from '@/app/_components/ui/card';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import type { PackNodeRow } from '@/common/domain/pack-revision';
+import type { PackNodeRow } from '@/common/packs/pack-revision';
 
 interface NodeRevisionsProps {
   readonly nodes: readonly PackNodeRow[];
@@ -13,14 +13,18 @@ interface NodeRevisionsProps {
 export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
   const others = nodes.filter(({ revision, refused }) => revision !== present || refused > 0);
   return (
-    <Card flush title="Nodes" note={`${nodes.length - others.length} of ${nodes.length} run it`}>
+    <Card
+      flush
+      title="Nodes"
+      note={`${nodes.length - others.length} of ${nodes.length} up to date`}
+    >
       {others.length === 0 ? (
         <p className="p-4 text-ink-2">
-          {nodes.length === 0 ? 'These packs are for no node.' : 'All run what is handed out.'}
+          {nodes.length === 0 ? 'No nodes in this scope.' : 'All nodes run the deployed revision.'}
         </p>
       ) : (
-        <Table caption="Nodes that run something else">
-          <TableHead columns={['Node', 'Runs', 'Why']} />
+        <Table caption="Nodes on another revision">
+          <TableHead columns={['Node', 'Running', 'Reason']} />
           <tbody>
             {others.map((node) => (
               <tr key={node.nodeId}>
@@ -41,9 +45,9 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
 }
 
 function reasonOf({ refused, reason, atMs }: PackNodeRow): string {
-  if (refused > 0) return `It refused revision ${refused}. ${reason}`;
-  if (reason !== '') return `It tries again. ${reason}`;
+  if (refused > 0) return `Rejected revision ${refused}. ${reason}`;
+  if (reason !== '') return `Retrying. ${reason}`;
   return atMs === null
-    ? 'Its agent has not said that it takes packs: it is away, or older than this server.'
-    : 'It has not heard of the newest yet.';
+    ? 'The agent has not reported support for deployments. It is offline or older than this server.'
+    : 'The latest revision has not been received yet.';
 }

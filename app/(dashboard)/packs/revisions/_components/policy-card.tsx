@@ -8,7 +8,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import { frozenBy, type RolloutPolicy } from '@/common/domain/rollout-policy';
+import { frozenBy, type RolloutPolicy } from '@/common/packs/rollout-policy';
 import { LocalTime } from '../../../alerts/_components/local-time';
 import { FreezeDialog } from './freeze-dialog';
 
@@ -29,11 +29,11 @@ export function PolicyCard({ first, mayChange }: PolicyCardProps) {
   const isFrozen = useNow((nowMs) => frozenBy(policy, nowMs) !== undefined);
   const { needsApproval, freezes } = policy;
   return (
-    <Card flush title="When packs may change" note={isFrozen ? 'frozen now' : 'not frozen now'}>
+    <Card flush title="Deployment policy" note={isFrozen ? 'freeze active' : 'no active freeze'}>
       <div className="flex flex-col gap-3 p-4">
         {mayChange ? (
           <CheckField
-            label="A second person has to agree before the first node gets anything"
+            label="Require approval from a second user before deploying"
             checked={needsApproval}
             onChange={(wanted) =>
               saving.mutate({ ...policy, needsApproval: wanted, before: policy })
@@ -42,15 +42,15 @@ export function PolicyCard({ first, mayChange }: PolicyCardProps) {
         ) : (
           <p>
             {needsApproval
-              ? 'A second person has to agree before the first node gets anything.'
-              : 'Whoever pushes needs nobody else.'}
+              ? 'Deployments require approval from a second user.'
+              : 'Deployments do not require approval.'}
           </p>
         )}
         <FormError>{saving.error?.message}</FormError>
         {freezes.length === 0 && (
           <p className="text-ink-2">
-            No time is kept free of changes. In a freeze no wave begins; what goes wrong is undone
-            all the same.
+            No change freezes. During a freeze, no new wave starts, but failed rollouts are still
+            rolled back.
           </p>
         )}
         {mayChange && (
@@ -95,8 +95,8 @@ function Freezes({ freezes, onRemove }: FreezesProps) {
   return (
     <Table caption="Freezes" className="[&_tbody_tr:last-child>*]:border-b-0">
       <TableHead
-        columns={['Freeze', 'When']}
-        {...(onRemove !== undefined && { action: 'Take it away' })}
+        columns={['Freeze', 'Schedule']}
+        {...(onRemove !== undefined && { action: 'Actions' })}
       />
       <tbody>
         {freezes.map(({ name, startsMs, durationMs, recurrence }) => (

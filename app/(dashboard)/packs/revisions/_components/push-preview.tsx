@@ -2,9 +2,9 @@ import { useMutation } from '@tanstack/react-query';
 import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
-import { type FleetPreview, isNoChange, type PackPreview } from '@/common/domain/pack-preview';
-import type { PackDraft } from '@/common/domain/pack-revision';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
+import type { PackDraft } from '@/common/packs/pack-revision';
 
 interface PushPreviewProps {
   readonly draft: PackDraft;
@@ -20,7 +20,7 @@ export function PushPreview({ draft, disabled }: PushPreviewProps) {
   return (
     <div className="flex flex-col items-start gap-3">
       <Button busy={asking.isPending} disabled={disabled} onClick={() => asking.mutate(draft)}>
-        What would change?
+        Preview changes
       </Button>
       <FormError>{asking.error?.message}</FormError>
       {asking.data !== undefined && !isOld && <FleetAnswer preview={asking.data} />}
@@ -30,7 +30,7 @@ export function PushPreview({ draft, disabled }: PushPreviewProps) {
 
 function FleetAnswer({ preview: { answers, silent } }: { readonly preview: FleetPreview }) {
   return (
-    <ul aria-label="What would change" className="flex w-full flex-col gap-3">
+    <ul aria-label="Change preview" className="flex w-full flex-col gap-3">
       {answers.map(({ nodes, preview }) => (
         <li key={nodes[0]?.nodeId} className="rounded-md border border-line p-3">
           <p className="font-medium [overflow-wrap:anywhere]">
@@ -41,10 +41,10 @@ function FleetAnswer({ preview: { answers, silent } }: { readonly preview: Fleet
       ))}
       {silent.map(({ nodeId, name, reason }) => (
         <li key={nodeId} className="rounded-md border border-line p-3 text-ink-2">
-          {name}: not known. {reason}
+          {name}: preview unavailable. {reason}
         </li>
       ))}
-      {answers.length + silent.length === 0 && <li>These packs are for no node.</li>}
+      {answers.length + silent.length === 0 && <li>No nodes in this scope.</li>}
     </ul>
   );
 }
@@ -58,13 +58,13 @@ function namesOf(nodes: FleetPreview['silent'] | FleetPreview['answers'][number]
 }
 
 function Changes({ preview }: { readonly preview: PackPreview }) {
-  if (isNoChange(preview)) return <p className="text-ink-2">Nothing would change.</p>;
+  if (isNoChange(preview)) return <p className="text-ink-2">No changes.</p>;
   const { faults, checks, rules, unknown } = preview;
   return (
     <ul className="flex flex-col gap-1 text-ink-2 [overflow-wrap:anywhere]">
       {faults.map((fault) => (
         <li key={fault} className="text-critical">
-          It would refuse it: {fault}
+          Would be rejected: {fault}
         </li>
       ))}
       {checks.map(({ check, before, after, output }) => (
@@ -78,7 +78,7 @@ function Changes({ preview }: { readonly preview: PackPreview }) {
           {changes.map(({ text, diff, refusal }) => (
             <div key={text}>
               {text}
-              {refusal !== '' && ` (not made: ${refusal})`}
+              {refusal !== '' && ` (not applied: ${refusal})`}
               {diff !== '' && (
                 <pre className="max-h-60 overflow-auto rounded-md border border-line bg-canvas p-2 text-small">
                   {diff}
@@ -89,7 +89,7 @@ function Changes({ preview }: { readonly preview: PackPreview }) {
         </li>
       ))}
       {unknown.map((what) => (
-        <li key={what}>Not known: {what}</li>
+        <li key={what}>Unknown: {what}</li>
       ))}
     </ul>
   );

@@ -5,7 +5,7 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { RevisionRow } from '@/common/domain/pack-revision';
+import type { RevisionRow } from '@/common/packs/pack-revision';
 import { FileDifference } from './file-difference';
 
 interface RevisionDialogProps {
@@ -23,15 +23,15 @@ export function RevisionDialog({ revision, present, former, onClose }: RevisionD
   const isPresent = number === present;
   const between = isPresent ? { from: former, to: number } : { from: present, to: number };
   const differences = useQuery(packs.differences.queryOptions({ scope, ...between }));
-  const [reason, setReason] = useState(`Back to revision ${number}`);
+  const [reason, setReason] = useState(`Roll back to revision ${number}`);
   const saving = useMutation(packs.restore.mutationOptions({ onSuccess: onClose }));
-  const title = isPresent ? `What revision ${number} changed` : `Back to revision ${number}`;
+  const title = isPresent ? `Changes in revision ${number}` : `Roll back to revision ${number}`;
   return (
     <Dialog title={title} onClose={onClose} className="sm:max-w-3xl">
       <DialogForm
-        does="Hand it out again"
+        does="Redeploy"
         saving={saving}
-        note={isPresent ? 'This is handed out now.' : undefined}
+        note={isPresent ? 'This is the deployed revision.' : undefined}
         disabled={isPresent || reason.trim() === '' || differences.data?.length === 0}
         onCancel={onClose}
         onSubmit={(event) => {
@@ -40,13 +40,13 @@ export function RevisionDialog({ revision, present, former, onClose }: RevisionD
         }}
       >
         {differences.error !== null && <p className="text-critical">{differences.error.message}</p>}
-        {differences.data?.length === 0 && <p>Its files are those that are handed out now.</p>}
+        {differences.data?.length === 0 && <p>The files are identical to the deployed revision.</p>}
         {differences.data?.map((file) => (
           <FileDifference key={file.path} file={file} />
         ))}
         {!isPresent && (
           <TextField
-            label="Why"
+            label="Reason"
             name="reason"
             maxLength={500}
             value={reason}

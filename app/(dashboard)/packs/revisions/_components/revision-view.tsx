@@ -3,21 +3,24 @@ import { useQuery } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
+import { Card } from '@/app/_components/ui/card';
+import { CodeLine } from '@/app/_components/ui/code-line';
 import { PageHeader } from '@/app/_components/ui/page-header';
+import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { SelectField } from '@/app/_components/ui/select-field';
+import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { PackNodeRow, RevisionRow } from '@/common/domain/pack-revision';
-import type { RolloutView } from '@/common/domain/rollout';
-import type { RolloutPolicy } from '@/common/domain/rollout-policy';
+import { formatPlural } from '@/common/base/format';
+import type { PackFileText, PackNodeRow, RevisionRow } from '@/common/packs/pack-revision';
+import type { RolloutView } from '@/common/packs/rollout';
+import type { RolloutPolicy } from '@/common/packs/rollout-policy';
 import { FileDialog } from './file-dialog';
-import type { KnownWords } from './file-editor';
-import { FileList } from './file-list';
+import type { KnownNames } from './file-editor';
 import { LastRollout } from './last-rollout';
 import { NodeRevisions } from './node-revisions';
 import { PolicyCard } from './policy-card';
 import { RevisionDialog } from './revision-dialog';
-import { RevisionHistory } from './revision-history';
 import { SourceNote } from './source-note';
 
 interface RevisionViewProps {
@@ -29,7 +32,7 @@ interface RevisionViewProps {
   readonly policy: RolloutPolicy;
   readonly mayChange: boolean;
   readonly mayFreeze: boolean;
-  readonly known: KnownWords;
+  readonly known: KnownNames;
 }
 
 /** How soon a node that took or refused a revision is shown as that. */
@@ -61,7 +64,7 @@ export function RevisionView({
     packs.files.queryOptions({ scope, revision: present }, { enabled: mayChange }),
   );
   useCopyCall({
-    title: 'Who changed these packs',
+    title: 'Pack revision history',
     path: 'packs.history',
     type: 'query',
     input: { scope },
@@ -74,9 +77,9 @@ export function RevisionView({
   return (
     <>
       <PageHeader
-        title="Packs from this server"
+        title="Deployments"
         trail={[{ href: '/packs', label: 'Packs' }]}
-        note={present === 0 ? 'Nothing is handed out yet' : `Revision ${present}`}
+        note={present === 0 ? 'Nothing deployed yet' : `Revision ${present}`}
         actions={
           mayChange && (
             <Button
@@ -125,7 +128,7 @@ function ScopeChoice({ scope, scopes }: Pick<RevisionViewProps, 'scope' | 'scope
   return (
     <SelectField
       isInline
-      label="For"
+      label="Scope"
       value={scope}
       onChange={(chosen) => router.push(`/packs/revisions?scope=${encodeURIComponent(chosen)}`)}
       options={scopes.map((value) => ({ value, label: nameOf(value) }))}
@@ -134,5 +137,78 @@ function ScopeChoice({ scope, scopes }: Pick<RevisionViewProps, 'scope' | 'scope
 }
 
 function nameOf(scope: string): string {
-  return scope === 'global' ? 'all nodes' : `the zone ${scope.slice('zone:'.length)}`;
+  return scope === 'global' ? 'all nodes' : `zone ${scope.slice('zone:'.length)}`;
+}
+
+interface FileListProps {
+  /** Not there while they are fetched. */
+  readonly files: readonly PackFileText[] | undefined;
+  readonly onEdit: (path: string) => void;
+}
+
+function FileList({ files = [], onEdit }: FileListProps) {
+  return (
+    <Card flush title="Files" note={formatPlural(files.length, 'file')}>
+      {files.length === 0 ? (
+        <div className="flex flex-col gap-3 p-4 text-ink-2">
+          <p>
+            Deployed files override checks, detectors or parameters with the same path on each node.
+            Create a file here, or deploy a directory from the server host:
+          </p>
+          <CodeLine text={'npx opsbro packs push ./packs --reason "…"'} copyLabel="Copy command" />
+        </div>
+      ) : (
+        <Table caption="Files" className="[&_tbody_tr:last-child>*]:border-b-0">
+          <TableHead columns={['File']} action="Actions" />
+          <tbody>
+            {files.map(({ path }) => (
+              <tr key={path} className="hover:bg-hover/60">
+                <RowTh className="font-mono [overflow-wrap:anywhere]">{path}</RowTh>
+                <Td numeric>
+                  <Button onClick={() => onEdit(path)}>Edit</Button>
+                </Td>
+              </tr>
+            ))}
+          </tbody>
+        </Table>
+      )}
+    </Card>
+  );
+}
+
+interface RevisionHistoryProps {
+  readonly rows: readonly RevisionRow[];
+  /** Where what files say may be read. */
+  readonly onShow: ((row: RevisionRow) => void) | undefined;
+}
+
+/** Who changed what, when and why. */
+function RevisionHistory({ rows, onShow }: RevisionHistoryProps) {
+  if (rows.length === 0) return null;
+  return (
+    <Card flush title="History" note="retained indefinitely">
+      <Table caption="History" className="[&_tbody_tr:last-child>*]:border-b-0">
+        <TableHead columns={['Revision', 'Reason']} action="Actions" />
+        <tbody>
+          {rows.map((row) => (
+            <tr key={row.number} className="hover:bg-hover/60">
+              <RowTh className="tabular-nums">{row.number}</RowTh>
+              <Td className="[overflow-wrap:anywhere]">
+                {row.reason}
+                <span className="block text-small text-ink-3">
+                  {row.author}, <RelativeTime atMs={row.createdMs} />:{' '}
+                  {row.changed.length === 1
+                    ? `${row.changed[0]?.change} ${row.changed[0]?.path}`
+                    : formatPlural(row.changed.length, 'changed file')}
+                </span>
+              </Td>
+              <Td numeric>
+                {onShow !== undefined && <Button onClick={() => onShow(row)}>Compare</Button>}
+              </Td>
+            </tr>
+          ))}
+        </tbody>
+      </Table>
+    </Card>
+  );
 }

@@ -1,5 +1,6 @@
 'use client';
 import { useMutation } from '@tanstack/react-query';
+import Link from 'next/link';
 import { type ReactNode, useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
@@ -8,12 +9,17 @@ import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { FormError } from '@/app/_components/ui/form-error';
 import { Meter } from '@/app/_components/ui/meter';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
+import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import { isOpen, type RolloutState, type RolloutView } from '@/common/domain/rollout';
-import { formatDuration } from '@/common/duration';
+import { formatDuration } from '@/common/base/duration';
+import {
+  isOpen,
+  type RolloutState,
+  type RolloutUndoing,
+  type RolloutView,
+} from '@/common/packs/rollout';
 import { RolloutNodes } from './rollout-nodes';
-import { RolloutUndoings } from './rollout-undoings';
 
 interface RolloutBoardProps {
   readonly rollout: RolloutView;
@@ -23,11 +29,11 @@ interface RolloutBoardProps {
 
 const LOOKS: Readonly<Record<RolloutState, { readonly kind: StatusKind; readonly word: string }>> =
   {
-    waiting: { kind: 'pending', word: 'A second person has to agree' },
-    running: { kind: 'pending', word: 'On its way' },
+    waiting: { kind: 'pending', word: 'Awaiting approval' },
+    running: { kind: 'pending', word: 'In progress' },
     paused: { kind: 'stale', word: 'Paused' },
-    done: { kind: 'ok', word: 'Everywhere' },
-    undone: { kind: 'critical', word: 'Taken back' },
+    done: { kind: 'ok', word: 'Completed' },
+    undone: { kind: 'critical', word: 'Rolled back' },
   };
 
 /** How far a revision has come, wave by wave, and what it waits for. */
@@ -35,7 +41,7 @@ export function RolloutBoard({ rollout, mayChange, onChange }: RolloutBoardProps
   const { revision, state, reason, plan, nodes, fleet, heldMs, wave } = rollout;
   const isHeld = state === 'running' && wave > 0;
   return (
-    <Card flush title={`Roll-out of revision ${revision}`} note={<Status {...LOOKS[state]} />}>
+    <Card flush title={`Rollout of revision ${revision}`} note={<Status {...LOOKS[state]} />}>
       <div className="flex flex-col gap-3 p-4">
         {reason !== '' && <p className="[overflow-wrap:anywhere]">{reason}</p>}
         <ol className="grid gap-2 sm:grid-cols-2 lg:grid-cols-4">
@@ -44,15 +50,15 @@ export function RolloutBoard({ rollout, mayChange, onChange }: RolloutBoardProps
           ))}
         </ol>
         <p className="text-small text-ink-3">
-          {nodes.length} of {fleet} nodes have had their turn.
+          {nodes.length} of {fleet} nodes reached.
           {isHeld &&
             heldMs > 0 &&
-            ` Well for ${formatDuration(heldMs)} of ${formatDuration(plan.holdMs)}.`}
+            ` Healthy for ${formatDuration(heldMs)} of ${formatDuration(plan.holdMs)}.`}
         </p>
         {mayChange && isOpen(state) && <RolloutActions rollout={rollout} onChange={onChange} />}
       </div>
       <RolloutNodes nodes={nodes} isUndone={state === 'undone'} />
-      <RolloutUndoings undoings={rollout.undoings} />
+      <RolloutRollbacks undoings={rollout.undoings} />
     </Card>
   );
 }
@@ -62,7 +68,7 @@ function WaveTile({ rollout, index }: { readonly rollout: RolloutView; readonly 
   const reached = nodes.filter((node) => node.wave === index + 1).length;
   const isOver = index + 1 < wave || state === 'done';
   const percent = index + 1 === wave && !isOver ? (heldMs / plan.holdMs) * 100 : 0;
-  const text = index < wave ? `${reached} reached` : 'not yet';
+  const text = index < wave ? `${reached} reached` : 'pending';
   return (
     <li className="flex flex-col gap-1.5 rounded-md border border-line p-2.5">
       <span className="flex justify-between gap-2">
@@ -87,12 +93,12 @@ function RolloutActions({ rollout, onChange }: Omit<RolloutBoardProps, 'mayChang
     <div className="flex flex-wrap items-center gap-2">
       <FormError>{error?.message}</FormError>
       {state === 'running' && <Button onClick={() => pause.mutate({ scope })}>Pause</Button>}
-      {state === 'paused' && <Button onClick={() => resume.mutate({ scope })}>Go on</Button>}
+      {state === 'paused' && <Button onClick={() => resume.mutate({ scope })}>Resume</Button>}
       {state === 'waiting' && (
-        <Button onClick={() => approve.mutate({ scope, revision, plan })}>Agree</Button>
+        <Button onClick={() => approve.mutate({ scope, revision, plan })}>Approve</Button>
       )}
       <Button variant="danger" onClick={() => setIsAborted(true)}>
-        Take it back
+        Roll back
       </Button>
       {isAborted && (
         <AbortDialog
@@ -112,9 +118,9 @@ function AbortDialog({ scope, onClose }: { readonly scope: string; readonly onCl
   const [reason, setReason] = useState('');
   const saving = useMutation(rollouts.abort.mutationOptions({ onSuccess: onClose }));
   return (
-    <Dialog title="Take it back" onClose={onClose}>
+    <Dialog title="Roll back" onClose={onClose}>
       <DialogForm
-        does="Take it back"
+        does="Roll back"
         saving={saving}
         disabled={reason.trim() === ''}
         onCancel={onClose}
@@ -123,9 +129,9 @@ function AbortDialog({ scope, onClose }: { readonly scope: string; readonly onCl
           saving.mutate({ scope, reason });
         }}
       >
-        <p>Every node that has it gets back what was handed out before.</p>
+        <p>All updated nodes return to the previous revision.</p>
         <TextField
-          label="Why"
+          label="Reason"
           name="reason"
           maxLength={400}
           value={reason}
@@ -133,5 +139,34 @@ function AbortDialog({ scope, onClose }: { readonly scope: string; readonly onCl
         />
       </DialogForm>
     </Dialog>
+  );
+}
+
+/** What rules had changed on nodes, and what became of it when their revision was taken back. */
+function RolloutRollbacks({ undoings }: { readonly undoings: readonly RolloutUndoing[] }) {
+  if (undoings.length === 0) return null;
+  return (
+    <Table caption="Changes made by rules" className="border-t border-line">
+      <TableHead columns={['Node', 'Rule', 'Changes made by rules']} />
+      <tbody>
+        {undoings.map(({ nodeId, name, rule, text, isLeft }) => (
+          <tr key={`${nodeId} ${rule} ${text}`}>
+            <RowTh>
+              <Link href={`/nodes/${nodeId}/compliance`} className="font-medium hover:underline">
+                {name}
+              </Link>
+            </RowTh>
+            <Td className="[overflow-wrap:anywhere]">{rule}</Td>
+            <Td className="[overflow-wrap:anywhere]">
+              <Status
+                kind={isLeft ? 'warning' : 'ok'}
+                word={isLeft ? 'Action required' : 'Rolled back'}
+              />
+              <span className="block text-small text-ink-3">{text}</span>
+            </Td>
+          </tr>
+        ))}
+      </tbody>
+    </Table>
   );
 }

@@ -5,16 +5,16 @@ import {
   ROLLOUT_NODE_STATES,
   type RolloutNodeRow,
   type RolloutNodeState,
-} from '@/common/domain/rollout';
+} from '@/common/packs/rollout';
 
 const LOOKS: Readonly<
   Record<RolloutNodeState, { readonly kind: StatusKind; readonly word: string }>
 > = {
-  failed: { kind: 'critical', word: 'Worse since' },
-  queued: { kind: 'stale', word: 'Away, queued' },
-  handed: { kind: 'pending', word: 'Told of it' },
-  taken: { kind: 'ok', word: 'Runs it' },
-  expired: { kind: 'stale', word: 'Away for too long' },
+  failed: { kind: 'critical', word: 'Degraded' },
+  queued: { kind: 'stale', word: 'Offline, queued' },
+  handed: { kind: 'pending', word: 'Sent' },
+  taken: { kind: 'ok', word: 'Applied' },
+  expired: { kind: 'stale', word: 'Offline too long' },
 };
 
 const SHOWN_MAX = 50;
@@ -25,7 +25,7 @@ interface RolloutNodesProps {
   readonly isUndone: boolean;
 }
 
-const HAD_IT = { kind: 'revoked', word: 'Had it' } as const;
+const HAD_IT = { kind: 'revoked', word: 'Rolled back' } as const;
 
 /** Nodes whose turn has come; those with trouble first. */
 export function RolloutNodes({ nodes, isUndone }: RolloutNodesProps) {
@@ -35,7 +35,7 @@ export function RolloutNodes({ nodes, isUndone }: RolloutNodesProps) {
   const left = sorted.length - SHOWN_MAX;
   return (
     <>
-      <Table caption="Nodes of the roll-out" className="border-t border-line">
+      <Table caption="Rollout nodes" className="border-t border-line">
         <TableHead columns={['Node', 'Wave', 'State']} />
         <tbody>
           {sorted.slice(0, SHOWN_MAX).map(({ nodeId, name, wave, state, reason }) => (
@@ -54,7 +54,7 @@ export function RolloutNodes({ nodes, isUndone }: RolloutNodesProps) {
           ))}
         </tbody>
       </Table>
-      {left > 0 && <p className="p-4 text-ink-3">And {left} more that run it.</p>}
+      {left > 0 && <p className="p-4 text-ink-3">Applied on {left} more.</p>}
     </>
   );
 }

@@ -2,7 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Card } from '@/app/_components/ui/card';
 import { useTRPC } from '@/app/_lib/trpc';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
 import { FileDifference } from './file-difference';
 
 interface SourceNoteProps {
@@ -24,12 +24,14 @@ export function SourceNote({ scope, revision, source, sourced }: SourceNoteProps
     ),
   );
   const edited =
-    data.length === 0 ? 'as it is there' : `${formatPlural(data.length, 'file')} edited here since`;
+    data.length === 0
+      ? 'matches the source'
+      : `${formatPlural(data.length, 'file')} modified on this server`;
   return (
     <Card title={`From ${source}`} note={edited}>
       {data.length === 0 ? (
         <p className="text-ink-2">
-          Files may be edited here all the same; what differs from it is shown then.
+          You can still edit files here. Differences from the source will be listed.
         </p>
       ) : (
         <div className="flex flex-col gap-4">

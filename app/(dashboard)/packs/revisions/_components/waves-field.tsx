@@ -1,5 +1,7 @@
 import { TextField } from '@/app/_components/ui/text-field';
 
+export const DEFAULT_WAVES = '1, 10%, all';
+
 interface WavesFieldProps {
   readonly waves: string;
   readonly onChange: (waves: string) => void;
@@ -14,7 +16,7 @@ export function WavesField({ waves, onChange }: WavesFieldProps) {
       autoComplete="off"
       spellCheck={false}
       value={waves}
-      hint="Who gets it after whom: numbers, shares, groups, zone:lyon. Each must be well for five minutes. Empty for all at once."
+      hint="Rollout order as node counts, percentages, groups or zone:lyon. Each wave must stay healthy for five minutes. Leave empty to deploy to all nodes at once, which is the default for monitoring changes."
       onChange={({ target }) => onChange(target.value)}
     />
   );

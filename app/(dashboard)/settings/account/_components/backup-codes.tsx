@@ -27,7 +27,7 @@ export function BackupCodes({ codes, email, children, onDone }: BackupCodesProps
           ))}
         </ul>
         <span className="absolute top-1 right-1">
-          <CopyButton text={text} label="Copy the codes" />
+          <CopyButton text={text} label="Copy codes" />
         </span>
       </div>
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
@@ -36,13 +36,13 @@ export function BackupCodes({ codes, email, children, onDone }: BackupCodesProps
           onClick={() =>
             saveFile(
               'opsbro-backup-codes.txt',
-              `OpsBro backup codes of ${email}\n${location.origin}\n\n${text}`,
+              `OpsBro backup codes for ${email}\n${location.origin}\n\n${text}`,
             )
           }
         >
           Save as a file
         </Button>
-        <CheckField label="I have kept them" checked={kept} onChange={setKept} />
+        <CheckField label="I have saved these codes" checked={kept} onChange={setKept} />
         <Button variant="primary" disabled={!kept} onClick={onDone} className="ml-auto">
           Done
         </Button>

@@ -25,12 +25,12 @@ export function NewCodesDialog({ email, onClose }: NewCodesDialogProps) {
   return (
     <Dialog title="New backup codes" onClose={onClose}>
       {codes === undefined ? (
-        <PasswordStep email={email} does="Make new codes" onSubmit={make} onCancel={onClose}>
-          The codes that you have now stop working.
+        <PasswordStep email={email} does="Generate new codes" onSubmit={make} onCancel={onClose}>
+          Your current backup codes will stop working.
         </PasswordStep>
       ) : (
         <BackupCodes codes={codes} email={email} onDone={onClose}>
-          Each signs you in once when the phone is gone. They are not shown again.
+          Each code signs you in once if you lose your phone. They will not be shown again.
         </BackupCodes>
       )}
     </Dialog>

@@ -5,8 +5,8 @@ export function NoPasswordCard() {
   return (
     <Card title="Password">
       <p className="text-ink-2">
-        Your account has none: you sign in with your organisation. An admin can hand you a link that
-        sets one; two-step sign-in asks for it too.
+        Your account uses single sign-on and has no password. Ask an admin for a link to set one.
+        Two-factor authentication requires a password.
       </p>
     </Card>
   );

@@ -10,7 +10,7 @@ import { Status } from '@/app/_components/ui/status';
 import { authRequest, refusalOf } from '@/app/_lib/auth-request';
 import { passwordError } from '@/app/_lib/password-strength';
 
-const REFUSALS = { INVALID_PASSWORD: 'The present password is another one.' };
+const REFUSALS = { INVALID_PASSWORD: 'The current password is incorrect.' };
 
 /** A new password, for whoever knows the present one. */
 export function PasswordCard({ email }: { email: string }) {
@@ -46,19 +46,19 @@ export function PasswordCard({ email }: { email: string }) {
       >
         <UsernameForManagers email={email} />
         <PasswordField
-          label="Present password"
+          label="Current password"
           name="current"
           autoComplete="current-password"
           required
         />
         <NewPasswordField label="New password" />
         <p className="text-small text-ink-3">
-          All your other sessions end with it: whoever knows the old password is out at once.
+          Changing your password immediately signs out all your other sessions.
         </p>
         <FormError>{error}</FormError>
         <div className="flex flex-wrap items-center gap-3">
           <Button type="submit" busy={busy}>
-            Change the password
+            Change password
           </Button>
           <span role="status">{times > 0 && <Status kind="ok" word="Changed" />}</span>
         </div>

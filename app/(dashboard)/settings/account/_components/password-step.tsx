@@ -5,7 +5,7 @@ import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PasswordField } from '@/app/_components/ui/password-field';
 
-export const WRONG_PASSWORD = { INVALID_PASSWORD: 'This is not your password.' };
+export const WRONG_PASSWORD = { INVALID_PASSWORD: 'Incorrect password.' };
 
 interface PasswordStepProps {
   readonly email: string;

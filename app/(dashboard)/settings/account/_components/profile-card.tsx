@@ -8,8 +8,8 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { personNameError } from '@/app/_lib/person-name';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { AccountDetail } from '@/common/domain/account';
-import { GRANT_WORDS, ROLE_WORDS } from '../../_components/role-words';
+import type { AccountDetail } from '@/common/admin/account';
+import { GRANT_LABELS, ROLE_LABELS } from '../../_components/role-text';
 
 /** Who this is here, and what this account may do. */
 export function ProfileCard({ first }: { first: AccountDetail }) {
@@ -28,7 +28,7 @@ export function ProfileCard({ first }: { first: AccountDetail }) {
   }
 
   return (
-    <Card title="You">
+    <Card title="Profile">
       <form onSubmit={submit} className="flex flex-col gap-4">
         <TextField
           label="Name"
@@ -39,25 +39,25 @@ export function ProfileCard({ first }: { first: AccountDetail }) {
           onChange={({ target }) => setName(target.value)}
         />
         <dl className="grid grid-cols-[auto_1fr] gap-x-6 gap-y-2">
-          <dt className="text-ink-3">E-mail</dt>
+          <dt className="text-ink-3">Email</dt>
           <dd className="[overflow-wrap:anywhere]">{user.email}</dd>
           <dt className="text-ink-3">Role</dt>
           <dd>
-            {ROLE_WORDS[user.role].label}
-            <span className="block text-small text-ink-3">{ROLE_WORDS[user.role].help}</span>
+            {ROLE_LABELS[user.role].label}
+            <span className="block text-small text-ink-3">{ROLE_LABELS[user.role].help}</span>
           </dd>
-          <dt className="text-ink-3">Extra</dt>
+          <dt className="text-ink-3">Extra permissions</dt>
           <dd>
             {user.grants.length === 0
-              ? 'nothing beyond the role'
-              : user.grants.map((grant) => GRANT_WORDS[grant].label).join(', ')}
+              ? 'none'
+              : user.grants.map((grant) => GRANT_LABELS[grant].label).join(', ')}
           </dd>
         </dl>
         <FormError>{rename.error?.message}</FormError>
         {changed && (
           <div className="flex gap-2">
             <Button type="submit" variant="primary" busy={rename.isPending}>
-              Save the name
+              Save name
             </Button>
             <Button variant="quiet" onClick={() => setName(user.name)}>
               Undo

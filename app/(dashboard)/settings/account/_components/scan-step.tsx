@@ -1,15 +1,17 @@
 'use client';
 import { type FormEvent, useState } from 'react';
+import { encode } from 'uqr';
 import { Button } from '@/app/_components/ui/button';
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { authRequest, refusalOf } from '@/app/_lib/auth-request';
-import { QrCode } from './qr-code';
+import { cx } from '@/app/_lib/cx';
+import { qrPath } from './qr-path';
 
 const REFUSALS = {
-  INVALID_CODE: 'This is not the code that the app shows now. Check the phone’s clock as well.',
+  INVALID_CODE: 'Incorrect code. Check that the clock on your phone is accurate.',
 };
 
 interface ScanStepProps {
@@ -43,28 +45,28 @@ export function ScanStep({ address, onProved, onCancel }: ScanStepProps) {
       <div className="flex flex-col gap-4 sm:flex-row">
         <QrCode
           text={address}
-          label="The secret for your authenticator app"
+          label="QR code for your authenticator app"
           className="size-44 shrink-0"
         />
         <div className="flex min-w-0 flex-1 flex-col gap-3">
           <p className="text-ink-2">
-            Scan this with the authenticator app on your phone. It then shows six digits that change
-            every half minute.
+            Scan this QR code with your authenticator app. The app shows a new six-digit code every
+            30 seconds.
           </p>
           <Disclosure summary="No camera?">
-            <p className="my-2 text-ink-2">Type this key into the app, time-based, 6 digits:</p>
-            <CodeLine wrapped text={secretOf(address)} copyLabel="Copy the key" />
+            <p className="my-2 text-ink-2">Enter this key in the app (time-based, 6 digits):</p>
+            <CodeLine wrapped text={secretOf(address)} copyLabel="Copy key" />
           </Disclosure>
         </div>
       </div>
       <TextField
-        label="Code from the app"
+        label="Authentication code"
         name="code"
         inputMode="numeric"
         autoComplete="one-time-code"
         spellCheck={false}
         required
-        hint="It is on once this was right."
+        hint="Enter a valid code to finish setup."
       />
       <FormError>{error}</FormError>
       <div className="flex justify-end gap-2">
@@ -81,4 +83,28 @@ export function ScanStep({ address, onProved, onCancel }: ScanStepProps) {
 
 function secretOf(address: string): string {
   return new URL(address).searchParams.get('secret') ?? '';
+}
+
+interface QrCodeProps {
+  readonly text: string;
+  /** What it is, for those who do not see it. */
+  readonly label: string;
+  readonly className?: string;
+}
+
+/** For a camera: dark on light in either theme, with the quiet zone of four modules (ISO 18004). */
+function QrCode({ text, label, className }: QrCodeProps) {
+  const { data, size } = encode(text, { ecc: 'M', border: 4 });
+  return (
+    <svg
+      role="img"
+      aria-label={label}
+      viewBox={`0 0 ${size} ${size}`}
+      shapeRendering="crispEdges"
+      className={cx('block rounded-md', className)}
+    >
+      <rect width={size} height={size} fill="#ffffff" />
+      <path d={qrPath(data)} fill="#000000" />
+    </svg>
+  );
 }

@@ -7,9 +7,9 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { SessionRow } from '@/common/domain/account';
-import { formatCount, formatExact } from '@/common/format';
-import { deviceWords, isHandheld } from './device-words';
+import type { SessionRow } from '@/common/admin/account';
+import { formatCount, formatExact } from '@/common/base/format';
+import { deviceText, isHandheld } from './device-text';
 
 const REFRESH_MS = 30_000;
 
@@ -24,7 +24,7 @@ export function SessionList({ first }: { first: readonly SessionRow[] }) {
   );
   const onSuccess = () => void refetch();
   useCopyCall({
-    title: 'Where this account is signed in',
+    title: 'Active sessions',
     path: 'account.sessions',
     type: 'query',
   });
@@ -40,7 +40,7 @@ export function SessionList({ first }: { first: readonly SessionRow[] }) {
       actions={
         others.length > 0 && (
           <Button variant="quiet" busy={endOthers.isPending} onClick={() => endOthers.mutate()}>
-            End all others
+            Revoke other sessions
           </Button>
         )
       }
@@ -55,15 +55,15 @@ export function SessionList({ first }: { first: readonly SessionRow[] }) {
           <li key={session.id} className="flex items-center gap-3 px-4 py-2.5">
             <SessionWords session={session} />
             {session.current ? (
-              <span className="ml-auto text-small whitespace-nowrap text-ink-3">this one</span>
+              <span className="ml-auto text-small whitespace-nowrap text-ink-3">current</span>
             ) : (
               <Button
                 className="ml-auto"
                 busy={end.isPending && end.variables.sessionId === session.id}
                 onClick={() => end.mutate({ sessionId: session.id })}
-                aria-label={`End the session of ${deviceWords(session.userAgent)} at ${session.address}`}
+                aria-label={`Revoke session for ${deviceText(session.userAgent)} at ${session.address}`}
               >
-                End
+                Revoke
               </Button>
             )}
           </li>
@@ -81,14 +81,13 @@ function SessionWords({ session }: { session: SessionRow }) {
       <Icon aria-hidden className="size-4 shrink-0 text-ink-3" strokeWidth={1.75} />
       <div className="min-w-0">
         <p className="truncate" title={userAgent}>
-          {deviceWords(userAgent)}
+          {deviceText(userAgent)}
         </p>
         <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
           {address !== '' && <span className="font-mono">{address}</span>}
-          {address !== '' && ' · '}
-          seen <RelativeTime atMs={lastSeenMs} /> ·{' '}
-          <span title={`ends ${formatExact(expiresMs)}`} suppressHydrationWarning>
-            began <RelativeTime atMs={createdMs} />
+          {address !== '' && ' · '}last seen <RelativeTime atMs={lastSeenMs} /> ·{' '}
+          <span title={`expires ${formatExact(expiresMs)}`} suppressHydrationWarning>
+            started <RelativeTime atMs={createdMs} />
           </span>
         </p>
       </div>

@@ -18,10 +18,10 @@ export function TurnOffDialog({ email, onClose }: TurnOffDialogProps) {
   }
 
   return (
-    <Dialog title="Turn off two-step sign-in" onClose={onClose}>
+    <Dialog title="Turn off two-factor authentication" onClose={onClose}>
       <PasswordStep dangerous email={email} does="Turn off" onSubmit={turnOff} onCancel={onClose}>
-        From then on the password alone signs you in. The app’s entry and the backup codes stop
-        working.
+        You will sign in with only your password. Your authenticator entry and backup codes will
+        stop working.
       </PasswordStep>
     </Dialog>
   );

@@ -26,16 +26,16 @@ export function TurnOnDialog({ email, onClose }: TurnOnDialogProps) {
     const answer = await authRequest('/two-factor/enable', { password });
     if (!answer.ok) return refusalOf(answer, WRONG_PASSWORD);
     const { totpURI } = answer.data;
-    if (typeof totpURI !== 'string') return 'The server made no secret for the app.';
+    if (typeof totpURI !== 'string') return 'The server did not return an authenticator secret.';
     setSecret({ address: totpURI, backupCodes: textsOf(answer.data.backupCodes) });
     return undefined;
   }
 
   return (
-    <Dialog title="Turn on two-step sign-in" onClose={onClose}>
+    <Dialog title="Turn on two-factor authentication" onClose={onClose}>
       {secret === undefined && (
         <PasswordStep email={email} does="Continue" onSubmit={begin} onCancel={onClose}>
-          First your password, so that nobody else at this screen can do this.
+          Enter your password to continue.
         </PasswordStep>
       )}
       {secret !== undefined && !proved && (
@@ -43,8 +43,8 @@ export function TurnOnDialog({ email, onClose }: TurnOnDialogProps) {
       )}
       {secret !== undefined && proved && (
         <BackupCodes codes={secret.backupCodes} email={email} onDone={onClose}>
-          It is on. Keep these codes where you keep passwords: each signs you in once when the phone
-          is gone. They are not shown again.
+          Two-factor authentication is on. Store these backup codes securely. Each signs you in once
+          if you lose your phone. They will not be shown again.
         </BackupCodes>
       )}
     </Dialog>

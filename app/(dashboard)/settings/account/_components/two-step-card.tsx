@@ -5,7 +5,7 @@ import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { Status } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { AccountDetail } from '@/common/domain/account';
+import type { AccountDetail } from '@/common/admin/account';
 import { NewCodesDialog } from './new-codes-dialog';
 import { TurnOffDialog } from './turn-off-dialog';
 import { TurnOnDialog } from './turn-on-dialog';
@@ -23,7 +23,7 @@ export function TwoStepCard({ first }: { first: AccountDetail }) {
   };
   return (
     <Card
-      title="Two-step sign-in"
+      title="Two-factor authentication"
       actions={
         <Status
           kind={data.twoFactor ? 'ok' : 'warning'}
@@ -34,8 +34,8 @@ export function TwoStepCard({ first }: { first: AccountDetail }) {
     >
       <p className="max-w-prose text-ink-2">
         {data.twoFactor
-          ? 'After the password, signing in asks for a code from the app on your phone. A stolen password alone opens nothing.'
-          : 'With it, signing in also asks for a code from an app on your phone, so that a stolen password alone opens nothing. Any authenticator app does; nothing is sent anywhere.'}
+          ? 'Signing in requires your password and a code from your authenticator app, so a stolen password is not enough.'
+          : 'Protect against stolen passwords by also requiring a code at sign-in. Any authenticator app works, and no data is sent to third parties.'}
       </p>
       <div className="mt-4 flex flex-wrap gap-2">
         {data.twoFactor ? (

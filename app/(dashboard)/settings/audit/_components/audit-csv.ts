@@ -1,5 +1,5 @@
-import { asCsv } from '@/common/csv';
-import type { AuditRow } from '@/common/domain/audit';
+import type { AuditRow } from '@/common/admin/audit';
+import { asCsv } from '@/common/base/csv';
 
 const HEAD = [
   'seq',

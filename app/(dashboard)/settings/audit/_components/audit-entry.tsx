@@ -2,10 +2,9 @@
 import { useState } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import type { AuditRow } from '@/common/domain/audit';
-import { AuditDiff } from './audit-diff';
+import type { AuditRow } from '@/common/admin/audit';
 import type { AuditChange } from './audit-filter';
-import { changesOf } from './prepare-changes';
+import { type Change, changesOf } from './prepare-changes';
 
 const SHOWN_MAX = 6;
 
@@ -23,25 +22,22 @@ export function AuditEntry({ entry, onFilter }: AuditEntryProps) {
     <li className="grid gap-x-4 gap-y-1 px-4 py-2.5 sm:grid-cols-[7.5rem_minmax(0,1fr)]">
       <p className="text-small leading-5 text-ink-3">
         <RelativeTime atMs={entry.atMs} />
-        <span className="ml-2 sm:ml-0 sm:block">no. {entry.seq}</span>
+        <span className="ml-2 sm:ml-0 sm:block">#{entry.seq}</span>
       </p>
       <div className="min-w-0">
         <p className="[overflow-wrap:anywhere]">
-          <Part onPress={() => onFilter({ actor: entry.actorId })} hint="Only what this one did">
+          <Part onPress={() => onFilter({ actor: entry.actorId })} hint="Filter by this actor">
             <span className="font-medium">{entry.actorName || entry.actorId}</span>
           </Part>{' '}
-          <Part onPress={() => onFilter({ action: entry.action })} hint="Only this action">
+          <Part onPress={() => onFilter({ action: entry.action })} hint="Filter by this action">
             <code className="font-mono text-ink-2">{entry.action}</code>
           </Part>{' '}
-          <Part
-            onPress={() => onFilter({ target: entry.target })}
-            hint="Only what happened to this"
-          >
+          <Part onPress={() => onFilter({ target: entry.target })} hint="Filter by this target">
             {entry.targetName || entry.target}
           </Part>
         </p>
         <p className="mt-0.5 flex flex-wrap items-center gap-x-2 gap-y-1 text-small text-ink-3">
-          <Badge title="Through which door">{entry.door}</Badge>
+          <Badge title="Source">{entry.door}</Badge>
           {entry.address !== '' && <span className="font-mono">{entry.address}</span>}
           {entry.targetName !== '' && <span className="font-mono">{entry.target}</span>}
         </p>
@@ -49,7 +45,7 @@ export function AuditEntry({ entry, onFilter }: AuditEntryProps) {
           <AuditDiff changes={whole ? changes : changes.slice(0, SHOWN_MAX)} />
         )}
         {hidden > 0 && !whole && (
-          <Part onPress={() => setWhole(true)} hint="Show all of it">
+          <Part onPress={() => setWhole(true)} hint="Show details">
             <span className="text-small text-accent">{hidden} more</span>
           </Part>
         )}
@@ -74,5 +70,37 @@ function Part({ onPress, hint, children }: PartProps) {
     >
       {children}
     </button>
+  );
+}
+
+/** What each part was and what it became; the words say it too, not only the colours. */
+function AuditDiff({ changes }: { changes: readonly Change[] }) {
+  return (
+    <dl className="mt-1.5 grid gap-x-4 gap-y-1 rounded-md bg-canvas px-3 py-2 sm:grid-cols-[auto_minmax(0,1fr)]">
+      {changes.map(({ path, before, after }) => (
+        <div key={path} className="contents">
+          <dt className="text-small leading-5 text-ink-3">{path}</dt>
+          <dd className="font-mono [overflow-wrap:anywhere]">
+            {before !== undefined && (
+              <del className="rounded-sm bg-critical-tint px-1 text-critical decoration-1">
+                <span className="sr-only">was </span>
+                {before}
+              </del>
+            )}
+            {before !== undefined && after !== undefined && (
+              <span aria-hidden className="mx-1.5 text-ink-3">
+                →
+              </span>
+            )}
+            {after !== undefined && (
+              <ins className="rounded-sm bg-ok-tint px-1 text-ok no-underline">
+                <span className="sr-only"> is now </span>
+                {after}
+              </ins>
+            )}
+          </dd>
+        </div>
+      ))}
+    </dl>
   );
 }

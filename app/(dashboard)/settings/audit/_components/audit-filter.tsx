@@ -18,8 +18,8 @@ interface AuditFilterProps {
 export function AuditFilter({ params, onChange }: AuditFilterProps) {
   const chosen = [
     { name: 'action', label: 'Action', value: params.action },
-    { name: 'actor', label: 'By', value: params.actor },
-    { name: 'target', label: 'On', value: params.target },
+    { name: 'actor', label: 'Actor', value: params.actor },
+    { name: 'target', label: 'Target', value: params.target },
   ] as const;
   return (
     <search className="flex flex-wrap items-center gap-2">
@@ -30,7 +30,7 @@ export function AuditFilter({ params, onChange }: AuditFilterProps) {
             <Chip key={name} pressed onPress={() => onChange({ [name]: null })}>
               <span className="text-ink-3">{label}</span>
               <span className="max-w-48 truncate">{value}</span>
-              <X aria-label={`, take this filter away`} className="size-3.5" />
+              <X aria-label={', remove filter'} className="size-3.5" />
             </Chip>
           ),
       )}
@@ -61,7 +61,7 @@ function WordField({ value, onChange }: { value: string; onChange: (value: strin
         type="search"
         value={text}
         onChange={({ target }) => setText(target.value)}
-        placeholder="Who, what, on which, or what changed"
+        placeholder="Actor, action, target or change"
         aria-label="Filter the log"
       />
     </div>

@@ -10,7 +10,7 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { cx } from '@/app/_lib/cx';
 import { saveFile } from '@/app/_lib/save-file';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { AuditPage } from '@/common/domain/audit';
+import type { AuditPage } from '@/common/admin/audit';
 import { auditAsCsv } from './audit-csv';
 import { AuditEntry } from './audit-entry';
 import { AuditFilter } from './audit-filter';
@@ -28,7 +28,7 @@ export function AuditLog({ first, firstQuery }: AuditLogProps) {
   const [params, setParams] = useQueryStates(auditParams, { history: 'push', scroll: true });
   const query = auditQueryOf(params);
   useCopyCall({
-    title: 'The changes of this list',
+    title: 'Listed audit entries',
     path: 'audit.list',
     type: 'query',
     input: query,
@@ -55,16 +55,16 @@ export function AuditLog({ first, firstQuery }: AuditLogProps) {
       />
       {error !== null && (
         <ErrorCard
-          title="The log could not be read"
+          title="Failed to load the log"
           action={<Button onClick={() => void refetch()}>Try again</Button>}
         >
-          {error.message} {data !== undefined && 'What is shown is the last that was read.'}
+          {error.message} {data !== undefined && 'Showing the last loaded data.'}
         </ErrorCard>
       )}
       <Card
         flush
         title="Changes"
-        note={params.before === null ? 'newest first' : 'older ones'}
+        note={params.before === null ? 'newest first' : 'older entries'}
         actions={
           <Button
             variant="quiet"
@@ -79,14 +79,14 @@ export function AuditLog({ first, firstQuery }: AuditLogProps) {
         {entries.length === 0 ? (
           <EmptyState
             icon={ScrollText}
-            title={isAuditFiltered(params) ? 'No change matches' : 'Nothing has been changed yet'}
+            title={isAuditFiltered(params) ? 'No matching changes' : 'No changes yet'}
             action={
               isAuditFiltered(params) && (
-                <Button onClick={() => void setParams(null)}>Clear the filters</Button>
+                <Button onClick={() => void setParams(null)}>Clear filters</Button>
               )
             }
           >
-            What people, scripts and agents change stands here, each bound to the one before it.
+            Changes by users, scripts and agents are recorded here in a hash chain.
           </EmptyState>
         ) : (
           <ol className={cx('divide-y divide-line', isPlaceholderData && 'opacity-60')}>

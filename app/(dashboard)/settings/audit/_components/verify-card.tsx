@@ -6,8 +6,8 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { AuditVerdict } from '@/common/domain/audit';
-import { formatPlural } from '@/common/format';
+import type { AuditVerdict } from '@/common/admin/audit';
+import { formatPlural } from '@/common/base/format';
 
 /** Whether anybody altered the log behind the server's back; asked for, since it reads all of it. */
 export function VerifyCard() {
@@ -17,14 +17,14 @@ export function VerifyCard() {
   );
   return (
     <section
-      aria-label="Check of the log"
+      aria-label="Log integrity"
       className="flex flex-wrap items-center gap-x-4 gap-y-2 rounded-lg border border-line bg-surface px-4 py-3"
     >
       <div role="status" className="min-w-0 flex-1 basis-64">
         {data === undefined ? (
           <p className="text-ink-2">
-            Each entry carries the hash of the one before it: whoever alters, inserts or removes one
-            breaks the chain. The same check from a console:{' '}
+            Each entry includes the hash of the previous one, so changing, inserting or removing an
+            entry breaks the chain. To verify from a terminal:{' '}
             <code className="whitespace-nowrap">opsbro server audit verify</code>
           </p>
         ) : (
@@ -33,7 +33,7 @@ export function VerifyCard() {
         <FormError>{error?.message}</FormError>
       </div>
       <Button icon={ShieldCheck} busy={isFetching} onClick={() => void refetch()}>
-        {isFetching ? 'Checking…' : 'Check the log'}
+        {isFetching ? 'Verifying…' : 'Verify log'}
       </Button>
     </section>
   );
@@ -47,21 +47,21 @@ function Verdict({ verdict, atMs }: { verdict: AuditVerdict; atMs: number }) {
       <div className="min-w-0 [overflow-wrap:anywhere]">
         <p className={ok ? 'font-medium' : 'font-medium text-critical'}>
           {ok
-            ? `Unaltered: ${formatPlural(entries, 'entry', 'entries')}, each bound to the one before`
+            ? `Hash chain intact: ${formatPlural(entries, 'entry', 'entries')} verified`
             : 'The log was altered'}
         </p>
         {fault !== null && (
           <p>
-            Entry no. {fault.seq}: {fault.what}
+            Entry #{fault.seq}: {fault.what}
           </p>
         )}
         {!headMatches && (
-          <p>The newest entries are missing: the log ends before what this server wrote down.</p>
+          <p>The log is truncated: the latest entries written by this server are missing.</p>
         )}
         <p className="text-small text-ink-3">
           Checked <RelativeTime atMs={atMs} />
-          {checkedTo !== '' && `, to no. ${checkedTo}`}
-          {!ok && '. Compare with a backup, and find out who could write to the database.'}
+          {checkedTo !== '' && `, up to #${checkedTo}`}
+          {!ok && '. Compare with a backup and review who has write access to the database.'}
         </p>
       </div>
     </div>

@@ -9,8 +9,8 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { BackupRow, BackupState } from '@/common/domain/backup';
-import { formatPlural } from '@/common/format';
+import type { BackupRow, BackupState } from '@/common/admin/backup';
+import { formatPlural } from '@/common/base/format';
 import { BackupStateCard } from './backup-state';
 import { BackupTable } from './backup-table';
 
@@ -27,12 +27,12 @@ interface BackupListProps {
 export function BackupList({ first, firstState }: BackupListProps) {
   const { backups, state, error, refresh } = useBackups(first, firstState);
   const [making, setMaking] = useState(false);
-  useCopyCall({ title: 'The backups', path: 'backups.list', type: 'query' });
+  useCopyCall({ title: 'Backups', path: 'backups.list', type: 'query' });
   return (
     <>
       {error !== undefined && (
-        <ErrorCard title="The backups could not be read">
-          {error} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the backups">
+          {error} Showing the last loaded data.
         </ErrorCard>
       )}
       <BackupStateCard state={state} />
@@ -52,9 +52,9 @@ export function BackupList({ first, firstState }: BackupListProps) {
         }
       >
         {backups.length === 0 ? (
-          <EmptyState icon={Archive} title="No backup yet">
-            The server makes them by itself, and restores each into a database of its own to show
-            that it can be. The first one comes some minutes after the start.
+          <EmptyState icon={Archive} title="No backups yet">
+            The server creates backups automatically and verifies each with a test restore into a
+            separate database. The first runs a few minutes after startup.
           </EmptyState>
         ) : (
           <BackupTable backups={backups} />
@@ -118,12 +118,12 @@ function CreateDialog({ onDone, onClose }: CreateDialogProps) {
       onClose={onClose}
     >
       <p>
-        Everything in the database goes into one file, with the server’s keys: whoever has the file
-        can stand in for this server. It is kept until somebody deletes it.
+        The backup file contains the whole database and the server keys. Anyone who has it can
+        impersonate this server. It is retained until you delete it.
       </p>
       <p>
-        Agents and pages go on meanwhile. Afterwards it is restored into a database of its own, to
-        show that it can be.
+        Agents and the dashboard keep working during the backup. It is then verified with a test
+        restore into a separate database.
       </p>
     </ConfirmDialog>
   );

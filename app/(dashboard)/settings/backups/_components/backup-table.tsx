@@ -2,8 +2,8 @@
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import type { BackupRow } from '@/common/domain/backup';
-import { formatBytes } from '@/common/format';
+import type { BackupRow } from '@/common/admin/backup';
+import { formatBytes } from '@/common/base/format';
 
 export function BackupTable({ backups }: { backups: readonly BackupRow[] }) {
   return (
@@ -11,8 +11,8 @@ export function BackupTable({ backups }: { backups: readonly BackupRow[] }) {
       <thead>
         <tr>
           <Th>File</Th>
-          <Th>Made</Th>
-          <Th>Kind</Th>
+          <Th>Created</Th>
+          <Th>Type</Th>
           <Th>Test restore</Th>
           <Th numeric>Size</Th>
         </tr>
@@ -21,10 +21,10 @@ export function BackupTable({ backups }: { backups: readonly BackupRow[] }) {
         {backups.map((backup) => (
           <tr key={backup.name}>
             <RowTh className="font-mono [overflow-wrap:anywhere]">{backup.name}</RowTh>
-            <Td label="Made" className="whitespace-nowrap">
+            <Td label="Created" className="whitespace-nowrap">
               <RelativeTime atMs={backup.atMs} />
             </Td>
-            <Td label="Kind">{backup.kind === 'rolling' ? 'by itself' : 'asked for'}</Td>
+            <Td label="Type">{backup.kind === 'rolling' ? 'automatic' : 'manual'}</Td>
             <Td label="Test restore">
               <Verdict verified={backup.verified} />
             </Td>

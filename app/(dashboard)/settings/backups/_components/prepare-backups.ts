@@ -1,6 +1,6 @@
 import type { StatusKind } from '@/app/_components/ui/status';
-import type { BackupState } from '@/common/domain/backup';
-import { formatAgo } from '@/common/format';
+import type { BackupState } from '@/common/admin/backup';
+import { formatAgo } from '@/common/base/format';
 
 interface Standing {
   readonly kind: StatusKind;
@@ -11,14 +11,14 @@ interface Standing {
 const OVERDUE_MS = 2 * 86_400_000;
 
 /** Whether there is something to go back to, in a line. */
-export function backupStanding({ lastOkMs, lastFailure }: BackupState, nowMs: number): Standing {
+export function backupStatus({ lastOkMs, lastFailure }: BackupState, nowMs: number): Standing {
   const failing = lastFailure !== null && lastFailure.atMs > (lastOkMs ?? 0);
   if (lastOkMs === null) {
     return failing
-      ? { kind: 'critical', words: 'There is no backup, and the last try failed' }
-      : { kind: 'pending', words: 'No backup yet' };
+      ? { kind: 'critical', words: 'No backups exist and the last attempt failed' }
+      : { kind: 'pending', words: 'No backups yet' };
   }
-  const words = `The last good backup is from ${formatAgo(nowMs - lastOkMs)}`;
+  const words = `Last successful backup: ${formatAgo(nowMs - lastOkMs)}`;
   if (nowMs - lastOkMs > OVERDUE_MS) return { kind: 'critical', words };
   return { kind: failing ? 'warning' : 'ok', words };
 }

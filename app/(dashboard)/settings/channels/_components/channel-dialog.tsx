@@ -7,15 +7,14 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
-import { focusFault } from '@/app/_lib/focus-fault';
+import { focusError } from '@/app/_lib/focus-error';
 import { useTRPCClient } from '@/app/_lib/trpc';
-import { CHANNEL_KINDS } from '@/common/channels/channel-kinds';
-import type { ChannelEdit, ChannelPreview, ChannelRow } from '@/common/domain/channel';
-import { type ChannelFields, channelFieldsOf, channelOf } from './channel-form';
+import type { ChannelEdit, ChannelPreview, ChannelRow } from '@/common/alerting/channel';
+import { CHANNEL_KINDS } from '@/common/alerting/channels/channel-kinds';
+import { type ChannelFields, channelFieldsOf, channelOf, readLine } from './channel-form';
 import { ChannelTerms } from './channel-terms';
 import { ChannelTexts } from './channel-texts';
 import { KindFields } from './kind-fields';
-import { LineField } from './line-field';
 import { TryChannel } from './try-channel';
 
 interface ChannelDialogProps {
@@ -46,7 +45,7 @@ export function ChannelDialog(props: ChannelDialogProps) {
   function submit(event: FormEvent<HTMLFormElement>) {
     event.preventDefault();
     showErrors();
-    if (edit === undefined) focusFault(event.currentTarget);
+    if (edit === undefined) focusError(event.currentTarget);
     else save.mutate(edit);
   }
 
@@ -71,11 +70,11 @@ export function ChannelDialog(props: ChannelDialogProps) {
             autoComplete="off"
             value={fields.name}
             error={errors.name}
-            hint="As people know it: Ops room."
+            hint="Display name, for example Ops room."
             onChange={({ target }) => change({ name: target.value })}
           />
           <SelectField
-            label="Kind"
+            label="Type"
             value={fields.kind}
             options={KINDS}
             onChange={(kind) => change({ kind })}
@@ -87,17 +86,17 @@ export function ChannelDialog(props: ChannelDialogProps) {
         <ChannelTexts fields={fields} errors={textErrors} onChange={change} />
         <ChannelTerms fields={fields} hourlyError={errors.hourlyMax} onChange={change} />
         <CheckField
-          label="On"
+          label="Enabled"
           checked={fields.isOn}
           onChange={(isOn) => change({ isOn })}
-          hint="While it is off nothing is sent. Once it is on again it hears what is wrong by then, and what of that it knew is over."
+          hint="A disabled channel sends nothing. When re-enabled, it is notified of current problems and of earlier ones that have since resolved."
         />
         {isFirst && (
           <CheckField
-            label="Tell it of everything"
+            label="Send all alerts to this channel"
             checked={hearsAll}
             onChange={setHearsAll}
-            hint="Makes the first route. Under Routing you say later who hears of what."
+            hint="Creates the first route. You can change it later in Routing."
           />
         )}
         <TryChannel edit={edit} onTried={showErrors} onProblems={setUnwritten} />
@@ -132,7 +131,7 @@ function useDraft(channel: ChannelRow | undefined) {
 
 function everythingTo(channelId: string) {
   const steps = [{ afterMs: 0, channelIds: [channelId] }];
-  return { name: 'Everything', matcher: {}, steps };
+  return { name: 'All alerts', matcher: {}, steps };
 }
 
 /** What is copied is pasted into shells and files, where a secret would stay. */
@@ -144,4 +143,32 @@ function withoutSecrets(edit: ChannelEdit) {
     return [name, secret.has(name) ? '…' : value] as const;
   });
   return { ...edit, values: Object.fromEntries(values) };
+}
+
+interface LineFieldProps {
+  readonly onRead: (read: Pick<ChannelFields, 'kind' | 'values'>) => void;
+}
+
+/** Takes the line of another tool, or the address that a service hands out, and fills in the form. */
+function LineField({ onRead }: LineFieldProps) {
+  const [line, setLine] = useState('');
+  const read = line.trim() === '' ? undefined : readLine(line);
+  return (
+    <TextField
+      label="Or paste a URL"
+      name="channel-line"
+      autoComplete="off"
+      spellCheck={false}
+      placeholder="slack://… ntfy://… smtp://… https://hooks.slack.com/…"
+      value={line}
+      error={read !== undefined && 'problem' in read ? read.problem : undefined}
+      hint="A shoutrrr or Apprise URL, or the webhook URL from the service."
+      onChange={({ target }) => {
+        const found = readLine(target.value);
+        // What was read stands in the fields: the line has its secrets, and is not kept.
+        setLine('problem' in found ? target.value : '');
+        if (!('problem' in found)) onRead({ kind: found.kind, values: found.values });
+      }}
+    />
+  );
 }

@@ -1,7 +1,11 @@
-import type { ChannelKindName } from '@/common/channels/channel-kind';
-import { channelSettings, fieldsOf, parseChannelUrl } from '@/common/channels/channel-settings';
-import { type ChannelEdit, type ChannelRow, channelEdit } from '@/common/domain/channel';
-import { messageOf } from '@/common/errors';
+import { type ChannelEdit, type ChannelRow, channelEdit } from '@/common/alerting/channel';
+import type { ChannelKindName } from '@/common/alerting/channels/channel-kind';
+import {
+  channelSettings,
+  fieldsOf,
+  parseChannelUrl,
+} from '@/common/alerting/channels/channel-settings';
+import { messageOf } from '@/common/base/errors';
 
 /** What stands in the form, as people type it. */
 export interface ChannelFields {
@@ -51,8 +55,8 @@ export function channelOf(
   });
   const wrong = new Set(read.error?.issues.map(({ path }) => path.join('.')));
   const errors: ChannelErrors = {
-    ...(wrong.has('name') && { name: 'Say what to call it, in 64 characters at most.' }),
-    ...(wrong.has('terms.hourlyMax') && { hourlyMax: 'Expected a number from 1 to 10,000.' }),
+    ...(wrong.has('name') && { name: 'Enter a name of at most 64 characters.' }),
+    ...(wrong.has('terms.hourlyMax') && { hourlyMax: 'Enter a number from 1 to 10,000.' }),
     values: problemsOf(fields, channel),
   };
   const isWrong = !read.success || Object.keys(errors.values).length > 0;

@@ -9,7 +9,7 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import type { ChannelRow } from '@/common/domain/channel';
+import type { ChannelRow } from '@/common/alerting/channel';
 import { ChannelTable } from './channel-table';
 import { DeliveriesDialog } from './deliveries-dialog';
 import { HeartbeatCard } from './heartbeat-card';
@@ -39,7 +39,7 @@ export function ChannelList({ first, mayChange }: ChannelListProps) {
     }),
   );
   useAlertPulse(() => void refetch());
-  useCopyCall({ title: 'The channels', path: 'channels.list', type: 'query' });
+  useCopyCall({ title: 'Channels', path: 'channels.list', type: 'query' });
   const [isAdding, setIsAdding] = useState(false);
   const [open, setOpen] = useState<{ of: ChannelRow; action: ChannelAction }>();
   const dialog = {
@@ -58,7 +58,7 @@ export function ChannelList({ first, mayChange }: ChannelListProps) {
       <Card
         flush
         title="Channels"
-        note="where people are told of alerts"
+        note="destinations for alert notifications"
         actions={
           mayChange && (
             <Button variant="primary" onClick={() => setIsAdding(true)}>
@@ -68,9 +68,9 @@ export function ChannelList({ first, mayChange }: ChannelListProps) {
         }
       >
         {data.length === 0 ? (
-          <EmptyState icon={BellRing} title="Nobody is told of anything yet">
-            A channel is a mail address, a room in Slack, Teams, Discord or Matrix, a phone through
-            ntfy or PagerDuty, or a program of yours. Each can be tried before it is saved.
+          <EmptyState icon={BellRing} title="No notification channels yet">
+            Send notifications by email, to Slack, Teams, Discord, Matrix, ntfy or PagerDuty, or to
+            your own program. You can test a channel before saving it.
           </EmptyState>
         ) : (
           <ChannelTable

@@ -5,8 +5,8 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
-import type { ChannelRow } from '@/common/domain/channel';
-import { formatAge, formatPlural } from '@/common/format';
+import type { ChannelRow } from '@/common/alerting/channel';
+import { formatAge, formatPlural } from '@/common/base/format';
 import type { ChannelAction } from './channel-list';
 
 interface ChannelTableProps {
@@ -17,7 +17,7 @@ interface ChannelTableProps {
 
 const ACTIONS = [
   { action: 'look', word: 'Messages' },
-  { action: 'edit', word: 'Edit, test' },
+  { action: 'edit', word: 'Edit or test' },
   { action: 'remove', word: 'Remove' },
 ] as const;
 
@@ -25,31 +25,31 @@ const ACTIONS = [
 export function ChannelTable({ channels, mayChange, onAction }: ChannelTableProps) {
   return (
     <Table caption="Channels" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-      <TableHead columns={['Channel', 'Delivery', 'Takes', 'Routes']} action="What can be done" />
+      <TableHead columns={['Channel', 'Delivery', 'Minimum severity', 'Routes']} action="Actions" />
       <tbody>
         {channels.map((channel) => (
           <tr key={channel.id} className="align-top">
             <RowTh className="align-top">
               <span className="block font-medium [overflow-wrap:anywhere]">{channel.name}</span>
               <span className="block text-small text-ink-3 [overflow-wrap:anywhere]">
-                {channel.target || 'its settings cannot be opened here; enter them again'}
+                {channel.target || 'settings cannot be decrypted; enter them again'}
               </span>
             </RowTh>
             <Td label="Delivery" className="align-top">
               <Delivery channel={channel} />
             </Td>
-            <Td label="Takes" className="align-top text-ink-2">
+            <Td label="Minimum severity" className="align-top text-ink-2">
               {TAKES[channel.terms.severity]}
-              {!channel.terms.tellsRecovery && ', no recoveries'}
+              {!channel.terms.tellsRecovery && ', no resolved notifications'}
             </Td>
             <Td label="Routes" className="align-top text-ink-2">
               {channel.routes.length === 0 ? (
                 <>
-                  none: it hears of nothing until a{' '}
+                  none: add a{' '}
                   <Link href="/settings/routing" className="text-accent hover:underline">
                     route
                   </Link>{' '}
-                  leads there
+                  to receive alerts
                 </>
               ) : (
                 channel.routes.join(', ')
@@ -79,19 +79,19 @@ export function ChannelTable({ channels, mayChange, onAction }: ChannelTableProp
 }
 
 const TAKES = {
-  unknown: 'everything',
-  warning: 'warning and worse',
-  critical: 'critical alone',
+  unknown: 'all severities',
+  warning: 'warning and above',
+  critical: 'critical only',
 } as const;
 
 function Delivery({ channel: { isOn, trouble, waiting, deliveredMs } }: { channel: ChannelRow }) {
   const age = useNow((nowMs) => (trouble === null ? '' : formatAge(nowMs - trouble.sinceMs)));
-  if (!isOn) return <Status kind="revoked" word="Off" />;
-  const wait = waiting === 0 ? '' : `, ${formatPlural(waiting, 'message')} waiting`;
+  if (!isOn) return <Status kind="revoked" word="Disabled" />;
+  const wait = waiting === 0 ? '' : `, ${formatPlural(waiting, 'message')} queued`;
   if (trouble !== null) {
     return (
       <span className="max-sm:text-right">
-        <Status kind="critical" word={`Fails for ${age}${wait}`} />
+        <Status kind="critical" word={`Failing for ${age}${wait}`} />
         <span className="block text-small text-ink-3 [overflow-wrap:anywhere]">
           {trouble.reason}
         </span>
@@ -101,7 +101,7 @@ function Delivery({ channel: { isOn, trouble, waiting, deliveredMs } }: { channe
   if (deliveredMs === null) return <Status kind="pending" word={`Nothing sent yet${wait}`} />;
   return (
     <span className="max-sm:text-right">
-      <Status kind="ok" word={`Works${wait}`} />
+      <Status kind="ok" word={`Healthy${wait}`} />
       <span className="block text-small text-ink-3">
         last message <RelativeTime atMs={deliveredMs} />
       </span>

@@ -4,9 +4,9 @@ import { TextField } from '@/app/_components/ui/text-field';
 import type { ChannelFields } from './channel-form';
 
 const SEVERITY_OPTIONS = [
-  { value: 'unknown', label: 'everything' },
-  { value: 'warning', label: 'warning and worse' },
-  { value: 'critical', label: 'critical alone' },
+  { value: 'unknown', label: 'all severities' },
+  { value: 'warning', label: 'warning and above' },
+  { value: 'critical', label: 'critical only' },
 ] as const;
 
 interface ChannelTermsProps {
@@ -21,24 +21,24 @@ export function ChannelTerms({ fields, hourlyError, onChange }: ChannelTermsProp
     <>
       <div className="grid items-start gap-5 sm:grid-cols-2">
         <SelectField
-          label="Takes"
+          label="Minimum severity"
           value={fields.severity}
           options={SEVERITY_OPTIONS}
           onChange={(severity) => onChange({ severity })}
         />
         <TextField
-          label="Messages an hour, at most"
+          label="Maximum messages per hour"
           name="channel-hourly"
           inputMode="numeric"
           autoComplete="off"
           value={fields.hourlyMax}
           error={hourlyError}
-          hint="What comes above that is told together as soon as it may. A fifth is kept for new critical problems."
+          hint="Messages over the limit are combined and sent later. 20% of the limit is reserved for new critical problems."
           onChange={({ target }) => onChange({ hourlyMax: target.value })}
         />
       </div>
       <CheckField
-        label="Also tell that something is over"
+        label="Send resolved notifications"
         checked={fields.tellsRecovery}
         onChange={(tellsRecovery) => onChange({ tellsRecovery })}
       />

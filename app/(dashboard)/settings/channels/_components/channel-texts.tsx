@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { TextArea } from '@/app/_components/ui/text-area';
-import { CHANNEL_KINDS } from '@/common/channels/channel-kinds';
-import { TEXT_FIELDS } from '@/common/channels/text/text-fields';
+import { CHANNEL_KINDS } from '@/common/alerting/channels/channel-kinds';
+import { TEXT_FIELDS } from '@/common/alerting/channels/text/text-fields';
 import type { ChannelErrors, ChannelFields } from './channel-form';
 
 interface ChannelTextsProps {
@@ -23,8 +23,8 @@ export function ChannelTexts({ fields: { kind, values }, errors, onChange }: Cha
   if (texts.length === 0) return null;
   return (
     <Disclosure
-      summary="Texts"
-      note={own.length === 0 ? 'ours' : `its own: ${own.map(({ label }) => label).join(', ')}`}
+      summary="Message templates"
+      note={own.length === 0 ? 'default' : `custom: ${own.map(({ label }) => label).join(', ')}`}
       open={isOpen}
     >
       <div className="flex flex-col gap-5 pt-3">

@@ -6,7 +6,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import type { ChannelRow } from '@/common/domain/channel';
+import type { ChannelRow } from '@/common/alerting/channel';
 
 interface DeliveriesDialogProps {
   readonly channel: ChannelRow;
@@ -19,7 +19,7 @@ export function DeliveriesDialog({ channel: { id, name }, onClose }: DeliveriesD
   const { data, error, refetch } = useQuery(trpc.channels.deliveries.queryOptions({ id }));
   useAlertPulse(() => void refetch());
   return (
-    <Dialog title={`Messages through ${name}`} onClose={onClose} className="sm:max-w-2xl">
+    <Dialog title={`Messages sent to ${name}`} onClose={onClose} className="sm:max-w-2xl">
       {data === undefined && error === null && <Skeleton className="m-4 h-24" />}
       <FormError>{error?.message}</FormError>
       {data?.length === 0 && <p className="p-4 text-ink-2">None yet.</p>}

@@ -10,7 +10,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import { type Heartbeat, heartbeatEdit } from '@/common/domain/channel';
+import { type Heartbeat, heartbeatEdit } from '@/common/alerting/channel';
 
 const REFRESH_MS = 30_000;
 
@@ -24,7 +24,7 @@ export function HeartbeatCard({ mayChange }: { readonly mayChange: boolean }) {
   return (
     <Card
       title="Heartbeat"
-      note="who watches this server"
+      note="external monitoring of this server"
       actions={mayChange && <Button onClick={() => setIsOpen(true)}>Change</Button>}
     >
       {data !== undefined && <Standing heartbeat={data} />}
@@ -45,17 +45,18 @@ function Standing({ heartbeat: { host, last } }: { readonly heartbeat: Heartbeat
   if (host === null) {
     return (
       <p className="max-w-prose text-ink-2">
-        Nobody outside would notice if this server stopped. Give it an address that expects a call
-        every minute, as healthchecks.io, Uptime Kuma and others hand out.
+        No heartbeat is configured. To detect an outage of this server, add a URL that expects a
+        request every minute, from a service such as healthchecks.io or Uptime Kuma.
       </p>
     );
   }
-  if (last === null) return <p>Calls {host} every minute; the first call is yet to come.</p>;
+  if (last === null) return <p>Pings {host} every minute. No heartbeat has been sent yet.</p>;
   return (
     <p className="flex items-start gap-2">
       <StatusIcon kind={last.isTaken ? 'ok' : 'critical'} className="mt-0.5" />
       <span className="min-w-0 [overflow-wrap:anywhere]">
-        {host} {last.isTaken ? 'heard of it' : 'did not take it'} <RelativeTime atMs={last.atMs} />
+        {host} {last.isTaken ? 'accepted the heartbeat' : 'did not accept the heartbeat'}{' '}
+        <RelativeTime atMs={last.atMs} />
         {!last.isTaken && `: ${last.response}`}
       </span>
     </p>
@@ -84,13 +85,13 @@ function HeartbeatDialog({ onDone, onClose }: HeartbeatDialogProps) {
       <DialogForm
         onSubmit={submit}
         noValidate
-        does={url.trim() === '' ? 'Have none' : 'Save'}
+        does={url.trim() === '' ? 'Disable heartbeat' : 'Save'}
         saving={save}
         disabled={!isRight}
         onCancel={onClose}
       >
         <TextField
-          label="Address"
+          label="URL"
           name="heartbeat-url"
           type="url"
           autoComplete="off"
@@ -99,9 +100,9 @@ function HeartbeatDialog({ onDone, onClose }: HeartbeatDialogProps) {
           validate={(text) =>
             heartbeatEdit.safeParse({ url: text.trim() }).success
               ? undefined
-              : 'Expected a link that begins with https://, or nothing.'
+              : 'Enter a URL starting with https://, or leave empty.'
           }
-          hint="Called every minute while alerting works. Empty: no heartbeat. What is set now is not shown, since it may be secret."
+          hint="Requested every minute while alerting is healthy. Leave empty to disable. The current URL is hidden because it may contain a secret."
           onChange={({ target }) => setUrl(target.value)}
         />
         <CopyAs path="channels.setHeartbeat" input={isRight ? wanted : undefined} />

@@ -1,9 +1,9 @@
 import { PasswordField } from '@/app/_components/ui/password-field';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
-import type { ChannelField } from '@/common/channels/channel-kind';
-import { CHANNEL_KINDS } from '@/common/channels/channel-kinds';
-import type { ChannelRow } from '@/common/domain/channel';
+import type { ChannelRow } from '@/common/alerting/channel';
+import type { ChannelField } from '@/common/alerting/channels/channel-kind';
+import { CHANNEL_KINDS } from '@/common/alerting/channels/channel-kinds';
 import { type ChannelErrors, type ChannelFields, isKept } from './channel-form';
 
 interface KindFieldsProps {
@@ -69,7 +69,7 @@ function KindField({ field, value, isKept: kept, error, onChange }: KindFieldPro
     <PasswordField
       {...shared}
       autoComplete="new-password"
-      placeholder={kept ? 'kept; type to replace it' : example}
+      placeholder={kept ? 'saved; type to replace' : example}
     />
   ) : (
     <TextField {...shared} autoComplete="off" placeholder={example} />

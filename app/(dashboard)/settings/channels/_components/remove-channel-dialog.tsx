@@ -2,8 +2,8 @@
 import { useMutation } from '@tanstack/react-query';
 import { RemoveDialog } from '@/app/_components/ui/remove-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ChannelRow } from '@/common/domain/channel';
-import { formatPlural } from '@/common/format';
+import type { ChannelRow } from '@/common/alerting/channel';
+import { formatPlural } from '@/common/base/format';
 
 interface RemoveChannelDialogProps {
   readonly channel: ChannelRow;
@@ -23,10 +23,10 @@ export function RemoveChannelDialog({ channel, onDone, onClose }: RemoveChannelD
       onConfirm={() => remove.mutate({ id })}
       onClose={onClose}
     >
-      <p>Its settings go, secrets included.</p>
-      {waiting > 0 && <p>{formatPlural(waiting, 'message')} that wait for it are given up.</p>}
+      <p>The channel’s settings and secrets will be deleted.</p>
+      {waiting > 0 && <p>{formatPlural(waiting, 'message')} in the queue will be discarded.</p>}
       {routes.length > 0 && (
-        <p>These routes lead to it, and have to be changed first: {routes.join(', ')}.</p>
+        <p>Update the routes that use this channel first: {routes.join(', ')}.</p>
       )}
     </RemoveDialog>
   );

@@ -8,11 +8,11 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type {
   ChannelEdit,
   ChannelPreview,
+  ChannelTest,
   ChannelTrial,
-  ChannelTry,
-} from '@/common/domain/channel';
-import type { IncidentRow } from '@/common/domain/incident';
-import { formatMs } from '@/common/format';
+} from '@/common/alerting/channel';
+import type { IncidentRow } from '@/common/alerting/incident';
+import { formatMs } from '@/common/base/format';
 import { PastAlertField } from '../../../alerts/_components/past-alert-field';
 
 interface TryChannelProps {
@@ -34,7 +34,7 @@ export function TryChannel({ edit, onTried, onProblems }: TryChannelProps) {
   );
   const error = test.error ?? preview.error;
 
-  function start(action: { mutate: (wanted: ChannelTry) => void }) {
+  function start(action: { mutate: (wanted: ChannelTest) => void }) {
     onTried();
     if (edit === undefined) return;
     action.mutate({ ...edit, ...(alert === undefined ? {} : { incidentId: alert.id }) });
@@ -42,12 +42,12 @@ export function TryChannel({ edit, onTried, onProblems }: TryChannelProps) {
 
   return (
     <section
-      aria-label="Try it"
+      aria-label="Test channel"
       className="flex flex-col gap-3 rounded-md border border-line bg-canvas p-3"
     >
       <PastAlertField
-        label="Try it with an alert"
-        none="an invented one"
+        label="Alert to test with"
+        none="sample alert"
         value={alert}
         onChange={setAlert}
       />
@@ -56,7 +56,7 @@ export function TryChannel({ edit, onTried, onProblems }: TryChannelProps) {
           Send a test alert
         </Button>
         <Button icon={Eye} variant="quiet" busy={preview.isPending} onClick={() => start(preview)}>
-          Show the message
+          Preview message
         </Button>
       </div>
       <div role="status" className="flex flex-col gap-2 empty:hidden">

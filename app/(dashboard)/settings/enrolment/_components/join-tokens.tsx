@@ -8,13 +8,14 @@ import { Card } from '@/app/_components/ui/card';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
+import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { EnrolmentTokenRow } from '@/common/domain/enrolment';
-import { formatPlural, NOT_KNOWN } from '@/common/format';
+import { formatAge, formatExact, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import type { EnrolmentTokenRow } from '@/common/fleet/enrolment';
 import { AddNodeButton } from '../../../_components/add-node/add-node-button';
-import { JoinTokenState } from './join-token-state';
 
 const REFRESH_MS = 15_000;
 
@@ -33,7 +34,7 @@ export function JoinTokens({ first, mayCreate }: JoinTokensProps) {
     }),
   );
   const [leaving, setLeaving] = useState<EnrolmentTokenRow>();
-  useCopyCall({ title: 'The join tokens', path: 'enrolment.tokens', type: 'query' });
+  useCopyCall({ title: 'Join tokens', path: 'enrolment.tokens', type: 'query' });
   return (
     <Card
       flush
@@ -42,9 +43,9 @@ export function JoinTokens({ first, mayCreate }: JoinTokensProps) {
       actions={mayCreate && <AddNodeButton variant="primary" onClosed={() => void refetch()} />}
     >
       {data.length === 0 ? (
-        <EmptyState icon={Ticket} title="No join token yet">
-          “Add a node” makes one, and shows the line that uses it. The secret itself is not kept
-          here.
+        <EmptyState icon={Ticket} title="No join tokens yet">
+          Select “Add a node” to create a token and an install command. The server does not store
+          the secret.
         </EmptyState>
       ) : (
         <TokenTable tokens={data} onRevoke={mayCreate ? setLeaving : undefined} />
@@ -72,8 +73,8 @@ function TokenTable({ tokens, onRevoke }: TokenTableProps) {
   return (
     <Table caption="Join tokens" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
       <TableHead
-        columns={['Token', 'State', 'Used', 'Gives', 'From', 'Made']}
-        action="What can be done"
+        columns={['Token', 'State', 'Used', 'Assigns', 'Allowed addresses', 'Created']}
+        action="Actions"
       />
       <tbody>
         {tokens.map((token) => (
@@ -90,13 +91,13 @@ function TokenTable({ tokens, onRevoke }: TokenTableProps) {
             <Td label="Used" className="whitespace-nowrap">
               {token.uses} of {token.usesMax}
             </Td>
-            <Td label="Gives">
+            <Td label="Assigns">
               <Gives token={token} />
             </Td>
-            <Td label="From" className="font-mono text-small">
+            <Td label="Allowed addresses" className="font-mono text-small">
               {token.addressRange || 'anywhere'}
             </Td>
-            <Td label="Made">
+            <Td label="Created">
               <span className="max-sm:text-right">
                 <RelativeTime atMs={token.createdMs} />
                 <span className="block text-small text-ink-3">by {token.createdBy}</span>
@@ -123,7 +124,7 @@ function Gives({ token: { groups, zone, needsApproval } }: { token: EnrolmentTok
         <Badge key={group}>{group}</Badge>
       ))}
       {zone !== '' && <Badge title="Zone">zone {zone}</Badge>}
-      {needsApproval && <span className="text-small text-ink-3">after approval</span>}
+      {needsApproval && <span className="text-small text-ink-3">approval required</span>}
       {groups.length === 0 && zone === '' && !needsApproval && NOT_KNOWN}
     </span>
   );
@@ -140,7 +141,7 @@ function RevokeDialog({ token, onDone, onClose }: RevokeDialogProps) {
   const revoke = useMutation(trpc.enrolment.revokeToken.mutationOptions({ onSuccess: onDone }));
   return (
     <ConfirmDialog
-      title={`Revoke the token ${token.note || token.id}`}
+      title={`Revoke token ${token.note || token.id}`}
       does="Revoke"
       busy={revoke.isPending}
       error={revoke.error?.message}
@@ -148,9 +149,29 @@ function RevokeDialog({ token, onDone, onClose }: RevokeDialogProps) {
       onClose={onClose}
     >
       <p>
-        It lets nobody else in. The {formatPlural(token.uses, 'machine')} that came with it
-        {token.uses === 1 ? ' stays' : ' stay'}.
+        The token can no longer enrol hosts. The {formatPlural(token.uses, 'host')} that used it
+        {token.uses === 1 ? ' stays' : ' stay'} enrolled.
       </p>
     </ConfirmDialog>
+  );
+}
+
+interface JoinTokenStateProps {
+  readonly revoked: boolean;
+  readonly uses: number;
+  readonly usesMax: number;
+  readonly expiresMs: number;
+}
+
+/** Whether a token still lets somebody in, and for how long. */
+function JoinTokenState({ revoked, uses, usesMax, expiresMs }: JoinTokenStateProps) {
+  const left = useNow((nowMs) => (expiresMs > nowMs ? formatAge(expiresMs - nowMs) : ''));
+  if (revoked) return <Status kind="revoked" word="Revoked" />;
+  if (uses >= usesMax) return <Status kind="stale" word="Used up" />;
+  if (left === '') return <Status kind="stale" word="Expired" />;
+  return (
+    <span title={formatExact(expiresMs)} suppressHydrationWarning>
+      <Status kind="ok" word={`Active, ${left} left`} />
+    </span>
   );
 }

@@ -6,7 +6,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { WaitingNode } from '@/common/domain/enrolment';
+import type { WaitingNode } from '@/common/fleet/enrolment';
 import { MachineFacts } from './machine-facts';
 import { factsOf } from './prepare-machine';
 
@@ -31,7 +31,7 @@ export function PendingMachine({ machine, mayDecide, onDecided }: PendingMachine
             {machine.name}
           </Link>{' '}
           <span className="text-small text-ink-3">
-            came <RelativeTime atMs={machine.sinceMs} />
+            requested <RelativeTime atMs={machine.sinceMs} />
             {machine.tokenNote !== '' && ` with “${machine.tokenNote}”`}
           </span>
         </p>
@@ -41,9 +41,9 @@ export function PendingMachine({ machine, mayDecide, onDecided }: PendingMachine
               variant="danger"
               busy={refuse.isPending}
               onClick={() => refuse.mutate({ nodeId })}
-              aria-label={`Refuse ${machine.name}`}
+              aria-label={`Reject ${machine.name}`}
             >
-              Refuse
+              Reject
             </Button>
             <Button
               variant="primary"
@@ -62,19 +62,18 @@ export function PendingMachine({ machine, mayDecide, onDecided }: PendingMachine
         <p className="flex items-start gap-2 text-warning">
           <StatusIcon kind="warning" className="mt-0.5" />
           <span>
-            The same machine id is here as{' '}
             <Link href={`/nodes/${machine.sameMachine.nodeId}`} className="underline">
               {machine.sameMachine.name}
-            </Link>
-            : it was installed anew, or it is a copy. If it takes that one’s place, revoke or remove
-            that one afterwards.
+            </Link>{' '}
+            has the same machine ID, so this host was reinstalled or cloned. If it replaces that
+            node, revoke or remove the old node afterwards.
           </span>
         </p>
       )}
       <p className="text-small text-ink-3">
-        Compare with the machine itself: <code className="font-mono">sudo opsbro agent info</code>{' '}
-        names its node id, <code className="font-mono">cat /etc/machine-id</code> its machine. Until
-        then nothing is taken from it and nothing is sent to it.
+        Verify on the host: <code className="font-mono">sudo opsbro agent info</code> shows the node
+        ID and <code className="font-mono">cat /etc/machine-id</code> shows the machine ID. No data
+        is exchanged until you approve it.
       </p>
     </li>
   );

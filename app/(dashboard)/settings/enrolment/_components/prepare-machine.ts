@@ -1,4 +1,4 @@
-import { formatBytes, formatPlural } from '@/common/format';
+import { formatBytes, formatPlural } from '@/common/base/format';
 
 /** Something by which a person recognises a machine. */
 export interface MachineFact {
@@ -18,28 +18,28 @@ interface ToldMachine {
   readonly facts: Readonly<Record<string, unknown>>;
 }
 
-const NOT_TOLD = 'not told';
+const NOT_TOLD = 'not reported';
 
 export function factsOf(machine: ToldMachine): MachineFact[] {
   const { nodeId, hostname, address, machineId, bootId, facts } = machine;
   const lines = [
     { name: 'Host name', value: hostname },
-    { name: 'Comes from', value: address },
-    { name: 'Node id', value: nodeId },
-    { name: 'Machine id', value: machineId },
-    { name: 'Boot id', value: bootId },
+    { name: 'Source address', value: address },
+    { name: 'Node ID', value: nodeId },
+    { name: 'Machine ID', value: machineId },
+    { name: 'Boot ID', value: bootId },
     { name: 'System', value: textOf(facts.os) },
     { name: 'Kernel', value: joined(' · ', facts.kernel, facts.architecture) },
     { name: 'Hardware', value: textOf(facts.hardware) },
-    { name: 'Own addresses', value: textOf(facts.addresses) },
-    { name: 'Network card', value: textOf(facts.mac) },
-    { name: 'Size', value: sizeOf(facts) },
+    { name: 'Local addresses', value: textOf(facts.addresses) },
+    { name: 'MAC address', value: textOf(facts.mac) },
+    { name: 'Resources', value: sizeOf(facts) },
   ];
   return lines.map(({ name, value }) => ({ name, value: value || NOT_TOLD }));
 }
 
 function sizeOf({ cpuCount, memoryBytes }: ToldMachine['facts']): string {
-  const processors = typeof cpuCount === 'number' ? formatPlural(cpuCount, 'processor') : '';
+  const processors = typeof cpuCount === 'number' ? formatPlural(cpuCount, 'CPU') : '';
   const memory = typeof memoryBytes === 'number' ? formatBytes(memoryBytes) : '';
   return joined(', ', processors, memory);
 }
@@ -63,12 +63,12 @@ interface Twin {
 }
 
 /** What a twin says of itself, and where the others say something else. */
-export function twinFacts(twin: Twin, all: readonly Twin[]): MachineFact[] {
+export function duplicateFacts(twin: Twin, all: readonly Twin[]): MachineFact[] {
   const compared: readonly (readonly [string, keyof Twin])[] = [
     ['Host name', 'hostname'],
-    ['Comes from', 'address'],
-    ['Machine id', 'machineId'],
-    ['Boot id', 'bootId'],
+    ['Source address', 'address'],
+    ['Machine ID', 'machineId'],
+    ['Boot ID', 'bootId'],
   ];
   return compared.map(([name, key]) => ({
     name,
@@ -78,6 +78,6 @@ export function twinFacts(twin: Twin, all: readonly Twin[]): MachineFact[] {
 }
 
 /** Whether nothing that they say tells them apart. */
-export function saySame(all: readonly Twin[]): boolean {
-  return all.every((twin) => twinFacts(twin, all).every(({ differs }) => differs !== true));
+export function areSame(all: readonly Twin[]): boolean {
+  return all.every((twin) => duplicateFacts(twin, all).every(({ differs }) => differs !== true));
 }

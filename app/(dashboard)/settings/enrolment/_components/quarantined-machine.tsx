@@ -7,10 +7,10 @@ import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { WaitingNode } from '@/common/domain/enrolment';
-import type { NodeClaimant } from '@/common/domain/node';
+import type { WaitingNode } from '@/common/fleet/enrolment';
+import type { NodeClaimant } from '@/common/fleet/node';
 import { MachineFacts } from './machine-facts';
-import { saySame, twinFacts } from './prepare-machine';
+import { areSame, duplicateFacts } from './prepare-machine';
 
 interface QuarantinedMachineProps {
   readonly machine: WaitingNode;
@@ -36,38 +36,36 @@ export function QuarantinedMachine({ machine, mayDecide, onDecided }: Quarantine
             </span>
           </p>
           <p className="max-w-prose text-ink-2">
-            Two machines show this identity: one was copied from the other, or an old image was
-            started. Neither is heard until you say which is the node. The other keeps running; run{' '}
-            <code className="font-mono">sudo opsbro agent rekey</code> on it, and let it join as a
-            node of its own.
+            Two hosts use this identity because one was cloned or started from an old image. Reports
+            from both are rejected until you choose which to keep. The other keeps running: run{' '}
+            <code className="font-mono">sudo opsbro agent rekey</code> on it and join it as a new
+            node.
           </p>
         </div>
       </div>
-      {saySame(claimants) && (
+      {areSame(claimants) && (
         <p className="max-w-prose pl-7 text-ink-2">
-          Both say the same of themselves: they run on one machine, or one was copied while it ran.
-          Stop the one that should not be there, and see which is no longer seen.
+          Both report identical details: they run on the same host, or one was cloned while running.
+          Stop the unwanted one and compare their last seen times.
         </p>
       )}
       <ul className="grid gap-3 lg:grid-cols-2">
         {claimants.map((claimant, index) => (
           <li key={claimant.id} className="flex flex-col gap-3 rounded-md border border-line p-3">
             <p className="flex flex-wrap items-baseline gap-x-2">
-              <strong className="font-medium">
-                {index === 0 ? 'Was the node until then' : 'Came later'}
-              </strong>
+              <strong className="font-medium">{index === 0 ? 'Original host' : 'New host'}</strong>
               <span className="text-small text-ink-3">
                 last seen <RelativeTime atMs={claimant.lastSeenMs} />
               </span>
             </p>
-            <MachineFacts facts={twinFacts(claimant, claimants)} />
+            <MachineFacts facts={duplicateFacts(claimant, claimants)} />
             {mayDecide && (
               <Button
                 className="self-start"
                 onClick={() => setChosen(claimant)}
-                aria-label={`This is ${machine.name}: the one at ${claimant.address}`}
+                aria-label={`Keep as ${machine.name}: host at ${claimant.address}`}
               >
-                This one is {machine.name}
+                Keep as {machine.name}
               </Button>
             )}
           </li>
@@ -97,22 +95,22 @@ interface SettleDialogProps {
 
 function SettleDialog({ machine, claimant, onDone, onClose }: SettleDialogProps) {
   const trpc = useTRPC();
-  const settle = useMutation(trpc.enrolment.settle.mutationOptions({ onSuccess: onDone }));
+  const settle = useMutation(trpc.enrolment.resolveConflict.mutationOptions({ onSuccess: onDone }));
   return (
     <ConfirmDialog
       harmless
-      title={`Which is ${machine.name}?`}
-      does={`The one at ${claimant.address || 'that address'}`}
+      title={`Resolve identity conflict for ${machine.name}`}
+      does={`Keep the host at ${claimant.address || 'that address'}`}
       busy={settle.isPending}
       error={settle.error?.message}
       onConfirm={() => settle.mutate({ nodeId: machine.nodeId, claimant: claimant.id })}
       onClose={onClose}
     >
       <p>
-        The machine at <span className="font-mono">{claimant.address || 'no known address'}</span>{' '}
-        goes on as {machine.name}, and sends what it has kept meanwhile. Every other one is refused
-        with this identity from now on, and told to make one of its own. It has the keys under which
-        the zone gossips: they are changed.
+        The host at <span className="font-mono">{claimant.address || 'an unknown address'}</span>{' '}
+        continues as {machine.name} and sends its buffered data. Other hosts with this identity are
+        rejected and must generate a new one. The zone’s gossip keys are rotated because those hosts
+        have copies.
       </p>
     </ConfirmDialog>
   );

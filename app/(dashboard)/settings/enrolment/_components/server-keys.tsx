@@ -9,9 +9,39 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ServerKeysView } from '@/common/domain/enrolment';
-import { formatPlural } from '@/common/format';
-import { TlsFacts } from './tls-facts';
+import { formatExact, formatPlural } from '@/common/base/format';
+import type { ServerKeysView, TlsView } from '@/common/fleet/enrolment';
+
+const WORDS: Readonly<Record<TlsView['mode'], string>> = {
+  off: 'Off: the server listens on localhost only. Start it with --host to accept remote connections and generate a certificate.',
+  own: 'On, with a self-signed certificate. Agents verify its pin; browsers ask for confirmation once.',
+  given: 'On, with a custom certificate.',
+};
+
+/** How the connections of pages and agents are protected. */
+function TlsFacts({ tls }: { tls: TlsView }) {
+  return (
+    <dl className="grid grid-cols-[auto_minmax(0,1fr)] gap-x-6 gap-y-2 px-4 py-3">
+      <dt className="text-ink-3">TLS</dt>
+      <dd>{WORDS[tls.mode]}</dd>
+      {tls.spkiPin !== '' && (
+        <>
+          <dt className="text-ink-3">Pin</dt>
+          <dd className="-my-1.5 flex items-center gap-1">
+            <span className="min-w-0 font-mono [overflow-wrap:anywhere]">{tls.spkiPin}</span>
+            <CopyButton text={tls.spkiPin} label="Copy pin" />
+          </dd>
+        </>
+      )}
+      {tls.notAfterMs !== null && (
+        <>
+          <dt className="text-ink-3">Expires</dt>
+          <dd suppressHydrationWarning>{formatExact(tls.notAfterMs)}</dd>
+        </>
+      )}
+    </dl>
+  );
+}
 
 type Key = ServerKeysView['keys'][number];
 
@@ -31,15 +61,16 @@ export function ServerKeys({ first, mayRotate }: ServerKeysProps) {
   return (
     <Card
       flush
-      title="Keys of this server"
+      title="Server keys"
       note={
-        data.agentsOnOldKey > 0 && `${formatPlural(data.agentsOnOldKey, 'agent')} on an older one`
+        data.agentsOnOldKey > 0 &&
+        `${formatPlural(data.agentsOnOldKey, 'agent')} using an older key`
       }
       actions={mayRotate && <Button onClick={() => setRotating(true)}>New key</Button>}
     >
       <p className="px-4 pt-3 text-ink-2">
-        Every agent checks one of these before it says a word of itself. The fingerprint stands in
-        every join string, before the @.
+        Agents verify a server key before sending any data. Each join string contains the
+        fingerprint before the @.
       </p>
       <KeyTable keys={data.keys} onRetire={mayRotate ? setLeaving : undefined} />
       <TlsFacts tls={data.tls} />
@@ -70,7 +101,7 @@ export function ServerKeys({ first, mayRotate }: ServerKeysProps) {
 
 const KEY_STATUS: Readonly<Record<Key['state'], { kind: StatusKind; word: string }>> = {
   current: { kind: 'ok', word: 'In use' },
-  active: { kind: 'pending', word: 'Older, still good' },
+  active: { kind: 'pending', word: 'Previous, still valid' },
   retired: { kind: 'revoked', word: 'Retired' },
 };
 
@@ -81,21 +112,21 @@ interface KeyTableProps {
 
 function KeyTable({ keys, onRetire }: KeyTableProps) {
   return (
-    <Table caption="Keys of this server" className="cards-on-phones">
-      <TableHead columns={['Fingerprint', 'State', 'Made']} action="What can be done" />
+    <Table caption="Server keys" className="cards-on-phones">
+      <TableHead columns={['Fingerprint', 'State', 'Created']} action="Actions" />
       <tbody>
         {keys.map((key) => (
           <tr key={key.id}>
             <RowTh className="font-mono">
               <span className="inline-flex items-center gap-1">
                 {key.fingerprint}
-                <CopyButton text={key.fingerprint} label="Copy the fingerprint" />
+                <CopyButton text={key.fingerprint} label="Copy fingerprint" />
               </span>
             </RowTh>
             <Td label="State">
               <Status {...KEY_STATUS[key.state]} />
             </Td>
-            <Td label="Made">
+            <Td label="Created">
               <RelativeTime atMs={key.createdMs} />
             </Td>
             <Td className="sm:text-right">
@@ -121,17 +152,17 @@ function RotateDialog({ onDone, onClose }: RotateDialogProps) {
   return (
     <ConfirmDialog
       harmless
-      title="A new key for this server"
-      does="Make the key"
+      title="New server key"
+      does="Generate key"
       busy={rotate.isPending}
       error={rotate.error?.message}
       onConfirm={() => rotate.mutate()}
       onClose={onClose}
     >
       <p>
-        The present key vouches for the new one. Agents that connect learn it by themselves; the old
-        one goes on working until you retire it. Join strings that were not used yet stop working:
-        they name the old key.
+        The current key signs the new one, and agents receive it when they connect. The old key
+        stays valid until you retire it. Unused join strings stop working because they refer to the
+        old key.
       </p>
     </ConfirmDialog>
   );
@@ -148,8 +179,8 @@ function RetireDialog({ keyId, fingerprint, agentsOnOldKey, onDone, onClose }: R
   const retire = useMutation(trpc.enrolment.retireServerKey.mutationOptions({ onSuccess: onDone }));
   return (
     <ConfirmDialog
-      title="Retire a key of this server"
-      does="Retire it"
+      title="Retire server key"
+      does="Retire key"
       {...(agentsOnOldKey > 0 ? { typedName: 'retire' } : {})}
       busy={retire.isPending}
       error={retire.error?.message}
@@ -157,13 +188,13 @@ function RetireDialog({ keyId, fingerprint, agentsOnOldKey, onDone, onClose }: R
       onClose={onClose}
     >
       <p>
-        The server no longer proves itself with <span className="font-mono">{fingerprint}</span>.
-        This does not come back.
+        The server will no longer authenticate with <span className="font-mono">{fingerprint}</span>
+        . This cannot be undone.
       </p>
       <p>
         {agentsOnOldKey === 0
-          ? 'Every agent that was seen knows a newer one.'
-          : `${formatPlural(agentsOnOldKey, 'agent has', 'agents have')} not learned a newer one yet: wait until they were connected once.`}
+          ? 'All known agents have a newer key.'
+          : `${formatPlural(agentsOnOldKey, 'agent has', 'agents have')} not received a newer key yet. Wait for them to connect.`}
       </p>
     </ConfirmDialog>
   );

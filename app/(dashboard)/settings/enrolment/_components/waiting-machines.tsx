@@ -5,8 +5,8 @@ import { Card } from '@/app/_components/ui/card';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { WaitingNodes } from '@/common/domain/enrolment';
-import { formatCount } from '@/common/format';
+import { formatCount } from '@/common/base/format';
+import type { WaitingNodes } from '@/common/fleet/enrolment';
 import { PendingMachine } from './pending-machine';
 import { QuarantinedMachine } from './quarantined-machine';
 
@@ -33,8 +33,8 @@ export function WaitingMachines({ first, mayDecide }: WaitingMachinesProps) {
   return (
     <>
       {error !== null && (
-        <ErrorCard title="Who waits could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load pending nodes">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       {quarantined.length > 0 && (
@@ -53,14 +53,13 @@ export function WaitingMachines({ first, mayDecide }: WaitingMachinesProps) {
       )}
       <Card
         flush
-        title="Waiting to be let in"
+        title="Pending approval"
         note={pending.length === 0 ? undefined : formatCount(pending.length)}
       >
         {pending.length === 0 ? (
           <p className="flex items-start gap-2 px-4 py-3 text-ink-2">
             <StatusIcon kind="ok" className="mt-0.5" />
-            Nobody. Machines that come with a token that asks for approval appear here by
-            themselves.
+            No pending nodes. Hosts appear here when they join with a token that requires approval.
           </p>
         ) : (
           <ul className="divide-y divide-line">

@@ -2,6 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { HEALTH_STATUS } from '@/app/_components/shell/health-status';
 import { Button } from '@/app/_components/ui/button';
+import { Card } from '@/app/_components/ui/card';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useCopyCall } from '@/app/_lib/copy-calls';
@@ -9,17 +10,46 @@ import { cx } from '@/app/_lib/cx';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useRunningNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ServerHealth } from '@/common/domain/server-health';
-import { formatAge } from '@/common/format';
-import { FactCard } from './fact-card';
-import { connectionFacts, type ServerKeys } from './prepare-connections';
+import type { ServerHealth } from '@/common/admin/server-health';
+import { formatAge, formatExact } from '@/common/base/format';
 import {
   databaseFacts,
+  type Fact,
   ingestFacts,
   processFacts,
   serverFacts,
   storeFacts,
 } from './prepare-health';
+
+/** What of the server's keys is told here. */
+interface ServerKeys {
+  readonly fingerprint: string;
+  readonly tls: {
+    readonly mode: 'off' | 'own' | 'given';
+    readonly notAfterMs: number | null;
+  };
+}
+
+const TLS_WORDS: Readonly<Record<ServerKeys['tls']['mode'], string>> = {
+  off: 'Off',
+  own: 'On, self-signed certificate',
+  given: 'On, custom certificate',
+};
+
+/** How pages and agents are connected with this server. */
+function connectionFacts({ fingerprint, tls }: ServerKeys): Fact[] {
+  return [
+    {
+      name: 'TLS',
+      value: TLS_WORDS[tls.mode],
+      ...(tls.mode === 'off' ? { note: 'listening on localhost only' } : {}),
+    },
+    ...(tls.notAfterMs === null
+      ? []
+      : [{ name: 'Certificate expires', value: formatExact(tls.notAfterMs, 'UTC') }]),
+    { name: 'Key fingerprint', value: fingerprint },
+  ];
+}
 
 const REFRESH_MS = 5_000;
 
@@ -40,16 +70,16 @@ export function HealthLive({ first, keys }: HealthLiveProps) {
     }),
   );
   const servers = serverFacts(data);
-  useCopyCall({ title: 'How the server does', path: 'health.server', type: 'query' });
+  useCopyCall({ title: 'Server health', path: 'health.server', type: 'query' });
   const age = useRunningNow((nowMs) => formatAge(nowMs - dataUpdatedAt));
   return (
     <>
       {isError && (
         <ErrorCard
-          title={`The server has not answered for ${age}`}
-          action={<Button onClick={() => void refetch()}>Ask again</Button>}
+          title={`The server has not responded for ${age}`}
+          action={<Button onClick={() => void refetch()}>Try again</Button>}
         >
-          {error.message}. What you see below is what it last said.
+          {error.message}. Showing the last reported data.
         </ErrorCard>
       )}
       <HealthSummary health={data} />
@@ -83,5 +113,29 @@ function HealthSummary({ health: { state, problems } }: { health: ServerHealth }
         ))}
       </div>
     </div>
+  );
+}
+
+interface FactCardProps {
+  readonly title: string;
+  readonly facts: readonly Fact[];
+}
+
+/** Names and values, a line each. */
+function FactCard({ title, facts }: FactCardProps) {
+  return (
+    <Card flush title={title}>
+      <dl className="divide-y divide-line">
+        {facts.map(({ name, value, note }) => (
+          <div key={name} className="flex items-baseline justify-between gap-4 px-4 py-2">
+            <dt className="shrink-0 text-ink-2">{name}</dt>
+            <dd className="min-w-0 text-right [overflow-wrap:anywhere]">
+              {value}
+              {note !== undefined && <span className="ml-2 text-small text-ink-3">{note}</span>}
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </Card>
   );
 }

@@ -1,4 +1,4 @@
-import type { ServerHealth } from '@/common/domain/server-health';
+import type { ServerHealth } from '@/common/admin/server-health';
 import {
   formatBytes,
   formatCount,
@@ -6,7 +6,7 @@ import {
   formatMs,
   formatPlural,
   NOT_KNOWN,
-} from '@/common/format';
+} from '@/common/base/format';
 
 export interface Fact {
   readonly name: string;
@@ -18,16 +18,16 @@ export interface Fact {
 export function processFacts(health: ServerHealth): Fact[] {
   const { memory, loop } = health;
   return [
-    { name: 'Running for', value: formatDuration((health.nowMs - health.startedMs) / 1_000) },
+    { name: 'Uptime', value: formatDuration((health.nowMs - health.startedMs) / 1_000) },
     {
       name: 'Memory',
       value: formatBytes(memory.rssBytes),
-      note: `${formatBytes(memory.heapUsedBytes)} of it heap in use`,
+      note: `${formatBytes(memory.heapUsedBytes)} heap used`,
     },
     {
-      name: 'Delay of the event loop',
+      name: 'Event loop delay',
       value: formatMs(loop.meanMs),
-      note: `99% under ${formatMs(loop.p99Ms)}, worst ${formatMs(loop.maxMs)}`,
+      note: `p99 ${formatMs(loop.p99Ms)}, max ${formatMs(loop.maxMs)}`,
     },
     { name: 'Version', value: health.version, note: `Node ${health.nodeVersion}` },
   ];
@@ -35,15 +35,15 @@ export function processFacts(health: ServerHealth): Fact[] {
 
 export function databaseFacts({ database, dataDirectory }: ServerHealth): Fact[] {
   return [
-    { name: 'Kind', value: DATABASE_KINDS[database.kind] },
+    { name: 'Type', value: DATABASE_KINDS[database.kind] },
     { name: 'State', value: DATABASE_WORDS[database.state], note: database.version },
     { name: 'Size', value: bytesOrUnknown(database.sizeBytes) },
     {
       name: 'Free space',
       value: bytesOrUnknown(database.freeBytes),
-      ...(database.full ? { note: 'too little: no more samples are taken' } : {}),
+      ...(database.full ? { note: 'low disk space: new samples are rejected' } : {}),
     },
-    { name: 'Statements waiting', value: formatCount(database.waiting) },
+    { name: 'Queued statements', value: formatCount(database.waiting) },
     { name: 'Restarts', value: formatCount(database.restarts) },
     { name: 'Data directory', value: dataDirectory },
   ];
@@ -51,13 +51,13 @@ export function databaseFacts({ database, dataDirectory }: ServerHealth): Fact[]
 
 const DATABASE_WORDS: Readonly<Record<ServerHealth['database']['state'], string>> = {
   open: 'Open',
-  recovering: 'Starting again',
+  recovering: 'Restarting',
   closed: 'Closed',
 };
 
 const DATABASE_KINDS: Readonly<Record<ServerHealth['database']['kind'], string>> = {
   pglite: 'Embedded (PGlite)',
-  postgres: 'PostgreSQL, of its own',
+  postgres: 'External PostgreSQL',
 };
 
 /** One line a server; nothing where there can be only one, or is. */
@@ -65,30 +65,30 @@ export function serverFacts({ servers, nowMs }: ServerHealth): Fact[] {
   if (servers.others.length === 0) return [];
   const others = servers.others.map(({ id, address, sinceMs }) => ({
     name: `Server ${id}`,
-    value: address === '' ? 'on the machine of the database' : `at ${address}`,
+    value: address === '' ? 'on the database host' : `at ${address}`,
     note: `for ${formatDuration(Math.max(0, nowMs - sinceMs) / 1_000)}`,
   }));
-  return [{ name: `Server ${servers.own}`, value: 'this one' }, ...others];
+  return [{ name: `Server ${servers.own}`, value: 'this server' }, ...others];
 }
 
 export function ingestFacts({ ingest }: ServerHealth): Fact[] {
   return [
     { name: 'Agents connected', value: formatCount(ingest.agentsConnected) },
-    { name: 'Pages connected', value: formatCount(ingest.pagesConnected) },
+    { name: 'Browser connections', value: formatCount(ingest.pagesConnected) },
     {
       name: 'Reports',
       value: formatCount(ingest.reports),
       note: `${formatCount(ingest.repeatedReports)} repeated`,
     },
     {
-      name: 'Samples taken',
+      name: 'Samples ingested',
       value: formatCount(ingest.samples),
-      note: `${formatCount(ingest.refusedSamples)} refused`,
+      note: `${formatCount(ingest.refusedSamples)} rejected`,
     },
     {
-      name: 'Receipt to acknowledgement',
+      name: 'Ingest latency',
       value: formatMs(ingest.commitMsMedian),
-      note: `worst ${formatMs(ingest.commitMsMax)}`,
+      note: `max ${formatMs(ingest.commitMsMax)}`,
     },
   ];
 }

@@ -1,6 +1,6 @@
-import type { ChannelRow } from '@/common/domain/channel';
-import type { RouteAnswer, RouteRow } from '@/common/domain/route-view';
-import { formatDuration, formatPlural } from '@/common/format';
+import type { ChannelRow } from '@/common/alerting/channel';
+import type { RouteAnswer, RouteRow } from '@/common/alerting/route-view';
+import { formatDuration, formatPlural } from '@/common/base/format';
 
 /** The same in another order: the one at `from` stands at `to`. */
 export function movedTo<T>(all: readonly T[], from: number, to: number): readonly T[] {
@@ -9,42 +9,42 @@ export function movedTo<T>(all: readonly T[], from: number, to: number): readonl
   return [...others.slice(0, to), ...moved, ...others.slice(to)];
 }
 
-export interface StepWords {
+export interface StepText {
   /** `at once`, `after 15 min, if nobody has taken it` */
   readonly when: string;
   readonly channels: string;
 }
 
 /** Whom a route tells, step by step. */
-export function stepWords(
+export function stepText(
   { steps }: Pick<RouteRow, 'steps'>,
   channels: readonly Pick<ChannelRow, 'id' | 'name' | 'isOn'>[],
-): readonly StepWords[] {
+): readonly StepText[] {
   const nameOf = (id: string) => {
     const channel = channels.find((one) => one.id === id);
-    if (channel === undefined) return 'a channel that is gone';
-    return channel.isOn ? channel.name : `${channel.name} (off)`;
+    if (channel === undefined) return 'deleted channel';
+    return channel.isOn ? channel.name : `${channel.name} (disabled)`;
   };
   return steps.map(({ afterMs, channelIds }) => ({
-    when: whenWords(afterMs),
+    when: whenText(afterMs),
     channels: channelIds.map(nameOf).join(', '),
   }));
 }
 
-export function whenWords(afterMs: number): string {
-  if (afterMs === 0) return 'at once';
-  return `after ${formatDuration(afterMs / 1_000)}, if nobody has taken it`;
+export function whenText(afterMs: number): string {
+  if (afterMs === 0) return 'immediately';
+  return `after ${formatDuration(afterMs / 1_000)}, if unacknowledged`;
 }
 
 /** `of now, 3 problems match` */
-export function matchingWords(matching: number): string {
+export function matchingText(matching: number): string {
   return matching === 0
-    ? 'nothing that is wrong now matches'
-    : `${formatPlural(matching, 'problem')} of now ${matching === 1 ? 'matches' : 'match'}`;
+    ? 'no current problems match'
+    : `${formatPlural(matching, 'problem')} currently ${matching === 1 ? 'matches' : 'match'}`;
 }
 
 /** Why a route takes an alert, or does not: `“Databases” takes it: it is for critical; nodes in db` */
-export function askedWords({ name, takes, misses }: RouteAnswer['routes'][number]): string {
-  if (misses !== null) return `“${name}” passes it over: it takes only ${misses}`;
-  return `“${name}” takes it: ${takes.length === 0 ? 'it takes everything' : `it is for ${takes.join('; ')}`}`;
+export function askedText({ name, takes, misses }: RouteAnswer['routes'][number]): string {
+  if (misses !== null) return `“${name}” does not match: limited to ${misses}`;
+  return `“${name}” matches: ${takes.length === 0 ? 'applies to all alerts' : `applies to ${takes.join('; ')}`}`;
 }

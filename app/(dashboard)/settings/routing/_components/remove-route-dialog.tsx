@@ -2,8 +2,8 @@
 import { useMutation } from '@tanstack/react-query';
 import { RemoveDialog } from '@/app/_components/ui/remove-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { RouteRow } from '@/common/domain/route-view';
-import { matchingWords } from './prepare-routes';
+import type { RouteRow } from '@/common/alerting/route-view';
+import { matchingText } from './prepare-routes';
 
 interface RemoveRouteDialogProps {
   readonly route: RouteRow;
@@ -24,8 +24,8 @@ export function RemoveRouteDialog({ route, onDone, onClose }: RemoveRouteDialogP
       onClose={onClose}
     >
       <p>
-        Just now, {matchingWords(matching)}. From then on the routes below it decide; where none of
-        them matches, nobody is told.
+        For this route, {matchingText(matching)}. After removal, alerts fall through to later
+        routes. If none matches, no notification is sent.
       </p>
     </RemoveDialog>
   );

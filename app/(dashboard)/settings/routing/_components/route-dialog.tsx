@@ -1,21 +1,30 @@
 'use client';
-import { useMutation } from '@tanstack/react-query';
+import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
-import { focusFault } from '@/app/_lib/focus-fault';
+import { focusError } from '@/app/_lib/focus-error';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ChannelRow } from '@/common/domain/channel';
-import type { RouteRow } from '@/common/domain/route-view';
-import { MatchingNow } from './matching-now';
-import { RouteAbout } from './route-about';
-import { type RouteFields, routeFieldsOf, routeOf, unfinished } from './route-form';
+import type { AlertMatcher } from '@/common/alerting/alert-matcher';
+import type { ChannelRow } from '@/common/alerting/channel';
+import type { RouteRow } from '@/common/alerting/route-view';
+import { MatcherFields } from '../../../alerts/_components/matcher-fields';
+import { SeverityPicker } from '../../../alerts/_components/severity-picker';
+import { matchingText } from './prepare-routes';
+import {
+  type RouteErrors,
+  type RouteFields,
+  routeFieldsOf,
+  routeOf,
+  unfinished,
+} from './route-form';
+import { RouteHoursFields } from './route-hours-fields';
 import { RouteSteps } from './route-steps';
+import { RouteTester } from './route-tester';
 import { RouteTimes } from './route-times';
-import { WhoIsTold } from './who-is-told';
 
 interface RouteDialogProps {
   /** The one to edit; a new one without. */
@@ -38,7 +47,7 @@ export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogPro
   function submit(event: FormEvent<HTMLFormElement>) {
     event.preventDefault();
     setIsTried(true);
-    if (edit === undefined) focusFault(event.currentTarget);
+    if (edit === undefined) focusError(event.currentTarget);
     else save.mutate(edit);
   }
 
@@ -66,17 +75,70 @@ export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogPro
           onChange={(steps) => change({ steps })}
         />
         <CheckField
-          label="Ask later routes as well"
+          label="Continue matching later routes"
           checked={fields.goesOn}
           onChange={(goesOn) => change({ goesOn })}
-          hint="Otherwise the first route that matches decides alone."
+          hint="Otherwise, matching stops at this route."
         />
         <RouteTimes fields={fields} errors={shown} onChange={change} />
-        <section aria-label="Try it" className="rounded-md border border-line bg-canvas p-3">
-          <WhoIsTold route={unfinished(fields, route)} />
+        <section aria-label="Test route" className="rounded-md border border-line bg-canvas p-3">
+          <RouteTester route={unfinished(fields, route)} />
         </section>
         <CopyAs path="routes.save" input={edit} />
       </DialogForm>
     </Dialog>
+  );
+}
+
+/** How much of what is wrong now is meant, while somebody writes it. */
+function MatchingNow({ matcher }: { readonly matcher: AlertMatcher | undefined }) {
+  const trpc = useTRPC();
+  // A silence is about the same things as a route: its preview knows what they are now.
+  const { data } = useQuery(
+    trpc.silences.preview.queryOptions(
+      {
+        matcher: matcher ?? {
+          group: '',
+          nodeIds: [],
+          roles: [],
+          checks: [],
+          kinds: [],
+          severities: [],
+        },
+        reason: 'preview',
+        startsMs: 0,
+        durationMs: 60_000,
+      },
+      { enabled: matcher !== undefined, placeholderData: keepPreviousData, retry: false },
+    ),
+  );
+  return (
+    <p role="status" className="-mt-2 text-small text-ink-3 first-letter:uppercase empty:hidden">
+      {matcher !== undefined && data !== undefined && `${matchingText(data.conditionsTotal)}.`}
+    </p>
+  );
+}
+
+interface RouteAboutProps {
+  readonly fields: RouteFields;
+  readonly errors: RouteErrors;
+  readonly onChange: (change: Partial<RouteFields>) => void;
+}
+
+/** Which alerts a route is for, and at which hours. */
+function RouteAbout({ fields, errors, onChange }: RouteAboutProps) {
+  return (
+    <>
+      <MatcherFields groupLabel="Node groups" {...{ fields, errors, onChange }} />
+      <SeverityPicker
+        value={fields.severities}
+        onChange={(severities) => onChange({ severities })}
+      />
+      <RouteHoursFields
+        hours={fields.hours}
+        error={errors.hours}
+        onChange={(hours) => onChange({ hours })}
+      />
+    </>
   );
 }

@@ -1,10 +1,10 @@
-import type { Severity } from '@/common/domain/alert';
-import type { RouteHours } from '@/common/domain/route-hours';
-import { type RouteEdit, type RouteRow, routeEdit } from '@/common/domain/route-view';
-import { DURATION_FORM, parseDuration } from '@/common/duration';
+import type { Severity } from '@/common/alerting/alert';
+import type { RouteHours } from '@/common/alerting/route-hours';
+import { type RouteEdit, type RouteRow, routeEdit } from '@/common/alerting/route-view';
+import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 import { durationText } from '../../../alerts/_components/duration-text';
-import { namesOf, ROLES_EXPECTED } from '../../../alerts/_components/matcher-words';
-import { isTimeZone } from '../../../alerts/_components/span-words';
+import { namesOf, ROLES_EXPECTED } from '../../../alerts/_components/matcher-text';
+import { isTimeZone } from '../../../alerts/_components/span-text';
 
 /** What stands in the form, as people type it. */
 export interface RouteFields {
@@ -103,17 +103,19 @@ function isPlaced(hours: RouteHours | null): boolean {
 function errorsOf(steps: readonly StepFields[], wrong: readonly string[]): RouteErrors {
   const has = (path: string) => wrong.some((one) => one.startsWith(path));
   return {
-    ...(has('name') && { name: 'Say what to call it, in 64 characters at most.' }),
+    ...(has('name') && { name: 'Enter a name of at most 64 characters.' }),
     ...(has('matcher.roles') && { roles: ROLES_EXPECTED }),
     ...(has('matcher.checks') && {
-      checks: 'Expected checks such as linux.memory, or linux.* for all of a pack.',
+      checks: 'Enter checks such as linux.memory, or linux.* for all checks in a pack.',
     }),
     ...(has('hours') && {
-      hours: 'Expected two times of day, and a time zone such as Europe/Paris, or UTC.',
+      hours: 'Enter a start time, an end time and a time zone such as Europe/Paris or UTC.',
     }),
-    ...(has('gatherMs') && { gather: `Expected ${DURATION_FORM}; a day at most.` }),
-    ...(has('intervalMs') && { interval: `Expected ${DURATION_FORM}; 10s at least.` }),
-    ...(has('repeatMs') && { repeat: `Expected ${DURATION_FORM}, or nothing for never.` }),
+    ...(has('gatherMs') && { gather: `Enter ${DURATION_FORM} (maximum: one day).` }),
+    ...(has('intervalMs') && { interval: `Enter ${DURATION_FORM} (minimum: 10s).` }),
+    ...(has('repeatMs') && {
+      repeat: `Enter ${DURATION_FORM}, or leave empty to disable reminders.`,
+    }),
     steps: stepErrors(steps, has),
   };
 }
@@ -130,8 +132,8 @@ export function unfinished(
 
 function stepErrors(steps: readonly StepFields[], has: (path: string) => boolean) {
   const entries = steps.map(({ key }, index) => {
-    if (has(`steps.${index}.channelIds`)) return [key, 'Choose whom to tell.'] as const;
-    return [key, has(`steps.${index}.afterMs`) ? `Expected ${DURATION_FORM}.` : ''] as const;
+    if (has(`steps.${index}.channelIds`)) return [key, 'Select at least one channel.'] as const;
+    return [key, has(`steps.${index}.afterMs`) ? `Enter ${DURATION_FORM}.` : ''] as const;
   });
   return Object.fromEntries(entries.filter(([, words]) => words !== ''));
 }

@@ -2,8 +2,8 @@ import { CheckField } from '@/app/_components/ui/check-field';
 import { Chip } from '@/app/_components/ui/chip';
 import { ChipSet } from '@/app/_components/ui/chip-set';
 import { TextField } from '@/app/_components/ui/text-field';
-import { WEEKDAYS } from '@/common/alerting/recurrence';
-import { type RouteHours, WEEKDAY_NAMES } from '@/common/domain/route-hours';
+import { WEEKDAYS } from '@/common/alerting/engine/recurrence';
+import { type RouteHours, WEEKDAY_NAMES } from '@/common/alerting/route-hours';
 import { TimeZoneField } from '../../../alerts/_components/time-zone-field';
 
 interface RouteHoursFieldsProps {
@@ -18,10 +18,10 @@ export function RouteHoursFields({ hours, error, onChange }: RouteHoursFieldsPro
   return (
     <div className="flex flex-col gap-3">
       <CheckField
-        label="At certain hours only"
+        label="Limit to active hours"
         checked={hours !== null}
         onChange={(isTimed) => onChange(isTimed ? officeHours() : null)}
-        hint="At all others it is passed over: the routes below it decide."
+        hint="Outside these hours, alerts fall through to later routes."
       />
       {hours !== null && <Hours hours={hours} error={error} onChange={onChange} />}
     </div>
@@ -75,7 +75,7 @@ function Hours({ hours, error, onChange }: HoursProps) {
           name="hours-until"
           type="time"
           value={until}
-          hint={until <= from ? 'Of the next day.' : undefined}
+          hint={until <= from ? 'On the next day.' : undefined}
           onChange={({ target }) => change({ until: target.value })}
         />
         <TimeZoneField

@@ -1,10 +1,10 @@
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import { Button, IconButton } from '@/app/_components/ui/button';
-import type { ChannelRow } from '@/common/domain/channel';
-import { hoursWords } from '@/common/domain/route-hours';
-import type { RouteRow } from '@/common/domain/route-view';
-import { matcherWords } from '../../../alerts/_components/matcher-words';
-import { matchingWords, stepWords } from './prepare-routes';
+import type { ChannelRow } from '@/common/alerting/channel';
+import { hoursText } from '@/common/alerting/route-hours';
+import type { RouteRow } from '@/common/alerting/route-view';
+import { matcherText } from '../../../alerts/_components/matcher-text';
+import { matchingText, stepText } from './prepare-routes';
 
 interface RouteItemProps {
   readonly route: RouteRow;
@@ -20,8 +20,8 @@ interface RouteItemProps {
 /** One route: what it is for, whom it tells, and its place among the others. */
 export function RouteItem({ route, channels, index, count, onAction, onMove }: RouteItemProps) {
   const { name, matcher, hours, goesOn, matching } = route;
-  const steps = stepWords(route, channels);
-  const words = matcherWords(matcher);
+  const steps = stepText(route, channels);
+  const words = matcherText(matcher);
   return (
     <li className="flex flex-wrap items-start gap-x-4 gap-y-2 border-line px-4 py-3 not-first:border-t">
       <span aria-hidden className="w-4 text-right text-ink-3 tabular-nums">
@@ -32,14 +32,14 @@ export function RouteItem({ route, channels, index, count, onAction, onMove }: R
         {words !== name.toLowerCase() && (
           <p className="text-ink-2 [overflow-wrap:anywhere] first-letter:uppercase">{words}</p>
         )}
-        {hours !== null && <p className="text-ink-2">{hoursWords(hours)}</p>}
+        {hours !== null && <p className="text-ink-2">{hoursText(hours)}</p>}
         <p className="text-small text-ink-3 first-letter:uppercase">
-          {matchingWords(matching)}
-          {goesOn && '; later routes are asked as well'}
+          {matchingText(matching)}
+          {goesOn && '; continues to later routes'}
         </p>
       </div>
       <ol className="min-w-0 flex-1 basis-64 max-sm:pl-8">
-        {steps.length === 0 && <li className="text-ink-2">nobody is told</li>}
+        {steps.length === 0 && <li className="text-ink-2">no notifications</li>}
         {steps.map(({ when, channels: told }) => (
           <li key={when} className="[overflow-wrap:anywhere]">
             {told} <span className="text-small text-ink-3">{when}</span>
@@ -49,14 +49,14 @@ export function RouteItem({ route, channels, index, count, onAction, onMove }: R
       {onAction !== undefined && (
         <span className="ml-auto flex items-center gap-1 sm:-my-1.5">
           <IconButton
-            label={`Ask ${name} earlier`}
+            label={`Move ${name} up`}
             icon={ArrowUp}
             disabled={index === 0}
             onClick={() => onMove(index - 1)}
             className="disabled:opacity-40"
           />
           <IconButton
-            label={`Ask ${name} later`}
+            label={`Move ${name} down`}
             icon={ArrowDown}
             disabled={index === count - 1}
             onClick={() => onMove(index + 1)}

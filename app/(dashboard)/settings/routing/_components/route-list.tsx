@@ -10,12 +10,12 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import type { ChannelRow } from '@/common/domain/channel';
-import type { RouteRow } from '@/common/domain/route-view';
+import type { ChannelRow } from '@/common/alerting/channel';
+import type { RouteRow } from '@/common/alerting/route-view';
 import { movedTo } from './prepare-routes';
 import { RemoveRouteDialog } from './remove-route-dialog';
 import { RouteItem } from './route-item';
-import { WhoIsTold } from './who-is-told';
+import { RouteTester } from './route-tester';
 
 const RouteDialog = dynamic(() => import('./route-dialog').then((module) => module.RouteDialog), {
   ssr: false,
@@ -36,7 +36,7 @@ export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
   );
   const refresh = () => void Promise.all([routes.refetch(), channels.refetch()]);
   useAlertPulse(refresh);
-  useCopyCall({ title: 'The routes', path: 'routes.list', type: 'query' });
+  useCopyCall({ title: 'Routes', path: 'routes.list', type: 'query' });
   const order = useMutation(trpc.routes.order.mutationOptions({ onSettled: refresh }));
   const [isAdding, setIsAdding] = useState(false);
   const [open, setOpen] = useState<{ of: RouteRow; action: 'edit' | 'remove' }>();
@@ -58,7 +58,7 @@ export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
       <Card
         flush
         title="Routing"
-        note="asked from the top; the first that matches decides"
+        note="evaluated in order; the first match wins"
         actions={
           mayChange && (
             <Button variant="primary" onClick={() => setIsAdding(true)}>
@@ -69,9 +69,9 @@ export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
       >
         <FormError>{order.error?.message}</FormError>
         {routes.data.length === 0 ? (
-          <EmptyState icon={Split} title="No route, so nobody is told">
-            A route says which alerts go to which channels, and who is next when nobody takes them.
-            One that matches everything is a good beginning.
+          <EmptyState icon={Split} title="No routes: notifications are not sent">
+            Routes send matching alerts to channels and escalate unacknowledged alerts. Start with a
+            route that matches all alerts.
           </EmptyState>
         ) : (
           <ol>
@@ -89,8 +89,8 @@ export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
           </ol>
         )}
       </Card>
-      <Card title="Try it">
-        <WhoIsTold />
+      <Card title="Test routing">
+        <RouteTester />
       </Card>
       {isAdding && <RouteDialog {...dialog} />}
       {open?.action === 'edit' && <RouteDialog route={open.of} {...dialog} />}

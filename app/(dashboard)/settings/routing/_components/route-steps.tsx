@@ -2,7 +2,7 @@ import { Plus, X } from 'lucide-react';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { Chip } from '@/app/_components/ui/chip';
 import { TextField } from '@/app/_components/ui/text-field';
-import type { ChannelRow } from '@/common/domain/channel';
+import type { ChannelRow } from '@/common/alerting/channel';
 import type { StepFields } from './route-form';
 
 interface RouteStepsProps {
@@ -20,8 +20,10 @@ export function RouteSteps({ steps, channels, errors, onChange }: RouteStepsProp
     onChange(steps.map((step) => (step.key === changed.key ? changed : step)));
   return (
     <fieldset className="flex min-w-0 flex-col gap-3">
-      <legend className="mb-1.5 font-medium">Whom to tell</legend>
-      {steps.length === 0 && <p className="text-ink-2">Nobody: what matches is left alone.</p>}
+      <legend className="mb-1.5 font-medium">Notification steps</legend>
+      {steps.length === 0 && (
+        <p className="text-ink-2">No steps. Matching alerts send no notifications.</p>
+      )}
       {steps.map((step, index) => (
         <Step
           key={step.key}
@@ -36,7 +38,7 @@ export function RouteSteps({ steps, channels, errors, onChange }: RouteStepsProp
       {steps.length < STEPS_MAX && (
         <div>
           <Button icon={Plus} onClick={() => onChange([...steps, nextStep(steps)])}>
-            {steps.length === 0 ? 'Tell somebody' : 'Then tell others'}
+            {steps.length === 0 ? 'Add notification step' : 'Add escalation step'}
           </Button>
         </div>
       )}
@@ -68,16 +70,16 @@ function Step({ step, index, channels, error, onChange, onRemove }: StepProps) {
           name={`step-${index}`}
           autoComplete="off"
           spellCheck={false}
-          placeholder="at once"
+          placeholder="immediately"
           value={after}
-          hint={index === 0 ? undefined : 'If nobody has taken it.'}
+          hint={index === 0 ? undefined : 'If still unacknowledged.'}
           onChange={({ target }) => onChange({ ...step, after: target.value })}
         />
         <fieldset className="min-w-0">
           <legend className="mb-1.5 font-medium">Channels</legend>
           <div className="flex flex-wrap gap-1.5">
             {channels.length === 0 && (
-              <span className="text-ink-3">None is set up yet: see Channels.</span>
+              <span className="text-ink-3">No channels yet. Add one in Channels.</span>
             )}
             {channels.map(({ id, name }) => (
               <Chip
@@ -96,7 +98,7 @@ function Step({ step, index, channels, error, onChange, onRemove }: StepProps) {
           )}
         </fieldset>
       </div>
-      <IconButton label="Take this step away" icon={X} onClick={onRemove} />
+      <IconButton label="Remove step" icon={X} onClick={onRemove} />
     </div>
   );
 }

@@ -11,15 +11,19 @@ interface RouteTimesProps {
 const TIMES = [
   {
     name: 'gather',
-    label: 'Gather for',
-    hint: 'What comes within this time is one message.',
+    label: 'Group wait',
+    hint: 'Problems within this period are sent as one message.',
   },
   {
     name: 'interval',
-    label: 'Between updates',
-    hint: 'Of one alert that changes.',
+    label: 'Group interval',
+    hint: 'Minimum time between updates for an alert.',
   },
-  { name: 'repeat', label: 'Remind every', hint: 'While nobody has taken it. Empty: never.' },
+  {
+    name: 'repeat',
+    label: 'Repeat interval',
+    hint: 'Applies while unacknowledged. Leave empty for no reminders.',
+  },
 ] as const;
 
 /** How patient a route is; what is usual suits most. */
@@ -28,8 +32,8 @@ export function RouteTimes({ fields, errors, onChange }: RouteTimesProps) {
   const isWrong = TIMES.some(({ name }) => errors[name] !== undefined);
   return (
     <Disclosure
-      summary="Times"
-      note={`gathers ${gather || 'nothing'}, updates every ${interval}, ${repeat === '' ? 'no reminders' : `reminds every ${repeat}`}`}
+      summary="Timing"
+      note={`group wait ${gather || '0s'}, updates every ${interval}, ${repeat === '' ? 'no reminders' : `repeats every ${repeat}`}`}
       open={isWrong}
     >
       <div className="grid items-start gap-5 pt-3 sm:grid-cols-3">

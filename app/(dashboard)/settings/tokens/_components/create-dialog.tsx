@@ -57,10 +57,10 @@ export function CreateDialog({ scopes, pin, onCreated, onClose }: CreateDialogPr
     <Dialog title="New API token" onClose={onClose} className="sm:max-w-xl">
       <DialogForm
         onSubmit={submit}
-        does="Make the token"
+        does="Create token"
         saving={create}
         disabled={!ready}
-        note={asked.length === 0 ? 'Choose what it may do.' : undefined}
+        note={asked.length === 0 ? 'Select at least one scope.' : undefined}
         onCancel={onClose}
       >
         <TextField
@@ -69,7 +69,7 @@ export function CreateDialog({ scopes, pin, onCreated, onClose }: CreateDialogPr
           autoComplete="off"
           value={name}
           validate={nameError}
-          hint="What it is for, so that you know later whether it is still needed."
+          hint="Describe the token’s purpose so you can identify it later."
           onChange={({ target }) => setName(target.value)}
         />
         <ScopePicker scopes={scopes} chosen={chosen} onChange={setChosen} />
@@ -81,14 +81,14 @@ export function CreateDialog({ scopes, pin, onCreated, onClose }: CreateDialogPr
             options={DAYS.map((value) => ({ value, label: EXPIRY_WORDS[value] }))}
           />
           <TextField
-            label="Only from"
+            label="Allowed addresses"
             name="addressRange"
             autoComplete="off"
             spellCheck={false}
             placeholder="anywhere"
             value={addressRange}
             validate={addressRangeError}
-            hint="An address or a range: 10.1.0.0/16"
+            hint="IP address or CIDR range, such as 10.1.0.0/16"
             onChange={({ target }) => setAddressRange(target.value)}
           />
         </div>
@@ -107,6 +107,6 @@ const EXPIRY_WORDS: Readonly<Record<(typeof DAYS)[number], string>> = {
 
 function nameError(name: string): string | undefined {
   const { length } = name.trim();
-  if (length === 0) return 'Give it a name.';
+  if (length === 0) return 'Enter a name.';
   return length > NAME_LENGTH_MAX ? `At most ${NAME_LENGTH_MAX} characters.` : undefined;
 }

@@ -17,7 +17,7 @@ export function ScopePicker({ scopes, chosen, onChange }: ScopePickerProps) {
 
   return (
     <fieldset className="min-w-0">
-      <legend className="mb-1.5 font-medium">What it may do</legend>
+      <legend className="mb-1.5 font-medium">Scopes</legend>
       <ul className="max-h-64 divide-y divide-line overflow-y-auto rounded-md border border-line">
         {scopeAreas(scopes).map((area) => (
           <li key={area.area} className="flex flex-wrap items-start gap-x-4 px-3 py-1.5">

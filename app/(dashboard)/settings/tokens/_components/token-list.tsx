@@ -10,8 +10,8 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { TokenRow, TokenScope } from '@/common/domain/api-token';
-import { formatPlural } from '@/common/format';
+import type { TokenRow, TokenScope } from '@/common/admin/api-token';
+import { formatPlural } from '@/common/base/format';
 import { tokenParams } from './token-params';
 import { TokenTable } from './token-table';
 
@@ -38,7 +38,7 @@ export function TokenList({ first, scopes, pin, isAdmin }: TokenListProps) {
   );
   const [creating, setCreating] = useState(false);
   useCopyCall({
-    title: 'The tokens of this list',
+    title: 'Listed tokens',
     path: 'tokens.list',
     type: 'query',
     input: { all },
@@ -48,17 +48,17 @@ export function TokenList({ first, scopes, pin, isAdmin }: TokenListProps) {
     <>
       <div className="flex flex-wrap items-center gap-3">
         <p className="min-w-0 flex-1 basis-72 text-ink-2">
-          For scripts and other programs. A token acts as the person who made it, within its scopes,
-          and never does more than that person may at the time.
+          Tokens authenticate scripts and integrations. A token acts as its owner, limited by its
+          scopes and the owner’s current permissions.
         </p>
         {isAdmin && (
           <Segmented
-            label="Whose tokens"
+            label="Token owner"
             value={of}
             onChange={(value) => void setOf(value)}
             options={[
               { value: 'me', label: 'Mine' },
-              { value: 'everybody', label: 'Everybody’s' },
+              { value: 'everybody', label: 'All users' },
             ]}
           />
         )}
@@ -74,11 +74,11 @@ export function TokenList({ first, scopes, pin, isAdmin }: TokenListProps) {
         {tokens.length === 0 ? (
           <EmptyState
             icon={KeyRound}
-            title="No token yet"
-            action={<Button onClick={() => setCreating(true)}>Make the first</Button>}
+            title="No tokens yet"
+            action={<Button onClick={() => setCreating(true)}>Create a token</Button>}
           >
-            With one, a script asks and does what this dashboard does: over HTTP, or with the typed
-            client. You get an example to paste.
+            A token lets scripts use the same API as this dashboard, over HTTP or with the typed
+            client. An example is shown after you create one.
           </EmptyState>
         ) : (
           <TokenTable tokens={tokens} showOwner={all} onChange={() => void refetch()} />

@@ -24,14 +24,14 @@ export function TokenShown({ token, scopes, pin, onClose }: TokenShownProps) {
       <div className="flex flex-col gap-4 p-4">
         <p className="flex items-start gap-2 rounded-md bg-warning-tint px-3 py-2 text-warning">
           <StatusIcon kind="warning" className="mt-0.5" />
-          This is the only time that it is shown: the server keeps no more than its hash.
+          Copy this token now. It will not be shown again because the server stores only its hash.
         </p>
-        <CodeLine wrapped text={token} copyLabel="Copy the token" />
+        <CodeLine wrapped text={token} copyLabel="Copy token" />
         <div className="flex flex-col gap-2">
           <div className="flex items-center justify-between gap-2">
             <h3 className="font-medium">Try it</h3>
             <Segmented
-              label="Example for"
+              label="Example format"
               value={kind}
               onChange={setKind}
               options={[
@@ -43,16 +43,16 @@ export function TokenShown({ token, scopes, pin, onClose }: TokenShownProps) {
           <CodeLine
             wrapped
             text={example({ origin: location.origin, pin }, scopes)}
-            copyLabel="Copy the example"
+            copyLabel="Copy example"
           />
           <p className="text-small text-ink-3">
-            It reads the token from the variable OPSBRO_TOKEN, so that it stands in no list of
-            processes and in no history.
+            The example reads the token from OPSBRO_TOKEN to keep it out of process lists and shell
+            history.
           </p>
         </div>
         <div className="flex justify-end">
           <Button variant="primary" onClick={onClose}>
-            I have kept it
+            I have saved the token
           </Button>
         </div>
       </div>

@@ -5,11 +5,35 @@ import { Badge } from '@/app/_components/ui/badge';
 import { Button } from '@/app/_components/ui/button';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
+import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { TokenRow } from '@/common/domain/api-token';
-import { TokenState } from './token-state';
+import type { TokenRow } from '@/common/admin/api-token';
+import { formatAge, formatExact } from '@/common/base/format';
+
+const SOON_MS = 7 * 86_400_000;
+
+interface TokenStateProps {
+  readonly revoked: boolean;
+  readonly expiresMs: number;
+}
+
+/** Whether a token still opens anything, and for how long. */
+function TokenState({ revoked, expiresMs }: TokenStateProps) {
+  const leftMs = useNow((nowMs) => Math.floor((expiresMs - nowMs) / 1_000) * 1_000);
+  if (revoked) return <Status kind="revoked" word="Revoked" />;
+  return (
+    <span title={formatExact(expiresMs)} suppressHydrationWarning>
+      {leftMs <= 0 ? (
+        <Status kind="stale" word="Expired" />
+      ) : (
+        <Status kind={leftMs < SOON_MS ? 'warning' : 'ok'} word={`${formatAge(leftMs)} left`} />
+      )}
+    </span>
+  );
+}
 
 interface TokenTableProps {
   readonly tokens: readonly TokenRow[];
@@ -25,13 +49,13 @@ export function TokenTable({ tokens, showOwner, onChange }: TokenTableProps) {
         <thead>
           <tr>
             <Th>Name</Th>
-            {showOwner && <Th>Of</Th>}
-            <Th>May</Th>
-            <Th>From</Th>
+            {showOwner && <Th>Owner</Th>}
+            <Th>Scopes</Th>
+            <Th>Allowed addresses</Th>
             <Th>Last used</Th>
             <Th>State</Th>
             <Th>
-              <span className="sr-only">What can be done</span>
+              <span className="sr-only">Actions</span>
             </Th>
           </tr>
         </thead>
@@ -39,11 +63,11 @@ export function TokenTable({ tokens, showOwner, onChange }: TokenTableProps) {
           {tokens.map((token) => (
             <tr key={token.id} className={cx(token.revoked && 'text-ink-3')}>
               <RowTh className="min-w-32 font-medium [overflow-wrap:anywhere]">{token.name}</RowTh>
-              {showOwner && <Td label="Of">{token.userName}</Td>}
-              <Td label="May">
+              {showOwner && <Td label="Owner">{token.userName}</Td>}
+              <Td label="Scopes">
                 <Scopes scopes={token.scopes} />
               </Td>
-              <Td label="From" className="font-mono text-small">
+              <Td label="Allowed addresses" className="font-mono text-small">
                 {token.addressRange || 'anywhere'}
               </Td>
               <Td label="Last used">
@@ -56,7 +80,7 @@ export function TokenTable({ tokens, showOwner, onChange }: TokenTableProps) {
                 {!token.revoked && (
                   <Button
                     onClick={() => setLeaving(token)}
-                    aria-label={`Revoke the token ${token.name}`}
+                    aria-label={`Revoke token ${token.name}`}
                   >
                     Revoke
                   </Button>
@@ -121,8 +145,8 @@ function RevokeDialog({ token, onRevoked, onClose }: RevokeDialogProps) {
       onClose={onClose}
     >
       <p>
-        Whatever uses this token is refused from now on, and what it has open is closed within a
-        second. A revoked token does not come back; a new one takes its place.
+        Requests with this token will be rejected, and its open connections close within a second.
+        This cannot be undone; create a new token to restore access.
       </p>
     </ConfirmDialog>
   );

@@ -9,9 +9,9 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { personNameError } from '@/app/_lib/person-name';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { Role } from '@/common/domain/user';
+import type { Role } from '@/common/admin/user';
 import { OneTimeLink } from '../../_components/one-time-link';
-import { ROLE_OPTIONS, ROLE_WORDS } from '../../_components/role-words';
+import { ROLE_LABELS, ROLE_OPTIONS } from '../../_components/role-text';
 
 interface InviteDialogProps {
   readonly onInvited: () => void;
@@ -35,10 +35,10 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
 
   if (invite.data !== undefined) {
     return (
-      <Dialog title={`${name.trim()} is invited`} onClose={onClose}>
+      <Dialog title={`Invitation created for ${name.trim()}`} onClose={onClose}>
         <div className="flex flex-col gap-4 p-4">
           <OneTimeLink link={invite.data}>
-            {`Hand this link to ${name.trim()}: it lets them choose a password and sign in.`}
+            {`Send this link to ${name.trim()} so they can set a password and sign in.`}
           </OneTimeLink>
           <div className="flex justify-end">
             <Button variant="primary" onClick={onClose}>
@@ -50,11 +50,11 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
     );
   }
   return (
-    <Dialog title="Invite somebody" onClose={onClose}>
+    <Dialog title="Invite user" onClose={onClose}>
       <DialogForm
         onSubmit={submit}
         noValidate
-        does="Make the link"
+        does="Create invitation link"
         saving={invite}
         disabled={!ready}
         onCancel={onClose}
@@ -68,13 +68,13 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
           onChange={({ target }) => setName(target.value)}
         />
         <TextField
-          label="E-mail"
+          label="Email"
           name="email"
           type="email"
           autoComplete="off"
           value={email}
           validate={emailError}
-          hint="They sign in with it. Nothing is sent to it: you get a link to hand over."
+          hint="Used to sign in. No email is sent; you get a link to share."
           onChange={({ target }) => setEmail(target.value)}
         />
         <SelectField
@@ -82,7 +82,7 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
           value={role}
           onChange={setRole}
           options={ROLE_OPTIONS}
-          hint={ROLE_WORDS[role].help}
+          hint={ROLE_LABELS[role].help}
         />
         <CopyAs path="users.invite" isProven input={ready ? wanted : undefined} />
       </DialogForm>
@@ -93,5 +93,5 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
 /** What is clearly none; the server decides on the rest. */
 function emailError(email: string): string | undefined {
   const isOne = /^[^\s@]+@[^\s@]+\.[^\s@]+$/.test(email.trim());
-  return isOne && email.length <= 254 ? undefined : 'This is not an e-mail address.';
+  return isOne && email.length <= 254 ? undefined : 'Enter a valid email address.';
 }

@@ -2,7 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { RemoveDialog } from '@/app/_components/ui/remove-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { UserRow } from '@/common/domain/account';
+import type { UserRow } from '@/common/admin/account';
 
 interface RemoveUserDialogProps {
   readonly user: UserRow;
@@ -17,16 +17,17 @@ export function RemoveUserDialog({ user, onRemoved, onClose }: RemoveUserDialogP
   return (
     <RemoveDialog
       name={user.name}
-      does="Remove the account"
+      does="Remove account"
       removal={remove}
       onConfirm={() => remove.mutate({ userId: user.id })}
       onClose={onClose}
     >
       <p>
-        {user.email} can no longer sign in. Its sessions and API tokens end within a second: scripts
-        that use them are refused. What it did stays in the audit log and on the timeline.
+        {user.email} will no longer be able to sign in. Their sessions and API tokens are revoked
+        within a second, so scripts that use them will fail. Their activity remains in the audit log
+        and timeline.
       </p>
-      <p>To keep it for later, disable it instead.</p>
+      <p>To keep the account, disable it instead.</p>
     </RemoveDialog>
   );
 }

@@ -7,11 +7,11 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { UserRow } from '@/common/domain/account';
-import type { Grant } from '@/common/domain/user';
-import { GRANT_LIST, GRANT_WORDS, ROLE_OPTIONS, ROLE_WORDS } from '../../_components/role-words';
+import type { UserRow } from '@/common/admin/account';
+import type { Grant } from '@/common/admin/user';
+import { GRANT_LABELS, GRANT_LIST, ROLE_LABELS, ROLE_OPTIONS } from '../../_components/role-text';
 import { RemoveUserDialog } from './remove-user-dialog';
-import { UserDoors } from './user-doors';
+import { UserCredentials } from './user-credentials';
 
 interface UserDialogProps {
   readonly user: UserRow;
@@ -63,15 +63,15 @@ export function UserDialog({ user, isOwn, onChanged, onClose }: UserDialogProps)
           value={role}
           onChange={setRole}
           options={ROLE_OPTIONS}
-          hint={ROLE_WORDS[role].help}
+          hint={ROLE_LABELS[role].help}
         />
         <fieldset className="flex flex-col gap-2">
-          <legend className="mb-1 font-medium">Besides the role</legend>
+          <legend className="mb-1 font-medium">Extra permissions</legend>
           {GRANT_LIST.map((grant) => (
             <CheckField
               key={grant}
-              label={GRANT_WORDS[grant].label}
-              hint={GRANT_WORDS[grant].help}
+              label={GRANT_LABELS[grant].label}
+              hint={GRANT_LABELS[grant].help}
               checked={grants.includes(grant)}
               onChange={(on) => setGrants(withGrant(grants, grant, on))}
             />
@@ -79,14 +79,14 @@ export function UserDialog({ user, isOwn, onChanged, onClose }: UserDialogProps)
         </fieldset>
         <CheckField
           label="Disabled"
-          hint="Nobody signs in with it, its sessions and tokens end at once. What it did stays on record."
+          hint="Blocks sign-in and immediately invalidates sessions and tokens. Past activity is retained."
           checked={disabled}
           disabled={isOwn}
           onChange={setDisabled}
         />
         <CopyAs path="users.edit" isProven input={wanted} />
       </DialogForm>
-      <UserDoors
+      <UserCredentials
         user={user}
         isOwn={isOwn}
         onChanged={onChanged}

@@ -7,8 +7,8 @@ import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { UserRow } from '@/common/domain/account';
-import { formatPlural } from '@/common/format';
+import type { UserRow } from '@/common/admin/account';
+import { formatPlural } from '@/common/base/format';
 import { UserTable } from './user-table';
 
 const InviteDialog = dynamic(
@@ -40,12 +40,12 @@ export function UserList({ first, ownId }: UserListProps) {
   const [openId, setOpenId] = useState<string>();
   const open = data.find(({ id }) => id === openId);
   const refresh = () => void refetch();
-  useCopyCall({ title: 'The accounts', path: 'users.list', type: 'query' });
+  useCopyCall({ title: 'Users', path: 'users.list', type: 'query' });
   return (
     <>
       <div className="flex flex-wrap items-center gap-3">
         <p className="min-w-0 flex-1 basis-72 text-ink-2">
-          Only people who were invited can sign in; there is no open registration.
+          Only invited users can sign in. There is no open registration.
         </p>
         <Button variant="primary" icon={UserPlus} onClick={() => setInviting(true)}>
           Invite

@@ -4,8 +4,8 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
-import type { UserRow } from '@/common/domain/account';
-import { GRANT_WORDS, ROLE_WORDS } from '../../_components/role-words';
+import type { UserRow } from '@/common/admin/account';
+import { GRANT_LABELS, ROLE_LABELS } from '../../_components/role-text';
 
 interface UserTableProps {
   readonly users: readonly UserRow[];
@@ -21,7 +21,7 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
           <Th>Name</Th>
           <Th>Role</Th>
           <Th>State</Th>
-          <Th>Two-step</Th>
+          <Th>Two-factor</Th>
           <Th>Last sign-in</Th>
           <Th numeric>Sessions</Th>
         </tr>
@@ -47,9 +47,9 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
             </RowTh>
             <Td label="Role">
               <span className="inline-flex flex-wrap items-center gap-1.5">
-                {ROLE_WORDS[user.role].label}
+                {ROLE_LABELS[user.role].label}
                 {user.grants.map((grant) => (
-                  <Badge key={grant} title={GRANT_WORDS[grant].help}>
+                  <Badge key={grant} title={GRANT_LABELS[grant].help}>
                     {grant}
                   </Badge>
                 ))}
@@ -58,7 +58,7 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
             <Td label="State">
               <UserState user={user} />
             </Td>
-            <Td label="Two-step">
+            <Td label="Two-factor">
               {user.twoFactor ? <Status kind="ok" word="On" /> : <span>off</span>}
             </Td>
             <Td label="Last sign-in">
@@ -76,6 +76,6 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
 
 function UserState({ user }: { user: UserRow }) {
   if (user.disabled) return <Status kind="revoked" word="Disabled" />;
-  if (user.lastSignInMs === null) return <Status kind="pending" word="Not here yet" />;
+  if (user.lastSignInMs === null) return <Status kind="pending" word="Invited" />;
   return <Status kind="ok" word="Active" />;
 }

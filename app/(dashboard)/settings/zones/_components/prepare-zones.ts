@@ -1,7 +1,7 @@
 import type { StatusKind } from '@/app/_components/ui/status';
-import type { ZoneRow } from '@/common/domain/zone';
-import { ZoneTree } from '@/common/domain/zone-tree';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { ZoneRow } from '@/common/fleet/zone';
+import { ZoneTree } from '@/common/fleet/zone-tree';
 
 export interface ZoneLine {
   readonly zone: ZoneRow;
@@ -29,7 +29,7 @@ export function parentsFor(zones: readonly ZoneRow[], name: string): readonly st
   return zones.map((zone) => zone.name).filter((each) => each !== name && !below.includes(each));
 }
 
-export interface GossipWords {
+export interface GossipText {
   readonly kind: StatusKind;
   readonly word: string;
   /** What is awaited, or wrong; empty for nothing. */
@@ -37,17 +37,18 @@ export interface GossipWords {
 }
 
 /** How the gossip of a zone stands. */
-export function gossipWords({ hasGossip, change, fault }: ZoneRow): GossipWords {
+export function gossipText({ hasGossip, change, fault }: ZoneRow): GossipText {
   if (fault !== '') return { kind: 'critical', word: 'Keys missing', note: fault };
   if (!hasGossip) return { kind: 'revoked', word: 'Off', note: '' };
   if (change === null) return { kind: 'ok', word: 'On', note: '' };
-  const word = change.step === 'install' ? 'Giving out a new key' : 'Retiring the old key';
+  const word = change.step === 'install' ? 'Distributing new key' : 'Retiring old key';
   const all = change.confirmed + change.awaited;
   const names = change.awaitedNodes.map(({ name }) => name);
   const others = change.awaited - names.length;
   const awaited = others > 0 ? [...names, `${others} more`] : names;
   const confirmed = `${change.confirmed} of ${formatPlural(all, 'node')} confirmed`;
-  const note = awaited.length === 0 ? confirmed : `${confirmed}; awaited: ${awaited.join(', ')}`;
+  const note =
+    awaited.length === 0 ? confirmed : `${confirmed}; waiting for: ${awaited.join(', ')}`;
   return { kind: 'pending', word, note };
 }
 
@@ -55,5 +56,5 @@ const NAME = /^[a-z0-9][a-z0-9_.:-]{0,63}$/;
 
 export function zoneNameError(name: string): string | undefined {
   if (NAME.test(name.trim())) return undefined;
-  return 'Up to 64 lower-case letters, digits, and . _ : - after the first.';
+  return 'Use up to 64 lowercase letters, digits and . _ : - and start with a letter or digit.';
 }

@@ -7,7 +7,7 @@ import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ZoneRow } from '@/common/domain/zone';
+import type { ZoneRow } from '@/common/fleet/zone';
 import { parentsFor, zoneNameError } from './prepare-zones';
 
 interface ZoneDialogProps {
@@ -43,11 +43,11 @@ export function ZoneDialog({ zones, zone, onDone, onClose }: ZoneDialogProps) {
   }
 
   return (
-    <Dialog title={zone === undefined ? 'A new zone' : `The zone ${zone.name}`} onClose={onClose}>
+    <Dialog title={zone === undefined ? 'New zone' : `Edit zone ${zone.name}`} onClose={onClose}>
       <DialogForm
         onSubmit={submit}
         noValidate
-        does={zone === undefined ? 'Make it' : 'Save'}
+        does={zone === undefined ? 'Create zone' : 'Save'}
         saving={saving}
         disabled={!isReady}
         onCancel={onClose}
@@ -61,7 +61,7 @@ export function ZoneDialog({ zones, zone, onDone, onClose }: ZoneDialogProps) {
             spellCheck={false}
             value={name}
             validate={zoneNameError}
-            hint="Such as paris or dmz. It stays as it is."
+            hint="For example paris or dmz. Cannot be changed later."
             onChange={({ target }) => setName(target.value)}
           />
         )}
@@ -71,18 +71,18 @@ export function ZoneDialog({ zones, zone, onDone, onClose }: ZoneDialogProps) {
           autoComplete="off"
           maxLength={128}
           value={note}
-          hint="What it is for."
+          hint="Purpose of the zone."
           onChange={({ target }) => setNote(target.value)}
         />
         <SelectField
-          label="Stands in"
+          label="Parent zone"
           value={parent}
           onChange={setParent}
           options={[
-            { value: TOP, label: 'no other zone' },
+            { value: TOP, label: 'none' },
             ...parentsFor(zones, name.trim()).map((each) => ({ value: each, label: each })),
           ]}
-          hint="That zone sees everything in this one, and its relays speak with those of this one."
+          hint="The parent zone sees all members of this zone. The two communicate through their relays."
         />
         <CopyAs
           path={zone === undefined ? 'zones.create' : 'zones.edit'}

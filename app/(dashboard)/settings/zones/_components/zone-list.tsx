@@ -5,8 +5,8 @@ import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ZoneRow } from '@/common/domain/zone';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { ZoneRow } from '@/common/fleet/zone';
 import { ZoneDialog } from './zone-dialog';
 import { type ZoneAction, ZoneTable } from './zone-table';
 import { ZoneVerbDialog } from './zone-verb-dialog';
@@ -29,7 +29,7 @@ export function ZoneList({ first, mayChange }: ZoneListProps) {
   );
   const [open, setOpen] = useState<{ readonly zone: ZoneRow; readonly action: ZoneAction }>();
   const [isAdding, setIsAdding] = useState(false);
-  useCopyCall({ title: 'The zones', path: 'zones.list', type: 'query' });
+  useCopyCall({ title: 'Zones', path: 'zones.list', type: 'query' });
   const dialog = {
     onClose: () => setOpen(undefined),
     onDone() {
@@ -52,8 +52,8 @@ export function ZoneList({ first, mayChange }: ZoneListProps) {
       }
     >
       <p className="px-4 py-3 text-ink-2">
-        Agents of a zone watch over one another without this server. A zone sees everything in the
-        zones that stand in it; upwards it sees the relays alone, and beside it nothing.
+        Agents in a zone monitor each other without this server. A zone sees all members of its
+        subzones, only the relays of its parent, and nothing in sibling zones.
       </p>
       <ZoneTable
         zones={data}

@@ -3,9 +3,9 @@ import { Ellipsis } from 'lucide-react';
 import { Menu, MenuItem } from '@/app/_components/ui/menu';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import { DEFAULT_ZONE } from '@/common/domain/member';
-import type { ZoneRow } from '@/common/domain/zone';
-import { gossipWords, linesOf, type ZoneLine } from './prepare-zones';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
+import type { ZoneRow } from '@/common/fleet/zone';
+import { gossipText, linesOf, type ZoneLine } from './prepare-zones';
 import type { ZoneVerb } from './zone-verb-dialog';
 
 export type ZoneAction = 'edit' | ZoneVerb;
@@ -27,7 +27,7 @@ export function ZoneTable({ zones, onAction }: ZoneTableProps) {
           <Th>Key</Th>
           <Th numeric>Nodes</Th>
           <Th>
-            <span className="sr-only">What can be done</span>
+            <span className="sr-only">Actions</span>
           </Th>
         </tr>
       </thead>
@@ -73,7 +73,7 @@ function ZoneTitle({ zone: { name, note, parent }, depth }: ZoneLine) {
 }
 
 function Gossip({ zone }: { zone: ZoneRow }) {
-  const { kind, word, note } = gossipWords(zone);
+  const { kind, word, note } = gossipText(zone);
   return (
     <span className="max-sm:text-right">
       <Status kind={kind} word={word} />
@@ -93,19 +93,19 @@ function ZoneMenu({ zone, onAction }: ZoneMenuProps) {
   return (
     <span className="inline-flex">
       <Menu
-        label={`What can be done with ${zone.name}`}
+        label={`Actions for ${zone.name}`}
         button={<Ellipsis aria-hidden className="size-4" strokeWidth={1.75} />}
         buttonClassName="touch-target inline-flex size-8 items-center justify-center rounded-md border border-line-strong bg-surface transition-colors hover:bg-hover max-md:size-10"
       >
         <MenuItem onSelect={() => onAction('edit')}>Edit…</MenuItem>
-        {!zone.hasGossip && <MenuItem onSelect={() => onAction('on')}>Switch gossip on…</MenuItem>}
+        {!zone.hasGossip && <MenuItem onSelect={() => onAction('on')}>Enable gossip…</MenuItem>}
         {zone.hasGossip && zone.change === null && (
-          <MenuItem onSelect={() => onAction('rotate')}>Change the key…</MenuItem>
+          <MenuItem onSelect={() => onAction('rotate')}>Rotate key…</MenuItem>
         )}
         {zone.change !== null && (
-          <MenuItem onSelect={() => onAction('force')}>Go on without the awaited…</MenuItem>
+          <MenuItem onSelect={() => onAction('force')}>Force next step…</MenuItem>
         )}
-        {zone.hasGossip && <MenuItem onSelect={() => onAction('off')}>Switch gossip off…</MenuItem>}
+        {zone.hasGossip && <MenuItem onSelect={() => onAction('off')}>Disable gossip…</MenuItem>}
         {zone.name !== DEFAULT_ZONE && (
           <MenuItem onSelect={() => onAction('remove')}>Remove…</MenuItem>
         )}

@@ -3,8 +3,8 @@ import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ZoneRow } from '@/common/domain/zone';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { ZoneRow } from '@/common/fleet/zone';
 
 export type ZoneVerb = 'on' | 'off' | 'rotate' | 'force' | 'remove';
 
@@ -69,61 +69,60 @@ function wordsOf(verb: ZoneVerb, zone: ZoneRow): VerbWords {
   switch (verb) {
     case 'on':
       return {
-        title: `Gossip in ${name}`,
-        does: 'Switch it on',
+        title: `Enable gossip in ${name}`,
+        does: 'Enable gossip',
         harmless: true,
         words: (
           <p>
-            A key is made, and {formatPlural(zone.nodes, 'node')} of this zone get it over their
-            connection to this server. From then on their agents listen on port 6768, by UDP and
-            TCP, to whoever has that key, and watch over one another. An agent whose own
-            configuration says otherwise does as that says.
+            The server generates a key and sends it to {formatPlural(zone.nodes, 'node')} in this
+            zone. The agents then listen on UDP and TCP port 6768, accept peers that have the key,
+            and monitor each other. Local agent configuration takes precedence.
           </p>
         ),
       };
     case 'off':
       return {
-        title: `No more gossip in ${name}`,
-        does: 'Switch it off',
+        title: `Disable gossip in ${name}`,
+        does: 'Disable gossip',
         harmless: false,
         words: (
           <p>
-            The agents lose the key of this zone and watch over one another no more. Those that have
-            no way to this server but through a relay do not report until it is on again.
+            Agents discard the zone key and stop monitoring each other. Agents that reach this
+            server only through a relay stop reporting until gossip is enabled again.
           </p>
         ),
       };
     case 'rotate':
       return {
-        title: `A new key for ${name}`,
-        does: 'Change it',
+        title: `Rotate key for ${name}`,
+        does: 'Rotate key',
         harmless: true,
         words: (
           <p>
-            All that report get the new key; when all have confirmed it, they use it; when all do,
-            the old one is retired. Nothing is interrupted. Nodes that are away fetch it when they
-            are back.
+            The new key is sent to all reporting nodes and activated once they confirm it. The old
+            key is retired when all have switched. Gossip is not interrupted, and offline nodes
+            fetch the key when they reconnect.
           </p>
         ),
       };
     case 'force':
       return {
-        title: `Change the key of ${name} without the awaited`,
-        does: 'Go on',
+        title: `Force key rotation in ${name}`,
+        does: 'Force next step',
         harmless: false,
         words: (
           <p>
             {formatPlural(zone.change?.awaited ?? 0, 'node has', 'nodes have')} not confirmed this
-            step. They understand the others no more, until they fetch the key from this server.
+            step and will be unable to gossip until the key is fetched from this server.
           </p>
         ),
       };
     case 'remove':
       return {
         title: `Remove ${name}`,
-        does: 'Remove it',
+        does: 'Remove zone',
         harmless: false,
-        words: <p>Its key goes with it. Nodes and zones in it have to be moved first.</p>,
+        words: <p>The zone key will also be deleted. Move all nodes and subzones out first.</p>,
       };
   }
 }

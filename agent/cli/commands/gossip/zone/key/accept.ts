@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { acceptKey } from '../../../../../transport/key-change';
-import { parseZoneKeyText } from '../../../../../transport/zone-key';
+import { acceptKey } from '@/agent/cluster/transport/key-rotation';
+import { parseZoneKeyText } from '@/agent/cluster/transport/zone-key';
 import { changeZoneKey, printStep } from '../../../../change-zone-key';
 import { defineCommand } from '../../../../define-command';
 import { jsonOption } from '../../../../json-option';
@@ -10,14 +10,13 @@ import { zoneOption } from '../../../../zone-key-options';
 
 export default defineCommand({
   path: 'gossip zone key accept',
-  summary:
-    'Change the key of a zone, step 1 of 3: accept the next key, of opsbro keygen, beside the one in use.',
+  summary: 'Key rotation, step 1 of 3: accept a new key from opsbro keygen.',
   options: {
     zone: zoneOption,
     keyFile: z
       .string()
       .optional()
-      .describe('File that holds the next key; standard input by default.'),
+      .describe('File that contains the new key. Default: standard input.'),
     json: jsonOption,
   },
   arguments: {},
@@ -26,7 +25,7 @@ export default defineCommand({
     return negativeResult(out, async () => {
       const text = await readKeyText(options.keyFile);
       const changed = await changeZoneKey(given, (entries, zone) => {
-        const bytes = parseZoneKeyText(text.trim(), 'The key that was given');
+        const bytes = parseZoneKeyText(text.trim(), 'The input');
         return acceptKey(entries, { zone, bytes, state: 'accept' });
       });
       if (options.json) out.json(changed);

@@ -1,21 +1,21 @@
 import { z } from 'zod';
 import { defineCommand } from '../../../../define-command';
+import { installZoneKey } from '../../../../install-zone-key';
 import { jsonOption } from '../../../../json-option';
 import { readKeyText } from '../../../../key-text';
 import { negativeResult } from '../../../../negative-result';
-import { placeZoneKey } from '../../../../place-zone-key';
 import { eraseOption, zoneOption } from '../../../../zone-key-options';
 
 export default defineCommand({
   path: 'gossip zone key import',
-  summary: 'Put the key of a zone in place, from a file, from standard input or as an option.',
+  summary: 'Import a zone key.',
   options: {
     zone: zoneOption,
     keyFile: z
       .string()
       .optional()
-      .describe('File that holds the key, or a whole key file; standard input by default.'),
-    key: z.string().optional().describe('The key itself; other users of the machine can see it.'),
+      .describe('File that contains the key, or a complete key file. Default: standard input.'),
+    key: z.string().optional().describe('Key value. Visible to other users of this host.'),
     erase: eraseOption,
     json: jsonOption,
   },
@@ -24,15 +24,17 @@ export default defineCommand({
     const { options, out } = given;
     return negativeResult(out, async () => {
       if (options.key !== undefined) {
-        out.error('every user of this machine may read a command line: rather give --key-file.');
+        out.error('command lines are visible to all users of this host; use --key-file instead.');
       }
       const text = options.key ?? (await readKeyText(options.keyFile));
-      const placed = await placeZoneKey(given, () => ({ text, masterKey: undefined }));
+      const placed = await installZoneKey(given, () => ({ text, masterKey: undefined }));
       if (options.json) out.json(placed);
       else {
-        out.line(`${placed.file}: the key of the zone ${placed.zone}.`);
+        out.line(`${placed.file}: imported the key for zone ${placed.zone}.`);
         out.line(
-          placed.applied ? 'The agent that runs has read it.' : 'The next agent will use it.',
+          placed.applied
+            ? 'Applied to the running agent.'
+            : 'The key applies at the next agent start.',
         );
       }
       return 0;

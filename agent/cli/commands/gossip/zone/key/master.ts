@@ -1,24 +1,27 @@
 import { z } from 'zod';
-import { AppError } from '@/common/errors';
-import { openMasterKey } from '../../../../../cluster/master-key';
-import { readKeyFile, writeKeyFile } from '../../../../../transport/key-file';
+import { openMasterKey } from '@/agent/cluster/master-key';
+import { readKeyFile, writeKeyFile } from '@/agent/cluster/transport/key-file';
+import { AppError } from '@/common/base/errors';
 import { defineCommand } from '../../../../define-command';
+import { zoneKeyLocation } from '../../../../install-zone-key';
 import { jsonOption } from '../../../../json-option';
 import { negativeResult } from '../../../../negative-result';
-import { zoneKeyPlace } from '../../../../place-zone-key';
 import { zoneOption } from '../../../../zone-key-options';
 
 export default defineCommand({
   path: 'gossip zone key master',
-  summary: 'Set the master key by which nodes may be made to leave; the key of the zone stays.',
+  summary: 'Set the master key used to remove nodes.',
   options: {
     zone: zoneOption,
-    masterKey: z.string().optional().describe('File of the master key; made unless it is there.'),
+    masterKey: z
+      .string()
+      .optional()
+      .describe('Master key file, used to remove nodes. Created if missing.'),
     public: z
       .string()
-      .regex(/^[A-Za-z0-9+/]{43}=$/, 'expected the public half of a master key, 44 characters')
+      .regex(/^[A-Za-z0-9+/]{43}=$/, 'expected a public master key of 44 characters')
       .optional()
-      .describe('Its public half alone, as this command prints it: for the other nodes.'),
+      .describe('Public master key, for the other nodes.'),
     json: jsonOption,
   },
   arguments: {},
@@ -26,9 +29,9 @@ export default defineCommand({
     const { options, out } = given;
     return negativeResult(out, async () => {
       if ((options.masterKey === undefined) === (options.public === undefined)) {
-        throw new AppError('INVALID', 'Give either --master-key FILE or --public KEY.');
+        throw new AppError('INVALID', 'Specify either --master-key FILE or --public KEY.');
       }
-      const { client, dataDirectory, file, zone } = await zoneKeyPlace(given);
+      const { client, dataDirectory, file, zone } = await zoneKeyLocation(given);
       const keys = readKeyFile(dataDirectory, zone);
       const masterKey =
         options.masterKey === undefined
@@ -41,10 +44,10 @@ export default defineCommand({
         out.json({ zone, file, applied: client !== undefined, public: half });
         return 0;
       }
-      out.line(`${file}: has the public half of the master key of the zone ${zone}.`);
+      out.line(`${file}: saved the public master key for zone ${zone}.`);
       if (options.masterKey !== undefined) {
-        out.line(`${options.masterKey}: the master key. Keep it away from the nodes.`);
-        out.line('On each other node of the zone:');
+        out.line(`${options.masterKey}: master key. Do not store it on the nodes.`);
+        out.line('On every other node in the zone, run:');
         out.line(`  opsbro gossip zone key master --zone ${zone} --public ${half}`);
       }
       return 0;

@@ -1,4 +1,4 @@
-import { retireFormerKeys } from '../../../../../transport/key-change';
+import { retireFormerKeys } from '@/agent/cluster/transport/key-rotation';
 import { changeZoneKey, printStep } from '../../../../change-zone-key';
 import { defineCommand } from '../../../../define-command';
 import { jsonOption } from '../../../../json-option';
@@ -7,8 +7,7 @@ import { zoneOption } from '../../../../zone-key-options';
 
 export default defineCommand({
   path: 'gossip zone key retire',
-  summary:
-    'Change the key of a zone, step 3 of 3: the former key opens nothing here. When every node uses the next.',
+  summary: 'Key rotation, step 3 of 3: retire the old key once all nodes use the new one.',
   options: { zone: zoneOption, json: jsonOption },
   arguments: {},
   async run(given) {
@@ -16,7 +15,7 @@ export default defineCommand({
     return negativeResult(out, async () => {
       const changed = await changeZoneKey(given, retireFormerKeys);
       if (options.json) out.json(changed);
-      else printStep(out, changed, 'it is changed.');
+      else printStep(out, changed, 'rotation is complete.');
       return 0;
     });
   },

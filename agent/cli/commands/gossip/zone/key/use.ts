@@ -1,4 +1,4 @@
-import { useNextKey } from '../../../../../transport/key-change';
+import { useNextKey } from '@/agent/cluster/transport/key-rotation';
 import { changeZoneKey, printStep } from '../../../../change-zone-key';
 import { defineCommand } from '../../../../define-command';
 import { jsonOption } from '../../../../json-option';
@@ -7,8 +7,7 @@ import { zoneOption } from '../../../../zone-key-options';
 
 export default defineCommand({
   path: 'gossip zone key use',
-  summary:
-    'Change the key of a zone, step 2 of 3: this node seals with the next key. When every node accepts it.',
+  summary: 'Key rotation, step 2 of 3: encrypt with the new key once all nodes accept it.',
   options: { zone: zoneOption, json: jsonOption },
   arguments: {},
   async run(given) {

@@ -1,29 +1,27 @@
 import { RuleStatus } from '@/app/_components/ui/rule-status';
-import type { ToldPlan } from '@/common/domain/plan-told';
+import type { ReportedPlan } from '@/common/compliance/reported-plan';
 
 interface PlannedChangesProps {
-  readonly plan: ToldPlan;
+  readonly plan: ReportedPlan;
   readonly nodeName: string;
 }
 
-type Planned = ToldPlan[number]['planned'][number];
+type Planned = ReportedPlan[number]['planned'][number];
 
 /** The rules of a file that are not kept, each with its changes in their order. */
 export function PlannedChanges({ plan, nodeName }: PlannedChangesProps) {
   const open = plan.filter(({ state }) => state !== 'compliant' && state !== 'not-eligible');
-  if (open.length === 0) return <p>{nodeName} is as these rules want it by now.</p>;
+  if (open.length === 0) return <p>{nodeName} now complies with these rules.</p>;
   return (
     <ul className="flex flex-col gap-5">
-      {open.map(({ name, state, reason, planned }) => (
+      {open.map(({ name, title, state, reason, planned }) => (
         <li key={name} className="flex min-w-0 flex-col gap-2">
           <h3 className="flex flex-wrap items-center gap-x-3 gap-y-1 font-medium">
-            {name}
+            {title ?? name}
             <RuleStatus standing={state} />
           </h3>
           {reason !== '' && <p className="text-ink-2 [overflow-wrap:anywhere]">{reason}</p>}
-          {planned.length === 0 && (
-            <p className="text-ink-2">No rule can mend this: somebody has to.</p>
-          )}
+          {planned.length === 0 && <p className="text-ink-2">This requires manual remediation.</p>}
           {planned.map((change, at) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: the same command may stand there twice
             <OneChange key={at} change={change} verb="plan" />
@@ -45,10 +43,11 @@ export function OneChange({ change: { text, diff, refusal, isPrivate }, verb }: 
   return (
     <div className="min-w-0">
       <p className="font-mono [overflow-wrap:anywhere]">{text}</p>
-      {refusal !== '' && <p className="text-warning">Not made: {refusal}</p>}
+      {refusal !== '' && <p className="text-warning">Not applied: {refusal}</p>}
       {isPrivate && (
         <p className="text-small text-ink-3">
-          Not everybody there may read its text: opsbro compliance {verb} on the node shows it.
+          The file is not world-readable. To see its content, run opsbro compliance {verb} on the
+          node.
         </p>
       )}
       {diff !== '' && <Diff text={diff} />}

@@ -8,8 +8,8 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRulePulse } from '@/app/_lib/use-rule-pulse';
-import type { RuleHistoryRow } from '@/common/domain/compliance-view';
-import { MadeChanges } from './made-changes';
+import type { RuleHistoryRow } from '@/common/compliance/compliance-view';
+import { AppliedChanges } from './applied-changes';
 
 interface RuleHistoryProps {
   readonly rules: string;
@@ -29,8 +29,8 @@ export function RuleHistory({ rules, rule, maySeeDiffs }: RuleHistoryProps) {
   return (
     <Card flush title="History" note="newest first">
       {data.length === 0 ? (
-        <EmptyState icon={History} title="Nothing has happened yet">
-          Drift, its end and every change stand here as they happen, for ninety days.
+        <EmptyState icon={History} title="No events yet">
+          Drift, recoveries and applied changes appear here and are retained for 90 days.
         </EmptyState>
       ) : (
         <ol className="py-1.5">
@@ -68,7 +68,7 @@ function Entry({
         <p className="min-w-0 flex-1 basis-48 text-ink-2 [overflow-wrap:anywhere]">{text}</p>
       )}
       <RelativeTime atMs={atMs} className="ml-auto shrink-0 text-small leading-5 text-ink-3" />
-      {maySeeDiffs && changes.length > 0 && <MadeChanges nodeId={nodeId} changes={changes} />}
+      {maySeeDiffs && changes.length > 0 && <AppliedChanges nodeId={nodeId} changes={changes} />}
     </li>
   );
 }

@@ -5,9 +5,9 @@ import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import { type RuleMember, WAIVABLE_STATES } from '@/common/domain/compliance-view';
-import { formatPlural } from '@/common/format';
-import { DriftCausesShown } from './drift-causes-shown';
+import { formatPlural } from '@/common/base/format';
+import { type RuleMember, WAIVABLE_STATES } from '@/common/compliance/compliance-view';
+import { DriftCauseList } from './drift-cause-list';
 import type { Waived } from './waive-dialog';
 
 interface RuleMembersProps {
@@ -25,7 +25,7 @@ export function RuleMembers({ rules, rule, members, onWaive, onFix }: RuleMember
   return (
     <Card flush title="Nodes" note={formatPlural(members.length, 'node')}>
       <Table caption="Nodes" className="cards-on-phones">
-        <TableHead columns={['Node', 'State', 'Evidence', 'Since']} action="Act" />
+        <TableHead columns={['Node', 'State', 'Evidence', 'Since']} action="Actions" />
         <tbody>
           {members.map((member) => (
             <tr key={member.nodeId} className="align-top hover:bg-hover/60">
@@ -47,7 +47,7 @@ export function RuleMembers({ rules, rule, members, onWaive, onFix }: RuleMember
                   <p className="mt-1 font-mono text-small text-ink-3">version {member.version}</p>
                 )}
                 {isWaivable(member) && (
-                  <DriftCausesShown nodeId={member.nodeId} rules={rules} rule={rule} />
+                  <DriftCauseList nodeId={member.nodeId} rules={rules} rule={rule} />
                 )}
               </Td>
               <Td label="Since" className="align-top whitespace-nowrap text-ink-2">

@@ -10,9 +10,9 @@ import { RuleNumbers } from '@/app/_components/ui/rule-status';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRulePulse } from '@/app/_lib/use-rule-pulse';
-import type { RulePage } from '@/common/domain/compliance-view';
-import { formatDuration } from '@/common/duration';
-import { FixDialog } from './fix-dialog';
+import { formatDuration } from '@/common/base/duration';
+import type { RulePage } from '@/common/compliance/compliance-view';
+import { RemediateDialog } from './remediate-dialog';
 import { RuleHistory } from './rule-history';
 import { RuleMembers } from './rule-members';
 import { WaiveDialog, type Waived } from './waive-dialog';
@@ -40,7 +40,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
   return (
     <>
       <PageHeader
-        title={data.rule}
+        title={data.title ?? data.rule}
         trail={[{ href: '/compliance', label: 'Compliance' }]}
         note={<RuleNumbers counts={data.counts} />}
         actions={
@@ -48,8 +48,8 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
         }
       />
       {error !== null && (
-        <ErrorCard title="The rule could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the rule">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       <About page={data} />
@@ -62,7 +62,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
       <WaiverList waivers={data.waivers} mayEnd={mayWaive} onEnded={() => void refetch()} />
       <RuleHistory rules={data.rules} rule={data.rule} maySeeDiffs={mayWaive} />
       {mended !== undefined && (
-        <FixDialog
+        <RemediateDialog
           {...mended}
           rules={data.rules}
           mayEnforce={mayEnforce}
@@ -73,6 +73,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
         <WaiveDialog
           {...asked}
           {...waived}
+          title={data.title ?? data.rule}
           onClose={() => setWaived(undefined)}
           onDone={() => {
             setWaived(undefined);
@@ -86,7 +87,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
 
 function About({ page: { file, type, why } }: { readonly page: RulePage }) {
   return (
-    <Card title="What it is for" note={file.summary}>
+    <Card title="Description" note={file.summary}>
       {why !== '' && <p className="max-w-prose">{why}</p>}
       <p className="mt-2 flex flex-wrap items-center gap-x-3 gap-y-1 text-small text-ink-3">
         <Badge>{type}</Badge>

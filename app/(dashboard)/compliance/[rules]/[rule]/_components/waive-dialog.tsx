@@ -8,7 +8,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { GroupName } from '@/common/domain/group-view';
+import type { GroupName } from '@/common/monitoring/group-view';
 
 /** On which node; on all where it is empty. */
 export interface Waived {
@@ -19,6 +19,7 @@ export interface Waived {
 interface WaiveDialogProps extends Waived {
   readonly rules: string;
   readonly rule: string;
+  readonly title: string;
   readonly onDone: () => void;
   readonly onClose: () => void;
 }
@@ -35,7 +36,8 @@ const ENDS = [
 const ALL_NODES = { value: '', label: 'on all nodes' };
 
 /** Somebody answers for it that a rule is not kept, and for how long. */
-export function WaiveDialog({ rules, rule, nodeId, nodeName, onDone, onClose }: WaiveDialogProps) {
+export function WaiveDialog(props: WaiveDialogProps) {
+  const { rules, rule, title, nodeId, nodeName, onDone, onClose } = props;
   const trpc = useTRPC();
   const [reason, setReason] = useState('');
   const [owner, setOwner] = useState('');
@@ -55,7 +57,7 @@ export function WaiveDialog({ rules, rule, nodeId, nodeName, onDone, onClose }: 
   }
 
   return (
-    <Dialog title={`Waive ${rule}`} onClose={onClose}>
+    <Dialog title={`Waive ${title}`} onClose={onClose}>
       <DialogForm
         onSubmit={submit}
         does="Waive"
@@ -64,19 +66,19 @@ export function WaiveDialog({ rules, rule, nodeId, nodeName, onDone, onClose }: 
         onCancel={onClose}
       >
         <p className="text-ink-2">
-          {nodeId === '' ? 'It' : `On ${nodeName} it`} does not count and is not enforced until
-          then. It goes on being looked at, and everybody sees who waived it.
+          {nodeId === '' ? 'The rule' : `On ${nodeName}, the rule`} is not scored or enforced until
+          the waiver expires. It is still evaluated, and all users can see who waived it.
         </p>
         {nodeId === '' && (
           <SelectField
-            label="Where"
+            label="Scope"
             value={group}
             onChange={setGroup}
             options={[ALL_NODES, ...(groups.data ?? []).map(groupOption)]}
           />
         )}
         <TextField
-          label="Why it need not be kept"
+          label="Reason"
           name="reason"
           autoComplete="off"
           maxLength={1_000}
@@ -84,7 +86,7 @@ export function WaiveDialog({ rules, rule, nodeId, nodeName, onDone, onClose }: 
           onChange={({ target }) => setReason(target.value)}
         />
         <TextField
-          label="Who answers for it"
+          label="Owner"
           name="owner"
           autoComplete="off"
           maxLength={200}
@@ -92,7 +94,7 @@ export function WaiveDialog({ rules, rule, nodeId, nodeName, onDone, onClose }: 
           hint="A person or a team."
           onChange={({ target }) => setOwner(target.value)}
         />
-        <SelectField label="Ends" value={days} onChange={setDays} options={ENDS} />
+        <SelectField label="Expires" value={days} onChange={setDays} options={ENDS} />
         <CopyAs path="compliance.waive" input={isReady ? wanted() : undefined} />
       </DialogForm>
     </Dialog>

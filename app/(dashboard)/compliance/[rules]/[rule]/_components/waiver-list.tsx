@@ -5,8 +5,8 @@ import { Card } from '@/app/_components/ui/card';
 import { FormError } from '@/app/_components/ui/form-error';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { Waiver } from '@/common/domain/compliance-view';
-import { formatExact } from '@/common/format';
+import { formatExact } from '@/common/base/format';
+import type { Waiver } from '@/common/compliance/compliance-view';
 
 interface WaiverListProps {
   readonly waivers: readonly Waiver[];
@@ -23,19 +23,19 @@ export function WaiverList({ waivers, mayEnd, onEnded }: WaiverListProps) {
     <Card flush title="Waivers">
       <FormError>{end.error?.message}</FormError>
       <Table caption="Waivers" className="cards-on-phones">
-        <TableHead columns={['On', 'Why', 'Owner', 'Ends']} action="End" />
+        <TableHead columns={['Scope', 'Reason', 'Owner', 'Expires']} action="Expire" />
         <tbody>
           {waivers.map(({ id, nodeId, nodeName, group, reason, owner, createdBy, expiresMs }) => (
             <tr key={id}>
               <RowTh>{nodeId === '' ? wholeOf(group) : nodeName}</RowTh>
-              <Td label="Why" className="[overflow-wrap:anywhere]">
+              <Td label="Reason" className="[overflow-wrap:anywhere]">
                 {reason}
               </Td>
               <Td label="Owner">
                 {owner}
                 <span className="block text-small text-ink-3">waived by {createdBy}</span>
               </Td>
-              <Td label="Ends" className="whitespace-nowrap">
+              <Td label="Expires" className="whitespace-nowrap">
                 <time dateTime={new Date(expiresMs).toISOString()} title={formatExact(expiresMs)}>
                   {new Date(expiresMs).toISOString().slice(0, 10)}
                 </time>
@@ -43,7 +43,7 @@ export function WaiverList({ waivers, mayEnd, onEnded }: WaiverListProps) {
               <Td className="text-right">
                 {mayEnd && (
                   <Button variant="quiet" busy={end.isPending} onClick={() => end.mutate({ id })}>
-                    End
+                    Expire
                   </Button>
                 )}
               </Td>

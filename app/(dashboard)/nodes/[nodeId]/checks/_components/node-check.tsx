@@ -3,7 +3,8 @@ import { ChevronRight } from 'lucide-react';
 import Link from 'next/link';
 import { useId, useState } from 'react';
 import { CheckWhy } from '@/app/_components/check-why';
-import { TellCheck } from '@/app/_components/tell-check';
+import { SubmitResult } from '@/app/_components/submit-result';
+import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
 import { CheckFlags } from '@/app/_components/ui/check-flags';
 import { CheckStatus } from '@/app/_components/ui/check-status';
 import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
@@ -12,10 +13,10 @@ import { Status } from '@/app/_components/ui/status';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
-import type { NodeCheckRow } from '@/common/domain/check-view';
-import { nodeStanding } from '@/common/domain/node';
-import { formatDuration } from '@/common/duration';
-import { formatMs, NOT_KNOWN } from '@/common/format';
+import { formatDuration } from '@/common/base/duration';
+import { formatMs, NOT_KNOWN } from '@/common/base/format';
+import { nodeStatus } from '@/common/fleet/node';
+import type { NodeCheckRow } from '@/common/monitoring/check-view';
 
 const COLUMNS = 6;
 
@@ -28,7 +29,7 @@ interface NodeCheckProps {
 export function NodeCheck({ row, mayRun }: NodeCheckProps) {
   const id = useId();
   const [isOpen, setOpen] = useState(false);
-  const isOld = useNow((nowMs) => nodeStanding(row, nowMs) !== 'live');
+  const isOld = useNow((nowMs) => nodeStatus(row, nowMs) !== 'live');
   return (
     <>
       <tr className="align-top hover:bg-hover/60">
@@ -57,7 +58,7 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
           {row.applies ? (
             <CheckStatus state={row.state} isOld={isOld} />
           ) : (
-            <Status kind="pending" word="Does not apply" />
+            <Status kind="pending" word="Not applicable" />
           )}
         </Td>
         <Td className="w-60 align-top">
@@ -71,7 +72,7 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
         <Td label="Since" className="align-top whitespace-nowrap text-ink-2">
           {row.applies ? <RelativeTime atMs={row.sinceMs} /> : NOT_KNOWN}
         </Td>
-        <Td numeric label="Every" className="align-top whitespace-nowrap text-ink-2">
+        <Td numeric label="Interval" className="align-top whitespace-nowrap text-ink-2">
           <Pace row={row} />
         </Td>
       </tr>
@@ -85,15 +86,24 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
                 mayRun={mayRun && row.way !== 'passive'}
               />
               {row.way === 'passive' && mayRun && (
-                <TellCheck nodeId={row.nodeId} check={row.check} />
+                <SubmitResult nodeId={row.nodeId} check={row.check} />
               )}
-              <p>
+              <p className="flex flex-wrap items-center gap-x-4 gap-y-2">
+                <EditThresholds check={row.check} nodeId={row.nodeId} />
                 <Link
                   href={`/checks/${encodeURIComponent(row.check)}?node=${row.nodeId}`}
                   className="text-accent hover:underline"
                 >
-                  Its definition, parameters and history
+                  Definition, parameters and history
                 </Link>
+                {['warning', 'critical', 'unknown'].includes(row.state) && (
+                  <Link
+                    href={`/nodes/${row.nodeId}/logs?check=${encodeURIComponent(row.check)}`}
+                    className="text-accent hover:underline"
+                  >
+                    View logs
+                  </Link>
+                )}
               </p>
             </div>
           </td>
@@ -106,6 +116,6 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
 /** How often it runs, and what a run costs. */
 function Pace({ row: { intervalMs, durationMs } }: { readonly row: NodeCheckRow }) {
   if (intervalMs === null || intervalMs === 0) return NOT_KNOWN;
-  const cost = durationMs === null ? undefined : `${formatMs(durationMs)} a run`;
+  const cost = durationMs === null ? undefined : `${formatMs(durationMs)} per run`;
   return <span title={cost}>{formatDuration(intervalMs)}</span>;
 }

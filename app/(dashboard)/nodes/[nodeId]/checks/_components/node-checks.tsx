@@ -11,8 +11,8 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
-import type { NodeCheckRow } from '@/common/domain/check-view';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { NodeCheckRow } from '@/common/monitoring/check-view';
 import { NodeCheck } from './node-check';
 
 const REFRESH_MS = 10_000;
@@ -40,7 +40,7 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
   );
   useCheckPulse([nodeId], () => void refetch());
   useCopyCall({
-    title: 'The checks of this node',
+    title: 'Node checks',
     path: 'checks.onNode',
     type: 'query',
     input: { nodeId },
@@ -54,18 +54,18 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
     <Card flush title="Checks" note={formatPlural(applying.length, 'check')}>
       {error !== null && (
         <ErrorCard
-          title="The checks could not be read"
+          title="Failed to load the checks"
           action={<Button onClick={() => void refetch()}>Try again</Button>}
         >
-          {error.message} What is shown is the last that was read.
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       {shown.length === 0 ? (
-        <EmptyState icon={CircleCheck} title="No check runs here yet">
-          Packs bring checks along. They appear here within a minute of the agent’s first report.
+        <EmptyState icon={CircleCheck} title="No checks on this node yet">
+          Checks from packs appear within a minute of the agent’s first report.
         </EmptyState>
       ) : (
-        <Table caption="Checks of this node" className="cards-on-phones">
+        <Table caption="Node checks" className="cards-on-phones">
           <thead>
             <tr>
               <Th>Check</Th>
@@ -73,7 +73,7 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
               <Th>Last 24 h</Th>
               <Th>Output</Th>
               <Th>Since</Th>
-              <Th numeric>Every</Th>
+              <Th numeric>Interval</Th>
             </tr>
           </thead>
           <tbody>

@@ -1,8 +1,8 @@
 import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import { accusationWords } from '@/common/domain/accusation-words';
-import type { MemberEventView } from '@/common/domain/membership-view';
+import type { MemberEventView } from '@/common/fleet/membership-view';
+import { suspicionText } from '@/common/fleet/suspicion-text';
 
 interface MemberEventsProps {
   readonly events: readonly MemberEventView[];
@@ -15,21 +15,21 @@ export function MemberEvents({ events, names }: MemberEventsProps) {
   return (
     <Card flush title="History" note="newest first">
       <Table
-        caption="What its peers saw of it"
+        caption="Membership events reported by peers"
         className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0"
       >
-        <TableHead columns={['When', 'What', 'Why', 'Told by']} />
+        <TableHead columns={['Time', 'Event', 'Reason', 'Reported by']} />
         <tbody>
           {events.map((event) => (
             <tr key={event.eventId}>
               <RowTh>
                 <RelativeTime atMs={event.atMs} />
               </RowTh>
-              <Td label="What">{WORDS[event.change]}</Td>
-              <Td label="Why" className="[overflow-wrap:anywhere] text-ink-2">
+              <Td label="Event">{WORDS[event.change]}</Td>
+              <Td label="Reason" className="[overflow-wrap:anywhere] text-ink-2">
                 {whyOf(event, names)}
               </Td>
-              <Td label="Told by" className="[overflow-wrap:anywhere] text-ink-2">
+              <Td label="Reported by" className="[overflow-wrap:anywhere] text-ink-2">
                 {event.witnesses.join(', ')}
               </Td>
             </tr>
@@ -43,22 +43,22 @@ export function MemberEvents({ events, names }: MemberEventsProps) {
 const WORDS: Readonly<Record<MemberEventView['change'], string>> = {
   joined: 'joined',
   suspected: 'suspected',
-  refuted: 'refuted it',
+  refuted: 'refuted suspicion',
   died: 'died',
-  returned: 'came back',
+  returned: 'rejoined',
   left: 'left',
-  forgotten: 'forgotten',
+  forgotten: 'removed',
   renamed: 'renamed',
   'zone-changed': 'zone changed',
   'relay-changed': 'relay changed',
   'groups-changed': 'groups changed',
-  twice: 'there twice',
+  twice: 'duplicate identity',
 };
 
 function whyOf(
   { accusations, detail }: MemberEventView,
   names: MemberEventsProps['names'],
 ): string {
-  const why = accusationWords(accusations, (id) => names[id] ?? id.slice(0, 8));
+  const why = suspicionText(accusations, (id) => names[id] ?? id.slice(0, 8));
   return why === '' ? detail : why;
 }

@@ -1,6 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { Network } from 'lucide-react';
+import Link from 'next/link';
 import { useEvidence } from '@/app/_components/membership/use-evidence';
 import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
@@ -9,11 +10,10 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { MemberEventView, MembershipEvidence } from '@/common/domain/membership-view';
-import { formatPlural } from '@/common/format';
+import { formatCount, formatMs, formatPlural } from '@/common/base/format';
+import type { MemberEventView, MembershipEvidence } from '@/common/fleet/membership-view';
 import { MemberEvents } from './member-events';
 import { OwnList } from './own-list';
-import { ReachedBy } from './reached-by';
 import { Witnesses } from './witnesses';
 
 const REFRESH_MS = 5_000;
@@ -35,7 +35,7 @@ export function NodeCluster({ first, events }: NodeClusterProps) {
     ),
   );
   useCopyCall({
-    title: 'What peers hold of this node',
+    title: 'Node status according to peers',
     path: 'membership.evidence',
     type: 'query',
     input: { nodeId },
@@ -45,8 +45,8 @@ export function NodeCluster({ first, events }: NodeClusterProps) {
   return (
     <div className="flex flex-col gap-4">
       {error !== null && (
-        <ErrorCard title="What its peers hold could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load peer reports">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       {isKnown ? (
@@ -74,10 +74,10 @@ function OwnCard({ evidence: { own } }: { evidence: MembershipEvidence }) {
   ].filter(Boolean);
   return (
     <Card
-      title="In the cluster"
+      title="Cluster membership"
       note={
         <>
-          as it said <RelativeTime atMs={toldMs} />
+          reported <RelativeTime atMs={toldMs} />
         </>
       }
     >
@@ -89,11 +89,11 @@ function OwnCard({ evidence: { own } }: { evidence: MembershipEvidence }) {
           </dd>
         </div>
         <div>
-          <dt>Gossips at</dt>
+          <dt>Gossip address</dt>
           <dd className="font-mono text-small">{addresses.join(', ')}</dd>
         </div>
         <div>
-          <dt>Sees</dt>
+          <dt>Known members</dt>
           <dd>
             {formatPlural(counts.alive, 'member')} alive
             {others.length > 0 && `, ${others.join(', ')}`}
@@ -102,7 +102,8 @@ function OwnCard({ evidence: { own } }: { evidence: MembershipEvidence }) {
         <div>
           <dt>Incarnation</dt>
           <dd>
-            {incarnation} <span className="text-ink-3">grows when it refutes that it is gone</span>
+            {incarnation}{' '}
+            <span className="text-ink-3">increases when the node refutes a suspicion</span>
           </dd>
         </div>
       </dl>
@@ -112,11 +113,44 @@ function OwnCard({ evidence: { own } }: { evidence: MembershipEvidence }) {
 
 function NotInCluster() {
   return (
-    <Card title="In the cluster">
-      <EmptyState icon={Network} title="This node has told of no other">
-        Its agent does not gossip: on this machine alone it needs nothing for it, beyond it the key
-        of its zone. What peers say of it will be listed here.
+    <Card title="Cluster membership">
+      <EmptyState icon={Network} title="This node has reported no peers">
+        The agent is not gossiping. Gossip with other hosts requires the zone key; gossip on the
+        same host does not. Peer reports about this node appear here.
       </EmptyState>
+    </Card>
+  );
+}
+
+/** Peers whose probes it answered within a minute before they told so. */
+function ReachedBy({ evidence }: { evidence: MembershipEvidence }) {
+  const { reachedBy, reachedByCount } = evidence;
+  if (reachedByCount === 0) return null;
+  return (
+    <Card
+      title="Successful probes"
+      note={`round-trip times from ${formatPlural(reachedByCount, 'peer')}`}
+    >
+      <ul className="grid grid-cols-1 gap-x-8 gap-y-1.5 sm:grid-cols-2 lg:grid-cols-3">
+        {reachedBy.map(({ nodeId, name, ms, toldMs }) => (
+          <li key={nodeId} className="flex items-baseline gap-2">
+            <Link
+              href={`/nodes/${nodeId}/cluster`}
+              prefetch={false}
+              className="min-w-0 truncate hover:underline"
+            >
+              {name}
+            </Link>
+            <span className="tabular-nums">{formatMs(ms)}</span>
+            <RelativeTime atMs={toldMs} className="ml-auto shrink-0 text-small text-ink-3" />
+          </li>
+        ))}
+      </ul>
+      {reachedByCount > reachedBy.length && (
+        <p className="mt-2 text-small text-ink-3">
+          Showing the nearest {reachedBy.length} of {formatCount(reachedByCount)}.
+        </p>
+      )}
     </Card>
   );
 }

@@ -9,8 +9,8 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { MemberSeen } from '@/common/domain/membership-told';
-import { formatMs, formatPlural, NOT_KNOWN } from '@/common/format';
+import { formatMs, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import type { MemberSeen } from '@/common/fleet/reported-membership';
 
 /** What the agent itself holds of everybody, asked for when the page is opened. */
 export function OwnList({ nodeId }: { nodeId: string }) {
@@ -19,7 +19,7 @@ export function OwnList({ nodeId }: { nodeId: string }) {
     trpc.membership.list.queryOptions({ nodeId }, { retry: false, gcTime: 0 }),
   );
   useCopyCall({
-    title: 'Its own list of members',
+    title: 'Agent member list',
     path: 'membership.list',
     type: 'query',
     input: { nodeId },
@@ -28,26 +28,26 @@ export function OwnList({ nodeId }: { nodeId: string }) {
   return (
     <Card
       flush
-      title="Its own list"
+      title="Member list"
       note={
         data && (
           <>
-            asked <RelativeTime atMs={data.askedMs} />
+            fetched <RelativeTime atMs={data.askedMs} />
           </>
         )
       }
       actions={
         <Button variant="quiet" busy={isFetching} onClick={() => void refetch()}>
-          Ask again
+          Refresh
         </Button>
       }
     >
       {error?.data?.code === 'BAD_GATEWAY' ? (
-        <p className="p-4 text-ink-2">Its agent cannot be asked now. {error.message}</p>
+        <p className="p-4 text-ink-2">The agent is unavailable. {error.message}</p>
       ) : (
         error !== null && (
           <div className="p-3">
-            <ErrorCard title="The agent did not answer">{error.message}</ErrorCard>
+            <ErrorCard title="The agent did not respond">{error.message}</ErrorCard>
           </div>
         )
       )}
@@ -55,7 +55,7 @@ export function OwnList({ nodeId }: { nodeId: string }) {
       {data !== undefined && <MemberTable nodeId={nodeId} members={data.members} />}
       {data !== undefined && data.leftOut > 0 && (
         <p className="px-4 py-2 text-ink-3">
-          {formatPlural(data.leftOut, 'more member')} that are alive did not fit into its answer.
+          Response truncated: {formatPlural(data.leftOut, 'more member')} (alive) not shown.
         </p>
       )}
     </Card>
@@ -71,7 +71,7 @@ interface MemberTableProps {
 function MemberTable({ nodeId, members }: MemberTableProps) {
   return (
     <Table
-      caption="Members as this agent sees them"
+      caption="Members known to this agent"
       className="cards-on-phones max-h-[32rem] [&_tbody_tr:last-child>*]:border-b-0"
     >
       <thead>
@@ -81,7 +81,7 @@ function MemberTable({ nodeId, members }: MemberTableProps) {
           <Th>State</Th>
           <Th>Since</Th>
           <Th numeric>Round trip</Th>
-          <Th>Last answered</Th>
+          <Th>Last response</Th>
         </tr>
       </thead>
       <tbody>
@@ -89,7 +89,7 @@ function MemberTable({ nodeId, members }: MemberTableProps) {
           <tr key={member.id}>
             <RowTh className="font-medium [overflow-wrap:anywhere]">
               {member.name}
-              {member.id === nodeId && <span className="font-normal text-ink-3"> itself</span>}
+              {member.id === nodeId && <span className="font-normal text-ink-3"> (this node)</span>}
             </RowTh>
             <Td label="Zone">{member.zone}</Td>
             <Td label="State">
@@ -101,7 +101,7 @@ function MemberTable({ nodeId, members }: MemberTableProps) {
             <Td label="Round trip" numeric>
               {member.roundTripMs === null ? NOT_KNOWN : formatMs(member.roundTripMs)}
             </Td>
-            <Td label="Last answered">
+            <Td label="Last response">
               {member.heardMs === null ? NOT_KNOWN : <RelativeTime atMs={member.heardMs} />}
             </Td>
           </tr>

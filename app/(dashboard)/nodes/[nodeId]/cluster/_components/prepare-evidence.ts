@@ -1,9 +1,9 @@
-import type { Accusation, MemberState } from '@/common/domain/member';
-import type { MembershipEvidence, Witness } from '@/common/domain/membership-view';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { MemberState, SuspicionReport } from '@/common/fleet/member';
+import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
 
 /** What its accuser tried itself, rather than had from others. */
-export type FailedProbe = Accusation & { readonly failure: 'no-answer' | 'refused' };
+export type FailedProbe = SuspicionReport & { readonly failure: 'no-answer' | 'refused' };
 
 /** Probes of a node that failed, the first on top: many who hold it for gone tell of the same. */
 export function failedProbes(heldBy: readonly Witness[]): readonly FailedProbe[] {
@@ -17,7 +17,7 @@ export function failedProbes(heldBy: readonly Witness[]): readonly FailedProbe[]
   return [...byAccuser.values()].sort((a, b) => a.atMs - b.atMs);
 }
 
-function isProbe(accusation: Accusation): accusation is FailedProbe {
+function isProbe(accusation: SuspicionReport): accusation is FailedProbe {
   return accusation.failure === 'no-answer' || accusation.failure === 'refused';
 }
 
@@ -32,23 +32,24 @@ export function verdictOf({ heldBy, names }: MembershipEvidence): Verdict {
   const heard = heldBy.filter(({ reports }) => reports);
   const state = WORST_FIRST.find((one) => heard.some((witness) => witness.state === one));
   if (state === undefined) {
-    const words = heldBy.length === 0 ? 'Nobody suspects it.' : 'Nobody who reports suspects it.';
+    const words =
+      heldBy.length === 0 ? 'No peer suspects this node.' : 'No reporting peer suspects this node.';
     return { state: 'alive', words };
   }
   const count = heard.filter((witness) => witness.state === state).length;
   const [first] = failedProbes(heard);
   const name = first && (names[first.accuser] ?? first.accuser.slice(0, 8));
-  const began = name === undefined ? '' : ` ${name} was the first that did not reach it.`;
+  const began = name === undefined ? '' : ` The first failed probe was from ${name}.`;
   return { state, words: `${formatPlural(count, 'peer')} ${HOLD[state](count)}.${began}` };
 }
 
 const WORST_FIRST = ['dead', 'left', 'suspect'] as const;
 
 const HOLD: Readonly<Record<(typeof WORST_FIRST)[number], (count: number) => string>> = {
-  dead: (count) => `${count === 1 ? 'holds' : 'hold'} it for dead`,
-  left: (count) => `${count === 1 ? 'was' : 'were'} told by it that it leaves`,
+  dead: (count) => `${count === 1 ? 'considers' : 'consider'} it dead`,
+  left: (count) => `${count === 1 ? 'was' : 'were'} notified that it left`,
   suspect: (count) =>
     count === 1
-      ? 'suspects it, and waits for it to answer'
-      : 'suspect it, and wait for it to answer',
+      ? 'suspects it and is waiting for a response'
+      : 'suspect it and are waiting for a response',
 };

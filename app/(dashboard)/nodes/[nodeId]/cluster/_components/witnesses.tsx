@@ -3,11 +3,51 @@ import { MemberStatus } from '@/app/_components/membership/member-status';
 import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
-import type { MemberState } from '@/common/domain/member';
-import type { MembershipEvidence, Witness } from '@/common/domain/membership-view';
-import { formatCount } from '@/common/format';
-import { FailedProbes } from './failed-probes';
-import { failedProbes, verdictOf } from './prepare-evidence';
+import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { formatCount } from '@/common/base/format';
+import type { MemberState } from '@/common/fleet/member';
+import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
+import { type FailedProbe, failedProbes, verdictOf } from './prepare-evidence';
+
+interface FailedProbesProps {
+  readonly probes: readonly FailedProbe[];
+  readonly names: MembershipEvidence['names'];
+}
+
+/** Who asked the node whether it is there, when, and whom they had ask as well. */
+function FailedProbes({ probes, names }: FailedProbesProps) {
+  if (probes.length === 0) return null;
+  const nameOf = (id: string) => names[id] ?? id.slice(0, 8);
+  return (
+    <Card flush title="Failed probes" note="oldest first">
+      <Table
+        caption="Failed probes"
+        className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0"
+      >
+        <TableHead columns={['Probed by', 'Time', 'Result', 'Failed indirect probes']} />
+        <tbody>
+          {probes.map(({ accuser, atMs, failure, helpers }) => (
+            <tr key={accuser}>
+              <RowTh className="font-medium whitespace-nowrap">{nameOf(accuser)}</RowTh>
+              <Td label="Time" className="whitespace-nowrap">
+                <RelativeTime atMs={atMs} />
+              </Td>
+              <Td label="Result">{OUTCOMES[failure]}</Td>
+              <Td label="Failed indirect probes" className="text-ink-2">
+                {helpers.length === 0 ? 'none requested' : helpers.map(nameOf).join(', ')}
+              </Td>
+            </tr>
+          ))}
+        </tbody>
+      </Table>
+    </Card>
+  );
+}
+
+const OUTCOMES: Readonly<Record<FailedProbe['failure'], string>> = {
+  'no-answer': 'no response',
+  refused: 'host reachable, agent not running',
+};
 
 const ICONS: Readonly<Record<MemberState, StatusKind>> = {
   alive: 'ok',
@@ -28,7 +68,7 @@ export function Witnesses({ evidence }: { evidence: MembershipEvidence }) {
       </p>
       <FailedProbes probes={failedProbes(heldBy)} names={names} />
       {heldByCount > 0 && (
-        <Card title="Held for gone by" note={formatCount(heldByCount)}>
+        <Card title="Reported unavailable by" note={formatCount(heldByCount)}>
           <ul className="grid grid-cols-1 gap-x-8 gap-y-1.5 sm:grid-cols-2 xl:grid-cols-3">
             {heldBy.map((witness) => (
               <WitnessItem key={witness.nodeId} witness={witness} />
@@ -54,7 +94,7 @@ function WitnessItem({ witness }: { witness: Witness }) {
       {reports ? (
         <MemberStatus state={state} />
       ) : (
-        <span className="text-ink-3">silent since, does not count</span>
+        <span className="text-ink-3">no longer reporting, ignored</span>
       )}
       <RelativeTime atMs={sinceMs} className="ml-auto shrink-0 text-small text-ink-3" />
     </li>

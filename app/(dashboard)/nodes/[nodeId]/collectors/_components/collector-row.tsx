@@ -1,17 +1,27 @@
 'use client';
-import { ChevronRight } from 'lucide-react';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { ChevronRight, Play } from 'lucide-react';
 import { useId } from 'react';
+import { CopyAs } from '@/app/_components/copy-as';
 import { Badge } from '@/app/_components/ui/badge';
+import { Button } from '@/app/_components/ui/button';
+import { FormError } from '@/app/_components/ui/form-error';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
-import type { CollectorView } from '@/common/domain/node';
-import type { SeriesRow } from '@/common/domain/range';
-import { formatCount, formatDuration, formatMs, formatPercent, NOT_KNOWN } from '@/common/format';
+import { useTRPC } from '@/app/_lib/trpc';
+import {
+  formatCount,
+  formatDuration,
+  formatMs,
+  formatPercent,
+  NOT_KNOWN,
+} from '@/common/base/format';
+import type { CollectorView } from '@/common/fleet/node';
+import type { SeriesRow } from '@/common/metrics/range';
 import { COLLECTOR_STATUS, type Cost } from '../../_components/prepare-collectors';
 import { RawTree } from './raw-tree';
-import { RunCollector } from './run-collector';
 
 interface CollectorRowProps {
   readonly nodeId: string;
@@ -101,5 +111,36 @@ export function CollectorRow({
         </tr>
       )}
     </>
+  );
+}
+
+interface RunCollectorProps {
+  readonly nodeId: string;
+  readonly collector: string;
+}
+
+/** Has a collector run now instead of at its next turn; what it gives arrives below. */
+function RunCollector({ nodeId, collector }: RunCollectorProps) {
+  const trpc = useTRPC();
+  const cache = useQueryClient();
+  const run = useMutation(
+    trpc.collectors.run.mutationOptions({
+      onSuccess: () => cache.invalidateQueries(trpc.metrics.rows.pathFilter()),
+    }),
+  );
+  const wanted = { nodeId, collector };
+  return (
+    <div className="flex flex-col gap-2 border-b border-line px-4 py-3">
+      <div className="flex flex-wrap items-center gap-3">
+        <Button icon={Play} busy={run.isPending} onClick={() => run.mutate(wanted)}>
+          Run now
+        </Button>
+        <span role="status" className="text-ink-2">
+          {run.data !== undefined && `Run finished: ${run.data.state}. ${run.data.reason}`}
+        </span>
+      </div>
+      <FormError>{run.error?.message}</FormError>
+      <CopyAs path="collectors.run" input={wanted} onNode={`opsbro collectors run ${collector}`} />
+    </div>
   );
 }

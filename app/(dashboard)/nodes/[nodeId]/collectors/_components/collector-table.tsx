@@ -8,8 +8,8 @@ import { Table, Th } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { CollectorView } from '@/common/domain/node';
-import { formatMs, formatPlural } from '@/common/format';
+import { formatMs, formatPlural } from '@/common/base/format';
+import type { CollectorView } from '@/common/fleet/node';
 import { byUrgency, type Cost, costsOf } from '../../_components/prepare-collectors';
 import { useCollectors } from '../../_components/use-collectors';
 import { CollectorRow } from './collector-row';
@@ -28,7 +28,7 @@ interface CollectorTableProps {
 export function CollectorTable({ nodeId, first, mayRun }: CollectorTableProps) {
   const collectors = useCollectors(nodeId, first);
   useCopyCall({
-    title: 'The collectors of this node',
+    title: 'Node collectors',
     path: 'collectors.list',
     type: 'query',
     input: { nodeId },
@@ -45,26 +45,26 @@ export function CollectorTable({ nodeId, first, mayRun }: CollectorTableProps) {
     <Card
       flush
       title="Collectors"
-      note={`${formatPlural(collectors.length, 'collector')}, ${formatMs(totalMs)} of work a minute`}
+      note={`${formatPlural(collectors.length, 'collector')}, ${formatMs(totalMs)} of run time per minute`}
     >
       {collectors.length === 0 ? (
         <EmptyState icon={Gauge} title="No collector has run yet">
-          They start within ten seconds of the agent and appear here by themselves.
+          Collectors start within ten seconds of the agent and appear here automatically.
         </EmptyState>
       ) : (
-        <Table caption="Collectors of this node" className="max-sm:[&_.wide]:hidden">
+        <Table caption="Node collectors" className="max-sm:[&_.wide]:hidden">
           <thead>
             <tr>
               <Th>Collector</Th>
               <Th>State</Th>
               <Th className="wide">Pack</Th>
               <Th numeric className="wide">
-                Every
+                Interval
               </Th>
               <Th numeric className="wide">
                 Last run
               </Th>
-              <Th numeric>Cost of a run</Th>
+              <Th numeric>Cost per run</Th>
               <Th numeric className="wide">
                 Share
               </Th>

@@ -5,9 +5,9 @@ import { ScrollArea } from '@/app/_components/chart/scroll-area';
 import { CopyButton } from '@/app/_components/ui/copy-button';
 import { Input } from '@/app/_components/ui/input';
 import { Skeleton } from '@/app/_components/ui/skeleton';
-import type { CollectorView } from '@/common/domain/node';
-import type { SeriesRow } from '@/common/domain/range';
-import { formatExact, formatPlural } from '@/common/format';
+import { formatExact, formatPlural } from '@/common/base/format';
+import type { CollectorView } from '@/common/fleet/node';
+import type { SeriesRow } from '@/common/metrics/range';
 import { filterLines, linesAsText, type TreeLine, treeLines } from '../../_components/prepare-tree';
 
 const LINES_MAX = 500;
@@ -33,7 +33,7 @@ export function RawTree({ nodeId, view, rows }: RawTreeProps) {
           value={filter}
           onChange={({ target }) => setFilter(target.value)}
           placeholder="Filter paths and values"
-          aria-label={`Filter what ${collector} gave`}
+          aria-label={`Filter ${collector} output`}
           className="max-w-72"
         />
         <span className="text-small text-ink-3" role="status">
@@ -44,11 +44,9 @@ export function RawTree({ nodeId, view, rows }: RawTreeProps) {
         </span>
       </div>
       {lines.length === 0 ? (
-        <p className="py-2 text-ink-2">
-          {all.length === 0 ? 'It gave nothing.' : 'Nothing matches.'}
-        </p>
+        <p className="py-2 text-ink-2">{all.length === 0 ? 'No output.' : 'No matches.'}</p>
       ) : (
-        <ScrollArea label={`What ${collector} gave`} className="max-h-96 overflow-auto">
+        <ScrollArea label={`Output of ${collector}`} className="max-h-96 overflow-auto">
           <ul className="font-mono text-small">
             {lines.slice(0, LINES_MAX).map((line) => (
               <Line key={line.path} nodeId={nodeId} line={line} />

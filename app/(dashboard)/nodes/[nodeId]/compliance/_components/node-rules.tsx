@@ -12,12 +12,12 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRulePulse } from '@/app/_lib/use-rule-pulse';
 import { RuleLink } from '@/app/(dashboard)/compliance/_components/rule-link';
-import type { RulesCard, RuleTold } from '@/common/domain/compliance-told';
-import { RULE_STANDINGS } from '@/common/domain/compliance-view';
+import { RULE_STATUSES } from '@/common/compliance/compliance-view';
+import type { ReportedRule, RulesDescriptor } from '@/common/compliance/reported-rules';
 
 interface NodeRulesProps {
   readonly nodeId: string;
-  readonly first: readonly RulesCard[];
+  readonly first: readonly RulesDescriptor[];
 }
 
 /** The rules of a node, file by file, as it told them last. */
@@ -28,19 +28,19 @@ export function NodeRules({ nodeId, first }: NodeRulesProps) {
   );
   useRulePulse([nodeId], () => void refetch());
   useCopyCall({
-    title: 'The rules of this node',
+    title: 'Node compliance',
     path: 'compliance.onNode',
     type: 'query',
     input: { nodeId },
     onNode: 'opsbro compliance state',
   });
   if (error !== null) {
-    return <ErrorCard title="The rules could not be read">{error.message}</ErrorCard>;
+    return <ErrorCard title="Failed to load the rules">{error.message}</ErrorCard>;
   }
   if (data.length === 0) {
     return (
-      <EmptyState icon={ClipboardCheck} title="No rule is for this node yet">
-        Packs bring rules along. They appear here within a minute of the agent’s first report.
+      <EmptyState icon={ClipboardCheck} title="No rules apply to this node yet">
+        Rules from packs appear within a minute of the agent’s first report.
       </EmptyState>
     );
   }
@@ -49,11 +49,11 @@ export function NodeRules({ nodeId, first }: NodeRulesProps) {
     .map((file) => <FileCard key={file.id} file={file} />);
 }
 
-function worstOf({ rules }: RulesCard): number {
-  return Math.min(...rules.map(({ state }) => RULE_STANDINGS.indexOf(state)));
+function worstOf({ rules }: RulesDescriptor): number {
+  return Math.min(...rules.map(({ state }) => RULE_STATUSES.indexOf(state)));
 }
 
-function FileCard({ file }: { readonly file: RulesCard }) {
+function FileCard({ file }: { readonly file: RulesDescriptor }) {
   return (
     <Card flush title={file.summary} note={<span className="font-mono">{file.id}</span>}>
       <Table caption={file.summary} className="cards-on-phones">
@@ -68,11 +68,11 @@ function FileCard({ file }: { readonly file: RulesCard }) {
   );
 }
 
-function Row({ rules, rule }: { readonly rules: string; readonly rule: RuleTold }) {
+function Row({ rules, rule }: { readonly rules: string; readonly rule: ReportedRule }) {
   return (
     <tr className="align-top hover:bg-hover/60">
       <RowTh className="align-top sm:w-80">
-        <RuleLink rules={rules} rule={rule.name} className="font-medium" />
+        <RuleLink rules={rules} rule={rule.name} title={rule.title} className="font-medium" />
         <span className="block text-small text-ink-3">{rule.why}</span>
       </RowTh>
       <Td className="align-top">

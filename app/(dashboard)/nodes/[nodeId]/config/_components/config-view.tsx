@@ -3,6 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Package } from 'lucide-react';
 import { parseAsString, useQueryState } from 'nuqs';
 import { Card } from '@/app/_components/ui/card';
+import { CopyButton } from '@/app/_components/ui/copy-button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { Input } from '@/app/_components/ui/input';
@@ -11,11 +12,11 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
 import { useGroupPulse } from '@/app/_lib/use-group-pulse';
-import type { NodeConfiguration } from '@/common/domain/configuration-view';
-import type { NodeDetail } from '@/common/domain/node';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { ReportedPackErrors } from '@/common/base/pack-descriptor';
+import type { NodeDetail } from '@/common/fleet/node';
+import type { NodeConfiguration } from '@/common/packs/configuration-view';
 import { NodeGroupsCard } from './node-groups-card';
-import { PackFaults } from './pack-faults';
 import { PackPart } from './pack-part';
 import { filterPacks } from './prepare-packs';
 
@@ -34,7 +35,7 @@ export function ConfigView({ node, first }: ConfigViewProps) {
   useCheckPulse([node.id], () => void refetch());
   useGroupPulse([node.id], () => void refetch());
   useCopyCall({
-    title: 'The configuration of this node',
+    title: 'Node configuration',
     path: 'configuration.onNode',
     type: 'query',
     input: query,
@@ -45,28 +46,28 @@ export function ConfigView({ node, first }: ConfigViewProps) {
   return (
     <>
       {error !== null && (
-        <ErrorCard title="The configuration could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the configuration">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      <PackFaults faults={data.faults} />
+      <PackErrors faults={data.faults} />
       <NodeGroupsCard node={node} configuration={data} />
       <Card
         flush
-        title="Packs in force"
+        title="Active packs"
         note={
           data.toldMs !== null && (
             <>
-              {formatPlural(data.packs.length, 'pack')}, last told{' '}
+              {formatPlural(data.packs.length, 'pack')}, last reported{' '}
               <RelativeTime atMs={data.toldMs} />
             </>
           )
         }
       >
         {data.packs.length === 0 ? (
-          <EmptyState icon={Package} title="The node has told of no pack yet">
-            An agent tells its packs when it connects, and whenever one of their files changes.
-            Agents before 0.2 do not tell them.
+          <EmptyState icon={Package} title="No packs reported yet">
+            Agents report their packs on connection and whenever a pack file changes. This requires
+            agent 0.2 or later.
           </EmptyState>
         ) : (
           <>
@@ -81,7 +82,7 @@ export function ConfigView({ node, first }: ConfigViewProps) {
                 className="max-w-72"
               />
             </div>
-            {packs.length === 0 && <p className="px-4 py-3 text-ink-2">Nothing matches.</p>}
+            {packs.length === 0 && <p className="px-4 py-3 text-ink-2">No matches.</p>}
             <ul className="divide-y divide-line">
               {packs.map((pack) => (
                 <PackPart key={pack.name} pack={pack} isOpen={filter !== ''} />
@@ -91,5 +92,30 @@ export function ConfigView({ node, first }: ConfigViewProps) {
         )}
       </Card>
     </>
+  );
+}
+
+/** What is wrong with files of packs, with their lines; nothing where all of them are right. */
+function PackErrors({ faults }: { faults: ReportedPackErrors['faults'] }) {
+  if (faults.length === 0) return null;
+  return (
+    <ErrorCard title={`Pack errors in ${formatPlural(faults.length, 'file')}`}>
+      <p>The last valid version of each file stays active until the error is fixed.</p>
+      <ul className="mt-2 flex flex-col gap-2">
+        {faults.map(({ pack, level, path, message }) => (
+          <li key={`${path} ${message}`} className="flex items-start gap-2">
+            <span className="min-w-0 flex-1">
+              <span className="text-small text-ink-3">
+                {pack}, level {level}
+              </span>
+              <code className="block font-mono text-small whitespace-pre-wrap [overflow-wrap:anywhere]">
+                {message}
+              </code>
+            </span>
+            <CopyButton text={message} label="Copy errors" />
+          </li>
+        ))}
+      </ul>
+    </ErrorCard>
   );
 }

@@ -6,10 +6,10 @@ import { ExplainedRow } from '@/app/_components/explain/explained-row';
 import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import { SOURCE_WORDS } from '@/app/(dashboard)/nodes/groups/_components/source-words';
-import type { NodeConfiguration } from '@/common/domain/configuration-view';
-import { groupsInOrder, type NodeDetail } from '@/common/domain/node';
-import { formatPlural } from '@/common/format';
+import { SOURCE_LABELS } from '@/app/(dashboard)/nodes/groups/_components/source-text';
+import { formatPlural } from '@/common/base/format';
+import { groupsInOrder, type NodeDetail } from '@/common/fleet/node';
+import type { NodeConfiguration } from '@/common/packs/configuration-view';
 import { type GroupWhy, groupsWithWhy } from './prepare-groups';
 
 interface NodeGroupsCardProps {
@@ -28,16 +28,16 @@ export function NodeGroupsCard({ node, configuration }: NodeGroupsCardProps) {
     <Card flush title="Groups" note={formatPlural(groupsInOrder(node).length, 'group')}>
       {failing.map(({ id, reason }) => (
         <p key={id} className="border-b border-line px-4 py-2 text-critical">
-          The detector <code className="font-mono">{id}</code> fails: {reason}
+          Detector <code className="font-mono">{id}</code> failed: {reason}
         </p>
       ))}
       {reasons.length === 0 ? (
         <p className="px-4 py-3 text-ink-2">
-          In no group. People give them under Edit; detectors find them by themselves.
+          No groups. Assign groups with Edit, or let detectors assign them automatically.
         </p>
       ) : (
         <Table caption="Groups" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-          <TableHead columns={['Group', 'Why', 'Since']} action="Explain" />
+          <TableHead columns={['Group', 'Source', 'Since']} action="Explain" />
           <tbody>
             {reasons.map((reason) => (
               <GroupRow
@@ -80,10 +80,10 @@ function GroupRow({ nodeId, reason, isOpen, onToggle }: GroupRowProps) {
           {group}
         </Link>
       </RowTh>
-      <Td label="Why" className="text-ink-2">
+      <Td label="Source" className="text-ink-2">
         {/* One element: what a cell of a phone holds is spread over its width. */}
-        <span title={SOURCE_WORDS[source].help}>
-          {SOURCE_WORDS[source].word}
+        <span title={SOURCE_LABELS[source].help}>
+          {SOURCE_LABELS[source].word}
           {detector !== '' && (
             <>
               {' '}

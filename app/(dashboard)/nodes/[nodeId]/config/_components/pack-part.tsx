@@ -1,14 +1,14 @@
 import Link from 'next/link';
-import { HiddenValues } from '@/app/_components/hidden-values';
+import { OverriddenValues } from '@/app/_components/overridden-values';
 import { Badge } from '@/app/_components/ui/badge';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import { filesInWords } from '@/app/_lib/files-in-words';
-import type { PackCard, ParameterTold } from '@/common/domain/pack-told';
+import { filesText } from '@/app/_lib/files-text';
+import type { PackDescriptor, ReportedParameter } from '@/common/base/pack-descriptor';
 import { isOverridden } from './prepare-packs';
 
 interface PackPartProps {
-  readonly pack: PackCard;
+  readonly pack: PackDescriptor;
   /** Its parameters are in sight. */
   readonly isOpen: boolean;
 }
@@ -31,25 +31,25 @@ export function PackPart({ pack, isOpen }: PackPartProps) {
         ].join(' · ')}
       >
         <div className="mt-2 flex min-w-0 flex-col gap-3 pl-6 max-sm:pl-0">
-          <ol className="text-small text-ink-2" aria-label={`Where ${name} is from`}>
+          <ol className="text-small text-ink-2" aria-label={`Sources of ${name}`}>
             {directories.map((directory) => (
               <li key={directory.path} className="flex items-baseline gap-2 py-0.5">
                 <Badge>{directory.level}</Badge>
                 <code className="min-w-0 font-mono [overflow-wrap:anywhere]">{directory.path}</code>
-                {directory.level === level && <span className="text-ink-3">in force</span>}
+                {directory.level === level && <span className="text-ink-3">active</span>}
               </li>
             ))}
           </ol>
           {parameters.length > 0 && <Parameters pack={pack} />}
           <p className="text-small text-ink-3">
-            {filesInWords(pack)}.{' '}
+            {filesText(pack)}.{' '}
             <Link href={`/packs/${encodeURIComponent(name)}`} className="text-accent underline">
-              The pack on all nodes
+              View pack across all nodes
             </Link>
           </p>
           {notLoaded.length > 0 && (
             <p className="text-small text-warning [overflow-wrap:anywhere]">
-              Not loaded, for their kind: {notLoaded.join(', ')}
+              Not loaded (unsupported type): {notLoaded.join(', ')}
             </p>
           )}
         </div>
@@ -58,13 +58,13 @@ export function PackPart({ pack, isOpen }: PackPartProps) {
   );
 }
 
-function Parameters({ pack: { name, parameters } }: { pack: PackCard }) {
+function Parameters({ pack: { name, parameters } }: { pack: PackDescriptor }) {
   return (
     <Table
       caption={`Parameters of ${name}`}
       className="cards-on-phones rounded-md border border-line bg-canvas [&_tbody_tr:last-child>*]:border-b-0"
     >
-      <TableHead columns={['Parameter', 'Value', 'From']} />
+      <TableHead columns={['Parameter', 'Value', 'Source']} />
       <tbody>
         {parameters.map((parameter) => (
           <Parameter key={parameter.name} parameter={parameter} />
@@ -74,7 +74,7 @@ function Parameters({ pack: { name, parameters } }: { pack: PackCard }) {
   );
 }
 
-function Parameter({ parameter }: { parameter: ParameterTold }) {
+function Parameter({ parameter }: { parameter: ReportedParameter }) {
   const { name, type, help, unit, isSecret, value, level, place } = parameter;
   return (
     <tr className="align-top">
@@ -85,21 +85,19 @@ function Parameter({ parameter }: { parameter: ParameterTold }) {
       </RowTh>
       <Td label="Value" className="align-top">
         {isSecret ? (
-          <span className="text-ink-3">{level === 'core' ? 'not set' : 'set, and not shown'}</span>
+          <span className="text-ink-3">{level === 'core' ? 'not set' : 'set (hidden)'}</span>
         ) : (
           <code className="font-mono whitespace-pre-wrap [overflow-wrap:anywhere]">{value}</code>
         )}
         {unit !== '' && <span className="text-ink-3"> {unit}</span>}
         {isOverridden(parameter) && !isSecret && (
-          <span className="block text-small text-ink-3">
-            instead of {parameter.default || '""'}
-          </span>
+          <span className="block text-small text-ink-3">default: {parameter.default || '""'}</span>
         )}
       </Td>
-      <Td label="From" className="align-top">
+      <Td label="Source" className="align-top">
         <Badge>{level}</Badge>{' '}
         <code className="font-mono text-small text-ink-3 [overflow-wrap:anywhere]">{place}</code>
-        <HiddenValues parameter={parameter} />
+        <OverriddenValues parameter={parameter} />
       </Td>
     </tr>
   );

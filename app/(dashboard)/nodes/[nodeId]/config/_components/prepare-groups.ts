@@ -1,4 +1,4 @@
-import type { GroupMembership } from '@/common/domain/detection';
+import type { GroupMembership } from '@/common/monitoring/detection';
 
 export interface GroupWhy extends Omit<GroupMembership, 'sinceMs'> {
   /** Tells it apart from the other reasons. */

@@ -1,7 +1,10 @@
-import type { PackCard, ParameterTold } from '@/common/domain/pack-told';
+import type { PackDescriptor, ReportedParameter } from '@/common/base/pack-descriptor';
 
 /** Every word must be in a pack's name or in its parameters; of these only such that have them. */
-export function filterPacks(packs: readonly PackCard[], filter: string): readonly PackCard[] {
+export function filterPacks(
+  packs: readonly PackDescriptor[],
+  filter: string,
+): readonly PackDescriptor[] {
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return packs;
   const hasAll = (text: string) => words.every((word) => text.toLowerCase().includes(word));
@@ -15,6 +18,11 @@ export function filterPacks(packs: readonly PackCard[], filter: string): readonl
 }
 
 /** Whether somebody chose another value than the pack's own. */
-export function isOverridden({ level, value, default: usual, isSecret }: ParameterTold): boolean {
+export function isOverridden({
+  level,
+  value,
+  default: usual,
+  isSecret,
+}: ReportedParameter): boolean {
   return level !== 'core' && (isSecret || value !== usual);
 }

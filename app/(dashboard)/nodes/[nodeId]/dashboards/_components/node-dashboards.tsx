@@ -5,7 +5,7 @@ import { ChangesButton } from '@/app/_components/chart/changes-button';
 import { TimeControls } from '@/app/_components/chart/time-controls';
 import { useTimeRange } from '@/app/_components/chart/use-time-range';
 import { EmptyState } from '@/app/_components/ui/empty-state';
-import type { ShownDashboard } from '@/common/domain/shown-dashboard';
+import type { ShownDashboard } from '@/common/metrics/dashboard-view';
 import { PanelsOfNode } from '../../../../dashboards/_components/dashboard-view';
 
 interface NodeDashboardsProps {
@@ -20,7 +20,7 @@ export function NodeDashboards({ nodeId, dashboards }: NodeDashboardsProps) {
   if (dashboards.length === 0) {
     return (
       <EmptyState title="No dashboard for this node">
-        Packs bring them for groups such as linux or redis. The agent tells which it has with its
+        Packs provide dashboards for groups such as linux or redis. They appear after the agent’s
         first reports.
       </EmptyState>
     );

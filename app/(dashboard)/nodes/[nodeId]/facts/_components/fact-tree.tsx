@@ -5,7 +5,7 @@ import { Card } from '@/app/_components/ui/card';
 import { CopyButton } from '@/app/_components/ui/copy-button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { Input } from '@/app/_components/ui/input';
-import type { CollectorView } from '@/common/domain/node';
+import type { CollectorView } from '@/common/fleet/node';
 import { filterFacts } from '../../_components/prepare-facts';
 import { useCollectors } from '../../_components/use-collectors';
 import { FactView } from './fact-view';
@@ -30,7 +30,7 @@ export function FactTree({ nodeId, first }: FactTreeProps) {
     return (
       <Card flush title="Facts">
         <EmptyState icon={ListTree} title="No facts yet">
-          Collectors tell them with their first run, within a minute of the agent’s start.
+          Collectors report facts on their first run, within a minute of agent startup.
         </EmptyState>
       </Card>
     );
@@ -44,10 +44,10 @@ export function FactTree({ nodeId, first }: FactTreeProps) {
           value={filter}
           onChange={({ target }) => setFilter(target.value)}
           placeholder="Search names and values"
-          aria-label="Search the facts"
+          aria-label="Search facts"
           className="max-w-80"
         />
-        <CopyButton text={JSON.stringify(all, null, 2)} label="Copy what is shown as JSON" />
+        <CopyButton text={JSON.stringify(all, null, 2)} label="Copy visible facts as JSON" />
       </div>
       {shown.length === 0 && <p className="text-ink-2">No fact matches “{filter}”.</p>}
       <div className="gap-4 xl:columns-2">

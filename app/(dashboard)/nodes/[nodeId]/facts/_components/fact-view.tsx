@@ -1,5 +1,5 @@
 import { ScrollArea } from '@/app/_components/chart/scroll-area';
-import type { FactValue } from '@/common/domain/fact';
+import type { FactValue } from '@/common/base/fact';
 import { factForm } from '../../_components/prepare-facts';
 
 interface FactViewProps {

@@ -5,7 +5,7 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { TimelineEntry } from '@/common/domain/timeline';
+import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Timeline } from '../../../../_components/timeline/timeline';
 
 interface NodeTimelineProps {
@@ -16,7 +16,7 @@ interface NodeTimelineProps {
 
 const ABOUT = ['all', 'cluster'] as const;
 const OPTIONS = [
-  { value: 'all', label: 'Everything' },
+  { value: 'all', label: 'All events' },
   { value: 'cluster', label: 'Cluster' },
 ] as const;
 
@@ -28,7 +28,7 @@ export function NodeTimeline({ nodeId, first, pageSize }: NodeTimelineProps) {
   );
   const choice = (
     <Segmented
-      label="What is listed"
+      label="Event type"
       options={OPTIONS}
       value={about}
       onChange={(next) => void setAbout(next)}
@@ -41,7 +41,7 @@ export function NodeTimeline({ nodeId, first, pageSize }: NodeTimelineProps) {
       first={first}
       pageSize={pageSize}
       actions={choice}
-      empty="The agent’s starts and stops, collectors that fail or recover, and what people change on this node will be listed here as it happens."
+      empty="Agent starts and stops, collector failures and recoveries, and user changes to this node appear here."
     />
   );
 }
@@ -59,7 +59,7 @@ function InCluster({ nodeId, pageSize, choice }: InClusterProps) {
     trpc.timeline.list.queryOptions({ ...of, limit: pageSize }, { gcTime: 0 }),
   );
   if (error !== null) {
-    return <ErrorCard title="The timeline could not be read">{error.message}</ErrorCard>;
+    return <ErrorCard title="Failed to load the timeline">{error.message}</ErrorCard>;
   }
   if (data === undefined) return <Skeleton className="h-40" />;
   return (
@@ -68,7 +68,7 @@ function InCluster({ nodeId, pageSize, choice }: InClusterProps) {
       first={data}
       pageSize={pageSize}
       actions={choice}
-      empty="When it joins the cluster, dies, comes back or leaves, that will be listed here, with who saw it."
+      empty="Cluster joins, failures, recoveries and departures appear here, with the peers that reported them."
     />
   );
 }

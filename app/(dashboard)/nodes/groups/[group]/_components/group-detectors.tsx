@@ -1,22 +1,22 @@
 import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import { DETECTOR_STATES, type DetectorState } from '@/common/domain/detection';
-import type { GroupDetector } from '@/common/domain/group-view';
-import { formatCount, formatDuration, formatPlural } from '@/common/format';
+import { formatCount, formatDuration, formatPlural } from '@/common/base/format';
+import { DETECTOR_STATES, type DetectorState } from '@/common/monitoring/detection';
+import type { GroupDetector } from '@/common/monitoring/group-view';
 
 const DETECTOR_STATUS: Readonly<Record<DetectorState, readonly [StatusKind, string]>> = {
   pending: ['pending', 'not run yet'],
   matched: ['ok', 'matches'],
   'not-matched': ['stale', 'does not match'],
-  error: ['critical', 'in error'],
+  error: ['critical', 'failing'],
 };
 
 /** The rules that put nodes into a group, with how many nodes each matches. */
 export function GroupDetectors({ detectors }: { detectors: readonly GroupDetector[] }) {
   if (detectors.length === 0) return null;
   return (
-    <Card flush title="Detectors" note="what puts nodes into it">
+    <Card flush title="Detectors" note="assign nodes to this group">
       <ul className="divide-y divide-line">
         {detectors.map((detector) => (
           <li
@@ -46,7 +46,7 @@ function Detector({ detector }: { detector: GroupDetector }) {
       </pre>
       <p className="flex flex-wrap items-center gap-x-4 gap-y-1 text-small">
         <span className="text-ink-2">
-          Gives it to {formatCount(gives)} of {formatPlural(nodes, 'node')}
+          Matches {formatCount(gives)} of {formatPlural(nodes, 'node')}
         </span>
         {DETECTOR_STATES.filter((state) => states[state] > 0).map((state) => (
           <Status
@@ -57,7 +57,7 @@ function Detector({ detector }: { detector: GroupDetector }) {
         ))}
       </p>
       <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
-        Gives <span className="font-mono">{groups.join(', ')}</span>, looked at every{' '}
+        Assigns <span className="font-mono">{groups.join(', ')}</span>, evaluated every{' '}
         {formatDuration(intervalMs / 1_000)}. <span className="font-mono">{path}</span>
       </p>
     </>

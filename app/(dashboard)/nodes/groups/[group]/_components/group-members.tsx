@@ -9,8 +9,8 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { NodeStatus } from '@/app/_components/ui/node-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import type { GroupMember, GroupReason } from '@/common/domain/group-view';
-import { SOURCE_WORDS } from '../../_components/source-words';
+import type { GroupMember, GroupReason } from '@/common/monitoring/group-view';
+import { SOURCE_LABELS } from '../../_components/source-text';
 
 interface GroupMembersProps {
   readonly members: readonly GroupMember[];
@@ -25,9 +25,9 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
   if (members.length === 0) {
     return (
       <Card flush title="Members">
-        <EmptyState icon={Server} title={`No node is in ${group}`}>
-          People give it on the page of a node, under Edit; detectors give it where their rule
-          holds. Nodes appear here by themselves.
+        <EmptyState icon={Server} title={`No nodes in ${group}`}>
+          Assign this group with Edit on a node’s page. Detectors assign it automatically when their
+          condition matches.
         </EmptyState>
       </Card>
     );
@@ -35,7 +35,7 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
   return (
     <Card flush title="Members">
       <Table caption="Members" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-        <TableHead columns={['Node', 'Status', 'Why']} action="Explain" />
+        <TableHead columns={['Node', 'Status', 'Source']} action="Explain" />
         <tbody>
           {members.map((member) => {
             const detector = member.reasons.find((reason) => reason.detector !== '')?.detector;
@@ -68,7 +68,7 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
                 <Td label="Status" className="align-top">
                   <NodeStatus signs={member} />
                 </Td>
-                <Td label="Why" className="align-top">
+                <Td label="Source" className="align-top">
                   <Reasons reasons={member.reasons} />
                 </Td>
               </ExplainedRow>
@@ -85,7 +85,7 @@ function Reasons({ reasons }: { reasons: readonly GroupReason[] }) {
     <ul>
       {reasons.map(({ source, detector, sinceMs }) => (
         <li key={`${source} ${detector}`} className="text-ink-2">
-          <span title={SOURCE_WORDS[source].help}>{SOURCE_WORDS[source].word}</span>
+          <span title={SOURCE_LABELS[source].help}>{SOURCE_LABELS[source].word}</span>
           {detector !== '' && (
             <>
               {' '}
@@ -94,7 +94,7 @@ function Reasons({ reasons }: { reasons: readonly GroupReason[] }) {
           )}
           <span className="text-small text-ink-3">
             {' · '}
-            {sinceMs === null ? 'the node has not confirmed it yet' : <Since atMs={sinceMs} />}
+            {sinceMs === null ? 'not yet confirmed by the node' : <Since atMs={sinceMs} />}
           </span>
         </li>
       ))}

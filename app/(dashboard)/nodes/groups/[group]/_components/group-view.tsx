@@ -1,19 +1,22 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { ListFilter } from 'lucide-react';
+import Link from 'next/link';
 import { parseAsInteger, useQueryState } from 'nuqs';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
-import { PageTurner } from '@/app/_components/ui/page-turner';
+import { Pagination } from '@/app/_components/ui/pagination';
+import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupPulse } from '@/app/_lib/use-group-pulse';
-import { GROUP_MEMBERS_PAGE, type GroupPage } from '@/common/domain/group-view';
-import { formatPlural } from '@/common/format';
-import { sourcesInWords } from '../../_components/source-words';
-import { GroupChanges } from './group-changes';
+import { EventIcon } from '@/app/(dashboard)/_components/event-icon';
+import { formatPlural } from '@/common/base/format';
+import type { TimelineEntry } from '@/common/fleet/timeline';
+import { GROUP_MEMBERS_PAGE, type GroupPage } from '@/common/monitoring/group-view';
+import { sourcesText } from '../../_components/source-text';
 import { GroupDetectors } from './group-detectors';
 import { GroupMembers } from './group-members';
 
@@ -44,7 +47,7 @@ export function GroupView({ first, firstIndex }: GroupViewProps) {
   );
   useGroupPulse(undefined, () => void refetch());
   useCopyCall({ title: 'This group', path: 'groups.get', type: 'query', input: query });
-  const why = sourcesInWords(data.bySource);
+  const why = sourcesText(data.bySource);
   return (
     <>
       <PageHeader
@@ -57,26 +60,57 @@ export function GroupView({ first, firstIndex }: GroupViewProps) {
         actions={
           data.nodeCount > 0 && (
             <ButtonLink icon={ListFilter} href={`/nodes?group=${encodeURIComponent(data.name)}`}>
-              In the list of nodes
+              Show in node list
             </ButtonLink>
           )
         }
       />
       {error !== null && (
-        <ErrorCard title="The group could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the group">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       <GroupDetectors detectors={data.detectors} />
       <GroupMembers members={data.members} group={data.name} />
-      <PageTurner
+      <Pagination
         index={index}
         pages={Math.ceil(data.nodeCount / GROUP_MEMBERS_PAGE)}
         onPage={(next) => void setPage(next + 1)}
       />
-      <Card flush title="Who came and who went" note="newest first">
+      <Card flush title="Membership changes" note="newest first">
         <GroupChanges changes={data.changes} />
       </Card>
     </>
+  );
+}
+
+/** Nodes that joined or left, as the timeline tells it. */
+function GroupChanges({ changes }: { changes: readonly TimelineEntry[] }) {
+  if (changes.length === 0) {
+    return (
+      <p className="px-4 py-3 text-ink-2">
+        No membership changes recorded. Nodes that join or leave the group appear here.
+      </p>
+    );
+  }
+  return (
+    <ol className="py-1.5">
+      {changes.map((entry) => (
+        <li key={entry.id} className="flex items-start gap-2.5 px-4 py-1.5">
+          <EventIcon kind={entry.kind} />
+          <p className="min-w-0 flex-1 [overflow-wrap:anywhere]">
+            <Link
+              href={`/nodes/${entry.nodeId ?? ''}`}
+              prefetch={false}
+              className="font-medium hover:underline"
+            >
+              {entry.nodeName ?? 'a node'}
+            </Link>{' '}
+            <span className="text-ink-2">{entry.text}</span>
+          </p>
+          <RelativeTime atMs={entry.atMs} short className="shrink-0 text-small text-ink-3" />
+        </li>
+      ))}
+    </ol>
   );
 }

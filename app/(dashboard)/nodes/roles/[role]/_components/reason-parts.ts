@@ -6,7 +6,7 @@ export interface ReasonPart {
 
 /** How the agent begins a sentence of a check: `shop.mem is critical: …`, several parted by `; `. */
 const CHECK =
-  /(?<=^|; |^the check )[a-z][a-z0-9-]*\.[a-z0-9][\w/.-]*(?= is (?:critical|warning|unknown|stale|pending|not for this machine)(?:[:;]|$))/g;
+  /(?<=^|; |^the check )[a-z][a-z0-9-]*\.[a-z0-9][\w/.-]*(?= is (?:critical|warning|unknown|stale|pending|not applicable|not for this machine)(?:[:;]|$))/g;
 
 /** Why a role is not healthy, parted at the checks that it names. */
 export function reasonParts(reason: string): ReasonPart[] {

@@ -1,8 +1,8 @@
 import Link from 'next/link';
 import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
-import type { RoleDefinition } from '@/common/domain/role-view';
-import { formatPlural } from '@/common/format';
+import { formatPlural } from '@/common/base/format';
+import type { RoleDefinition } from '@/common/monitoring/role-view';
 
 /** When the role is healthy; where nodes differ, each form of it. */
 export function RoleDefinitions({ definitions }: { definitions: readonly RoleDefinition[] }) {
@@ -10,7 +10,7 @@ export function RoleDefinitions({ definitions }: { definitions: readonly RoleDef
     <Card
       flush
       title="Definition"
-      note={definitions.length > 1 && `${definitions.length} forms: nodes differ`}
+      note={definitions.length > 1 && `${definitions.length} variants across nodes`}
     >
       <ul className="divide-y divide-line">
         {definitions.map((definition) => (
@@ -39,7 +39,7 @@ function Definition({ definition }: { definition: RoleDefinition }) {
       </pre>
       {needs.length > 0 && <Needs needs={needs} />}
       <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
-        Played by{' '}
+        Applies to{' '}
         {group === '' ? (
           `every node that has the pack ${pack}`
         ) : (
@@ -60,7 +60,7 @@ function Definition({ definition }: { definition: RoleDefinition }) {
 function Needs({ needs }: { needs: readonly string[] }) {
   return (
     <p className="flex flex-wrap gap-x-2 text-ink-2">
-      needs
+      depends on
       {needs.map((role) => (
         <Link
           key={role}

@@ -8,10 +8,10 @@ import { NodeStatus } from '@/app/_components/ui/node-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
-import { nodeStanding } from '@/common/domain/node';
-import type { RoleMember } from '@/common/domain/role-view';
+import { nodeStatus } from '@/common/fleet/node';
+import type { RoleMember } from '@/common/monitoring/role-view';
 import { RoleStatus } from '../../_components/role-status';
-import { RoleReason } from './role-reason';
+import { reasonParts } from './reason-parts';
 
 interface RoleMembersProps {
   readonly role: string;
@@ -25,8 +25,8 @@ export function RoleMembers({ role, members }: RoleMembersProps) {
   const [open, setOpen] = useState<string>();
   return (
     <Card flush title="Nodes">
-      <Table caption="Nodes that play it" className="cards-on-phones">
-        <TableHead columns={['Node', 'Health', 'Why', 'Since', 'Status']} action="Explain" />
+      <Table caption="Nodes with this role" className="cards-on-phones">
+        <TableHead columns={['Node', 'Health', 'Reason', 'Since', 'Status']} action="Explain" />
         <tbody>
           {members.map((member) => (
             <MemberRow
@@ -51,7 +51,7 @@ interface MemberRowProps {
 }
 
 function MemberRow({ role, member, isOpen, onToggle }: MemberRowProps) {
-  const isOld = useNow((nowMs) => nodeStanding(member, nowMs) !== 'live');
+  const isOld = useNow((nowMs) => nodeStatus(member, nowMs) !== 'live');
   return (
     <ExplainedRow
       columns={COLUMNS}
@@ -71,7 +71,7 @@ function MemberRow({ role, member, isOpen, onToggle }: MemberRowProps) {
       <Td label="Health" className="align-top">
         <RoleStatus health={member.health} isOld={isOld} />
       </Td>
-      <Td label="Why" className="align-top text-ink-2 [overflow-wrap:anywhere]">
+      <Td label="Reason" className="align-top text-ink-2 [overflow-wrap:anywhere]">
         <RoleReason nodeId={member.nodeId} reason={member.reason} />
       </Td>
       <Td label="Since" className="align-top whitespace-nowrap text-ink-2">
@@ -82,4 +82,29 @@ function MemberRow({ role, member, isOpen, onToggle }: MemberRowProps) {
       </Td>
     </ExplainedRow>
   );
+}
+
+interface RoleReasonProps {
+  readonly nodeId: string;
+  readonly reason: string;
+}
+
+/** Why a role is not healthy on a node; the checks that it names lead to how they stand there. */
+function RoleReason({ nodeId, reason }: RoleReasonProps) {
+  let at = 0;
+  return reasonParts(reason).map(({ text, check }) => {
+    const key = at;
+    at += text.length;
+    if (!check) return <span key={key}>{text}</span>;
+    return (
+      <Link
+        key={key}
+        href={`/checks/${encodeURIComponent(text)}?node=${nodeId}`}
+        prefetch={false}
+        className="text-accent underline"
+      >
+        {text}
+      </Link>
+    );
+  });
 }

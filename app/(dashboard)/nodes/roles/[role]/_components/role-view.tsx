@@ -3,11 +3,11 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { parseAsInteger, useQueryState } from 'nuqs';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
-import { PageTurner } from '@/app/_components/ui/page-turner';
+import { Pagination } from '@/app/_components/ui/pagination';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupPulse } from '@/app/_lib/use-group-pulse';
-import { ROLE_MEMBERS_PAGE, type RolePage } from '@/common/domain/role-view';
+import { ROLE_MEMBERS_PAGE, type RolePage } from '@/common/monitoring/role-view';
 import { RoleSum } from '../../_components/role-status';
 import { RoleDefinitions } from './role-definitions';
 import { RoleMembers } from './role-members';
@@ -56,13 +56,13 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
         }
       />
       {error !== null && (
-        <ErrorCard title="The role could not be read">
-          {error.message} What is shown is the last that was read.
+        <ErrorCard title="Failed to load the role">
+          {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
       <RoleDefinitions definitions={data.definitions} />
       <RoleMembers role={data.id} members={data.members} />
-      <PageTurner
+      <Pagination
         index={index}
         pages={Math.ceil(all / ROLE_MEMBERS_PAGE)}
         onPage={(next) => void setPage(next + 1)}

@@ -1,0 +1,125 @@
+import type { AlertFollower } from '@/agent/uplink/alert-follower';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import { mergeSaved } from '@/common/alerting/engine/merge-saved';
+import type { Cancel } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import { type FallbackConfig, fallbackConfig } from '@/common/protocol/fallback-config';
+import { readFallbackConfig } from '@/common/protocol/read-fallback-config';
+import { NOTHING_SAVED, savedAlerts } from '@/common/protocol/saved-alerts';
+import { AlertFile } from './alert-file';
+
+/**
+ * What this agent needs to tell people while its server is away, kept on the disk for itself alone:
+ * the server's orders in `alerts/orders.json`, and what people know in `alerts/told.json`, as far as
+ * the server may not know that.
+ */
+export class AlertConfigStore implements AlertFollower {
+  readonly #log: Log;
+  readonly #ordersFile: AlertFile<FallbackConfig>;
+  readonly #toldFile: AlertFile<SavedAlerts | null>;
+  readonly #listeners = new Set<() => void>();
+  #orders: FallbackConfig | undefined;
+  /** Places in the last orders of which this agent knows nothing. */
+  #unknown = '';
+  /** Undefined when the server knows it all. */
+  #unreported: SavedAlerts | undefined;
+
+  constructor(dataDirectory: string, log: Log) {
+    this.#log = log;
+    this.#ordersFile = new AlertFile(dataDirectory, 'orders.json', fallbackConfig, log);
+    this.#toldFile = new AlertFile(dataDirectory, 'told.json', savedAlerts.nullable(), log);
+    this.#orders = this.#ordersFile.read();
+    this.#unreported = this.#toldFile.read() ?? undefined;
+  }
+
+  /** Nothing for an agent whose server never told it any. */
+  get orders(): FallbackConfig | undefined {
+    return this.#orders;
+  }
+
+  /** What people know, whoever told them. */
+  get told(): SavedAlerts {
+    const ordered = this.#orders?.told ?? NOTHING_SAVED;
+    if (this.#unreported === undefined) return ordered;
+    return mergeSaved(dropExpired(ordered, this.#unreported), this.#unreported);
+  }
+
+  get unreported(): SavedAlerts | undefined {
+    return this.#unreported;
+  }
+
+  /** People were told by this agent, or by another that says so. */
+  keep(told: SavedAlerts): void {
+    this.#unreported = told;
+    this.#toldFile.write(told);
+    for (const tell of this.#listeners) tell();
+  }
+
+  reported(told: SavedAlerts): void {
+    if (this.#unreported !== told) return;
+    if (this.#orders !== undefined) this.#keepOrders({ ...this.#orders, told: this.told });
+    this.#unreported = undefined;
+    this.#toldFile.write(null);
+  }
+
+  onUnreported(tell: () => void): Cancel {
+    this.#listeners.add(tell);
+    return () => this.#listeners.delete(tell);
+  }
+
+  take(said: unknown): void {
+    const { orders, unknown } = readFallbackConfig(said);
+    const places = unknown.join(' ');
+    if (orders === undefined) {
+      this.#log.error('invalid alert configuration from the server', { places });
+      return;
+    }
+    // Orders come with each change of an alert: the same is logged once.
+    if (places !== this.#unknown && places !== '') {
+      this.#log.warn('unsupported alert configuration: update this agent', { places });
+    }
+    this.#unknown = places;
+    this.#keepOrders(orders);
+  }
+
+  #keepOrders(orders: FallbackConfig): void {
+    if (JSON.stringify(orders) === JSON.stringify(this.#orders)) return;
+    this.#orders = orders;
+    this.#ordersFile.write(orders);
+  }
+}
+
+/** What the server told at the same time as somebody here told people is news. */
+const NEWS_MS = 1_800_000;
+
+/**
+ * What the server said once, without what is over since and was forgotten: whoever told people began with
+ * all that the server said, so an incident that is missing there is no open one.
+ * @param told by this agent or another while no server did
+ */
+function dropExpired(ordered: SavedAlerts, told: SavedAlerts): SavedAlerts {
+  const known = new Set(told.incidents.map(({ id }) => id));
+  const newest = Math.max(0, ...lastWords(told).values());
+  const words = lastWords(ordered);
+  const incidents = ordered.incidents.filter(
+    ({ id }) => known.has(id) || (words.get(id) ?? 0) > newest - NEWS_MS,
+  );
+  const kept = new Set(incidents.map(({ id }) => id));
+  return {
+    ...ordered,
+    incidents,
+    told: ordered.told.filter(({ incidentId }) => kept.has(incidentId)),
+  };
+}
+
+/** By incident, when it changed or somebody was told of it last. */
+function lastWords({ incidents, told }: SavedAlerts): ReadonlyMap<string, number> {
+  const words = new Map<string, number>();
+  const note = (id: string, atMs: number) => words.set(id, Math.max(words.get(id) ?? 0, atMs));
+  for (const { id, joinedMs, subjects } of incidents) {
+    note(id, joinedMs);
+    for (const { changedMs } of subjects) note(id, changedMs);
+  }
+  for (const { incidentId, lastMs } of told) note(incidentId, lastMs);
+  return words;
+}

@@ -1,0 +1,176 @@
+import type { Condition } from '@/common/alerting/alert';
+import type { Threads } from '@/common/alerting/channels/channel-request';
+import type { ChannelSettings } from '@/common/alerting/channels/channel-settings';
+import type { OutgoingMessage, SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import { AlertEngine } from '@/common/alerting/engine/alert-engine';
+import type { AlertSettings } from '@/common/alerting/engine/alert-settings';
+import type { Acknowledgement } from '@/common/alerting/silence';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import { grouped } from '@/common/base/grouped';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { ChannelSender } from '@/common/node/delivery/channel-sender';
+import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
+import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
+import { NotificationLog } from './notification-log';
+
+/** How this agent tells people, as somebody decided it. */
+export interface DispatcherSettings extends AlertSettings {
+  /** Where channels lead, by id. */
+  readonly places: Readonly<Record<string, ChannelSettings>>;
+}
+
+export interface AlertDispatcherDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly courier: ChannelSender;
+  /** What the reader of any message should know of its sender. */
+  readonly notes: () => readonly string[];
+  /** People know something else than before. */
+  readonly onTold: (told: SavedAlerts) => void;
+}
+
+/** What a moment has shown. */
+export interface ObservedConditions {
+  readonly conditions: readonly Condition[];
+  /** Keys of what nobody watches any more. */
+  readonly gone: readonly string[];
+}
+
+/** Alerting, while this agent does it: the engine of the server, and messages that go out at once. */
+export class AlertDispatcher {
+  readonly #deps: AlertDispatcherDeps;
+  readonly #book: NotificationLog;
+  #settings: DispatcherSettings;
+  #written: string;
+  #engine: AlertEngine;
+  #sending: Promise<void> | undefined;
+  /** By channel, where messages about an incident go on; as long as this agent tells. */
+  readonly #threads = new Map<string, Threads>();
+
+  /** By incident, what its engine does not know yet. */
+  readonly #taken = new Map<string, Acknowledgement | null>();
+
+  constructor(deps: AlertDispatcherDeps, settings: DispatcherSettings, saved: SavedAlerts) {
+    this.#deps = deps;
+    this.#settings = settings;
+    this.#written = JSON.stringify(settings);
+    this.#book = new NotificationLog(saved);
+    this.#engine = this.#newEngine();
+  }
+
+  /** What people know by now. */
+  get told(): SavedAlerts {
+    return this.#book.known();
+  }
+
+  /** All that is wrong as far as the engine was told. */
+  problems(): readonly Condition[] {
+    return this.#engine.problems(this.#deps.clock.wallMs()).map(({ condition }) => condition);
+  }
+
+  /** Nothing is looked at while messages are on their way. */
+  look(settings: DispatcherSettings, { conditions, gone }: ObservedConditions): void {
+    if (this.#sending !== undefined) return;
+    const nowMs = this.#deps.clock.wallMs();
+    if (this.#book.release(nowMs)) this.#engine = this.#newEngine();
+    this.#configure(settings, nowMs);
+    this.#engine.observe(conditions, nowMs);
+    this.#engine.forget(gone, nowMs);
+    for (const [id, ack] of this.#taken) this.#engine.acknowledge(id, ack, nowMs);
+    this.#taken.clear();
+    const { nextMs } = this.#engine;
+    if (nextMs === null || nextMs > nowMs) return;
+    const effects = this.#engine.advance(nowMs);
+    const messages = this.#book.take(effects, nowMs);
+    const { incidents, told, endedSilenceIds } = effects;
+    if ([incidents, told, endedSilenceIds].every(({ length }) => length === 0)) return;
+    const byChannel = [...grouped(messages, ({ channelId }) => channelId).values()];
+    this.#sending = Promise.all(byChannel.map((own) => this.#sendAll(own))).then(() => {
+      this.#sending = undefined;
+      this.#deps.onTold(this.told);
+    });
+  }
+
+  /**
+   * Somebody at a node sees to an incident, or gives it back; people hear no more of it from the next look on.
+   * @throws {AppError} NOT_FOUND for one that is not open; FORBIDDEN for one of other nodes too
+   */
+  take(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
+    const incident = this.told.incidents.find(({ id }) => id === incidentId);
+    if (incident === undefined || incident.closedMs !== null) {
+      throw new AppError('NOT_FOUND', `Open incident ${incidentId} not found.`);
+    }
+    const open = incident.subjects.filter(({ condition }) => condition.severity !== 'ok');
+    if (open.some(({ condition }) => condition.nodeId !== nodeId)) {
+      const text = `Incident ${incidentId} involves other nodes. Acknowledge it on the server once it is reachable.`;
+      throw new AppError('FORBIDDEN', text);
+    }
+    this.#taken.set(incidentId, ack);
+  }
+
+  /** Waits for what is on its way. */
+  async stop(): Promise<void> {
+    await this.#sending;
+  }
+
+  #configure(settings: DispatcherSettings, nowMs: number): void {
+    const written = JSON.stringify(settings);
+    if (written === this.#written) return;
+    this.#written = written;
+    this.#settings = settings;
+    this.#engine.configure(settings, nowMs);
+  }
+
+  #newEngine(): AlertEngine {
+    const saved = this.#book.known();
+    const { random } = this.#deps;
+    const { first, count } = AGENT_NUMBERS;
+    const newId = () => String(first + Math.floor(random.next() * count));
+    return new AlertEngine({ settings: this.#settings, saved, newId });
+  }
+
+  /** Those of one channel, until one of them has to be tried again. */
+  async #sendAll(messages: readonly OutgoingMessage[]): Promise<void> {
+    for (const one of messages) if (!(await this.#send(one))) return;
+    for (const { channelId } of messages) this.#book.reached(channelId);
+  }
+
+  /** @returns false when it has to be tried again */
+  async #send({ channelId, message }: OutgoingMessage): Promise<boolean> {
+    const { clock, log, notes } = this.#deps;
+    const told = { ...message, notes: [...notes(), ...message.notes] };
+    const { is, response, retryAfterMs } = await this.#deliver(channelId, told);
+    const titles = message.incidents.map(({ title }) => title);
+    if (is === 'failed') this.#book.missed(channelId, clock.wallMs(), retryAfterMs);
+    else
+      this.#book.reachedPart(
+        channelId,
+        message.incidents.map(({ id }) => id),
+      );
+    if (is === 'delivered') log.info('notification sent', { channel: channelId, titles });
+    else log.warn('notification failed', { channel: channelId, titles, is, response });
+    return is !== 'failed';
+  }
+
+  /** Those of incidents of which more may come. */
+  #current(threads: Threads): Threads {
+    const ids = new Set(this.#book.known().incidents.map(({ id }) => id));
+    return Object.fromEntries(Object.entries(threads).filter(([id]) => ids.has(id)));
+  }
+
+  async #deliver(channelId: string, message: OutgoingMessage['message']): Promise<DeliveryOutcome> {
+    const settings = this.#settings.places[channelId];
+    if (settings === undefined) return { is: 'refused', response: 'the channel was removed' };
+    try {
+      const threads = this.#threads.get(channelId) ?? {};
+      const outcome = await this.#deps.courier({ id: channelId, settings, threads }, message);
+      this.#threads.set(channelId, this.#current({ ...threads, ...outcome.threads }));
+      return outcome;
+    } catch (error) {
+      return { is: 'failed', response: messageOf(error) };
+    }
+  }
+}

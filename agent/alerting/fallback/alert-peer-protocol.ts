@@ -1,0 +1,44 @@
+import { z } from 'zod';
+import { SEVERITIES } from '@/common/alerting/alert';
+import { incidentId } from '@/common/alerting/alert-query';
+import { acknowledgement } from '@/common/alerting/silence';
+import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
+import { savedAlerts } from '@/common/protocol/saved-alerts';
+import { LOCAL_SILENCES_MAX, localSilence } from './local-silence';
+
+/** The topic of letters about alerts. */
+export const ALERTS = 'alerts';
+
+export const PROBLEMS_MAX = 500;
+export const PROBLEM_TEXT_MAX = 512;
+
+/** A check that is wrong, as its own agent says it. */
+const problem = z.object({
+  check: machineText(255, 1),
+  severity: z.enum([...SEVERITIES, 'ok']),
+  sinceMs: moment,
+  text: machineText(PROBLEM_TEXT_MAX),
+  isFlapping: z.boolean(),
+});
+
+export type Problem = z.infer<typeof problem>;
+
+/** What agents say to one another of alerts while their server is away. */
+export const alertPeerRequest = z.discriminatedUnion('kind', [
+  /** All that is wrong on its node: for the one who tells people. */
+  z.object({ kind: z.literal('problems'), problems: z.array(problem).max(PROBLEMS_MAX) }),
+  /** What people know by now: for those who may have to go on. */
+  z.object({ kind: z.literal('told'), told: savedAlerts }),
+  /** All that its node silenced of itself and its server does not know: for whoever tells people, or may have to. */
+  z.object({
+    kind: z.literal('silences'),
+    silences: z.array(localSilence).max(LOCAL_SILENCES_MAX),
+  }),
+  /** Somebody at its node asks about its alerts: answered with `knownAlerts`. */
+  z.object({ kind: z.literal('ask') }),
+  /** Somebody at its node sees to an incident, or gives it back: answered with true, or why not. */
+  z.object({ kind: z.literal('take'), incidentId, ack: acknowledgement.nullable() }),
+]);
+
+export type AlertPeerRequest = z.infer<typeof alertPeerRequest>;

@@ -1,0 +1,108 @@
+import type { Acknowledgement } from '@/common/alerting/silence';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { MemberView } from '@/common/fleet/member';
+import type { CheckReport } from '@/common/monitoring/check-report';
+import type { NodeAlertRequest } from '@/common/protocol/node-alerts';
+import {
+  closedRows,
+  type KnownAlerts,
+  maintenanceOf,
+  openRows,
+  type RequestedNode,
+  silenceRows,
+} from './known-alerts';
+import type { LocalSilenceStore } from './local-silence-store';
+import { conditionOf, problemsOf } from './problem-registry';
+import type { SilenceForwarderDeps } from './silence-forwarder';
+
+export interface AlertRequestsDeps {
+  readonly clock: Clock;
+  readonly uplink: SilenceForwarderDeps['uplink'];
+  readonly checks: () => readonly CheckReport[];
+  readonly self: () => MemberView;
+  readonly silences: LocalSilenceStore;
+  /** Who tells people of this node, and what they know. */
+  readonly members: {
+    known(): Promise<KnownAlerts>;
+    /** What this node silences now is told to them at once. */
+    saySilences(): Promise<void>;
+    /** @throws {AppError} saying why nobody takes it */
+    take(incidentId: string, ack: Acknowledgement | null): Promise<void>;
+  };
+}
+
+/** Answers whoever sits at this machine and asks about its alerts: the server does, or members while it is away. */
+export class AlertRequests {
+  readonly #deps: AlertRequestsDeps;
+
+  constructor(deps: AlertRequestsDeps) {
+    this.#deps = deps;
+  }
+
+  /** @returns what `nodeAlertRequest` says @throws {AppError} */
+  async ask(request: NodeAlertRequest): Promise<unknown> {
+    const { uplink } = this.#deps;
+    if (uplink.status().state !== 'connected') return this.#answer(request);
+    try {
+      return await uplink.askAlerts(request);
+    } catch (error) {
+      if (AppError.is(error) && error.code === 'UNREACHABLE') return this.#answer(request);
+      throw error;
+    }
+  }
+
+  async #answer(request: NodeAlertRequest): Promise<unknown> {
+    const { members } = this.#deps;
+    switch (request.ask) {
+      case 'incidents':
+        return openRows(await members.known(), this.#node());
+      case 'history':
+        return closedRows(await members.known(), this.#node());
+      case 'silences':
+        return silenceRows(await members.known(), this.#node());
+      case 'maintenance':
+        return maintenanceOf(await members.known(), this.#node());
+      case 'silence':
+        return this.#silence(request);
+      case 'unsilence':
+        return this.#unsilence(request.id);
+      case 'acknowledge':
+        await members.take(request.id, this.#ackOf(request));
+        return { id: request.id };
+      case 'unacknowledge':
+        await members.take(request.id, null);
+        return { id: request.id };
+    }
+  }
+
+  async #silence(wish: Extract<NodeAlertRequest, { ask: 'silence' }>) {
+    const { self, silences, members } = this.#deps;
+    const { id } = silences.add(self().card.id, wish);
+    await members.saySilences();
+    return { id };
+  }
+
+  async #unsilence(id: string | undefined) {
+    const { self, silences, members } = this.#deps;
+    const ended = silences.end(self().card.id, id);
+    if (ended > 0) await members.saySilences();
+    return { ended };
+  }
+
+  #ackOf({
+    comment,
+    untilMs,
+    isSticky,
+  }: Extract<NodeAlertRequest, { ask: 'acknowledge' }>): Acknowledgement {
+    const { clock, self } = this.#deps;
+    return { by: self().card.name, atMs: clock.wallMs(), comment, untilMs, isSticky };
+  }
+
+  #node(): RequestedNode {
+    const { checks, clock, self } = this.#deps;
+    const { card } = self();
+    const wrong = problemsOf(checks()).map((problem) => conditionOf(problem, { card }));
+    return { card, wrong, nowMs: clock.wallMs() };
+  }
+}

@@ -1,0 +1,45 @@
+import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { NotifiedIncident } from '@/common/alerting/engine/notified';
+
+/**
+ * What is over is remembered for so long after the last word of it, so that an older copy does no harm:
+ * people may hear of an end hours later, once their channel is back.
+ */
+const REMEMBERED_MS = 3_600_000;
+
+/** What was saved, after what came of a moment. */
+export function applyEffects(
+  saved: SavedAlerts,
+  effects: Pick<AlertEffects, 'incidents' | 'told' | 'channels' | 'endedSilenceIds'>,
+  nowMs: number,
+): SavedAlerts {
+  const told = replaced(saved.told, effects.told, toldKey);
+  const recent = new Set(
+    told.filter(({ lastMs }) => lastMs > nowMs - REMEMBERED_MS).map(({ incidentId }) => incidentId),
+  );
+  const incidents = replaced(saved.incidents, effects.incidents, ({ id }) => id).filter(
+    ({ id, isSettled, closedMs }) =>
+      !isSettled || recent.has(id) || (closedMs ?? 0) > nowMs - REMEMBERED_MS,
+  );
+  const ids = new Set(incidents.map(({ id }) => id));
+  return {
+    lastNumber: saved.lastNumber,
+    incidents,
+    told: told.filter(({ incidentId }) => ids.has(incidentId)),
+    channels: replaced(saved.channels, effects.channels, ({ channelId }) => channelId),
+    endedSilenceIds: [...new Set([...saved.endedSilenceIds, ...effects.endedSilenceIds])],
+  };
+}
+
+function toldKey({ incidentId, channelId }: NotifiedIncident): string {
+  return `${incidentId} ${channelId}`;
+}
+
+function replaced<Item>(
+  before: readonly Item[],
+  changed: readonly Item[],
+  keyOf: (item: Item) => string,
+): readonly Item[] {
+  if (changed.length === 0) return before;
+  return [...new Map([...before, ...changed].map((item) => [keyOf(item), item])).values()];
+}

@@ -1,0 +1,97 @@
+import type { Cluster } from '@/agent/cluster/cluster';
+import type { AlertChoice } from '@/agent/config/alert-settings';
+import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
+import type { AgentDeps } from '@/agent/runtime/agent-deps';
+import type { Monitoring } from '@/agent/runtime/monitoring';
+import { alertRoute } from '@/common/alerting/alert-route';
+import { describeChannel } from '@/common/alerting/channels/channel-settings';
+import { NO_CHECKS } from '@/common/base/check-counts';
+import type { MemberView } from '@/common/fleet/member';
+import type { AlertPlan } from './dispatcher-settings';
+import { FallbackAlerting } from './fallback-alerting';
+
+export interface AlertSources {
+  name(): string;
+  readonly monitoring: Pick<Monitoring, 'checks' | 'roles'>;
+  readonly groups: Pick<NodeGroups, 'names'>;
+  readonly cluster: Cluster;
+}
+
+/** The part of this agent that tells people of alerts while no server does. */
+export function createFallbackAlerting(deps: AgentDeps, sources: AlertSources): FallbackAlerting {
+  const { config, clock, log, uplink } = deps;
+  const { cluster } = sources;
+  const startedMs = clock.wallMs();
+  const alerts = new FallbackAlerting({
+    ...deps,
+    log: log.part('alerts'),
+    dataDirectory: config.dataDirectory,
+    afterMs: config.alerts.afterMs,
+    cluster,
+    checks: () => sources.monitoring.checks.reports(),
+    self: () => cluster.membership?.self ?? lonely(deps, sources, startedMs),
+    ownPlan: () =>
+      standalonePlan(config.alerts, {
+        sourceName: sources.name(),
+        roles: sources.monitoring.roles
+          .cards()
+          .map(({ id, needs, checks }) => ({ id, needs, checks, nodeIds: [uplink.nodeId] })),
+      }),
+  });
+  uplink.follow({ alerts: alerts.book });
+  return alerts;
+}
+
+/** As a member that gossips with nobody. */
+function lonely(
+  { uplink, host, version }: AgentDeps,
+  { name, groups, cluster }: AlertSources,
+  startedMs: number,
+): MemberView {
+  return {
+    card: {
+      ...{ id: uplink.nodeId, incarnation: 0, bootEpochMs: startedMs, name: name() },
+      ...{ hostname: host.hostname, addresses: [], zone: cluster.zone },
+      ...{ groups: [...groups.names()], groupsLeftOut: 0, roles: [], checks: NO_CHECKS },
+      ...{
+        isRelay: false,
+        canRelay: false,
+        reachesServer: false,
+        teller: 'none',
+        agentVersion: version,
+      },
+      protocol: [1, 1],
+    },
+    ...{ state: 'alive', sinceMs: startedMs, accusations: [], heardMs: null, roundTripMs: null },
+  };
+}
+
+/**
+ * Who is told of what by an agent without a server: all channels of its configuration of everything,
+ * unless that has routes.
+ */
+export function standalonePlan(
+  { channels, routes }: AlertChoice,
+  { sourceName, roles }: Pick<AlertPlan, 'sourceName' | 'roles'>,
+): AlertPlan {
+  const all = Object.entries(channels);
+  const chosen = routes.map(({ to, steps, hours, repeat, ...matcher }) => {
+    const later = steps.map((step) => ({ afterMs: step.after, channelIds: step.to }));
+    return { matcher, hours, repeatMs: repeat, steps: [{ afterMs: 0, channelIds: to }, ...later] };
+  });
+  const everyone = [{ afterMs: 0, channelIds: all.map(([id]) => id) }];
+  const everything = all.length === 0 ? [] : [{ matcher: {}, steps: everyone }];
+  return {
+    sourceName,
+    silences: [],
+    roles,
+    channels: all.map(([id, settings]) => ({
+      id,
+      name: describeChannel(settings).slice(0, 64),
+      ...settings,
+    })),
+    routes: (chosen.length > 0 ? chosen : everything).map((route, place) =>
+      alertRoute.parse({ name: `route ${place + 1}`, ...route }),
+    ),
+  };
+}

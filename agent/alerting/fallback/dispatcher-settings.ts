@@ -1,0 +1,31 @@
+import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
+import type { MemberView } from '@/common/fleet/member';
+import type { FallbackConfig } from '@/common/protocol/fallback-config';
+import type { DispatcherSettings } from './alert-dispatcher';
+
+/** Who is told of what, as a server orders it or a machine's own configuration. */
+export type AlertPlan = Pick<
+  FallbackConfig,
+  'sourceName' | 'routes' | 'silences' | 'channels' | 'roles'
+>;
+
+export function dispatcherSettings(
+  plan: AlertPlan,
+  members: readonly MemberView[],
+): DispatcherSettings {
+  const { channels, routes, silences, sourceName, roles } = plan;
+  const present = members.filter(({ state }) => state !== 'left');
+  return {
+    routes,
+    silences,
+    channels: Object.fromEntries(
+      channels.map(({ id, kind, terms }) => [id, deliveryTerms(kind, terms)]),
+    ),
+    places: Object.fromEntries(
+      channels.map(({ id, kind, values }) => [id, { kind, values }] as const),
+    ),
+    source: { name: sourceName, url: null },
+    // Members are seen directly, whoever passes their reports on.
+    fleet: { nodes: present.length, relays: {}, roles },
+  };
+}

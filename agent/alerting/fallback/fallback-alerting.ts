@@ -1,0 +1,284 @@
+import type { Membership } from '@/agent/cluster/gossip/membership';
+import type { PeerRpc, RpcSender } from '@/agent/cluster/peer-rpc';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import { mergeSaved } from '@/common/alerting/engine/merge-saved';
+import type { Cancel } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { MemberView, NotifierState } from '@/common/fleet/member';
+import type { CheckReport } from '@/common/monitoring/check-report';
+import type { ChannelSender } from '@/common/node/delivery/channel-sender';
+import type { NodeAlertRequest } from '@/common/protocol/node-alerts';
+import { AlertConfigStore } from './alert-config-store';
+import { ALERTS, alertPeerRequest } from './alert-peer-protocol';
+import { AlertPeerSender, type PeerRequestLink } from './alert-peer-sender';
+import { AlertRequests } from './alert-requests';
+import { type AlertRole, alertRole, standbysOf } from './alert-role';
+import { type AlertPlan, dispatcherSettings } from './dispatcher-settings';
+import { FallbackNotifier } from './fallback-notifier';
+import { LocalSilenceStore } from './local-silence-store';
+import { MemberAlerts } from './member-alerts';
+import { notifierRanking } from './notifier-ranking';
+import { ProblemRegistry, problemsOf } from './problem-registry';
+import { ServerWatch, type ServerWatchDeps } from './server-watch';
+import { SilenceForwarder, type SilenceForwarderDeps } from './silence-forwarder';
+
+export interface FallbackAlertingDeps extends Pick<ServerWatchDeps, 'clock' | 'afterMs'> {
+  readonly uplink: SilenceForwarderDeps['uplink'];
+  readonly random: Random;
+  readonly log: Log;
+  readonly dataDirectory: string;
+  readonly courier: ChannelSender;
+  readonly cluster: {
+    readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
+    readonly wire: { readonly letters: PeerRpc } | undefined;
+    factsChanged(): void;
+  };
+  readonly checks: () => readonly CheckReport[];
+  /** This agent as a member, whether it gossips or not. */
+  readonly self: () => MemberView;
+  /** What this machine's own configuration says, for an agent without a server. */
+  readonly ownPlan: () => AlertPlan;
+}
+
+/** Who tells people of alerts of this node now. */
+export interface AlertStatus {
+  readonly by: 'server' | 'self' | 'member' | 'nobody';
+  /** Its name. */
+  readonly member: string;
+  /** That this agent may use. */
+  readonly channels: number;
+}
+
+const LOOK_EVERY_MS = 2_000;
+/** So long somebody must be the one who tells before he does: others may still hand over to him. */
+const SETTLE_MS = 10_000;
+/** What is wrong is said again, lest a lost word leaves it so for ever. */
+const REPEAT_MS = 60_000;
+
+/**
+ * Tells people of alerts while no server does: of all members of a zone exactly one, to which the
+ * others say what is wrong on them. What people know goes with the role, and to the server once it is
+ * back, so that nothing is told twice and no recovery is forgotten.
+ */
+export class FallbackAlerting {
+  readonly book: AlertConfigStore;
+  readonly #deps: FallbackAlertingDeps;
+  readonly #server: ServerWatch;
+  readonly #problems = new ProblemRegistry();
+  readonly #post: AlertPeerSender;
+  readonly #telling: FallbackNotifier;
+  readonly #silences: LocalSilenceStore;
+  readonly #asked: MemberAlerts;
+  readonly #questions: AlertRequests;
+  #wire: PeerRpc | undefined;
+  #teller: NotifierState = 'none';
+  #role: AlertRole = { is: 'rest' };
+  #roleMs = 0;
+  #saidMs = 0;
+  /** It told people, or did before it started anew, and whoever does now may not know of what. */
+  #isOwing: boolean;
+  #cancel: Cancel = () => undefined;
+
+  constructor(deps: FallbackAlertingDeps) {
+    this.#deps = deps;
+    this.#server = new ServerWatch(deps);
+    this.book = new AlertConfigStore(deps.dataDirectory, deps.log);
+    this.#isOwing = this.book.unreported !== undefined;
+    this.#post = new AlertPeerSender(deps.log);
+    this.#silences = new LocalSilenceStore(deps);
+    this.#telling = new FallbackNotifier({
+      ...deps,
+      problems: this.#problems,
+      told: () => this.book.told,
+      notes: () => this.#notes(),
+      onTold: (told) => {
+        this.book.keep(told);
+        this.#spread(this.#members());
+      },
+    });
+    const [silences, post] = [this.#silences, this.#post];
+    this.#asked = new MemberAlerts({
+      ...{ book: this.book, post, silences, self: deps.self, telling: this.#telling },
+      silencePost: new SilenceForwarder({ ...deps, book: silences, post }),
+      members: () => this.#members(),
+      role: () => this.#role,
+      live: () => this.#live(),
+      plan: () => this.#plan(),
+    });
+    this.#questions = new AlertRequests({ ...deps, silences, members: this.#asked });
+  }
+
+  /** What the card of this agent says. */
+  get teller(): NotifierState {
+    return this.#teller;
+  }
+
+  /** For whoever asks this agent how it stands. */
+  standing(): AlertStatus {
+    const role = this.#role;
+    const channels = this.#plan().channels.length;
+    if (role.is === 'tell') return { by: 'self', member: '', channels };
+    if (role.is === 'say') {
+      const member = this.#deps.cluster.membership?.find(role.to)?.card.name ?? role.to;
+      return { by: 'member', member, channels };
+    }
+    const isServed = !this.#server.isAlone || notifierRanking(this.#members()).isServed;
+    return { by: isServed ? 'server' : 'nobody', member: '', channels };
+  }
+
+  /** What somebody at this machine asks about its alerts, or wants done. @throws {AppError} */
+  ask(request: NodeAlertRequest): Promise<unknown> {
+    return this.#questions.ask(request);
+  }
+
+  start(): void {
+    this.#look();
+  }
+
+  async stop(): Promise<void> {
+    this.#cancel();
+    await this.#telling.close();
+  }
+
+  #look(): void {
+    const { clock, cluster, self } = this.#deps;
+    const letters = cluster.wire?.letters;
+    if (letters !== this.#wire) letters?.serve(ALERTS, (from, body) => this.#hear(from, body));
+    this.#wire = letters;
+    this.#server.look();
+    const canTell = this.#plan().channels.length > 0;
+    this.#show(this.#server.tellerState(canTell));
+    const { isAlone, hasServer } = this.#server;
+    const members = this.#members();
+    this.#take(alertRole({ isAlone, hasServer, canTell, selfId: self().card.id, members }));
+    this.#asked.lookAtSilences();
+    this.#act(members);
+    this.#cancel = clock.after(LOOK_EVERY_MS, () => this.#look());
+  }
+
+  #show(teller: NotifierState): void {
+    if (teller === this.#teller) return;
+    this.#teller = teller;
+    this.#deps.cluster.factsChanged();
+  }
+
+  /** The server's word holds for whoever has one. */
+  #plan(): AlertPlan {
+    const orders = this.#server.hasServer ? this.book.orders : undefined;
+    return orders ?? this.#deps.ownPlan();
+  }
+
+  /** With what these members silenced of themselves since their server is away. */
+  #planOf(members: readonly MemberView[]): AlertPlan {
+    const plan = this.#plan();
+    const own = this.#silences.all(members.map(({ card }) => card));
+    return own.length === 0 ? plan : { ...plan, silences: [...plan.silences, ...own] };
+  }
+
+  /** Of this agent's zone; none while it does not gossip. */
+  #members(): readonly MemberView[] {
+    const { membership } = this.#deps.cluster;
+    const zone = membership?.self.card.zone;
+    return membership?.members().filter(({ card }) => card.zone === zone) ?? [];
+  }
+
+  #take(role: AlertRole): void {
+    if (JSON.stringify(role) === JSON.stringify(this.#role)) return;
+    this.#deps.log.info('notifier changed', { role });
+    this.#role = role;
+    this.#roleMs = this.#deps.clock.nowMs();
+    this.#post.forget();
+    if (role.is === 'tell') return;
+    void this.#telling.close().then((hasTold) => {
+      this.#isOwing ||= hasTold;
+    });
+  }
+
+  #act(members: readonly MemberView[]): void {
+    const role = this.#role;
+    const { clock, self, checks } = this.#deps;
+    if (role.is === 'say') this.#say(role.to);
+    if (role.is !== 'tell' || clock.nowMs() - this.#roleMs < SETTLE_MS) return;
+    const watched = role.isWhole && members.length > 0 ? members : [self()];
+    this.#problems.note(self().card.id, problemsOf(checks()));
+    this.#telling.look(dispatcherSettings(this.#planOf(watched), watched), watched);
+    this.#spread(members);
+  }
+
+  #say(to: string): void {
+    const { clock, checks } = this.#deps;
+    const live = this.#live();
+    if (live === undefined) return;
+    const isRepeated = clock.nowMs() - this.#saidMs >= REPEAT_MS;
+    if (isRepeated) this.#saidMs = clock.nowMs();
+    const problems = [...problemsOf(checks())];
+    const mark = JSON.stringify(problems);
+    this.#post.send(live, to, { letter: { kind: 'problems', problems }, mark, isRepeated });
+    const told = this.#isOwing ? this.book.unreported : undefined;
+    if (told === undefined) return;
+    const onTaken = () => {
+      this.#isOwing = false;
+    };
+    this.#post.send(live, to, { letter: { kind: 'told', told }, mark: told, onTaken });
+  }
+
+  /** What people know is known to those who may have to go on. */
+  #spread(members: readonly MemberView[]): void {
+    const live = this.#live();
+    const told = this.book.unreported;
+    if (live === undefined || told === undefined) return;
+    for (const heir of standbysOf(notifierRanking(members), live.membership.self.card.id)) {
+      this.#post.send(live, heir, { letter: { kind: 'told', told }, mark: told });
+    }
+  }
+
+  /** @returns whether it was taken; of a question, the answer */
+  #hear({ id }: RpcSender, body: unknown): unknown {
+    const parsed = alertPeerRequest.safeParse(body);
+    if (!parsed.success) return false;
+    const letter = parsed.data;
+    const sender = this.#members().find(({ card }) => card.id === id);
+    if (sender === undefined) return false;
+    switch (letter.kind) {
+      case 'problems':
+        this.#problems.note(id, letter.problems);
+        return true;
+      case 'silences':
+        this.#silences.replace(id, letter.silences);
+        return true;
+      case 'ask':
+        return this.#asked.knownOf(sender);
+      case 'take':
+        return this.#asked.letTake(id, letter);
+      case 'told':
+        if (sender.card.teller === 'none') return false;
+        void this.#inherit(letter.told);
+        return true;
+    }
+  }
+
+  /** Who tells people himself goes on from what both know. */
+  async #inherit(told: SavedAlerts): Promise<void> {
+    await this.#telling.close();
+    this.book.keep(mergeSaved(this.book.told, told));
+  }
+
+  /** What readers should know of a message that no server sends. */
+  #notes(): readonly string[] {
+    const { self } = this.#deps;
+    const away = this.#server.hasServer
+      ? [`sent by ${self().card.name} because the server is unreachable`]
+      : [];
+    const others = this.#members()
+      .filter(({ card, state }) => state === 'dead' && card.teller !== 'none')
+      .map(({ card }) => card.name);
+    if (others.length === 0) return away;
+    return [...away, `possible duplicate: ${others.join(', ')} may be partitioned and also notify`];
+  }
+
+  #live(): PeerRequestLink | undefined {
+    const { membership, wire } = this.#deps.cluster;
+    return membership && wire && { membership, letters: wire.letters };
+  }
+}

@@ -1,0 +1,78 @@
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { Acknowledgement } from '@/common/alerting/silence';
+import { AppError } from '@/common/base/errors';
+import type { MemberView } from '@/common/fleet/member';
+import {
+  AlertDispatcher,
+  type AlertDispatcherDeps,
+  type DispatcherSettings,
+  type ObservedConditions,
+} from './alert-dispatcher';
+import { nodeConditions } from './node-conditions';
+import type { ProblemRegistry } from './problem-registry';
+
+export interface FallbackNotifierDeps extends AlertDispatcherDeps {
+  readonly problems: ProblemRegistry;
+  /** What people know already. */
+  readonly told: () => SavedAlerts;
+}
+
+/** The role of telling people, for as long as this agent has it: from how members stand to messages. */
+export class FallbackNotifier {
+  readonly #deps: FallbackNotifierDeps;
+  readonly #startedMs: number;
+  readonly #seen = new Set<string>();
+  #desk: AlertDispatcher | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(deps: FallbackNotifierDeps) {
+    this.#deps = deps;
+    this.#startedMs = deps.clock.nowMs();
+  }
+
+  look(settings: DispatcherSettings, members: readonly MemberView[]): void {
+    if (this.#closing !== undefined) return;
+    this.#desk ??= new AlertDispatcher(this.#deps, settings, this.#deps.told());
+    this.#desk.look(settings, this.#see(this.#desk, members));
+  }
+
+  /** @throws {AppError} see `AlertDispatcher.take` */
+  take(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
+    if (this.#desk === undefined) {
+      const text = `Incident ${incidentId} has no notifier yet. Try again shortly.`;
+      throw new AppError('NOT_FOUND', text);
+    }
+    this.#desk.take(incidentId, ack, nodeId);
+  }
+
+  /**
+   * Waits for what is on its way; the next look goes on from what people know by then.
+   * @returns whether anything was told, or might have been
+   */
+  async close(): Promise<boolean> {
+    const desk = this.#desk;
+    if (desk === undefined) {
+      // Closed by somebody else, who may still wait: what people know is written down after that.
+      const isClosing = this.#closing !== undefined;
+      await this.#closing;
+      return isClosing;
+    }
+    this.#desk = undefined;
+    this.#closing = desk.stop();
+    await this.#closing;
+    this.#closing = undefined;
+    return true;
+  }
+
+  #see(desk: AlertDispatcher, members: readonly MemberView[]): ObservedConditions {
+    const { clock, problems } = this.#deps;
+    const before = desk.problems();
+    const ids = new Set(members.map(({ card }) => card.id));
+    const isGone = (id: string) => this.#seen.has(id) && !ids.has(id);
+    const gone = before.filter(({ nodeId }) => isGone(nodeId ?? '')).map(({ key }) => key);
+    for (const id of ids) this.#seen.add(id);
+    const nodes = nodeConditions(members, clock.nowMs() - this.#startedMs);
+    const checks = problems.conditions(members, before, clock.wallMs());
+    return { conditions: [...nodes, ...checks], gone };
+  }
+}

@@ -1,0 +1,135 @@
+import { z } from 'zod';
+import { byWorst, type Condition, type Severity } from '@/common/alerting/alert';
+import type { Incident } from '@/common/alerting/engine/incident';
+import { maintenanceAt } from '@/common/alerting/engine/node-maintenance';
+import { readCalendar } from '@/common/alerting/engine/silence-calendar';
+import { SilenceWatch } from '@/common/alerting/engine/silence-watch';
+import { suppressionText } from '@/common/alerting/engine/suppression';
+import type { IncidentRow } from '@/common/alerting/incident';
+import type { Silence } from '@/common/alerting/silence';
+import type { SilenceRow } from '@/common/alerting/silence-view';
+import { formatExact } from '@/common/base/format';
+import type { MemberView } from '@/common/fleet/member';
+import type { NodeMaintenance } from '@/common/fleet/node';
+import { pushedSilence } from '@/common/protocol/fallback-config';
+import { savedAlerts } from '@/common/protocol/saved-alerts';
+
+/** What agents know of the alerts of a node while its server is away. */
+export const knownAlerts = z.object({
+  /** What people were told of it, and what they will be. */
+  told: savedAlerts,
+  /** Those that may hold something of it back. */
+  silences: z.array(pushedSilence),
+});
+
+export type KnownAlerts = z.infer<typeof knownAlerts>;
+
+/** One node, as whoever sits at it asks about it. */
+export interface RequestedNode {
+  readonly card: Pick<MemberView['card'], 'id' | 'name' | 'groups' | 'roles'>;
+  /** What is wrong on it, by its own checks. */
+  readonly wrong: readonly Condition[];
+  readonly nowMs: number;
+}
+
+/** The worst first; what no message is about yet stands without a number. */
+export function openRows(known: KnownAlerts, node: RequestedNode): readonly IncidentRow[] {
+  const heldBy = heldText(known.silences, node.nowMs);
+  const open = known.told.incidents.filter(({ closedMs }) => closedMs === null);
+  const rows = open.map((incident) => rowOf(incident, known, node, heldBy));
+  const keys = new Set(open.flatMap((one) => one.subjects.map(({ condition }) => condition.key)));
+  const alone = node.wrong
+    .filter(({ key }) => !keys.has(key))
+    .flatMap((one) => untold(one, heldBy));
+  return [...rows, ...alone].sort((one, other) => byWorst(one.severity, other.severity));
+}
+
+/** The last that ended first. */
+export function closedRows(known: KnownAlerts, node: RequestedNode): readonly IncidentRow[] {
+  return known.told.incidents
+    .filter(({ closedMs }) => closedMs !== null)
+    .map((incident) => rowOf(incident, known, node, () => ''))
+    .sort((one, other) => (other.closedMs ?? 0) - (one.closedMs ?? 0));
+}
+
+/** Those of this node alone, that hold or will. */
+export function silenceRows(known: KnownAlerts, node: RequestedNode): readonly SilenceRow[] {
+  const { card, wrong, nowMs } = node;
+  return known.silences.filter(isOf(card.id)).flatMap((silence): readonly SilenceRow[] => {
+    const window = readCalendar(silence).next(nowMs);
+    if (window === null || silence.endedMs !== null) return [];
+    const watch = new SilenceWatch([silence]);
+    watch.look(nowMs);
+    const holding = wrong.filter((condition) => watch.holding(condition) !== undefined).length;
+    const state = window.startMs <= nowMs ? 'active' : 'coming';
+    return [{ ...silence, state, window, holding, nodeNames: [card.name] }];
+  });
+}
+
+export function maintenanceOf(known: KnownAlerts, node: RequestedNode): NodeMaintenance | null {
+  const { id, groups, roles } = node.card;
+  const played = new Map([[id, roles]]);
+  return maintenanceAt(known.silences, played, node.nowMs)({ id, memberOf: groups });
+}
+
+function isOf(nodeId: string): (silence: Silence) => boolean {
+  return ({ matcher: { nodeIds } }) => nodeIds.length === 1 && nodeIds[0] === nodeId;
+}
+
+type HeldText = (condition: Condition) => string;
+
+function heldText(silences: readonly Silence[], nowMs: number): HeldText {
+  const watch = new SilenceWatch(silences);
+  watch.look(nowMs);
+  return (condition) => {
+    const held = watch.holding(condition);
+    if (held === undefined) return '';
+    const { id: silenceId, kind, createdBy: who, reason } = held.silence;
+    const hold = { by: 'silence', silenceId, kind, who, reason, untilMs: held.untilMs } as const;
+    return suppressionText(hold, (atMs) => formatExact(atMs, 'UTC'));
+  };
+}
+
+function rowOf(
+  incident: Incident,
+  { told }: KnownAlerts,
+  { card }: RequestedNode,
+  heldBy: HeldText,
+): IncidentRow {
+  const { id, title, severity, openedMs, closedMs, ack, subjects } = incident;
+  const open = subjects.filter(({ condition }) => condition.severity !== 'ok');
+  const worst = subjects.map((one) => one.worst).sort(byWorst)[0] ?? 'unknown';
+  const checks = new Set(subjects.map(({ condition }) => condition.check));
+  const reasons = open.map(({ condition }) => heldBy(condition));
+  const held = reasons.every((reason) => reason !== '') ? (reasons[0] ?? '') : '';
+  const toldMs = told.told.filter(({ incidentId }) => incidentId === id).map((one) => one.lastMs);
+  return {
+    ...{ id, title, severity, worst, openedMs, closedMs, ack, held },
+    ...{ open: open.length, subjects: subjects.length },
+    node: { id: card.id, name: card.name },
+    check: checks.size === 1 ? ([...checks][0] ?? null) : null,
+    standing: standingOf(ack !== null, held),
+    toldMs: toldMs.length === 0 ? null : Math.max(...toldMs),
+  };
+}
+
+/** What is wrong and nobody was told of, nor will be before it has lasted a moment. */
+function untold(condition: Condition, heldBy: HeldText): readonly IncidentRow[] {
+  const { severity, check, nodeId, nodeName, sinceMs } = condition;
+  if (severity === 'ok') return [];
+  const held = heldBy(condition);
+  const worst: Severity = severity;
+  return [
+    {
+      ...{ id: '', title: `${check} is ${severity} on ${nodeName}`, severity, worst, check, held },
+      ...{ openedMs: sinceMs, closedMs: null, open: 1, subjects: 1, ack: null, toldMs: null },
+      node: { id: nodeId ?? '', name: nodeName },
+      standing: standingOf(false, held),
+    },
+  ];
+}
+
+function standingOf(isTaken: boolean, held: string): IncidentRow['standing'] {
+  if (isTaken) return 'acknowledged';
+  return held === '' ? 'needs-you' : 'held';
+}

@@ -1,0 +1,95 @@
+import { randomUUID } from 'node:crypto';
+import { z } from 'zod';
+import type { Silence } from '@/common/alerting/silence';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { AlertFile } from './alert-file';
+import {
+  endMsOf,
+  LOCAL_SILENCES_MAX,
+  type LocalSilence,
+  localSilence,
+  silenceOf,
+} from './local-silence';
+
+const stored = z.record(z.string(), z.array(localSilence));
+
+export interface LocalSilenceStoreDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly dataDirectory: string;
+}
+
+/**
+ * What nodes silenced of themselves while no server could be told, in `alerts/silences.json`: neither
+ * the node that restarts meanwhile may forget it, nor the one that tells people.
+ */
+export class LocalSilenceStore {
+  readonly #clock: Clock;
+  readonly #file: AlertFile<Readonly<Record<string, readonly LocalSilence[]>>>;
+  /** By node. */
+  readonly #silences: Map<string, readonly LocalSilence[]>;
+
+  constructor({ clock, log, dataDirectory }: LocalSilenceStoreDeps) {
+    this.#clock = clock;
+    this.#file = new AlertFile<Readonly<Record<string, readonly LocalSilence[]>>>(
+      dataDirectory,
+      'silences.json',
+      stored,
+      log,
+    );
+    this.#silences = new Map(Object.entries(this.#file.read() ?? {}));
+  }
+
+  /** Who silenced something. */
+  get nodeIds(): readonly string[] {
+    return [...this.#silences.keys()];
+  }
+
+  /** Those that are not over. */
+  of(nodeId: string): readonly LocalSilence[] {
+    const nowMs = this.#clock.wallMs();
+    return (this.#silences.get(nodeId) ?? []).filter((one) => endMsOf(one) > nowMs);
+  }
+
+  /** Of all these nodes, as whoever tells people goes by them. */
+  all(nodes: readonly { readonly id: string; readonly name: string }[]): readonly Silence[] {
+    return nodes.flatMap((node) => this.of(node.id).map((one) => silenceOf(one, node)));
+  }
+
+  /** @throws {AppError} CONFLICT for one too many */
+  add(nodeId: string, wish: Pick<LocalSilence, 'kind' | 'reason' | 'durationMs'>): LocalSilence {
+    const before = this.of(nodeId);
+    if (before.length >= LOCAL_SILENCES_MAX) {
+      const text = `This node has reached the limit of ${LOCAL_SILENCES_MAX} silences. Expire one first.`;
+      throw new AppError('CONFLICT', text);
+    }
+    const { kind, reason, durationMs } = wish;
+    const startsMs = this.#clock.wallMs();
+    const added = { id: randomUUID(), kind, reason, startsMs, durationMs };
+    this.replace(nodeId, [...before, added]);
+    return added;
+  }
+
+  /** @returns how many were ended: one, or all of the node */
+  end(nodeId: string, id?: string): number {
+    const before = this.of(nodeId);
+    const left = before.filter((one) => id !== undefined && one.id !== id);
+    this.replace(nodeId, left);
+    return before.length - left.length;
+  }
+
+  /** What others silenced is known from somebody else by now. */
+  keepOnly(nodeId: string): void {
+    for (const id of [...this.#silences.keys()]) if (id !== nodeId) this.replace(id, []);
+  }
+
+  /** These are all that the node has. */
+  replace(nodeId: string, silences: readonly LocalSilence[]): void {
+    if (JSON.stringify(silences) === JSON.stringify(this.#silences.get(nodeId) ?? [])) return;
+    if (silences.length === 0) this.#silences.delete(nodeId);
+    else this.#silences.set(nodeId, silences);
+    this.#file.write(Object.fromEntries(this.#silences));
+  }
+}

@@ -1,0 +1,37 @@
+import { z } from 'zod';
+import { alertMatcher } from '@/common/alerting/alert-matcher';
+import type { Silence } from '@/common/alerting/silence';
+import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
+import { NODE_SILENCE_MS_MAX } from '@/common/protocol/node-alerts';
+
+export const LOCAL_SILENCES_MAX = 20;
+
+/** What a node silenced of itself while no server could be told: all of it, and nothing else. */
+export const localSilence = z.object({
+  id: machineText(64, 1),
+  kind: z.enum(['silence', 'maintenance']),
+  reason: machineText(512, 1),
+  startsMs: moment,
+  durationMs: z.number().int().min(60_000).max(NODE_SILENCE_MS_MAX),
+});
+
+export type LocalSilence = z.infer<typeof localSilence>;
+
+export function endMsOf({ startsMs, durationMs }: LocalSilence): number {
+  return startsMs + durationMs;
+}
+
+/** As whoever tells people goes by it. */
+export function silenceOf(
+  { startsMs, ...own }: LocalSilence,
+  node: { readonly id: string; readonly name: string },
+): Silence {
+  return {
+    ...own,
+    matcher: alertMatcher.parse({ nodeIds: [node.id] }),
+    startsMs,
+    ...{ ticket: '', recurrence: null, endsWhenWell: false },
+    ...{ createdBy: node.name, createdMs: startsMs, endedMs: null },
+  };
+}

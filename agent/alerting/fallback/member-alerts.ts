@@ -1,0 +1,112 @@
+import type { Acknowledgement } from '@/common/alerting/silence';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { MemberView } from '@/common/fleet/member';
+import type { FallbackConfig } from '@/common/protocol/fallback-config';
+import type { AlertConfigStore } from './alert-config-store';
+import type { AlertPeerRequest } from './alert-peer-protocol';
+import type { AlertPeerSender, PeerRequestLink } from './alert-peer-sender';
+import { type AlertRole, STANDBY_COUNT } from './alert-role';
+import type { FallbackNotifier } from './fallback-notifier';
+import { type KnownAlerts, knownAlerts } from './known-alerts';
+import type { LocalSilenceStore } from './local-silence-store';
+import { notifierRanking } from './notifier-ranking';
+import type { Receivers, SilenceForwarder } from './silence-forwarder';
+
+export interface MemberAlertsDeps {
+  readonly book: AlertConfigStore;
+  readonly silences: LocalSilenceStore;
+  readonly silencePost: SilenceForwarder;
+  readonly post: AlertPeerSender;
+  readonly telling: FallbackNotifier;
+  readonly self: () => MemberView;
+  /** Of its zone. */
+  readonly members: () => readonly MemberView[];
+  readonly role: () => AlertRole;
+  /** Undefined while this agent does not gossip. */
+  readonly live: () => PeerRequestLink | undefined;
+  readonly plan: () => Pick<FallbackConfig, 'silences'>;
+}
+
+/** What members ask one another about the alerts of a node, and have done, while their server is away. */
+export class MemberAlerts {
+  readonly #deps: MemberAlertsDeps;
+
+  constructor(deps: MemberAlertsDeps) {
+    this.#deps = deps;
+  }
+
+  /** What whoever tells people of this node knows of it; else what this agent does. */
+  async known(): Promise<KnownAlerts> {
+    const { post, live, role, self } = this.#deps;
+    const [present, now] = [live(), role()];
+    if (now.is === 'say' && present !== undefined) {
+      const answer = knownAlerts.safeParse(await post.ask(present, now.to, { kind: 'ask' }));
+      if (answer.success) return answer.data;
+    }
+    return this.knownOf(self());
+  }
+
+  knownOf({ card }: Pick<MemberView, 'card'>): KnownAlerts {
+    const { book, silences, plan } = this.#deps;
+    const { told } = book;
+    const incidents = told.incidents.filter(({ subjects }) =>
+      subjects.some(({ condition }) => condition.nodeId === card.id),
+    );
+    const ids = new Set(incidents.map(({ id }) => id));
+    const ordered = plan().silences.filter(
+      ({ id, matcher: { nodeIds } }) =>
+        !told.endedSilenceIds.includes(id) && (nodeIds.length === 0 || nodeIds.includes(card.id)),
+    );
+    return {
+      told: { ...told, incidents, told: told.told.filter((one) => ids.has(one.incidentId)) },
+      silences: [...ordered, ...silences.all([card])],
+    };
+  }
+
+  /** To who tells people, and who may have to go on. */
+  lookAtSilences(): void {
+    const { silencePost, self, live } = this.#deps;
+    silencePost.look(self().card.id, live(), this.#receivers());
+  }
+
+  saySilences(): Promise<void> {
+    const { silencePost, self, live } = this.#deps;
+    return silencePost.say(self().card.id, live(), this.#receivers());
+  }
+
+  /** @throws {AppError} saying why nobody takes it */
+  async take(incidentId: string, ack: Acknowledgement | null): Promise<void> {
+    const { live, post, role, self, telling } = this.#deps;
+    const [present, now] = [live(), role()];
+    if (now.is === 'tell') return telling.take(incidentId, ack, self().card.id);
+    const letter = { kind: 'take', incidentId, ack } as const;
+    const answer =
+      now.is === 'say' && present !== undefined
+        ? await post.ask(present, now.to, letter)
+        : 'No fallback notifier or server is available.';
+    if (answer === true) return;
+    const why = typeof answer === 'string' ? answer : 'The fallback notifier is not responding.';
+    throw new AppError('CONFLICT', why);
+  }
+
+  /** @returns true, or why not */
+  letTake(nodeId: string, { incidentId, ack }: Extract<AlertPeerRequest, { kind: 'take' }>) {
+    try {
+      this.#deps.telling.take(incidentId, ack, nodeId);
+      return true;
+    } catch (error) {
+      return messageOf(error);
+    }
+  }
+
+  #receivers(): Receivers {
+    const { self } = this.#deps;
+    const members = this.#deps.members();
+    const selfId = self().card.id;
+    const ids = notifierRanking(members)
+      .ids.slice(0, 1 + STANDBY_COUNT)
+      .filter((id) => id !== selfId);
+    const alive = members.filter(({ state }) => state === 'alive').map(({ card }) => card.id);
+    return { ids, isSilent: (id) => !alive.includes(id) };
+  }
+}

@@ -1,0 +1,45 @@
+import type { Condition } from '@/common/alerting/alert';
+import type { MemberView } from '@/common/fleet/member';
+
+/** Members of an earlier run may be dead only because nobody was heard of yet. */
+const SURE_AFTER_MS = 120_000;
+
+/**
+ * How members stand, as far as this agent can tell: nothing of one that is merely suspected.
+ * @param uptimeMs of this agent
+ */
+export function nodeConditions(
+  members: readonly MemberView[],
+  uptimeMs: number,
+): readonly Condition[] {
+  return members.flatMap((member) => {
+    const { state, accusations, sinceMs } = member;
+    const isSure = accusations.length > 0 || uptimeMs >= SURE_AFTER_MS;
+    if (state === 'suspect' || (state === 'dead' && !isSure)) return [];
+    const isDead = state === 'dead';
+    return [
+      {
+        key: `node:${member.card.id}`,
+        kind: 'node',
+        ...placeOf(member),
+        check: null,
+        severity: isDead ? 'critical' : 'ok',
+        sinceMs,
+        text: isDead ? deathText(member) : '',
+        isFlapping: false,
+      },
+    ];
+  });
+}
+
+/** What a condition says of the node that it is about. */
+export function placeOf({ card }: Pick<MemberView, 'card'>) {
+  const { id: nodeId, name: nodeName, zone, groups, roles } = card;
+  return { nodeId, nodeName, zone, groups, roles };
+}
+
+function deathText({ accusations }: MemberView): string {
+  const count = new Set(accusations.map(({ accuser }) => accuser)).size;
+  if (count === 0) return 'is down: not seen by any member';
+  return `is down: unreachable from ${count === 1 ? '1 member' : `${count} members`}`;
+}

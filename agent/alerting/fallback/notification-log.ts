@@ -1,0 +1,91 @@
+import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { NotifiedIncident } from '@/common/alerting/engine/notified';
+import { applyEffects } from './apply-effects';
+
+interface Unreached {
+  /** What the channel knows: nothing has reached it after that. */
+  readonly told: readonly NotifiedIncident[];
+  /** Null while a message is on its way. */
+  readonly retryMs: number | null;
+}
+
+const PAUSES_MS = [15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds * 1_000);
+
+/**
+ * What people know, by what has reached them. A message that did not arrive was not told: once its
+ * channel is tried again it hears how everything stands by then, and nothing of what is over.
+ */
+export class NotificationLog {
+  #saved: SavedAlerts;
+  readonly #unreached = new Map<string, Unreached>();
+  /** In a row. */
+  readonly #failures = new Map<string, number>();
+
+  constructor(saved: SavedAlerts) {
+    this.#saved = saved;
+  }
+
+  /** @returns the messages that are to be sent; their channels must be `reached` or `missed` */
+  take(effects: AlertEffects, nowMs: number): AlertEffects['messages'] {
+    const before = this.#saved.told;
+    this.#saved = applyEffects(this.#saved, effects, nowMs);
+    const messages = effects.messages.filter(({ channelId }) => !this.#unreached.has(channelId));
+    for (const { channelId } of messages) {
+      const told = before.filter((one) => one.channelId === channelId);
+      this.#unreached.set(channelId, { told, retryMs: null });
+    }
+    return messages;
+  }
+
+  /** One of several messages to this channel was delivered: it is about these incidents. */
+  reachedPart(channelId: string, incidentIds: readonly string[]): void {
+    const unreached = this.#unreached.get(channelId);
+    if (unreached === undefined) return;
+    const isPart = (one: NotifiedIncident) => incidentIds.includes(one.incidentId);
+    const known = this.#saved.told.filter((one) => one.channelId === channelId && isPart(one));
+    const told = [...unreached.told.filter((one) => !isPart(one)), ...known];
+    this.#unreached.set(channelId, { ...unreached, told });
+  }
+
+  reached(channelId: string): void {
+    this.#unreached.delete(channelId);
+    this.#failures.delete(channelId);
+  }
+
+  /** @param waitMs as long as its receiver wants to be left alone */
+  missed(channelId: string, nowMs: number, waitMs = 0): void {
+    const failures = this.#failures.get(channelId) ?? 0;
+    this.#failures.set(channelId, failures + 1);
+    const pauseMs = PAUSES_MS[Math.min(failures, PAUSES_MS.length - 1)] ?? 0;
+    const told = this.#unreached.get(channelId)?.told ?? [];
+    this.#unreached.set(channelId, { told, retryMs: nowMs + Math.max(pauseMs, waitMs) });
+  }
+
+  /** @returns whether a channel shall be tried again: then an engine goes on from what is `known` */
+  release(nowMs: number): boolean {
+    const due = [...this.#unreached].filter(
+      ([, { retryMs }]) => retryMs !== null && retryMs <= nowMs,
+    );
+    if (due.length === 0) return false;
+    this.#saved = this.known();
+    for (const [channelId] of due) this.#unreached.delete(channelId);
+    return true;
+  }
+
+  /** For whoever goes on from here: another engine, another agent, the server. */
+  known(): SavedAlerts {
+    const told = [
+      ...this.#saved.told.filter(({ channelId }) => !this.#unreached.has(channelId)),
+      ...[...this.#unreached.values()].flatMap((one) => one.told),
+    ];
+    const owed = new Set(told.filter(isOpen).map(({ incidentId }) => incidentId));
+    const incidents = this.#saved.incidents.map((incident) =>
+      incident.isSettled && owed.has(incident.id) ? { ...incident, isSettled: false } : incident,
+    );
+    return { ...this.#saved, told, incidents };
+  }
+}
+
+function isOpen({ subjects }: NotifiedIncident): boolean {
+  return Object.values(subjects).some(({ severity }) => severity !== 'ok');
+}

@@ -1,0 +1,29 @@
+import { rankOf } from '@/agent/cluster/gossip/relay-election';
+import type { MemberView } from '@/common/fleet/member';
+
+/** Who of a zone may tell people of alerts. */
+export interface NotifierRanking {
+  /** A server answers one of them: it tells, and nobody else does. */
+  readonly isServed: boolean;
+  /** Those that can, the first of them does: the next one takes over when it is gone. */
+  readonly ids: readonly string[];
+}
+
+/**
+ * Every member finds the same order out of the list that it has, by a hash of zone and id. A suspect
+ * keeps its place until it is dead.
+ * @param members of one zone
+ */
+export function notifierRanking(
+  members: readonly Pick<MemberView, 'card' | 'state'>[],
+): NotifierRanking {
+  const tellers = members
+    .filter(({ state }) => state === 'alive' || state === 'suspect')
+    .filter(({ card }) => card.teller !== 'none')
+    .map(({ card }) => ({ id: card.id, teller: card.teller, rank: rankOf(card) }))
+    .sort((one, other) => one.rank - other.rank || (one.id < other.id ? -1 : 1));
+  return {
+    isServed: tellers.some(({ teller }) => teller === 'served'),
+    ids: tellers.map(({ id }) => id),
+  };
+}

@@ -1,0 +1,59 @@
+import type { Condition } from '@/common/alerting/alert';
+import { severityOfCheck } from '@/common/alerting/alert';
+import type { MemberView } from '@/common/fleet/member';
+import type { CheckReport } from '@/common/monitoring/check-report';
+import { PROBLEM_TEXT_MAX, PROBLEMS_MAX, type Problem } from './alert-peer-protocol';
+import { placeOf } from './node-conditions';
+
+/** What is wrong on members, as they said it themselves. */
+export class ProblemRegistry {
+  readonly #said = new Map<string, readonly Problem[]>();
+
+  /** All that is wrong there; nothing else is. */
+  note(nodeId: string, problems: readonly Problem[]): void {
+    this.#said.set(nodeId, problems);
+  }
+
+  /**
+   * How checks stand, with those that were wrong before.
+   * @param before what was held to be wrong
+   */
+  conditions(
+    members: readonly Pick<MemberView, 'card'>[],
+    before: readonly Condition[],
+    nowMs: number,
+  ): readonly Condition[] {
+    const wrong = members.flatMap((member) => {
+      const problems = this.#said.get(member.card.id) ?? [];
+      return problems.map((problem) => conditionOf(problem, member));
+    });
+    const keys = new Set(wrong.map(({ key }) => key));
+    const over = before
+      .filter(({ kind, nodeId }) => kind === 'check' && this.#said.has(nodeId ?? ''))
+      .filter(({ key }) => !keys.has(key))
+      .map((condition) => ({ ...condition, ...WELL, sinceMs: nowMs }));
+    return [...wrong, ...over];
+  }
+}
+
+const WELL = { severity: 'ok', text: '', isFlapping: false } as const;
+
+export function conditionOf(
+  { check, ...problem }: Problem,
+  member: Pick<MemberView, 'card'>,
+): Condition {
+  const key = `check:${member.card.id}:${check}`;
+  return { key, kind: 'check', ...placeOf(member), check, ...problem };
+}
+
+/** What is wrong on this machine, by its own checks. */
+export function problemsOf(reports: readonly CheckReport[]): readonly Problem[] {
+  return reports
+    .filter(({ applies }) => applies)
+    .map(({ id, state, sinceMs, output, isFlapping }) => {
+      const text = output.slice(0, PROBLEM_TEXT_MAX);
+      return { check: id, severity: severityOfCheck(state), sinceMs, text, isFlapping };
+    })
+    .filter(({ severity, isFlapping }) => severity !== 'ok' || isFlapping)
+    .slice(0, PROBLEMS_MAX);
+}

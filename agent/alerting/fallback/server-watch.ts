@@ -1,0 +1,47 @@
+import type { UplinkStatus } from '@/agent/uplink/uplink-status';
+import type { Clock } from '@/common/base/clock';
+import type { NotifierState } from '@/common/fleet/member';
+
+export interface ServerWatchDeps {
+  readonly clock: Clock;
+  readonly uplink: { status(): Pick<UplinkStatus, 'serverUrl' | 'state'> };
+  /** How long a server may be silent until it is taken for gone. */
+  readonly afterMs: number;
+}
+
+/** Whether this agent's server is there, on any way. */
+export class ServerWatch {
+  readonly #deps: ServerWatchDeps;
+  readonly #startedMs: number;
+  #servedMs: number | undefined;
+
+  constructor(deps: ServerWatchDeps) {
+    this.#deps = deps;
+    this.#startedMs = deps.clock.nowMs();
+  }
+
+  look(): void {
+    const { clock, uplink } = this.#deps;
+    if (uplink.status().state === 'connected') this.#servedMs = clock.nowMs();
+  }
+
+  get hasServer(): boolean {
+    return this.#deps.uplink.status().serverUrl !== null;
+  }
+
+  /** No server has answered for long enough, or there is none. */
+  get isAlone(): boolean {
+    const { clock, afterMs } = this.#deps;
+    return !this.hasServer || clock.nowMs() - (this.#servedMs ?? this.#startedMs) >= afterMs;
+  }
+
+  /**
+   * What others are told; nothing by one that has just started and does not know.
+   * @param canTell whether this agent has channels
+   */
+  tellerState(canTell: boolean): NotifierState {
+    if (!canTell) return 'none';
+    if (this.isAlone) return 'alone';
+    return this.#servedMs === undefined ? 'none' : 'served';
+  }
+}

@@ -1,0 +1,121 @@
+import type { UplinkStatus } from '@/agent/uplink/uplink-status';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
+import type { AgentAlertRequest } from '@/common/protocol/node-alerts';
+import type { AlertPeerSender, PeerRequestLink } from './alert-peer-sender';
+import { endMsOf, type LocalSilence } from './local-silence';
+import type { LocalSilenceStore } from './local-silence-store';
+
+export interface SilenceForwarderDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly uplink: {
+    status(): Pick<UplinkStatus, 'serverUrl' | 'state'>;
+    askAlerts(request: AgentAlertRequest): Promise<unknown>;
+  };
+  readonly book: LocalSilenceStore;
+  readonly post: AlertPeerSender;
+}
+
+/** A server takes nothing shorter. */
+const REST_MS_MIN = 60_000;
+/** Why a server will never take it; whatever is not about this silence passes. */
+const REFUSALS: readonly string[] = ['INVALID', 'CONFLICT', 'FORBIDDEN'];
+
+export interface Receivers {
+  /** Who tells people, and who may have to go on. */
+  readonly ids: readonly string[];
+  /** Nobody hears it: it cannot say itself what it silenced. */
+  isSilent(nodeId: string): boolean;
+}
+
+/** Passes on what this node silenced of itself: to members that tell people, and to the server once it is back. */
+export class SilenceForwarder {
+  readonly #deps: SilenceForwarderDeps;
+  /** Members may take one for valid that somebody ended here. */
+  #hasEnded = false;
+  #isHanding = false;
+  /** Of others, that this server has by now. */
+  readonly #handed = new Set<string>();
+  #connectedMs: number | undefined;
+
+  constructor(deps: SilenceForwarderDeps) {
+    this.#deps = deps;
+  }
+
+  look(selfId: string, live: PeerRequestLink | undefined, receivers: Receivers): void {
+    const { book, clock, post, uplink } = this.#deps;
+    const isConnected = uplink.status().state === 'connected';
+    this.#connectedMs = isConnected ? (this.#connectedMs ?? clock.nowMs()) : undefined;
+    if (isConnected) {
+      // By then all who live have told the server themselves.
+      if (clock.nowMs() - (this.#connectedMs ?? 0) >= RETURN_MS_MAX) book.keepOnly(selfId);
+      void this.#handOver(selfId, receivers);
+      return;
+    }
+    this.#handed.clear();
+    const silences = [...book.of(selfId)];
+    if (live === undefined || (silences.length === 0 && !this.#hasEnded)) return;
+    const mark = JSON.stringify(silences);
+    for (const id of receivers.ids)
+      post.send(live, id, { letter: { kind: 'silences', silences }, mark });
+  }
+
+  /** At once, and until all have it that can be reached: the machine may be about to go down. */
+  async say(selfId: string, live: PeerRequestLink | undefined, { ids }: Receivers) {
+    const { book, post } = this.#deps;
+    const silences = [...book.of(selfId)];
+    this.#hasEnded ||= silences.length === 0;
+    if (live === undefined) return;
+    await Promise.all(ids.map((id) => post.deliver(live, id, { kind: 'silences', silences })));
+  }
+
+  /**
+   * What the server has is its own from then on, and people end it there. A node that went down
+   * meanwhile, as it said, is spoken for by those that it told.
+   */
+  async #handOver(selfId: string, { isSilent }: Receivers): Promise<void> {
+    const { book } = this.#deps;
+    if (this.#isHanding) return;
+    this.#isHanding = true;
+    const others = book.nodeIds.filter((id) => id !== selfId && isSilent(id));
+    const silences = [selfId, ...others].flatMap((nodeId) =>
+      book.of(nodeId).map((one) => ({ nodeId, one })),
+    );
+    for (const { nodeId, one } of silences) {
+      if (this.#handed.has(one.id)) continue;
+      const isOwn = nodeId === selfId;
+      const answer = await this.#hand(nodeId, one, isOwn);
+      if (answer === 'none') break;
+      if (answer === 'early') continue;
+      if (isOwn) book.end(selfId, one.id);
+      else this.#handed.add(one.id);
+    }
+    this.#hasEnded = false;
+    this.#isHanding = false;
+  }
+
+  /**
+   * @returns `last` for the last word of the server on it; `early` for a node that is up to the server, which
+   * went down a moment ago
+   */
+  async #hand(
+    nodeId: string,
+    one: LocalSilence,
+    isOwn: boolean,
+  ): Promise<'last' | 'early' | 'none'> {
+    const { clock, log, uplink } = this.#deps;
+    const { id, kind, reason } = one;
+    const durationMs = Math.max(REST_MS_MIN, endMsOf(one) - clock.wallMs());
+    try {
+      await uplink.askAlerts({ ask: 'take-silence', nodeId, id, kind, reason, durationMs });
+    } catch (error) {
+      if (!AppError.is(error) || !REFUSALS.includes(error.code)) return 'none';
+      if (error.code === 'FORBIDDEN' && !isOwn) return 'early';
+      log.warn('the server rejected a silence', { nodeId, reason: messageOf(error) });
+    }
+    return 'last';
+  }
+}

@@ -1,0 +1,19 @@
+import type { CheckState } from '@/common/base/check-state';
+import type { CheckHistoryEntry, CheckReport } from '@/common/monitoring/check-report';
+
+/** Handlers hear nothing of a check while it flaps. This keeps what they know of it until that ends. */
+export class FlapFilter {
+  readonly #known = new Map<string, CheckState>();
+
+  /** @returns the state that a check was in before, as far as handlers know */
+  before({ id, state }: CheckReport, events: readonly CheckHistoryEntry[]): CheckState {
+    const changed = events.find((event) => event.kind === 'state');
+    const before = changed?.kind === 'state' ? changed.from : state;
+    if (events.some(({ kind }) => kind === 'flapping-started')) this.#known.set(id, before);
+    if (!events.some(({ kind }) => kind === 'flapping-ended')) return before;
+    const known = this.#known.get(id);
+    this.#known.delete(id);
+    // It flapped already when this agent was started.
+    return known ?? 'unknown';
+  }
+}

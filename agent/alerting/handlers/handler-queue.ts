@@ -1,0 +1,171 @@
+import type { HandlerContext, HandlerEvent } from '@/agent/packs/define-handler';
+import type { PackedHandler } from '@/agent/packs/handler-loader';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { eventData } from './event-data';
+import { renderTemplate } from './render-template';
+
+export interface HandlerTools {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly node: () => HandlerContext['node'];
+  readonly variables: HandlerContext['variables'];
+  /** Has it on the timeline that a handler ran. */
+  readonly ran: (text: string) => void;
+}
+
+/** How a handler stands, for whoever asks the agent. */
+export interface HandlerReport {
+  /** `mail.mail` */
+  readonly id: string;
+  readonly summary: string;
+  readonly on: readonly string[];
+  /** `idle`: nothing concerned it yet; `broken`: its file cannot be used. */
+  readonly state: 'idle' | 'ok' | 'error' | 'broken';
+  /** What it did last, or what went wrong. */
+  readonly text: string;
+  readonly lastMs: number | null;
+  /** Since the start of the agent. */
+  readonly handled: number;
+  readonly failed: number;
+  /** Given up, since more happened than it could take. */
+  readonly dropped: number;
+}
+
+const TIMEOUT_MS = 30_000;
+const WAITING_MAX = 100;
+/** A handler of checks may run every second; nobody reads that on a timeline. */
+const TOLD_EVERY_MS = 60_000;
+const TOLD_LENGTH = 300;
+
+/** One handler with what waits for it. Whatever it does wrong stays here. */
+export class HandlerQueue {
+  readonly #tools: HandlerTools;
+  readonly #waiting: HandlerEvent[] = [];
+  #packed: PackedHandler;
+  #isBusy = false;
+  #last: Pick<HandlerReport, 'state' | 'text' | 'lastMs'> = {
+    state: 'idle',
+    text: '',
+    lastMs: null,
+  };
+  #handled = 0;
+  #failed = 0;
+  #dropped = 0;
+  #toldMs = Number.NEGATIVE_INFINITY;
+  #untold = 0;
+
+  constructor(tools: HandlerTools, packed: PackedHandler) {
+    this.#tools = tools;
+    this.#packed = packed;
+  }
+
+  /** Its file, or a parameter of its pack, is another now. */
+  use(packed: PackedHandler): void {
+    this.#packed = packed;
+  }
+
+  tell(happening: HandlerEvent): void {
+    if (!this.#concerns(happening)) return;
+    if (this.#waiting.length >= WAITING_MAX) {
+      this.#waiting.shift();
+      this.#dropped += 1;
+    }
+    this.#waiting.push(happening);
+    if (!this.#isBusy) void this.#work();
+  }
+
+  report(): HandlerReport {
+    const { id, handler, fault } = this.#packed;
+    const { summary = '', on = [] } = handler ?? {};
+    const counts = { handled: this.#handled, failed: this.#failed, dropped: this.#dropped };
+    const broken = { state: 'broken', text: fault } as const;
+    return { id, summary, on, ...this.#last, ...(handler === undefined ? broken : {}), ...counts };
+  }
+
+  #concerns(happening: HandlerEvent): boolean {
+    const { handler } = this.#packed;
+    if (handler === undefined || !handler.on.includes(happening.on)) return false;
+    try {
+      return handler.if?.(happening, this.#context(happening)) ?? true;
+    } catch (error) {
+      this.#fail(error);
+      return false;
+    }
+  }
+
+  async #work(): Promise<void> {
+    this.#isBusy = true;
+    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
+      try {
+        const text = await this.#handle(next);
+        this.#handled += 1;
+        this.#last = { state: 'ok', text, lastMs: this.#tools.clock.wallMs() };
+      } catch (error) {
+        this.#fail(error);
+      }
+      this.#tell();
+    }
+    this.#isBusy = false;
+  }
+
+  async #handle(happening: HandlerEvent): Promise<string> {
+    const { handler } = this.#packed;
+    if (handler === undefined) return '';
+    const { clock } = this.#tools;
+    const { timeoutMs = TIMEOUT_MS } = handler;
+    const time = new AbortController();
+    let cancel = () => {};
+    const late = new Promise<never>((_, reject) => {
+      cancel = clock.after(timeoutMs, () => {
+        time.abort();
+        reject(new Error(`timed out after ${timeoutMs / 1_000} s`));
+      });
+    });
+    try {
+      const context = { ...this.#context(happening), signal: time.signal };
+      return String(await Promise.race([handler.handle(happening, context), late]));
+    } finally {
+      cancel();
+    }
+  }
+
+  #context(happening: HandlerEvent): Omit<HandlerContext, 'signal'> {
+    const { clock, variables } = this.#tools;
+    const { parameters, pack, template } = this.#packed;
+    const node = this.#tools.node();
+    const wallMs = clock.wallMs();
+    const write = (name: string) => {
+      const source = template(name);
+      if (source === undefined) throw new Error(`The pack ${pack} has no file templates/${name}.`);
+      return renderTemplate(source, eventData(happening, { node, wallMs }), clock);
+    };
+    return { parameters, node, wallMs, variables, write };
+  }
+
+  /** What came of the last run, and how many there were since it was told before. */
+  #tell(): void {
+    const { clock, ran } = this.#tools;
+    this.#untold += 1;
+    if (clock.nowMs() - this.#toldMs < TOLD_EVERY_MS) return;
+    const { state, text } = this.#last;
+    const [line = ''] = text.trim().split('\n', 1);
+    const often = this.#untold === 1 ? '' : ` ${this.#untold} times`;
+    const end = `${state === 'error' ? ', which failed' : ''}${line === '' ? '' : `: ${line}`}`;
+    ran(`ran the handler ${this.#packed.id}${often}${end}`.slice(0, TOLD_LENGTH));
+    this.#toldMs = clock.nowMs();
+    this.#untold = 0;
+  }
+
+  #fail(error: unknown): void {
+    const { clock, log } = this.#tools;
+    const text = messageOf(error);
+    this.#failed += 1;
+    // The same once, however often it happens.
+    if (this.#last.state !== 'error' || this.#last.text !== text) {
+      log.warn('a handler failed', { handler: this.#packed.id, reason: text });
+    }
+    this.#last = { state: 'error', text, lastMs: clock.wallMs() };
+  }
+}

@@ -1,0 +1,33 @@
+import type { HandlerEvent } from '@/agent/packs/define-handler';
+import type { PackedHandler } from '@/agent/packs/handler-loader';
+import { HandlerQueue, type HandlerReport, type HandlerTools } from './handler-queue';
+
+/** Tells the handlers of all packs what happens. None of them can disturb another, or the agent. */
+export class HandlerRunner {
+  readonly #tools: HandlerTools;
+  #lanes: ReadonlyMap<string, HandlerQueue> = new Map();
+
+  constructor(tools: HandlerTools) {
+    this.#tools = tools;
+  }
+
+  /** These and no others; one that was there before goes on with what waits for it. */
+  use(handlers: readonly PackedHandler[]): void {
+    const before = this.#lanes;
+    this.#lanes = new Map(
+      handlers.map((packed) => {
+        const lane = before.get(packed.id) ?? new HandlerQueue(this.#tools, packed);
+        lane.use(packed);
+        return [packed.id, lane];
+      }),
+    );
+  }
+
+  tell(happening: HandlerEvent): void {
+    for (const lane of this.#lanes.values()) lane.tell(happening);
+  }
+
+  reports(): readonly HandlerReport[] {
+    return [...this.#lanes.values()].map((lane) => lane.report());
+  }
+}

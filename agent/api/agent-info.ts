@@ -1,0 +1,55 @@
+import type { AlertStatus } from '@/agent/alerting/fallback/fallback-alerting';
+import type { KvStatus } from '@/agent/cluster/kv/key-values';
+import type { SampleStoreStatus } from '@/agent/metrics/sample-store';
+import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
+import type { AgentDeps } from '@/agent/runtime/agent-deps';
+import type { UplinkStatus } from '@/agent/uplink/uplink-status';
+import type { CollectorState } from '@/common/fleet/collector';
+
+export interface AgentFacts
+  extends Pick<AgentInfo, 'name' | 'startedMs' | 'collectors' | 'alerts' | 'kv'> {
+  readonly groups: NodeGroups;
+}
+
+/** How an agent stands, for whoever asks it on its machine. */
+export function agentInfo(deps: AgentDeps, { groups, ...facts }: AgentFacts): AgentInfo {
+  const { config, host, uplink, version, process, store } = deps;
+  return {
+    ...facts,
+    version,
+    nodeId: uplink.nodeId,
+    publicKey: Buffer.from(uplink.publicKey).toString('base64'),
+    hostname: host.hostname,
+    groups: groups.all(),
+    pid: process.pid,
+    dataDirectory: config.dataDirectory,
+    uplink: uplink.status(),
+    store: store?.status() ?? null,
+    rssBytes: process.rssBytes(),
+    cpuMs: process.cpuMs(),
+  };
+}
+
+export interface AgentInfo {
+  readonly version: string;
+  readonly nodeId: string;
+  /** Raw Ed25519, base64. */
+  readonly publicKey: string;
+  readonly hostname: string;
+  /** As people named it, on the page or in its configuration; else the host name. */
+  readonly name: string;
+  readonly groups: readonly string[];
+  readonly pid: number;
+  readonly startedMs: number;
+  readonly dataDirectory: string;
+  readonly uplink: UplinkStatus;
+  /** The samples that it keeps itself; null when it keeps none. */
+  readonly store: SampleStoreStatus | null;
+  /** The key-value store of its zone. */
+  readonly kv: KvStatus;
+  readonly alerts: AlertStatus;
+  readonly collectors: Readonly<Record<CollectorState, number>>;
+  readonly rssBytes: number;
+  /** Processor time since the start. */
+  readonly cpuMs: number;
+}

@@ -1,0 +1,143 @@
+import { z } from 'zod';
+import { AppError } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
+import {
+  type ComplianceReport,
+  type ComplianceState,
+  differenceText,
+  type RuleEvent,
+  type RuleResult,
+} from '@/common/compliance/compliance';
+import { findReport } from '@/common/compliance/find-report';
+import type { Route } from './local-routes';
+
+/** Rules, in this project's form below `/v1` and with the paths and names of the original. */
+export const COMPLIANCE_ROUTES: readonly Route[] = [
+  { method: 'GET', path: /^\/v1\/compliance$/, answer: (api) => api.compliance() },
+  { method: 'GET', path: /^\/v1\/history\/compliance$/, answer: (api) => api.complianceHistory() },
+  { method: 'GET', path: /^\/v1\/generators$/, answer: (api) => api.generators() },
+  { method: 'GET', path: /^\/v1\/generators\/plan$/, answer: (api) => api.planGenerators() },
+  { method: 'GET', path: /^\/v1\/history\/generators$/, answer: (api) => api.generatorHistory() },
+  {
+    method: 'POST',
+    path: /^\/v1\/compliance\/([^/]+)\/run$/,
+    answer: (api, name) => api.runRules(name),
+  },
+  {
+    method: 'GET',
+    path: /^\/v1\/plan(?:\/([^/]+))?$/,
+    answer: (api, name) => api.planRules(name === '' ? undefined : name),
+  },
+  {
+    method: 'POST',
+    path: /^\/v1\/changes\/([^/]+)\/undo$/,
+    answer: async (api, id) => ({ change: await api.undoChange(id) }),
+  },
+  {
+    method: 'GET',
+    path: /^\/v1\/changes\/([^/]+)\/diff$/,
+    answer: (api, id) => api.appliedChange(id),
+  },
+  {
+    method: 'PUT',
+    path: /^\/v1\/changes\/pause$/,
+    answer: (api, _name, body) => ({ reason: api.pauseChanges(whyOf(body)) }),
+  },
+  {
+    method: 'DELETE',
+    path: /^\/v1\/changes\/pause$/,
+    answer: (api) => ({ reason: api.pauseChanges(undefined) }),
+  },
+  {
+    method: 'GET',
+    path: /^\/compliance\/state$/,
+    answer: (api) =>
+      Object.fromEntries(api.compliance().map((report) => [report.path, originalReport(report)])),
+  },
+  {
+    method: 'GET',
+    path: /^\/compliance\/history$/,
+    answer: (api) => originalHistory(api.complianceHistory()),
+  },
+  {
+    method: 'GET',
+    path: /^\/(?:generators\/state|agent\/generators)$/,
+    answer: (api) =>
+      Object.fromEntries(api.generators().map((report) => [report.id, originalReport(report)])),
+  },
+  {
+    method: 'GET',
+    path: /^\/agent\/generators\/([^/]+)$/,
+    answer: (api, name) => originalReport(findReport(api.generators(), name, 'Generator')),
+  },
+  {
+    method: 'GET',
+    path: /^\/generators\/history$/,
+    answer: (api) => originalHistory(api.generatorHistory()),
+  },
+  {
+    method: 'PUT',
+    path: /^\/compliance\/launch$/,
+    async answer(api, _name, body) {
+      await api.runRules(body.trim());
+      return true;
+    },
+  },
+];
+
+const pause = z.strictObject({ why: z.string().trim().min(1).max(500) });
+
+function whyOf(body: string): string {
+  const read = pause.safeParse(parseJson(body));
+  if (read.success) return read.data.why;
+  throw new AppError(
+    'INVALID',
+    'Expected {"why": "…"} as the body, with the user and the reason for the pause.',
+  );
+}
+
+/** The original knows no drift: what it does not mend is an error to it. */
+const STATES: Readonly<Record<ComplianceState, string>> = {
+  error: 'ERROR',
+  drifted: 'ERROR',
+  unknown: 'UNKNOWN',
+  fixed: 'FIXED',
+  pending: 'PENDING',
+  compliant: 'COMPLIANT',
+  'not-eligible': 'NOT-ELIGIBLE',
+};
+
+function originalReport({ summary, state, mode, level, pack, rules }: ComplianceReport) {
+  return {
+    name: summary,
+    state: STATES[state],
+    mode: mode === 'enforce' ? 'enforcing' : mode,
+    pack_level: level,
+    pack_name: pack,
+    is_running: false,
+    rules: rules.map((rule) => originalRule(rule, summary)),
+  };
+}
+
+function originalRule({ name, type, state, differences, reason }: RuleResult, of: string) {
+  const texts = [...differences.map(differenceText), ...(reason === '' ? [] : [reason])];
+  const kind = { compliant: 'COMPLIANT', fixed: 'FIX' }[String(state)] ?? 'ERROR';
+  return {
+    name,
+    type,
+    state: STATES[state],
+    infos: texts.map((text) => ({ state: kind, text })),
+    compliance_name: of,
+  };
+}
+
+/** Changes by second, oldest first. */
+function originalHistory(events: readonly RuleEvent[]) {
+  const bySecond = new Map<number, object[]>();
+  for (const { rules, rule, atMs, from, to, text } of events) {
+    const date = Math.floor(atMs / 1_000);
+    const told = { compliance_name: rules, name: rule, old_state: STATES[from], state: STATES[to] };
+    bySecond.set(date, [...(bySecond.get(date) ?? []), { ...told, infos: [{ text }] }]);
+  }
+  return [...bySecond].map(([date, entries]) => ({ date, entries }));
+}

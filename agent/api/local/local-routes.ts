@@ -1,0 +1,137 @@
+import { AppError } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
+import { type NodeAlertRequest, nodeAlertRequest } from '@/common/protocol/node-alerts';
+import { MODULE_ROUTES } from '../modules/module-routes';
+import { CHECK_ROUTES } from './check-routes';
+import { CLUSTER_ROUTES } from './cluster-routes';
+import { COMPLIANCE_ROUTES } from './compliance-routes';
+import { DETECTION_ROUTES } from './detection-routes';
+import { DIAGNOSTIC_ROUTES } from './diagnostic-routes';
+import { DOCKER_ROUTES } from './docker-routes';
+import { evaluateForm, evaluateRequest, originalList } from './evaluator-routes';
+import { KV_ROUTES } from './kv-routes';
+import type { LocalApi } from './local-api';
+import { METRIC_ROUTES } from './metric-routes';
+import { ORIGINAL_AGENT_ROUTES } from './original-agent-routes';
+import { ORIGINAL_CLUSTER_ROUTES } from './original-cluster-routes';
+import { ROLE_ROUTES } from './role-routes';
+import { routeIndex } from './route-index';
+
+export interface Route {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  readonly path: RegExp;
+  /** @param name what the path names, decoded */
+  readonly answer: (api: LocalApi, name: string, body: string, query: URLSearchParams) => unknown;
+}
+
+export const ROUTES: readonly Route[] = [
+  ...CHECK_ROUTES,
+  ...CLUSTER_ROUTES,
+  ...ORIGINAL_CLUSTER_ROUTES,
+  ...COMPLIANCE_ROUTES,
+  ...DETECTION_ROUTES,
+  ...ROLE_ROUTES,
+  ...METRIC_ROUTES,
+  ...KV_ROUTES,
+  ...DIAGNOSTIC_ROUTES,
+  ...DOCKER_ROUTES,
+  ...ORIGINAL_AGENT_ROUTES,
+  { method: 'GET', path: /^\/api$/, answer: () => routeIndex(ROUTES) },
+  ...MODULE_ROUTES,
+  { method: 'GET', path: /^\/v1\/agent$/, answer: (api) => api.info() },
+  { method: 'GET', path: /^\/v1\/settings$/, answer: (api) => api.settings() },
+  { method: 'GET', path: /^\/v1\/collectors$/, answer: (api) => api.collectors() },
+  {
+    method: 'GET',
+    path: /^\/v1\/collectors\/([^/]+)$/,
+    answer: (api, name) => api.collector(name),
+  },
+  {
+    method: 'POST',
+    path: /^\/v1\/collectors\/([^/]+)\/run$/,
+    answer: (api, name) => api.run(name),
+  },
+  { method: 'GET', path: /^\/v1\/handlers$/, answer: (api) => api.handlers() },
+  { method: 'GET', path: /^\/v1\/evaluator$/, answer: (api) => api.functions() },
+  {
+    method: 'POST',
+    path: /^\/v1\/evaluator$/,
+    answer: (api, _name, body) => evaluateRequest(api, body),
+  },
+  { method: 'GET', path: /^\/agent\/evaluator\/list$/, answer: (api) => originalList(api) },
+  {
+    method: 'POST',
+    path: /^\/agent\/evaluator\/eval$/,
+    answer: (api, _name, body) => evaluateForm(api, body),
+  },
+  {
+    method: 'POST',
+    path: /^\/v1\/alerts$/,
+    answer: (api, _name, body) => api.askAlerts(alertRequestOf(body)),
+  },
+  {
+    method: 'POST',
+    path: /^\/v1\/change-key$/,
+    answer(api) {
+      api.changeKey();
+      return { changing: true };
+    },
+  },
+  {
+    method: 'POST',
+    path: /^\/v1\/stop$/,
+    answer(api) {
+      api.stop();
+      return { stopping: true };
+    },
+  },
+];
+
+/** @throws {AppError} INVALID */
+function alertRequestOf(body: string): NodeAlertRequest {
+  const read = nodeAlertRequest.safeParse(parseJson(body));
+  if (read.success) return read.data;
+  const [issue] = read.error.issues;
+  throw new AppError('INVALID', `${issue?.path.join('.') || 'the request'}: ${issue?.message}.`);
+}
+
+export interface LocalCall {
+  readonly method: string;
+  readonly pathname: string;
+  readonly query: URLSearchParams;
+  readonly body: string;
+}
+
+/** @throws {AppError} NOT_FOUND for a path or a method that does not exist; and what the API throws. */
+export async function respond(api: LocalApi, call: LocalCall): Promise<unknown> {
+  const { method, pathname } = call;
+  const samePath = ROUTES.filter((route) => route.path.test(pathname));
+  if (samePath.length === 0 && /[^/]\/$/.test(pathname)) {
+    return respond(api, { ...call, pathname: pathname.slice(0, -1) });
+  }
+  const route = samePath.find((candidate) => candidate.method === method);
+  if (route === undefined) {
+    const [other] = samePath;
+    throw new AppError(
+      'NOT_FOUND',
+      other === undefined
+        ? `${pathname} not found; GET /api lists all calls.`
+        : `${pathname} accepts ${samePath.map((each) => each.method).join(' or ')}, not ${method}.`,
+    );
+  }
+  return respondBy(route, api, call);
+}
+
+/** @throws {AppError} INVALID for a name that is not well encoded; and what the API throws. */
+export function respondBy(route: Route, api: LocalApi, { pathname, query, body }: LocalCall) {
+  const [, name = ''] = route.path.exec(pathname) ?? [];
+  return route.answer(api, decode(name), body, query);
+}
+
+function decode(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw new AppError('INVALID', `Invalid URL encoding in ${text}.`);
+  }
+}

@@ -1,0 +1,90 @@
+import { RawResponse } from '@/agent/platform/raw-response';
+import { AppError } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
+import { GRAPHITE_TYPES } from '@/common/metrics/graphite/http-api';
+import { EXPOSITION_TYPE, writeExposition } from '@/common/metrics/promql/write-exposition';
+import type { LocalApi } from './local-api';
+import type { Route } from './local-routes';
+
+const GRAPHITE =
+  /^\/(render|metric\/find|metrics\/find|metrics\/expand|functions|version|tags(?:\/[^/]+){0,2})\/?$/;
+const PROMETHEUS = /^\/api\/v1\/([\w/]+)$/;
+
+/**
+ * `/metrics` for a Prometheus, `/list` and `/_ui_list` as the original has them, and all else as Graphite and Prometheus
+ * answer it to Grafana. These are answered on the HTTP port too: none may change anything, or tell more than samples.
+ */
+export const READING_METRIC_ROUTES: readonly Route[] = [
+  {
+    method: 'GET',
+    path: /^\/metrics$/,
+    answer: (api) => new RawResponse(200, EXPOSITION_TYPE, writeExposition(newest(api))),
+  },
+  {
+    method: 'GET',
+    path: /^\/list(?:\/([^/]*))?$/,
+    answer: async (api, start) => (await api.metrics()).list(start).map(({ name }) => name),
+  },
+  {
+    method: 'GET',
+    path: /^\/_ui_list(?:\/([^/]*))?$/,
+    answer: async (api, key) => (await api.metrics()).below(key),
+  },
+  ...(['GET', 'POST'] as const).flatMap((method): Route[] => [
+    { method, path: GRAPHITE, answer: graphite },
+    { method, path: PROMETHEUS, answer: prometheus },
+  ]),
+];
+
+/** The samples of this node: for other programs, and below `/v1` in this project's form. */
+export const METRIC_ROUTES: readonly Route[] = [
+  ...READING_METRIC_ROUTES,
+  {
+    method: 'GET',
+    path: /^\/v1\/metrics$/,
+    answer: async (api, _name, _body, query) =>
+      (await api.metrics()).list(query.get('start') ?? ''),
+  },
+  {
+    method: 'POST',
+    path: /^\/v1\/metrics$/,
+    answer: async (api, _name, body) => ({ name: (await api.metrics()).put(parseJson(body)) }),
+  },
+  {
+    method: 'GET',
+    path: /^\/v1\/metrics\/([^/]+)$/,
+    answer: async (api, name, _body, query) => (await api.metrics()).dump(name, query),
+  },
+];
+
+/** What each collector gave last. */
+function newest(api: LocalApi) {
+  return api.collectors().flatMap(({ collector }) => api.collector(collector).data?.samples ?? []);
+}
+
+/** The original answers JSON to whoever names no format; Graphite itself would draw. */
+async function graphite(api: LocalApi, path: string, body: string, query: URLSearchParams) {
+  const given = withForm(query, body);
+  if (path === 'render' && !given.has('format')) given.set('format', 'json');
+  const answer = await (await api.metrics()).graphite(path.replace('metric/', 'metrics/'), given);
+  return answer.is === 'json'
+    ? answer.value
+    : new RawResponse(200, GRAPHITE_TYPES[answer.is], answer.text);
+}
+
+async function prometheus(api: LocalApi, path: string, body: string, query: URLSearchParams) {
+  try {
+    const text = await (await api.metrics()).prometheus(path, withForm(query, body));
+    return new RawResponse(200, 'application/json', `${text}\n`);
+  } catch (error) {
+    if (!AppError.is(error)) throw error;
+    const status = error.code === 'NOT_FOUND' ? 404 : 400;
+    const told = { status: 'error', errorType: 'bad_data', error: error.message };
+    return new RawResponse(status, 'application/json', `${JSON.stringify(told)}\n`);
+  }
+}
+
+/** Grafana sends what does not fit into an address as a form. */
+function withForm(query: URLSearchParams, body: string): URLSearchParams {
+  return new URLSearchParams([...query, ...new URLSearchParams(body)]);
+}

@@ -1,0 +1,64 @@
+import { z } from 'zod';
+import { originalNode } from '@/agent/cluster/original-node';
+import { AppError } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
+import { memberId } from '@/common/fleet/member';
+import type { LocalApi } from '../local/local-api';
+import type { Route } from '../local/local-routes';
+
+const bootstrap = z.object({ voters: z.array(z.string()) });
+
+const raft = (api: LocalApi) => api.modules().get('raft');
+
+/** An ID needs no lookup, so a voter that gossip has forgotten can be removed. */
+const idOf = (api: LocalApi, node: string) =>
+  memberId.safeParse(node).data ?? api.member(node).card.id;
+
+export const RAFT_ROUTES: readonly Route[] = [
+  { method: 'GET', path: /^\/v1\/raft$/, answer: (api) => raft(api).state() },
+  {
+    method: 'GET',
+    path: /^\/raft\/state$/,
+    async answer(api) {
+      const { state, leader, voters } = await raft(api).state();
+      return {
+        state,
+        leader: leader && originalNode(api.member(leader.id)),
+        nb_nodes: voters.length,
+      };
+    },
+  },
+  {
+    method: 'POST',
+    path: /^\/v1\/raft\/bootstrap$/,
+    async answer(api, _name, body) {
+      const voters = bootstrap.safeParse(parseJson(body)).data?.voters;
+      if (voters === undefined) throw new AppError('INVALID', 'Expected {"voters": [NODE, …]}.');
+      await raft(api).bootstrap(voters.map((node) => idOf(api, node)));
+      return null;
+    },
+  },
+  {
+    method: 'POST',
+    path: /^\/v1\/raft\/recover$/,
+    async answer(api) {
+      await raft(api).recover();
+      return null;
+    },
+  },
+  ...(['PUT', 'DELETE'] as const).map(
+    (method): Route => ({
+      method,
+      path: /^\/v1\/raft\/voters\/([^/]+)$/,
+      async answer(api, node) {
+        await raft(api).changeVoter(method === 'PUT' ? 'add' : 'remove', idOf(api, node));
+        return null;
+      },
+    }),
+  ),
+  {
+    method: 'POST',
+    path: /^\/v1\/locks$/,
+    answer: (api, _name, body) => raft(api).lock(parseJson(body)),
+  },
+];

@@ -1,0 +1,82 @@
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { checkScope } from '@/agent/monitoring/roles/check-scope';
+import { CHECKS_ROOT } from '@/agent/monitoring/roles/compiled-role';
+import type { Draft } from '@/agent/packs/pack-store';
+import { parameterScope } from '@/agent/packs/parameter-scope';
+import { readYaml } from '@/agent/packs/yaml-text';
+import { AppError } from '@/common/base/errors';
+import { createProgram, type Program } from '@/common/expression/program';
+import type { CheckExplanationPart, CheckReport } from '@/common/monitoring/check-report';
+import { contextOfCheck } from '@/common/monitoring/evaluate-check';
+import type { PackFileChange } from '@/common/packs/pack-revision';
+
+export interface ExplainDraftDeps {
+  /** Sees what the agent knows, and nothing of the machine itself. */
+  readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
+  readonly checks: () => readonly CheckReport[];
+}
+
+interface Written {
+  /** `critical_if`, `variables.used`, `rules.0.if`. */
+  readonly key: string;
+  readonly name: string;
+  readonly isVariable: boolean;
+  readonly program: Program;
+}
+
+const PARTS_MAX = 64;
+const KEY_LENGTH = 80;
+
+/**
+ * Every expression of a file that somebody is writing, evaluated on the data of this moment, with what
+ * each part of it came to.
+ * @throws {AppError} INVALID where the file would not be taken, CONFLICT where it has no expression
+ */
+export async function explainDraft(
+  { path, text }: PackFileChange,
+  { tree, faults }: Draft,
+  { evaluator, checks }: ExplainDraftDeps,
+): Promise<readonly CheckExplanationPart[]> {
+  const fault = faults.find((sentence) => sentence.startsWith(`${path}:`));
+  if (fault !== undefined) throw new AppError('INVALID', fault);
+  const { surroundings, language: plain } = evaluator;
+  // Roles look at checks; whether this is one is said by the fault, if it is not.
+  const language = { ...plain, roots: new Set([...plain.roots, CHECKS_ROOT]) };
+  const written = expressionsIn(readYaml(path, text ?? '').value).map(
+    ({ keys, text: expression }): Written => ({
+      key: keys.join('.').slice(0, KEY_LENGTH),
+      name: keys.at(-1) ?? '',
+      isVariable: keys.at(-2) === 'variables',
+      program: createProgram(expression, language),
+    }),
+  );
+  if (written.length === 0) throw new AppError('CONFLICT', `${path} has no expression.`);
+  const pack = tree.packs.find(({ name }) => path.startsWith(`${name}/`));
+  const parameters = parameterScope(pack ?? { name: '', parameters: [] });
+  const variables = written
+    .filter(({ isVariable }) => isVariable)
+    .map(({ name, program }) => [name, program] as const);
+  const around = await contextOfCheck({ variables }, (scope) =>
+    surroundings({ parameters, variables: scope, [CHECKS_ROOT]: checkScope(checks()) }),
+  );
+  const parts: CheckExplanationPart[] = [];
+  for (const { key, program } of written.slice(0, PARTS_MAX)) {
+    parts.push({ key, explanation: await program.explain(around) });
+  }
+  return parts;
+}
+
+/** In all kinds of files an expression stands behind `if`, `…_if` and the names of variables. */
+function expressionsIn(
+  value: unknown,
+  around: readonly string[] = [],
+): readonly { readonly keys: readonly string[]; readonly text: string }[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, inner]: [string, unknown]) => {
+    const keys = [...around, key];
+    const isExpression = /^(?:\w+_)?if$/.test(key) || around.at(-1) === 'variables';
+    return isExpression && typeof inner === 'string'
+      ? [{ keys, text: inner }]
+      : expressionsIn(inner, keys);
+  });
+}

@@ -1,0 +1,102 @@
+import { applicability } from '@/agent/monitoring/checks/applicability';
+import { type CompiledCheck, compileCheck } from '@/agent/monitoring/checks/compiled-check';
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { restrictedFacts } from '@/agent/monitoring/expression/restricted-facts';
+import type { Pack } from '@/agent/packs/pack-tree';
+import { parameterScope } from '@/agent/packs/parameter-scope';
+import type { RootScope } from '@/common/expression/scope';
+import { resolveCheck } from '@/common/monitoring/evaluate-check';
+import type { PackPreview, PreviewedCheck } from '@/common/packs/pack-preview';
+
+export interface CheckPreviewDeps {
+  /** Sees what the agent knows, and nothing of the machine itself. */
+  readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
+  readonly groups: ReadonlySet<string>;
+}
+
+interface Known {
+  readonly state: PreviewedCheck['before'];
+  readonly output: string;
+  /** Why that cannot be told here. */
+  readonly doubt: string;
+}
+
+const ABSENT: Known = { state: 'absent', output: '', doubt: '' };
+const OUTPUT_LENGTH = 500;
+
+/** Checks of which the definition or a parameter changes, each evaluated as it is and as it would be. */
+export async function previewChecks(
+  before: readonly Pack[],
+  after: readonly Pack[],
+  deps: CheckPreviewDeps,
+): Promise<Pick<PackPreview, 'checks' | 'unknown'>> {
+  const [was, will] = [checksOf(before), checksOf(after)];
+  const checks: PreviewedCheck[] = [];
+  const unknown: string[] = [];
+  for (const id of new Set([...was.keys(), ...will.keys()])) {
+    const [one, other] = [was.get(id), will.get(id)];
+    if (one?.text === other?.text) continue;
+    const now = await evaluated(one, deps);
+    const then = await evaluated(other, deps);
+    const doubt = then.doubt || now.doubt;
+    if (doubt !== '') unknown.push(`${id}: ${doubt}`);
+    else if (now.state !== then.state) {
+      const output = then.output.slice(0, OUTPUT_LENGTH);
+      checks.push({ check: id, before: now.state, after: then.state, output });
+    }
+  }
+  return { checks, unknown };
+}
+
+interface Defined {
+  readonly pack: Pack;
+  readonly file: Pack['files']['checks'][number];
+  /** All that decides what it says, but the data. */
+  readonly text: string;
+}
+
+function checksOf(packs: readonly Pack[]): ReadonlyMap<string, Defined> {
+  return new Map(
+    packs.flatMap((pack) => {
+      const parameters = pack.parameters.map(({ name, value }) => [name, value]);
+      return pack.files.checks
+        .filter(({ enabled }) => enabled)
+        .map((file) => {
+          const text = JSON.stringify([file.root, file.document, parameters]);
+          return [`${file.pack}.${file.name}`, { pack, file, text }] as const;
+        });
+    }),
+  );
+}
+
+async function evaluated(defined: Defined | undefined, deps: CheckPreviewDeps): Promise<Known> {
+  if (defined === undefined) return ABSENT;
+  const { evaluator, groups } = deps;
+  const check = compileCheck(defined.file, evaluator.language);
+  const parameters = parameterScope(defined.pack);
+  let isRefused = false;
+  const around = (variables?: RootScope) => {
+    const made = evaluator.surroundings({ parameters, ...(variables && { variables }) });
+    const host =
+      made.host &&
+      restrictedFacts(made.host, () => {
+        isRefused = true;
+      });
+    return { ...made, host };
+  };
+  const { applies } = await applicability(check, around(), groups);
+  if (isRefused) return { ...ABSENT, doubt: LOOKS };
+  if (!applies) return ABSENT;
+  const doubt = doubtOf(check);
+  if (doubt !== '') return { ...ABSENT, doubt };
+  const found = await resolveCheck(check, around);
+  return isRefused ? { ...ABSENT, doubt: LOOKS } : { ...found, doubt };
+}
+
+const LOOKS = 'previews do not inspect the host';
+
+function doubtOf({ definition }: CompiledCheck): string {
+  if (definition.way.is === 'plugin') return 'previews do not run programs';
+  if (definition.way.is === 'passive') return 'passive checks cannot be previewed';
+  return '';
+}

@@ -1,0 +1,38 @@
+import type { Draft } from '@/agent/packs/pack-store';
+import type { PackTree } from '@/agent/packs/pack-tree';
+import type { PackPreview } from '@/common/packs/pack-preview';
+import type { PackFileChange } from '@/common/packs/pack-revision';
+import { type CheckPreviewDeps, previewChecks } from './preview-checks';
+import { previewRules, type RulePreviewDeps } from './preview-rules';
+
+export interface PreviewDeps extends CheckPreviewDeps, RulePreviewDeps {
+  readonly present: PackTree;
+}
+
+const ITEMS_MAX = 500;
+
+/** What a draft would change here, on the data of this moment; nothing of it is applied. */
+export async function previewPacks(
+  changes: readonly PackFileChange[],
+  { tree, faults }: Draft,
+  deps: PreviewDeps,
+): Promise<PackPreview> {
+  if (faults.length > 0) {
+    return { faults: faults.slice(0, ITEMS_MAX), checks: [], rules: [], unknown: [] };
+  }
+  const touched = new Set(changes.map(({ path }) => path.split('/')[0]));
+  const ofThose = ({ packs }: PackTree) => packs.filter(({ name }) => touched.has(name));
+  const [before, after] = [ofThose(deps.present), ofThose(tree)];
+  const { checks, unknown } = await previewChecks(before, after, deps);
+  const rules = await previewRules(before, after, deps);
+  const movesGroups = changes.some(({ path }) => /^[^/]+\/(?:detectors|roles)\//.test(path));
+  const doubts = movesGroups
+    ? ['groups and roles: indirect effects are known only after deployment']
+    : [];
+  return {
+    faults: [],
+    checks: checks.slice(0, ITEMS_MAX),
+    rules: rules.slice(0, ITEMS_MAX),
+    unknown: [...doubts, ...unknown].slice(0, ITEMS_MAX),
+  };
+}

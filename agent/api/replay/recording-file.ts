@@ -1,0 +1,60 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isMap, parseDocument } from 'yaml';
+import type { Pack } from '@/agent/packs/pack-tree';
+import { schemaError } from '@/agent/packs/schema-error';
+import { readYaml } from '@/agent/packs/yaml-text';
+import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
+import {
+  type PackRecording,
+  packRecording,
+  RECORDINGS,
+  type ReplayedMoment,
+} from '@/common/packs/pack-recording';
+
+/** What was recorded for a pack, as its file says it. */
+export interface RecordingFile {
+  readonly path: string;
+  readonly recording: PackRecording;
+  /** Where the value at `keys` stands: `/…/recordings/db-1.yaml:3:7`. */
+  at(keys: readonly PropertyKey[]): string;
+}
+
+/** The recordings of a pack, of every level that has some. */
+export function recordingPaths({ directories }: Pick<Pack, 'directories'>): readonly string[] {
+  return directories.flatMap(({ path }) => {
+    const folder = join(path, RECORDINGS);
+    return namesIn(folder)
+      .filter((name) => /\.ya?ml$/.test(name))
+      .sort()
+      .map((name) => join(folder, name));
+  });
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder);
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT')) return [];
+    throw error;
+  }
+}
+
+/** @throws {Error} whose message begins with the place, for what is no recording */
+export function readRecording(path: string): RecordingFile {
+  const { value, at } = readYaml(path, readFileSync(path, 'utf8'));
+  const fault = schemaError(packRecording, value, at);
+  if (fault !== undefined) throw new Error(fault);
+  return { path, recording: packRecording.parse(value), at };
+}
+
+/** Writes what came out as what has to; all else of the file stays, comments too. */
+export function acceptReplay(path: string, found: readonly ReplayedMoment[]): void {
+  const document = parseDocument(readFileSync(path, 'utf8'));
+  for (const [at, moment] of found.entries()) {
+    const said = Object.entries(moment).filter(([, part]) => Object.keys(part ?? {}).length > 0);
+    if (!isMap(document.getIn(['moments', at]))) continue;
+    document.setIn(['moments', at, 'expect'], document.createNode(Object.fromEntries(said)));
+  }
+  writeFileAtomic(path, String(document));
+}

@@ -1,0 +1,63 @@
+import { severityOfCheck } from '@/common/alerting/alert';
+import { alertMatcher } from '@/common/alerting/alert-matcher';
+import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
+import { AlertEngine } from '@/common/alerting/engine/alert-engine';
+import type { CheckReport } from '@/common/monitoring/check-report';
+
+const PEOPLE = 'people';
+const SOURCE = { name: 'replay', url: null };
+
+/** What people would be told of one node, by the routes that a new server has. */
+export class ReplayAlerts {
+  readonly #node: string;
+  readonly #engine = new AlertEngine({
+    settings: {
+      routes: [
+        alertRoute.parse({
+          name: 'all',
+          matcher: alertMatcher.parse({}),
+          steps: [{ afterMs: 0, channelIds: [PEOPLE] }],
+        }),
+      ],
+      channels: { [PEOPLE]: channelTerms.parse({}) },
+      silences: [],
+      source: SOURCE,
+      fleet: { nodes: 1, relays: {}, roles: [] },
+    },
+  });
+  #told: string[] = [];
+
+  constructor(node: string) {
+    this.#node = node;
+  }
+
+  /** How its checks stand now. */
+  look(reports: readonly CheckReport[], groups: readonly string[], wallMs: number): void {
+    const node = { nodeId: this.#node, nodeName: this.#node, zone: '', groups };
+    const conditions = reports.map(({ id, state, applies, sinceMs, output: text, isFlapping }) => {
+      const severity = applies ? severityOfCheck(state) : 'ok';
+      const key = `check:${this.#node}:${id}`;
+      return {
+        ...node,
+        key,
+        kind: 'check',
+        check: id,
+        severity,
+        sinceMs,
+        text,
+        isFlapping,
+      } as const;
+    });
+    this.#engine.observe(conditions, wallMs);
+    for (const { message } of this.#engine.advance(wallMs).messages) {
+      this.#told.push(...message.incidents.map(({ title }) => `${message.kind}: ${title}`));
+    }
+  }
+
+  /** What was told since somebody asked last. */
+  take(): readonly string[] {
+    const told = this.#told;
+    this.#told = [];
+    return told;
+  }
+}

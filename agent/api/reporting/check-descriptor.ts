@@ -1,0 +1,30 @@
+import { type CompiledCheck, checkExpressions } from '@/agent/monitoring/checks/compiled-check';
+import { PACK_LEVELS } from '@/common/base/pack';
+import type { CheckDescriptor } from '@/common/monitoring/check-status';
+
+/** A check as its file defines it, to be told. */
+export function checkDescriptorOf(check: CompiledCheck): CheckDescriptor {
+  const { id, file, definition } = check;
+  const { way, group, summary, intervalMs, retryMs, attempts, forMs, delay } = definition;
+  return {
+    id,
+    name: file.name,
+    pack: file.pack,
+    level: file.level,
+    path: file.path,
+    hides: (file.hides ?? [])
+      .slice(0, PACK_LEVELS.length)
+      .map(({ level, path }) => ({ level, path })),
+    summary,
+    way: way.is,
+    group: group ?? '',
+    expressions: checkExpressions(check).map(({ key, program }) => ({ key, text: program.text })),
+    command: way.is === 'plugin' ? [...way.words] : [],
+    intervalMs,
+    retryMs,
+    attempts,
+    forMs,
+    delay,
+    expectEveryMs: way.is === 'passive' ? way.expectEveryMs : null,
+  };
+}

@@ -1,0 +1,72 @@
+import type { Membership } from '@/agent/cluster/gossip/membership';
+import type { SectionSink } from '@/agent/collectors/report-sink';
+import { reportedGeneratorId } from '@/agent/compliance/generators/generator-id';
+import { dashboardDescriptorOf } from '@/agent/packs/dashboard-descriptor';
+import type { PackTree } from '@/agent/packs/pack-tree';
+import type { AgentEvents } from '@/agent/platform/agent-events';
+import type { Monitoring } from '@/agent/runtime/monitoring';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import { checkDescriptorOf } from './check-descriptor';
+import { membershipDocument, roundTripsDocument } from './membership-documents';
+import { ROUND_TRIPS_MS } from './membership-reporter';
+import { packDescriptorOf, packErrorsOf } from './pack-descriptor';
+import { Reporter } from './reporter';
+import { rulesDescriptorOf } from './rules-descriptor';
+
+export interface CreateReporterDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly sink: SectionSink;
+  readonly bus: AgentEvents;
+  readonly monitoring: Monitoring;
+  readonly packs: () => PackTree;
+  /** `undefined` while this agent does not gossip. */
+  readonly membership?: (() => Membership | undefined) | undefined;
+}
+
+/** Tells what the parts of an agent know. */
+export function createReporter(deps: CreateReporterDeps): Reporter {
+  const { clock, log, sink, packs, membership = () => undefined } = deps;
+  const { checks, compliance, detection, generators, roles } = deps.monitoring;
+  return new Reporter({
+    clock,
+    log: log.part('telling'),
+    sink,
+    bus: deps.bus,
+    checks: {
+      reports: () => checks.reports(),
+      report: (id) => checks.report(id),
+      explain: (id) => checks.explain(id),
+    },
+    sources: {
+      check: () => checks.definitions().map(checkDescriptorOf),
+      dashboard: () => dashboardsOf(packs()),
+      pack: () => packs().packs.map(packDescriptorOf),
+      'pack-faults': () => packErrorsOf(packs()),
+      detector: () => detection.cards(),
+      role: () => roles.cards(),
+      rules: () => [
+        ...rulesOf(compliance),
+        ...rulesOf(generators).map((card) => ({ ...card, id: reportedGeneratorId(card.id) })),
+      ],
+      groups: () => ({ memberships: [...detection.memberships()] }),
+      membership: () => membershipDocument(membership()),
+      'round-trips': () => roundTripsDocument(membership(), clock.wallMs() - ROUND_TRIPS_MS),
+    },
+  });
+}
+
+function rulesOf(compliance: Monitoring['compliance']) {
+  const definitions = new Map(compliance.definitions().map((each) => [each.id, each]));
+  return compliance.reports().flatMap((report) => {
+    const compiled = definitions.get(report.id);
+    return compiled === undefined ? [] : [rulesDescriptorOf(report, compiled)];
+  });
+}
+
+/** Those in force: the loader has left out what is wrong. */
+function dashboardsOf({ packs }: PackTree) {
+  const files = packs.flatMap((pack) => pack.files.dashboards);
+  return files.filter(({ enabled }) => enabled).map(dashboardDescriptorOf);
+}

@@ -1,0 +1,87 @@
+import type { Membership } from '@/agent/cluster/gossip/membership';
+import type { SectionSink } from '@/agent/collectors/report-sink';
+import type { Cancel, Clock } from '@/common/base/clock';
+import type { Random } from '@/common/base/random';
+import type { MemberChange } from '@/common/fleet/member';
+import type { SingleKind } from '@/common/protocol/node-document';
+
+export interface MembershipReporterDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly cluster: Pick<Membership, 'onChange'> & {
+    readonly zone: string;
+    /** `undefined` while this agent does not gossip. */
+    readonly membership: Pick<Membership, 'find'> | undefined;
+  };
+  readonly sink: SectionSink<'memberChanges'>;
+  /** A document may be another now. */
+  readonly changed: (kind: SingleKind) => void;
+}
+
+/** What changes without a line of history, such as one more accuser, is told this much later at most. */
+const LOOK_MS = 10_000;
+export const ROUND_TRIPS_MS = 60_000;
+const ARRIVALS: readonly MemberChange['change'][] = ['joined', 'returned', 'refuted'];
+
+/** Tells the server what happens in the cluster at once, and how far its members are each minute. */
+export class MembershipReporter {
+  readonly #deps: MembershipReporterDeps;
+  /** Who came within the last minute and was not reached yet: by id, when by the wall clock. */
+  readonly #arrivedMs = new Map<string, number>();
+  #cancels: Cancel[] = [];
+
+  constructor(deps: MembershipReporterDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    const { clock, cluster, random, sink, changed } = this.#deps;
+    const unfollow = cluster.onChange((change) => {
+      // What happens in other zones is told by those who see it there.
+      const isSeen = change.zone === cluster.zone || change.change === 'zone-changed';
+      if (isSeen) sink.add('memberChanges', change);
+      const hasArrived = isSeen && ARRIVALS.includes(change.change);
+      if (hasArrived) this.#arrivedMs.set(change.id, clock.wallMs());
+      changed('membership');
+    });
+    // Agents that were started together do not tell together.
+    const firstMs = 1_000 + random.next() * (ROUND_TRIPS_MS / 4);
+    this.#cancels = [
+      unfollow,
+      this.#every(LOOK_MS, LOOK_MS, () => this.#look()),
+      this.#every(firstMs, ROUND_TRIPS_MS, () => changed('round-trips')),
+    ];
+  }
+
+  stop(): void {
+    for (const cancel of this.#cancels) cancel();
+    this.#cancels = [];
+  }
+
+  /**
+   * The server knows that a silent node is up from round trips alone, and one that has just come is in
+   * nobody's. Only who reached it tells: as many in a large zone as in a small one.
+   */
+  #look(): void {
+    const { changed, clock, cluster } = this.#deps;
+    changed('membership');
+    let isAnyReached = false;
+    for (const [id, arrivedMs] of this.#arrivedMs) {
+      const heardMs = cluster.membership?.find(id)?.heardMs ?? Number.NEGATIVE_INFINITY;
+      const isReached = heardMs >= arrivedMs;
+      isAnyReached ||= isReached;
+      if (isReached || clock.wallMs() - arrivedMs > ROUND_TRIPS_MS) this.#arrivedMs.delete(id);
+    }
+    if (isAnyReached) changed('round-trips');
+  }
+
+  #every(firstMs: number, thenMs: number, act: () => void): Cancel {
+    const { clock } = this.#deps;
+    const round = (): void => {
+      cancel = clock.after(thenMs, round);
+      act();
+    };
+    let cancel = clock.after(firstMs, round);
+    return () => cancel();
+  }
+}

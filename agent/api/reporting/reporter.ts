@@ -1,0 +1,100 @@
+import type { SectionSink } from '@/agent/collectors/report-sink';
+import type { AgentEvents } from '@/agent/platform/agent-events';
+import type { Cancel, Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import { DOCUMENT_KINDS, type DocumentKind } from '@/common/protocol/node-document';
+import { CheckReporter, type CheckReporterDeps } from './check-reporter';
+import { DocumentReporter, type DocumentSources } from './document-reporter';
+import { toReportedRuleEvent } from './rules-descriptor';
+
+export interface ReporterDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly sink: SectionSink;
+  readonly bus: AgentEvents;
+  readonly sources: DocumentSources;
+  readonly checks: Pick<CheckReporterDeps, 'reports' | 'report' | 'explain'>;
+}
+
+/** Everything is told no more often: what a server refuses is not pressed upon it. */
+const ALL_EVERY_MS = 60_000;
+const SOON_MS = 200;
+/** Where one change follows another, documents are written no more often than this. */
+const APART_MS = 2_000;
+
+/** Tells the server what this agent knows of checks, groups and packs: all of it once, then news. */
+export class Reporter {
+  readonly #deps: ReporterDeps;
+  readonly #documents: DocumentReporter;
+  readonly #checks: CheckReporter;
+  #toldMs = Number.NEGATIVE_INFINITY;
+  #toldAllMs = Number.NEGATIVE_INFINITY;
+  #cancelAgain: Cancel | undefined;
+  readonly #dirty = new Set<DocumentKind>();
+  #cancelSoon: Cancel | undefined;
+
+  constructor(deps: ReporterDeps) {
+    this.#deps = deps;
+    this.#documents = new DocumentReporter(deps);
+    this.#checks = new CheckReporter({ ...deps, ...deps.checks });
+    const { bus, sink } = deps;
+    bus.on('documentChanged', (kind) => this.#changed(kind));
+    bus.on('checkChanged', (report, changes) => this.#checks.changed(report, changes));
+    bus.on('rulesRan', (changes) => {
+      sink.add('ruleEvents', ...changes.map(toReportedRuleEvent));
+      this.#changed('rules');
+    });
+    bus.on('groupChanged', (change) => {
+      sink.add('groupChanges', change);
+      // The descriptors of detectors and roles depend on the node's groups.
+      for (const kind of ['groups', 'detector', 'role'] as const) this.#changed(kind);
+    });
+  }
+
+  /** Everything, for somebody who knows nothing of it, or not any more. */
+  tellAll(): void {
+    if (this.#cancelAgain !== undefined) return;
+    const { clock } = this.#deps;
+    const delayMs = this.#toldAllMs + ALL_EVERY_MS - clock.nowMs();
+    if (delayMs <= 0) this.#tellAll();
+    else this.#cancelAgain = clock.after(delayMs, () => this.#tellAll());
+  }
+
+  /** Documents of this kind may be others now; they are told in a moment, since several often are. */
+  #changed(kind: DocumentKind): void {
+    this.#dirty.add(kind);
+    if (this.#cancelSoon !== undefined) return;
+    const { clock } = this.#deps;
+    const restMs = this.#toldMs + APART_MS - clock.nowMs();
+    this.#cancelSoon = clock.after(Math.max(SOON_MS, restMs), () => this.#tellDirty());
+  }
+
+  /** Other packs are in force, and with them other checks. */
+  packsChanged(): void {
+    for (const kind of DOCUMENT_KINDS) this.#documents.tell(kind);
+    this.#checks.look();
+  }
+
+  stop(): void {
+    this.#cancelAgain?.();
+    this.#cancelSoon?.();
+    this.#checks.stop();
+  }
+
+  #tellDirty(): void {
+    this.#cancelSoon = undefined;
+    this.#toldMs = this.#deps.clock.nowMs();
+    const kinds = [...this.#dirty];
+    this.#dirty.clear();
+    for (const kind of kinds) this.#documents.tell(kind);
+  }
+
+  #tellAll(): void {
+    this.#cancelAgain = undefined;
+    this.#toldAllMs = this.#deps.clock.nowMs();
+    this.#documents.forget();
+    this.#checks.forget();
+    for (const kind of DOCUMENT_KINDS) this.#documents.tell(kind);
+    this.#checks.look();
+  }
+}

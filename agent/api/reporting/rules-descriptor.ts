@@ -1,0 +1,69 @@
+import type { CompiledRules } from '@/agent/compliance/compiled-rules';
+import type { ComplianceReport, RuleEvent } from '@/common/compliance/compliance';
+import {
+  REPORTED_DIFFERENCES_MAX,
+  REPORTED_TEXT_LENGTH,
+  type ReportedRule,
+  type ReportedRuleEvent,
+  type RulesDescriptor,
+} from '@/common/compliance/reported-rules';
+import { DOCUMENT_LENGTH_MAX } from '@/common/protocol/node-document';
+
+/** A file of rules and how this machine stands with it, to be told. */
+export function rulesDescriptorOf(
+  { id, pack, level, path, mode, intervalMs, rules, ...report }: ComplianceReport,
+  compiled: Pick<CompiledRules, 'rules'>,
+): RulesDescriptor {
+  return fitting({
+    ...{ id, pack, level, path, mode, intervalMs, summary: report.summary.slice(0, 512) },
+    rules: compiled.rules.map(({ definition: { name, title, why }, type, version }) => {
+      const found = rules.find((rule) => rule.name === name);
+      return {
+        ...{ name, title, why, type: type.name, version },
+        state: found?.state ?? 'pending',
+        sinceMs: found?.sinceMs ?? report.sinceMs,
+        reason: cut(found?.reason ?? ''),
+        differences: (found?.differences ?? []).slice(0, REPORTED_DIFFERENCES_MAX).map((each) => {
+          return { what: cut(each.what), expected: cut(each.expected), found: cut(each.found) };
+        }),
+      };
+    }),
+  });
+}
+
+/** Of a file that is too large for a document each `why` goes, then evidence. */
+function fitting(card: RulesDescriptor): RulesDescriptor {
+  let told = card;
+  for (const count of [REPORTED_DIFFERENCES_MAX, 1, 0]) {
+    if (JSON.stringify(told).length <= DOCUMENT_LENGTH_MAX) break;
+    told = { ...card, rules: card.rules.map((rule) => shortened(rule, count)) };
+  }
+  return told;
+}
+
+function shortened(rule: ReportedRule, count: number): ReportedRule {
+  const differences = rule.differences.slice(0, count);
+  // Without any evidence it would read as one that is kept.
+  const isBare = count === 0 && rule.differences.length > 0 && rule.reason === '';
+  const title = count === 0 ? undefined : rule.title;
+  return {
+    ...rule,
+    title,
+    why: '',
+    differences,
+    reason: isBare ? 'see the node for details' : rule.reason,
+  };
+}
+
+export function toReportedRuleEvent({
+  text,
+  changes,
+  title: _title,
+  ...event
+}: RuleEvent): ReportedRuleEvent {
+  return { ...event, text: cut(text), changes: changes.slice(0, 64) };
+}
+
+function cut(text: string): string {
+  return text.length <= REPORTED_TEXT_LENGTH ? text : `${text.slice(0, REPORTED_TEXT_LENGTH - 1)}…`;
+}

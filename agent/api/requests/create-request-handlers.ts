@@ -1,0 +1,110 @@
+import type { Membership } from '@/agent/cluster/gossip/membership';
+import type { SampleStore } from '@/agent/metrics/sample-store';
+import type { AgentEvaluators } from '@/agent/monitoring/expression/agent-evaluators';
+import { type ProbeHost, runProbe } from '@/agent/monitoring/probes/run-probe';
+import { findPack } from '@/agent/packs/find-in-pack';
+import type { PackTree } from '@/agent/packs/pack-tree';
+import { hostEvents } from '@/agent/platform/host-events/host-events';
+import type { WithDraft } from '@/agent/runtime/agent-deps';
+import type { Monitoring } from '@/agent/runtime/monitoring';
+import { AppError } from '@/common/base/errors';
+import { FUNCTIONS, type FunctionDoc } from '@/common/expression/function-table';
+import type { Operations } from '../operations';
+import { explainDraft } from '../preview/explain-draft';
+import { previewPacks } from '../preview/preview-packs';
+import { recordPack } from '../replay/record-pack';
+import { membersSeenBy } from '../reporting/membership-documents';
+import { completePath } from './complete-path';
+import { kvHandlers } from './kv-handlers';
+import type { RequestHandlers } from './request-dispatcher';
+import { ruleHandlers } from './rule-handlers';
+import { storedChunks } from './stored-chunks';
+
+const THIS_MACHINE = { root: '/', architecture: process.arch };
+
+export interface CreateRequestHandlersDeps {
+  readonly evaluators: Pick<AgentEvaluators, 'reserved' | 'collectors'>;
+  readonly packs: () => PackTree;
+  readonly monitoring: Monitoring;
+  readonly store?: SampleStore | undefined;
+  readonly zone: () => string;
+  readonly host?: ProbeHost;
+  /** With the restricted evaluator. */
+  readonly operations: Operations;
+  /** Only where packs come from a server. */
+  readonly withDraft?: WithDraft | undefined;
+  /** `undefined` while it does not gossip. */
+  readonly membership?: (() => Membership | undefined) | undefined;
+}
+
+/** Maps the server's requests to operations. The server can reach only those listed here. */
+export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestHandlers {
+  const { evaluators, packs, operations } = deps;
+  const packOf = (name: string) => (name === '' ? undefined : findPack(packs(), name));
+  const withDraft: WithDraft = (asked, use) => {
+    if (deps.withDraft === undefined)
+      throw new AppError('CONFLICT', 'This agent receives no packs from a server.');
+    return deps.withDraft(asked, use);
+  };
+  return {
+    evaluate: ({ expression, pack }) => operations.evaluate(expression, pack || undefined),
+    complete({ text, pack }) {
+      const names = packOf(pack)?.parameters.map(({ name }) => name) ?? [];
+      return completePath(text, evaluators.collectors, names);
+    },
+    samples: (query) => storedChunks(deps.store, query),
+    presence: () => true,
+    // A server that may deploy probe targets in packs may also request probes.
+    probe: ({ probes }) => {
+      const { host } = deps;
+      if (host === undefined || deps.withDraft === undefined)
+        throw new AppError('FORBIDDEN', 'This agent accepts no monitors from a server.');
+      return Promise.all(probes.map((probe) => runProbe(probe, host)));
+    },
+    'preview-packs': (asked) => {
+      const around = { ...deps.monitoring.planning(), evaluator: evaluators.reserved };
+      return withDraft(asked, (draft) =>
+        previewPacks(asked.changes, draft, { ...around, present: packs() }),
+      );
+    },
+    'explain-draft': ({ path, ...asked }) => {
+      const change = asked.changes.find((each) => each.path === path);
+      if (change === undefined) throw new AppError('NOT_FOUND', `The draft has no file ${path}.`);
+      const around = { evaluator: evaluators.reserved, checks: operations.checks };
+      return withDraft(asked, (draft) => explainDraft(change, draft, around));
+    },
+    'record-pack': ({ pack }) => {
+      const { language } = evaluators.reserved;
+      const around = { language, collectors: evaluators.collectors };
+      return recordPack(findPack(packs(), pack), {
+        ...around,
+        memberships: operations.memberships(),
+      });
+    },
+    members: () => membersSeenBy(gossiping(deps.membership?.())),
+    functions: () => addedFunctions(operations.functions()),
+    'explain-check': ({ check }) => operations.explainCheck(check),
+    'run-check': ({ check }) => operations.runCheck(check),
+    'tell-check': ({ check, state, output }) => operations.submitResult(check, { state, output }),
+    'run-collector': ({ collector }) => operations.run(collector),
+    'explain-detector': ({ detector }) => operations.explainDetector(detector),
+    ...ruleHandlers(operations),
+    ...kvHandlers(operations.kv, deps.zone),
+    traces: ({ fromMs, untilMs }) => hostEvents(THIS_MACHINE, fromMs, untilMs),
+    'explain-role': async ({ role }) => (await operations.explainRole(role)).healthyIf,
+  };
+}
+
+function gossiping(membership: Membership | undefined): Membership {
+  if (membership !== undefined) return membership;
+  throw new AppError(
+    'CONFLICT',
+    'Gossip is disabled on this agent: gossip.enabled is off in agent.yaml, or it has no zone key.',
+  );
+}
+
+/** Those that come with the language are known to whoever asks. */
+function addedFunctions(all: readonly FunctionDoc[]): FunctionDoc[] {
+  const known = new Set(FUNCTIONS.map(({ name }) => name));
+  return all.filter(({ name }) => !known.has(name));
+}

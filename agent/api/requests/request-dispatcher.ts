@@ -1,0 +1,155 @@
+import { z } from 'zod';
+import type { RemoteAccess } from '@/agent/config/config';
+import { RunSlots } from '@/agent/monitoring/checks/run-slots';
+import type { Clock } from '@/common/base/clock';
+import { formatDuration } from '@/common/base/duration';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import {
+  type AgentRequest,
+  type AgentResponse,
+  RESPONSE_LENGTH_MAX,
+  requestEnvelope,
+} from '@/common/protocol/agent-request';
+
+type Ask = AgentRequest['ask'];
+type QuestionOf<One extends Ask> = Extract<AgentRequest, { readonly ask: One }>;
+
+/** Who answers what; what is left out is refused. What they give is told as JSON. */
+export type RequestHandlers = {
+  readonly [One in Ask]?: ((question: QuestionOf<One>) => unknown) | undefined;
+};
+
+export interface RequestDispatcherDeps {
+  readonly answerers: RequestHandlers;
+  /** What the owner of this machine lets the server ask. */
+  readonly answers: RemoteAccess;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+type Answer = AgentResponse['answer'];
+
+const PARALLEL_MAX = 4;
+const WAITING_MAX = 32;
+/** Of a question that waits for others: the server does not ask more than 16 things at a time. */
+const LIMIT_MS = 5_000;
+/** A plugin takes its time, and what installs a package more. */
+const LIMITS_MS: { readonly [One in Ask]?: number } = {
+  'run-check': 15_000,
+  'run-collector': 15_000,
+  probe: 15_000,
+  'plan-rules': 15_000,
+  'preview-packs': 15_000,
+  'explain-draft': 15_000,
+  'enforce-rules': 45_000,
+};
+const MESSAGE_LENGTH = 2_048;
+
+/** What somebody wrote, rather than what the files of this node define. */
+const FREE: readonly Ask[] = [
+  ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
+  ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),
+];
+/** What does more than read, for the log of this machine. */
+const DOES: readonly Ask[] = [
+  'run-check',
+  'run-collector',
+  'tell-check',
+  'enforce-rules',
+  'kv-put',
+  'kv-delete',
+];
+
+const onlyId = z.object({ id: requestEnvelope.shape.id });
+
+/** Answers what the server asks on behalf of people: a few things at a time, none for long. */
+export class RequestDispatcher {
+  readonly #deps: RequestDispatcherDeps;
+  readonly #slots = new RunSlots(PARALLEL_MAX);
+  #open = 0;
+
+  constructor(deps: RequestDispatcherDeps) {
+    this.#deps = deps;
+  }
+
+  /** @param said as it came @returns nothing for what cannot even be refused */
+  async answer(said: unknown): Promise<AgentResponse | undefined> {
+    const { log } = this.#deps;
+    const asked = requestEnvelope.safeParse(said).data;
+    const id = asked?.id ?? onlyId.safeParse(said).data?.id;
+    if (id === undefined) {
+      log.warn('invalid server request');
+      return undefined;
+    }
+    if (asked === undefined) {
+      return { id, answer: refused('INVALID', 'This agent does not support the request.') };
+    }
+    const { ask } = asked.question;
+    log[DOES.includes(ask) ? 'info' : 'debug']('server request', { question: ask });
+    return { id, answer: await this.#answerInTurn(asked.question) };
+  }
+
+  async #answerInTurn(question: AgentRequest): Promise<Answer> {
+    const { answers } = this.#deps;
+    if (answers === 'none' || (answers === 'checks' && FREE.includes(question.ask))) {
+      const sentence = `This node allows the server to request ${answers === 'none' ? 'nothing' : 'only locally defined checks'} (answers: ${answers}).`;
+      return refused('FORBIDDEN', sentence);
+    }
+    if (this.#open >= WAITING_MAX) return refused('BUSY', 'Too many requests to this agent.');
+    this.#open += 1;
+    try {
+      return await this.#slots.run(() => this.#answerInTime(question));
+    } finally {
+      this.#open -= 1;
+    }
+  }
+
+  /** What takes too long goes on, and nobody hears of it; its place is given to the next. */
+  #answerInTime(question: AgentRequest): Promise<Answer> {
+    const limitMs = LIMITS_MS[question.ask] ?? LIMIT_MS;
+    return new Promise((resolve) => {
+      const cancel = this.#deps.clock.after(limitMs, () => {
+        const sentence = `Timed out after ${formatDuration(limitMs)}.`;
+        resolve(refused('FAILED', sentence));
+      });
+      void this.#ask(question).then(resolve).finally(cancel);
+    });
+  }
+
+  async #ask(question: AgentRequest): Promise<Answer> {
+    const answerer = this.#deps.answerers[question.ask] as
+      | ((question: AgentRequest) => unknown)
+      | undefined;
+    if (answerer === undefined) {
+      return refused('NOT_FOUND', `This agent has no handler for “${question.ask}”.`);
+    }
+    try {
+      const json = JSON.stringify(await answerer(question)) ?? 'null';
+      if (json.length <= RESPONSE_LENGTH_MAX) return { is: 'json', json };
+      return refused('FAILED', `The response exceeds ${RESPONSE_LENGTH_MAX} characters.`);
+    } catch (error) {
+      return this.#refusalOf(question, error);
+    }
+  }
+
+  #refusalOf({ ask }: AgentRequest, error: unknown): Answer {
+    if (AppError.is(error)) return refused(CODES[error.code] ?? 'FAILED', error.message);
+    this.#deps.log.error('request failed', { ask, reason: messageOf(error) });
+    return refused('FAILED', 'Internal agent error. See the agent log.');
+  }
+}
+
+type Refusal = Extract<Answer, { readonly is: 'refused' }>['code'];
+
+const CODES: Readonly<Partial<Record<AppError['code'], Refusal>>> = {
+  INVALID: 'INVALID',
+  NOT_FOUND: 'NOT_FOUND',
+  CONFLICT: 'CONFLICT',
+  BUSY: 'BUSY',
+  FORBIDDEN: 'FORBIDDEN',
+};
+
+function refused(code: Refusal, message: string): Answer {
+  return { is: 'refused', code, message: message.slice(0, MESSAGE_LENGTH) };
+}

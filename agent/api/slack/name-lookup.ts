@@ -1,0 +1,35 @@
+import { parseSocketAddress } from '@/agent/config/socket-address';
+import type { MemberView } from '@/common/fleet/member';
+
+const FORM = /^(.+)\.(group|name)(?:\.(.+))?\.opsbro\.?$/i;
+
+export interface NamedMember {
+  readonly name: string;
+  /** Without a port. */
+  readonly address: string;
+}
+
+/**
+ * Who a name stands for, as a name server would say it: `redis.group.paris.opsbro` for members of a
+ * group in a zone, `web-1.name.opsbro` for one member; of any zone where none is said. Nobody who is
+ * dead or has left.
+ * @returns undefined for a text that is no such name
+ */
+export function membersNamed(
+  question: string,
+  members: readonly Pick<MemberView, 'card' | 'state'>[],
+): readonly NamedMember[] | undefined {
+  const [, asked = '', kind = '', zone] = FORM.exec(question.trim().toLowerCase()) ?? [];
+  if (kind === '') return undefined;
+  return members
+    .filter(({ state }) => state === 'alive' || state === 'suspect')
+    .map(({ card }) => card)
+    .filter((card) => zone === undefined || card.zone === zone)
+    .filter((card) => {
+      const names = kind === 'group' ? card.groups : [card.name, card.hostname, card.id];
+      return names.some((name) => name.toLowerCase() === asked);
+    })
+    .map(({ name, addresses: [first = ''] }) => {
+      return { name, address: parseSocketAddress(first)?.host ?? first };
+    });
+}

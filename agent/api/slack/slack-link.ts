@@ -1,0 +1,55 @@
+import WebSocket from 'ws';
+import { isLoopback } from '@/common/alerting/channels/loopback';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { readEnvelope, type SlackEnvelope } from './slack-envelope';
+
+const HANDSHAKE_MS = 15_000;
+/** Slack pings every few seconds. */
+const SILENCE_MS = 90_000;
+const BYTES_MAX = 1_048_576;
+
+/** One connection in Socket Mode, until it ends; nothing brings it back. */
+export class SlackLink {
+  /** Resolves with why. */
+  readonly ended: Promise<string>;
+  readonly #socket: WebSocket;
+  readonly #clock: Clock;
+  #cancel: Cancel = () => undefined;
+
+  /**
+   * @param url as Slack gave it for this connection
+   * @param take hears each envelope once it was acknowledged
+   * @throws {Error} for an address without encryption, except on this machine
+   */
+  constructor(url: string, clock: Clock, take: (envelope: SlackEnvelope) => void) {
+    const { protocol, hostname } = new URL(url);
+    if (protocol !== 'wss:' && !isLoopback(hostname))
+      throw new Error('Slack returned no wss:// URL.');
+    this.#clock = clock;
+    this.#socket = new WebSocket(url, { handshakeTimeout: HANDSHAKE_MS, maxPayload: BYTES_MAX });
+    this.ended = new Promise((resolve) => {
+      this.#socket.on('error', ({ message }) => resolve(message));
+      this.#socket.on('close', (code) => resolve(`connection closed (${code})`));
+    });
+    this.#socket.on('ping', () => this.#heard());
+    this.#socket.on('message', (data) => {
+      this.#heard();
+      const envelope = readEnvelope(String(data));
+      if (envelope === undefined) return;
+      if (envelope.id !== undefined)
+        this.#socket.send(JSON.stringify({ envelope_id: envelope.id }));
+      take(envelope);
+    });
+    this.#heard();
+  }
+
+  close(): void {
+    this.#cancel();
+    this.#socket.terminate();
+  }
+
+  #heard(): void {
+    this.#cancel();
+    this.#cancel = this.#clock.after(SILENCE_MS, () => this.close());
+  }
+}

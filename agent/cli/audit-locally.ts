@@ -1,0 +1,117 @@
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { hostname, tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { z } from 'zod';
+import { loadConfig } from '@/agent/config/load-config';
+import { loadFunctions } from '@/agent/packs/function-loader';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
+import { loadPackTree } from '@/agent/packs/pack-loader';
+import type { PackLocation } from '@/agent/packs/pack-locations';
+import type { PackTree } from '@/agent/packs/pack-tree';
+import { readYaml } from '@/agent/packs/yaml-text';
+import { packValidators } from '@/agent/runtime/pack-validators';
+import { AppError } from '@/common/base/errors';
+import type { ComplianceExport } from '@/common/compliance/export/export-compliance';
+import { createLanguage } from '@/common/expression/function-table';
+import { systemClock } from '@/common/node/system-clock';
+import { agentFlags } from './agent-flags';
+import { auditPacks } from './audit-packs';
+import type { CommandTools, CommonOptions } from './define-command';
+
+export interface AuditLocally extends ComplianceExport {
+  /** What is wrong with the packs, each with its place. */
+  readonly faults: readonly string[];
+}
+
+type Given = CommandTools & { readonly options: CommonOptions };
+
+const MANIFESTS = ['pack.yaml', 'pack.yml', 'package.yml', 'package.yaml'];
+const NOT_COPIED = new Set(['node_modules', '.git']);
+
+/**
+ * Looks whether this machine keeps the rules of a directory; no agent is needed, and nothing is
+ * changed.
+ * @param directory a pack, whatever it is called, or a directory of packs
+ * @throws {AppError} INVALID for a directory without rules
+ */
+export async function auditLocally(directory: string, given: Given): Promise<AuditLocally> {
+  const asked = resolve(given.currentDirectory, directory);
+  if (statSync(asked, { throwIfNoEntry: false })?.isDirectory() !== true) {
+    throw new AppError('INVALID', `Directory ${asked} not found.`);
+  }
+  const work = mkdtempSync(join(tmpdir(), 'opsbro-check-'));
+  try {
+    const place = placeOf(asked, work);
+    const places: PackLocation[] = [
+      { level: 'core', path: given.packsDirectory },
+      { level: 'local', path: place.directory },
+    ];
+    const { functions, faults } = await loadFunctions(places);
+    const added = functions.map((each) => each.function);
+    const judges = packValidators(createLanguage(added));
+    const tree = loadPackTree({ places, memory: new LastGoodCache(), judges });
+    const own = (path: string) => path.startsWith(place.path);
+    const shown = (text: string) => text.replaceAll(place.path, place.shown);
+    const wrong = [...faults, ...tree.faults].filter(({ path }) => own(path));
+    requireRules(tree, own, asked, wrong.length > 0);
+    const reports = await auditPacks({
+      tree,
+      added,
+      own,
+      work,
+      configuredGroups: configuredGroups(given),
+    });
+    return {
+      host: hostname(),
+      atMs: systemClock.wallMs(),
+      faults: wrong.map(({ message }) => shown(message)),
+      reports: reports.map((report) => ({ ...report, path: shown(report.path) })),
+    };
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** Only a named configuration is read, because the default one may be readable only by root. */
+function configuredGroups(given: Given): readonly string[] {
+  const { data = given.environment.opsbro.DATA, config } = given.options;
+  if (data === undefined && config === undefined) return [];
+  return loadConfig({ ...given, flags: agentFlags({ ...given, options: { data, config } }) })
+    .groups;
+}
+
+interface Place {
+  /** Of packs. */
+  readonly directory: string;
+  /** Below which everything was asked for. */
+  readonly path: string;
+  /** What stands for it in sentences. */
+  readonly shown: string;
+}
+
+/** The loader wants packs in a directory of packs, each called as its manifest says. */
+function placeOf(asked: string, work: string): Place {
+  const manifest = MANIFESTS.find((name) => existsSync(join(asked, name)));
+  if (manifest === undefined) return { directory: asked, path: asked, shown: asked };
+  const path = join(asked, manifest);
+  const { value } = readYaml(path, readFileSync(path, 'utf8'));
+  const { name } = z.object({ name: z.string().regex(/^[\w-]+$/) }).safeParse(value).data ?? {
+    name: basename(asked),
+  };
+  const packs = join(work, 'packs');
+  const copy = join(packs, name);
+  const filter = (source: string) => !NOT_COPIED.has(basename(source));
+  cpSync(asked, copy, { recursive: true, filter });
+  return { directory: packs, path: copy, shown: asked };
+}
+
+function requireRules(
+  { packs }: PackTree,
+  own: (path: string) => boolean,
+  asked: string,
+  isWrong: boolean,
+): void {
+  if (isWrong || packs.some(({ files }) => files.compliance.some(({ path }) => own(path)))) return;
+  const message = `No rules found in ${asked}: expected a pack with compliance/<name>.yaml, or a directory of such packs.`;
+  throw new AppError('INVALID', message);
+}

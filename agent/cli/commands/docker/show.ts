@@ -1,0 +1,53 @@
+import { defineCommand } from '../../define-command';
+import { byteText } from '../../format/byte-text';
+import { jsonOption } from '../../json-option';
+
+export default defineCommand({
+  path: 'docker show',
+  summary: 'List containers and images with their resource usage.',
+  options: { json: jsonOption },
+  arguments: {},
+  async run({ options, agent, out }) {
+    const status = await (await agent()).docker();
+    if (options.json) {
+      out.json(status);
+      return 0;
+    }
+    out.line(`Docker ${status.version}`);
+    await out.table({
+      columns: [
+        { title: 'container' },
+        { title: 'id' },
+        { title: 'state' },
+        { title: 'health' },
+        { title: 'CPU', align: 'right' },
+        { title: 'memory', align: 'right' },
+        { title: 'image', flexible: true },
+      ],
+      rows: status.containers.map(({ name, id, state, health, image, stats }) => [
+        ...[name, id, state, health],
+        stats.cpu_percent === undefined ? '' : `${stats.cpu_percent.toFixed(1)} %`,
+        stats.memory_bytes === undefined ? '' : byteText(stats.memory_bytes),
+        image,
+      ]),
+    });
+    for (const omitted of status.omitted) out.line(`Not shown: ${omitted}`);
+    out.line();
+    if (!status.images) out.line('Images are not shown: the Docker API did not list them.');
+    else {
+      await out.table({
+        columns: [
+          { title: 'image' },
+          { title: 'size', align: 'right' },
+          { title: 'tags', flexible: true },
+        ],
+        rows: status.images.map(({ id, size_bytes, tags }) => [
+          id,
+          byteText(size_bytes),
+          tags.join(', '),
+        ]),
+      });
+    }
+    return 0;
+  },
+});

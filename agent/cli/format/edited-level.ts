@@ -1,0 +1,19 @@
+import type { EditedLevel } from '@/agent/packs/edit-level';
+import type { ExitCode } from '../define-command';
+import type { Output } from '../output';
+
+/** Says what became of the files of a level. @returns 1 where somebody has to settle something */
+export function printEdited(
+  { changes, paths, notes, conflicts }: EditedLevel,
+  out: Output,
+): ExitCode {
+  for (const [at, path] of paths.entries()) {
+    out.line(changes[at]?.text === null ? `Removed ${path}.` : path);
+  }
+  for (const note of notes) out.line(note);
+  if (paths.length === 0) out.line('No changes.');
+  for (const path of conflicts) {
+    out.error(`${path}: merge conflict. Resolve the lines between <<<<<<< and >>>>>>>.`);
+  }
+  return conflicts.length === 0 ? 0 : 1;
+}

@@ -1,0 +1,56 @@
+import type { DeliveryRow, IncidentDetail, IncidentMember } from '@/common/alerting/incident';
+import { formatAgo, formatDuration } from '@/common/base/duration';
+import type { Output } from '../output';
+import { timestampText } from './timestamp-text';
+
+const MEMBERS_SHOWN = 20;
+
+/** All that people ask of an incident, in the order in which they do. */
+export function incidentLines(
+  incident: IncidentDetail,
+  out: Pick<Output, 'paint'>,
+  nowMs: number,
+): readonly string[] {
+  const { id, title, members, events, deliveries, related } = incident;
+  const more = members.length - MEMBERS_SHOWN;
+  return [
+    out.paint('bold', `#${id} ${title}`),
+    standing(incident, nowMs),
+    ...section('Alerts', members.slice(0, MEMBERS_SHOWN).map(memberLine)),
+    ...(more > 0 ? [`  and ${more} more`] : []),
+    ...section(
+      'Events',
+      events.map(({ atMs, actor, text }) => `${timestampText(atMs)}  ${actor}: ${text}`),
+    ),
+    ...section('Notifications', deliveries.map(deliveryLine).toReversed()),
+    ...section(
+      'Related changes',
+      related.map(({ atMs, nodeName, text }) => {
+        return `${timestampText(atMs)}  ${nodeName === null ? '' : `${nodeName} `}${text}`;
+      }),
+    ),
+  ];
+
+  function section(name: string, lines: readonly string[]): readonly string[] {
+    return lines.length === 0
+      ? []
+      : ['', out.paint('dim', name), ...lines.map((one) => `  ${one}`)];
+  }
+}
+
+function standing({ ack, closedMs, held, openedMs, severity }: IncidentDetail, nowMs: number) {
+  const lasted = formatDuration((closedMs ?? nowMs) - openedMs);
+  if (closedMs !== null) return `resolved ${formatAgo(closedMs, nowMs)}, after ${lasted}`;
+  const people = ack === null ? held : `acknowledged by ${ack.by}`;
+  return [`${severity} for ${lasted}`, people].filter(Boolean).join('; ');
+}
+
+function memberLine({ check, nodeName, severity, text, why }: IncidentMember): string {
+  const name = [check, nodeName].filter(Boolean).join(' on ');
+  return [`${name}: ${severity}`, text, why].filter(Boolean).join(', ');
+}
+
+function deliveryLine({ channelName, createdMs, kind, response, state }: DeliveryRow): string {
+  const answer = response === '' ? '' : `: ${response}`;
+  return `${timestampText(createdMs)}  ${channelName}, ${kind}: ${state}${answer}`;
+}

@@ -1,0 +1,41 @@
+import type { IncidentRow } from '@/common/alerting/incident';
+import { formatAgo, formatDuration } from '@/common/base/duration';
+import { systemClock } from '@/common/node/system-clock';
+import type { Incidents } from '../alert-client';
+import type { Output, Paint } from '../output';
+
+const PAINTS: Readonly<Record<IncidentRow['severity'], Paint>> = {
+  critical: 'red',
+  warning: 'yellow',
+  unknown: 'cyan',
+  ok: 'green',
+};
+
+export async function showIncidents(
+  { rows, total }: Incidents,
+  out: Output,
+  { isJson, none }: { readonly isJson: boolean; readonly none: string },
+): Promise<void> {
+  if (total > rows.length) out.error(`Showing ${rows.length} of ${total}.`);
+  if (isJson) return out.json(rows);
+  if (rows.length === 0) return out.line(none);
+  const nowMs = systemClock.wallMs();
+  await out.table({
+    columns: [
+      { title: '#', align: 'right' },
+      { title: 'severity' },
+      { title: 'started' },
+      { title: 'duration', align: 'right' },
+      { title: 'summary', flexible: true },
+      { title: 'handled by', flexible: true },
+    ],
+    rows: rows.map(({ id, severity, worst, openedMs, closedMs, title, ack, held }) => [
+      id,
+      out.paint(PAINTS[severity], severity === 'ok' ? `was ${worst}` : severity),
+      formatAgo(openedMs, nowMs),
+      formatDuration((closedMs ?? nowMs) - openedMs),
+      title,
+      ack?.by ?? held,
+    ]),
+  });
+}

@@ -1,0 +1,28 @@
+import type { RuleEvent } from '@/common/compliance/compliance';
+import type { Output } from '../output';
+import { ruleStateText } from './rule-text';
+import { timestampText } from './timestamp-text';
+
+/** What happened to rules, a line each. */
+export async function printRuleEvents(events: readonly RuleEvent[], out: Output): Promise<void> {
+  if (events.length === 0) {
+    out.line('no events yet');
+    return;
+  }
+  await out.table({
+    columns: [
+      { title: 'time (UTC)' },
+      { title: 'rule' },
+      { title: 'event' },
+      { title: 'changes' },
+      { title: 'details', flexible: true },
+    ],
+    rows: events.map(({ atMs, rules, rule, title, from, to, changes, text }) => [
+      timestampText(atMs),
+      `${rules}: ${title ?? rule}`,
+      `${ruleStateText(from, out)} → ${ruleStateText(to, out)}`,
+      changes.join(' '),
+      text,
+    ]),
+  });
+}

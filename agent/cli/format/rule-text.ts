@@ -1,0 +1,63 @@
+import {
+  COMPLIANCE_STATES,
+  type ComplianceReport,
+  type ComplianceState,
+  type RuleResult,
+  ruleNote,
+} from '@/common/compliance/compliance';
+import type { Output, Paint } from '../output';
+
+/** A shape and a word for each state: colour is never the only sign. */
+const MARKS: Record<ComplianceState, { readonly shape: string; readonly paint: Paint }> = {
+  error: { shape: '▲', paint: 'red' },
+  drifted: { shape: '◆', paint: 'red' },
+  unknown: { shape: '?', paint: 'yellow' },
+  fixed: { shape: '◇', paint: 'yellow' },
+  pending: { shape: '◌', paint: 'cyan' },
+  compliant: { shape: '●', paint: 'green' },
+  'not-eligible': { shape: '○', paint: 'dim' },
+};
+
+export function ruleStateText(state: ComplianceState, out: Output): string {
+  const { shape, paint } = MARKS[state];
+  return out.paint(paint, `${shape} ${state}`);
+}
+
+/** States that a person has to do something about, or that nobody can tell. */
+const OPEN_STATES: readonly ComplianceState[] = ['error', 'drifted', 'unknown'];
+
+export function isOpen({ state }: Pick<RuleResult, 'state'>): boolean {
+  return OPEN_STATES.includes(state);
+}
+
+/**
+ * Files of rules, each with its rules below it.
+ * @param all also the rules about which there is nothing to say
+ */
+export function printRules(reports: readonly ComplianceReport[], out: Output, all: boolean): void {
+  const order = (state: ComplianceState) => COMPLIANCE_STATES.indexOf(state);
+  const sorted = [...reports].sort(
+    (left, right) => order(left.state) - order(right.state) || left.id.localeCompare(right.id),
+  );
+  for (const { id, state, mode, summary, rules } of sorted) {
+    const enforced = mode === 'enforce' ? ' (enforced)' : '';
+    out.line(`${ruleStateText(state, out)} ${out.paint('bold', id)}${enforced}: ${summary}`);
+    for (const rule of rules.filter((each) => all || isOpen(each) || each.state === 'fixed')) {
+      const note = ruleNote(rule);
+      out.line(
+        `    ${ruleStateText(rule.state, out)} ${rule.title ?? rule.name}${note === '' ? '' : `: ${note}`}`,
+      );
+    }
+  }
+}
+
+/** `◆ 1 drifted  ● 22 compliant` */
+export function ruleCountsText(reports: readonly ComplianceReport[], out: Output): string {
+  const rules = reports.flatMap((report) => report.rules);
+  const parts = COMPLIANCE_STATES.flatMap((state) => {
+    const count = rules.filter((rule) => rule.state === state).length;
+    const { shape, paint } = MARKS[state];
+    return count === 0 ? [] : [out.paint(paint, `${shape} ${count} ${state}`)];
+  });
+  return parts.length === 0 ? 'no rules' : parts.join('  ');
+}

@@ -1,0 +1,86 @@
+import { systemdWord } from '@/common/node/systemd-service';
+import { SERVICE_SUMMARY, type ServiceDefinition } from './service-definition';
+
+const LOOKING = ['CAP_DAC_READ_SEARCH', 'CAP_SYS_PTRACE'];
+/** A new file gets the owner, the mode and the attributes of the old one. */
+const WRITING = ['CAP_DAC_OVERRIDE', 'CAP_CHOWN', 'CAP_FOWNER', 'CAP_FSETID', 'CAP_SETFCAP'];
+
+/**
+ * A unit for systemd, see systemd.service(5) and systemd.exec(5).
+ *
+ * The agent reads everything, and writes its own directory and what the machine's owner lets rules
+ * change. What would hide or change what it shall report is left out: `ProtectHome`, `PrivateTmp` and
+ * `PrivateDevices` take mounts and devices away, `ProtectHostname` keeps the name of the start for
+ * ever, `PrivateNetwork`, `PrivateUsers` and `ProtectProc` are another machine's.
+ * `MemoryDenyWriteExecute` ends Node.
+ */
+export function systemdUnit(definition: ServiceDefinition): string {
+  const { words, environment } = definition;
+  return `# Written by "opsbro agent service-install". Override settings with "systemctl edit".
+[Unit]
+Description=${SERVICE_SUMMARY}
+After=network.target
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+ExecStart=${words.map(systemdWord).join(' ')}
+ExecReload=/bin/kill -HUP $MAINPID
+${environmentLines(environment)}UnsetEnvironment=NODE_PATH NODE_REPL_EXTERNAL_MODULE
+WorkingDirectory=/
+UMask=0077
+Restart=always
+RestartSec=2
+# Exit code 78 means invalid configuration, which a restart cannot fix.
+RestartPreventExitStatus=78
+KillMode=mixed
+TimeoutStopSec=15
+MemoryMax=256M
+TasksMax=128
+OOMPolicy=continue
+
+${confinementLines(definition)}
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
+/**
+ * Each of these lines binds what the agent starts as well: dpkg, and the scripts of packages. Even a
+ * name space of mounts would not do, since what is mounted there is mounted nowhere else.
+ */
+function confinementLines({ confinement, dataDirectory }: ServiceDefinition): string {
+  if (confinement.is === 'free') {
+    return `# No sandbox: rules or modules may run programs, which requires full root privileges.
+`;
+  }
+  const writes = confinement.is === 'writes';
+  const about = writes ? 'its own directory and allowlisted paths' : 'its own directory';
+  // A directory that is not there yet must not keep the agent from starting.
+  const folders = writes ? confinement.folders.map((folder) => `-${folder}`) : [];
+  return `# The agent can read all files, but write only to ${about}.
+CapabilityBoundingSet=${[...LOOKING, ...(writes ? WRITING : [])].join(' ')}
+AmbientCapabilities=
+NoNewPrivileges=yes
+ProtectSystem=strict
+ReadWritePaths=${[dataDirectory, ...folders].map(systemdWord).join(' ')}
+ProtectKernelTunables=yes
+ProtectKernelModules=yes
+ProtectControlGroups=yes
+ProtectClock=yes
+RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
+RestrictNamespaces=yes
+RestrictRealtime=yes
+RestrictSUIDSGID=${writes ? 'no' : 'yes'}
+LockPersonality=yes
+SystemCallArchitectures=native
+SystemCallFilter=@system-service
+SystemCallErrorNumber=EPERM
+`;
+}
+
+function environmentLines(environment: Readonly<Record<string, string>>): string {
+  return Object.entries(environment)
+    .map(([name, value]) => `Environment=${systemdWord(`${name}=${value}`)}\n`)
+    .join('');
+}

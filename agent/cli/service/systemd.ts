@@ -1,0 +1,15 @@
+import type { Machine } from '@/common/node/machine';
+import { systemdService } from '@/common/node/systemd-service';
+import { SERVICE_NAME } from './service-definition';
+import type { ServiceManager } from './service-manager';
+import { systemdUnit } from './systemd-unit';
+
+export function systemd(machine: Machine): ServiceManager {
+  const service = systemdService(machine, SERVICE_NAME);
+  return {
+    ...service,
+    kind: 'systemd',
+    name: 'systemd',
+    install: (definition) => service.install(systemdUnit(definition)),
+  };
+}

@@ -1,0 +1,46 @@
+import type { AgentInfo } from '@/agent/api/agent-info';
+import type { LocalClient } from '@/agent/api/local/local-client';
+import { isAnswered } from '@/agent/uplink/uplink-status';
+import { AppError } from '@/common/base/errors';
+
+export interface ConnectionWait {
+  readonly client: Pick<LocalClient, 'info'>;
+  readonly timeoutMs: number;
+  sleep(durationMs: number): Promise<void>;
+}
+
+const ASK_EVERY_MS = 100;
+
+/**
+ * Waits until the agent that was just started has an answer from its server.
+ * @returns the agent as it is then: connected, or let in as soon as a person says so
+ * @throws {AppError} UNREACHABLE with what the agent or the network said last
+ */
+export async function waitUntilConnected(wait: ConnectionWait): Promise<AgentInfo> {
+  let info: AgentInfo | undefined;
+  for (let waitedMs = 0; waitedMs <= wait.timeoutMs; waitedMs += ASK_EVERY_MS) {
+    info = (await tryInfo(wait.client)) ?? info;
+    if (info !== undefined && isAnswered(info.uplink)) return info;
+    await wait.sleep(ASK_EVERY_MS);
+  }
+  throw new AppError('UNREACHABLE', sentence(info, wait.timeoutMs));
+}
+
+function sentence(info: AgentInfo | undefined, timeoutMs: number): string {
+  const seconds = timeoutMs / 1_000;
+  if (info === undefined) {
+    return `The agent did not start within ${seconds} s; run "opsbro agent start" in the foreground to see the error.`;
+  }
+  const { serverUrl, reason } = info.uplink;
+  const why = reason === '' ? 'no response' : reason;
+  return `The agent is running but did not reach ${serverUrl} within ${seconds} s: ${why}.`;
+}
+
+async function tryInfo(client: Pick<LocalClient, 'info'>): Promise<AgentInfo | undefined> {
+  try {
+    return await client.info();
+  } catch (error) {
+    if (AppError.is(error)) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,89 @@
+import type { ModuleConfig } from '@/agent/config/module-settings';
+import { socketAddressText } from '@/agent/config/socket-address';
+import type { AgentModule } from '@/agent/platform/agent-module';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import { repeat } from '@/common/base/repeat';
+import type { Cluster } from '../cluster';
+import { RoleHealthCache } from '../health/role-health-cache';
+import type { ZonePeers } from '../zone-peers';
+import { listenForDns } from './dns-listener';
+import { DnsResponder } from './dns-responder';
+import { httpSdTargets, type TargetGroup } from './http-sd';
+import { NameTable } from './name-table';
+import { buildCatalog } from './service-catalog';
+
+const REFRESH_MS = 500;
+
+export interface DnsModuleDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly config: Pick<ModuleConfig, 'dns'>;
+  readonly cluster: Cluster;
+  readonly peers: ZonePeers;
+}
+
+export interface DnsName {
+  readonly name: string;
+  readonly addresses: readonly string[];
+}
+
+export interface DnsModule extends AgentModule {
+  /** Each name in its short form, with the addresses of its healthy nodes. */
+  names(): readonly DnsName[];
+  httpSd(query: URLSearchParams): readonly TargetGroup[];
+}
+
+/** @throws the system error if the port cannot be opened */
+export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
+  const { clock, random, log, cluster, peers } = deps;
+  const { address, port, domain, ttl, ignoreChecks } = deps.config.dns;
+  const ports = new Map(Object.entries(deps.config.dns.ports));
+  const responder = new DnsResponder(Math.floor(ttl / 1_000), random);
+  const health = new RoleHealthCache(peers, clock);
+  const catalog = () =>
+    buildCatalog(cluster.demand().gossip.members(), {
+      ignoreChecks,
+      isPassing: (member, role) => health.isPassing(member, role),
+    });
+  let builtFrom = '';
+
+  async function rebuild(): Promise<void> {
+    const members = cluster.membership?.members();
+    const versions = members?.map(({ card, state }) => `${card.id}${card.incarnation}${state}`);
+    const source = `${health.version} ${versions}`;
+    if (source === builtFrom) return;
+    builtFrom = source;
+    responder.use(members && new NameTable(catalog(), domain, ports));
+  }
+
+  const close = await listenForDns(responder, address, port, clock);
+  const onError = (error: unknown) => log.error('DNS refresh failed', { reason: messageOf(error) });
+  // Separate loops, so that a slow member cannot delay the removal of a dead one.
+  const loops = [rebuild, () => health.refresh()].map((work) =>
+    repeat(work, { clock, pauseMs: REFRESH_MS, onError }),
+  );
+  return {
+    names: () =>
+      [...new NameTable(catalog(), domain, ports).names]
+        .filter(([name]) => /.\.(node|group|role|zone)\.$/.test(name.slice(0, -domain.length)))
+        .map(([name, { nodes }]) => ({
+          name,
+          addresses: [...nodes].flatMap(({ addresses }) => addresses),
+        }))
+        .sort((one, other) => one.name.localeCompare(other.name)),
+    httpSd: (query) => httpSdTargets(catalog(), query, ports),
+    status: () => ({
+      state: cluster.membership === undefined ? 'error' : 'running',
+      detail: cluster.standing.reason || `.${domain} on ${socketAddressText(address, port)}`,
+      counters: responder.counters,
+    }),
+    stop() {
+      close();
+      for (const stop of loops) void stop();
+    },
+  };
+}

@@ -1,0 +1,183 @@
+import { isIP } from 'node:net';
+import dns, { type Answer, type DecodedPacket, type OptAnswer, type Question } from 'dns-packet';
+import type { Random } from '@/common/base/random';
+import type { NameTable } from './name-table';
+import type { CatalogNode } from './service-catalog';
+
+export type DnsTransport = 'udp' | 'tcp';
+
+const RCODE = { ok: 0, formErr: 1, servFail: 2, nxDomain: 3, notImp: 4, refused: 5, badVers: 16 };
+const HEADER_BYTES = 12;
+const OPCODE_MASK = 0x7800;
+/** Fits an IPv6 packet on any link without fragmentation. */
+const EDNS_BYTES_MAX = 1_232;
+const TCP_BYTES_MAX = 65_535;
+const CACHE_ENTRIES_MAX = 4_096;
+const CACHED_BYTES_MAX = 1_232;
+/** Each query is cached in this many record orders, which spreads clients over the nodes. */
+const ORDERS = 16;
+
+interface Result {
+  readonly rcode: number;
+  readonly answers?: Answer[];
+  readonly authorities?: Answer[];
+  readonly additionals?: Answer[];
+}
+
+/** Builds authoritative DNS responses from a name table. It never recurses. */
+export class DnsResponder {
+  readonly counters = { queries: 0, malformed: 0 };
+  readonly #ttl: number;
+  readonly #random: Random;
+  readonly #cache = new Map<string, Buffer>();
+  #table: NameTable | undefined;
+
+  constructor(ttlSeconds: number, random: Random) {
+    this.#ttl = ttlSeconds;
+    this.#random = random;
+  }
+
+  /** @param table undefined while membership is unknown, which causes SERVFAIL */
+  use(table: NameTable | undefined): void {
+    this.#table = table;
+    this.#cache.clear();
+  }
+
+  /** @returns undefined if the message must be dropped */
+  respond(message: Buffer, transport: DnsTransport): Buffer | undefined {
+    this.counters.queries += 1;
+    // Responding to a response could start a loop between two servers.
+    if (message.length < HEADER_BYTES || message.readUInt8(2) >= 0x80) {
+      this.counters.malformed += 1;
+      return undefined;
+    }
+    const order = Math.floor(this.#random.next() * ORDERS);
+    const key = `${transport}${order} ${message.toString('latin1', 2)}`;
+    const cached = this.#cache.get(key);
+    if (cached !== undefined) {
+      const response = Buffer.from(cached);
+      response.writeUInt16BE(message.readUInt16BE(0));
+      return response;
+    }
+    try {
+      const response = this.#build(message, transport, order);
+      if (this.#cache.size >= CACHE_ENTRIES_MAX) this.#cache.clear();
+      if (message.length + response.length <= CACHED_BYTES_MAX) this.#cache.set(key, response);
+      return response;
+    } catch {
+      this.counters.malformed += 1;
+      const flags = (message.readUInt16BE(2) & OPCODE_MASK) | RCODE.formErr;
+      return dns.encode({ type: 'response', id: message.readUInt16BE(0), flags });
+    }
+  }
+
+  /** @throws for a malformed query */
+  #build(message: Buffer, transport: DnsTransport, order: number): Buffer {
+    // The counts are checked first, so that a short packet cannot cause a long decode.
+    if (message.readUInt16BE(4) !== 1 || message.readUInt16BE(10) > 2) throw new Error('counts');
+    const query = dns.decode(message);
+    const [question] = query.questions ?? [];
+    const options = (query.additionals ?? []).filter((record) => record.type === 'OPT');
+    if (question === undefined || options.length > 1) throw new Error('sections');
+    const [edns] = options;
+    const result = this.#resolve(query, question, edns, order);
+    const udpBytes = Math.min(Math.max(edns?.udpPayloadSize ?? 0, 512), EDNS_BYTES_MAX);
+    const bytesMax = transport === 'tcp' ? TCP_BYTES_MAX : udpBytes;
+    const encode = (part: Result, flags = 0) => encodeResponse(query, edns, part, flags);
+    const whole = encode(result);
+    if (whole.length <= bytesMax) return whole;
+    // Omitting additional records is not a truncation (RFC 2181 §9).
+    let answers = result.answers ?? [];
+    let response = encode({ ...result, additionals: [] });
+    while (response.length > bytesMax && answers.length > 0) {
+      answers = answers.slice(0, Math.floor((answers.length * bytesMax) / response.length));
+      response = encode({ rcode: result.rcode, answers }, dns.TRUNCATED_RESPONSE);
+    }
+    return response;
+  }
+
+  #resolve(query: DecodedPacket, question: Question, edns: OptAnswer | undefined, order: number) {
+    const table = this.#table;
+    const type: string = question.type;
+    if (edns !== undefined && edns.ednsVersion > 0) return { rcode: RCODE.badVers };
+    if (((query.flags ?? 0) & OPCODE_MASK) !== 0) return { rcode: RCODE.notImp };
+    if (question.class !== 'IN' || /^[AI]XFR$/.test(type)) return { rcode: RCODE.refused };
+    if (table === undefined) return { rcode: RCODE.servFail };
+    return this.#lookUp(table, question, order);
+  }
+
+  #lookUp(table: NameTable, { name: asked, type }: Question, order: number): Result {
+    const name = asked.toLowerCase();
+    const { domain } = table;
+    const record = { name: asked, ttl: this.#ttl };
+    const pointers = table.pointers.get(name);
+    if (pointers !== undefined) {
+      const names = type === 'PTR' ? pointers : [];
+      return { rcode: RCODE.ok, answers: names.map((data) => ({ ...record, type: 'PTR', data })) };
+    }
+    if (name !== domain && !name.endsWith(`.${domain}`)) return { rcode: RCODE.refused };
+    const authorities = [this.#soa(domain)];
+    if (name === domain && type === 'SOA') return { rcode: RCODE.ok, answers: authorities };
+    // RFC 2782 names put a service and a protocol before the name.
+    const entry =
+      table.names.get(name) ?? table.names.get(name.replace(/^(_[\w-]+\.)?_(tcp|udp)\./, ''));
+    if (entry === undefined) return { rcode: RCODE.nxDomain, authorities };
+    const all = [...entry.nodes];
+    const first = Math.floor((order * all.length) / ORDERS);
+    const nodes = [...all.slice(first), ...all.slice(0, first)];
+    const { port } = entry;
+    if (type === 'SRV' && port !== undefined && nodes.length > 0) {
+      const targetOf = ({ member }: CatalogNode) => `${member.id}.node.${domain}`;
+      const answers = nodes.map((node): Answer => {
+        const data = { priority: 1, weight: 1, port: port === 'gossip' ? node.gossipPort : port };
+        return { ...record, type, data: { ...data, target: targetOf(node) } };
+      });
+      const additionals = nodes.flatMap((node) => this.#addresses(targetOf(node), [node]));
+      return { rcode: RCODE.ok, answers, additionals };
+    }
+    const answers = this.#addresses(asked, nodes).filter(
+      (answer) => answer.type === type || String(type) === 'ANY',
+    );
+    return answers.length > 0 ? { rcode: RCODE.ok, answers } : { rcode: RCODE.ok, authorities };
+  }
+
+  /** The preferred IPv4 and IPv6 address of each node. */
+  #addresses(name: string, nodes: readonly CatalogNode[]): Answer[] {
+    return (['A', 'AAAA'] as const).flatMap((type) => {
+      const family = type === 'A' ? 4 : 6;
+      const found = nodes.flatMap(
+        ({ addresses }) => addresses.find((a) => isIP(a) === family) ?? [],
+      );
+      return [...new Set(found)].map((data) => ({ name, ttl: this.#ttl, type, data }));
+    });
+  }
+
+  #soa(name: string): Answer {
+    const times = { refresh: 3_600, retry: 600, expire: 86_400, minimum: this.#ttl };
+    const data = { mname: name, rname: `hostmaster.${name}`, serial: 1, ...times };
+    return { name, type: 'SOA', ttl: this.#ttl, data };
+  }
+}
+
+function encodeResponse(
+  query: DecodedPacket,
+  edns: OptAnswer | undefined,
+  { rcode, answers = [], authorities = [], additionals = [] }: Result,
+  flags: number,
+): Buffer {
+  const isAuthoritative = rcode === RCODE.ok || rcode === RCODE.nxDomain;
+  const echoed = (query.flags ?? 0) & (OPCODE_MASK | dns.RECURSION_DESIRED);
+  const option: OptAnswer = {
+    ...{ type: 'OPT', name: '.', udpPayloadSize: EDNS_BYTES_MAX, extendedRcode: rcode >> 4 },
+    ...{ ednsVersion: 0, flags: (edns?.flags ?? 0) & dns.DNSSEC_OK, flag_do: false, options: [] },
+  };
+  return dns.encode({
+    type: 'response',
+    id: query.id,
+    flags: flags | echoed | (isAuthoritative ? dns.AUTHORITATIVE_ANSWER : 0) | (rcode & 0xf),
+    questions: query.questions,
+    answers,
+    authorities,
+    additionals: edns === undefined ? additionals : [...additionals, option],
+  });
+}

@@ -1,0 +1,5 @@
+export const EXEC_TOPIC = 'exec';
+
+/** The response of a node on which the module is not running. */
+export const EXEC_DISABLED =
+  'Remote execution and logs are not enabled on this node. Set exec.allow, logs.units or logs.files.';

@@ -1,0 +1,168 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { AgentConfig } from '@/agent/config/config';
+import { AppError, messageOf } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
+import type { Log } from '@/common/base/log';
+import {
+  EXEC_LIMITS,
+  type ExecRequest,
+  type ExecTask,
+  execCall,
+  execRequest,
+  execTranscript,
+  type JobStatus,
+  jobWithoutOutput,
+  type SignedExecRequest,
+} from '@/common/fleet/exec';
+import { fingerprintOf, isSignedBy } from '@/common/node/ed25519';
+import { appendAudit } from './audit-file';
+import { isCommandAllowed } from './exec-allowlist';
+import { ExecJob, type JobOutcome } from './exec-job';
+import { isLogAllowed, readLog } from './read-log';
+import { ReplayStore } from './replay-store';
+import { type ProcessContext, runProcess } from './run-process';
+
+export interface ExecutorDeps extends ProcessContext {
+  readonly log: Log;
+  readonly config: Pick<AgentConfig, 'dataDirectory' | 'exec' | 'logs'>;
+  readonly nodeId: string;
+  /** Fingerprints of the keys whose requests are accepted. */
+  trustedKeys(): readonly string[];
+}
+
+/** The caller on the agent's own socket. It may read allowed logs without a trusted signature. */
+export const LOCAL_CALLER = 'local';
+
+const RUNNING_MAX = 4;
+const JOBS_MAX = 32;
+const CLOCK_SKEW_MS_MAX = 120_000;
+
+/** Verifies signed requests and runs them on this node. */
+export class Executor {
+  readonly counters = { started: 0, refused: 0, malformed: 0 };
+  readonly #deps: ExecutorDeps;
+  readonly #replays: ReplayStore;
+  readonly #auditPath: string;
+  readonly #jobs = new Map<string, ExecJob>();
+
+  constructor(deps: ExecutorDeps) {
+    const directory = join(deps.config.dataDirectory, 'exec');
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    this.#deps = deps;
+    this.#replays = new ReplayStore(join(directory, 'requests.json'));
+    this.#auditPath = join(directory, 'audit.jsonl');
+  }
+
+  /** Never throws. @param caller a node ID, `server` or `LOCAL_CALLER` */
+  handle(caller: string, body: unknown): JobStatus {
+    const call = execCall.safeParse(body).data;
+    if (call === undefined) {
+      this.counters.malformed += 1;
+      return jobWithoutOutput('refused', 'Malformed request.');
+    }
+    if (call.call === 'start') return this.#tryStart(caller, call.request);
+    const job = this.#jobs.get(call.id);
+    if (job?.owner !== caller) {
+      return jobWithoutOutput('lost', 'The agent restarted or discarded the result.');
+    }
+    if (call.call === 'poll') return job.status(call);
+    if (job.isRunning) job.abort('cancelled');
+    return jobWithoutOutput('running');
+  }
+
+  stop(): void {
+    for (const job of this.#jobs.values()) job.abort('cancelled');
+  }
+
+  #tryStart(caller: string, signed: SignedExecRequest): JobStatus {
+    try {
+      const { request, key } = this.#verify(caller, signed);
+      this.#start(caller, request, key);
+      return jobWithoutOutput('running');
+    } catch (error) {
+      const reason = messageOf(error).slice(0, 1_024);
+      this.counters.refused += 1;
+      this.#deps.log.warn('request refused', { caller, reason });
+      return jobWithoutOutput('refused', reason);
+    }
+  }
+
+  #verify(caller: string, { text, publicKey, signature }: SignedExecRequest) {
+    const { clock, nodeId, trustedKeys } = this.#deps;
+    const keyBytes = Buffer.from(publicKey, 'base64');
+    const key = fingerprintOf(keyBytes);
+    if (!isSignedBy(keyBytes, execTranscript(text), Buffer.from(signature, 'base64'))) {
+      throw refusal('Invalid signature.');
+    }
+    const request = execRequest.safeParse(parseJson(text)).data;
+    if (request === undefined) throw refusal('Unsupported request.');
+    const isLocalRead = caller === LOCAL_CALLER && request.task.kind === 'log';
+    if (!isLocalRead && !trustedKeys().includes(key)) {
+      throw refusal("The request is not signed by this node's zone master key or server.");
+    }
+    if (request.node !== nodeId) throw refusal('The request is for another node.');
+    const leftMs = request.expiresMs - clock.wallMs();
+    if (leftMs <= 0 || leftMs > EXEC_LIMITS.validMs + CLOCK_SKEW_MS_MAX) {
+      throw refusal('The request has expired, or the clocks differ by more than two minutes.');
+    }
+    return { request, key };
+  }
+
+  #start(caller: string, request: ExecRequest, key: string): void {
+    const { id, by, task, timeoutMs, expiresMs } = request;
+    const { clock, log } = this.#deps;
+    // Claimed first, so that a refused request cannot be replayed when conditions have changed.
+    if (!this.#replays.claim(id, expiresMs, clock.wallMs())) {
+      throw refusal('The request was already used.');
+    }
+    const reason = this.#refusalOf(task);
+    this.#audit({ event: reason ? 'refused' : 'started', id, by, key, caller, task, reason });
+    if (reason !== undefined) throw refusal(reason);
+    const job = new ExecJob(caller);
+    const oldest = [...this.#jobs].find(([, { isRunning }]) => !isRunning);
+    if (oldest !== undefined && this.#jobs.size >= JOBS_MAX) this.#jobs.delete(oldest[0]);
+    this.#jobs.set(id, job);
+    this.counters.started += 1;
+    const cancelTimeout = clock.after(timeoutMs, () => job.abort('timed-out'));
+    void this.#run(task, job)
+      .catch(
+        (error): JobOutcome => ({
+          state: 'failed',
+          exitCode: null,
+          reason: messageOf(error).slice(0, 1_024),
+        }),
+      )
+      .then((outcome) => {
+        cancelTimeout();
+        this.#audit({ event: 'finished', id, ...job.finish(outcome) });
+      })
+      .catch((error) => log.error('cannot write the audit log', { reason: messageOf(error) }));
+  }
+
+  #refusalOf(task: ExecTask): string | undefined {
+    const { exec, logs } = this.#deps.config;
+    if (task.kind === 'command' && !isCommandAllowed(task.words, exec.allow)) {
+      return "The command is not in this node's exec.allow.";
+    }
+    if (task.kind === 'log' && !isLogAllowed(task.source, logs)) {
+      return "The source is not in this node's logs.units or logs.files.";
+    }
+    const running = [...this.#jobs.values()].filter(({ isRunning }) => isRunning).length;
+    return running < RUNNING_MAX ? undefined : `${RUNNING_MAX} requests are already running.`;
+  }
+
+  async #run(task: ExecTask, job: ExecJob): Promise<JobOutcome> {
+    if (task.kind === 'command') return runProcess(task.words, job, this.#deps);
+    return readLog(task, job, { ...this.#deps, allowed: this.#deps.config.logs });
+  }
+
+  #audit(record: object): void {
+    const time = new Date(this.#deps.clock.wallMs()).toISOString();
+    appendAudit(this.#auditPath, { time, ...record });
+  }
+}
+
+function refusal(message: string): AppError {
+  return new AppError('FORBIDDEN', message);
+}

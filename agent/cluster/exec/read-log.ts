@@ -1,0 +1,114 @@
+import { constants, readdirSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { posix } from 'node:path';
+import type { ModuleConfig } from '@/agent/config/module-settings';
+import { EXEC_LIMITS, type LogTask } from '@/common/fleet/exec';
+import { matchesPattern } from './exec-allowlist';
+import type { ExecJob, JobOutcome } from './exec-job';
+import { type ProcessContext, runProcess } from './run-process';
+
+type AllowedLogs = ModuleConfig['logs'];
+
+/** How far back a search reads. */
+const SEARCH_BYTES = 32 * 2 ** 20;
+const SEARCH_ENTRIES = 100_000;
+const LINE_LENGTH_MAX = 4_096;
+const UNIT = /^\w[\w@.:-]*$/;
+const OK: JobOutcome = { state: 'ok', exitCode: 0, reason: '' };
+
+export function isLogAllowed(source: string, { units, files }: AllowedLogs): boolean {
+  if (source === '') return true;
+  if (source.startsWith('/')) return files.some((pattern) => matchesPattern(source, pattern));
+  const short = (unit: string) => unit.replace(/\.service$/, '');
+  return UNIT.test(source) && units.some((unit) => matchesPattern(short(source), short(unit)));
+}
+
+/** Writes the last matching lines of an allowed source to the job. */
+export async function readLog(
+  task: LogTask,
+  job: ExecJob,
+  context: ProcessContext & { readonly allowed: AllowedLogs },
+): Promise<JobOutcome> {
+  const tail = new Tail(task);
+  let outcome = OK;
+  if (task.source === '') tail.push(listSources(context.allowed).join('\n'));
+  else if (task.source.startsWith('/')) await readFile(task, tail, job);
+  else {
+    const count = task.search === '' ? task.lines : SEARCH_ENTRIES;
+    const words = ['journalctl', '--no-pager', '--quiet', '--output=short-iso'];
+    const write: ExecJob['write'] = (stream, text) =>
+      stream === 'stdout' ? tail.push(text) : job.write(stream, text);
+    words.push(`--unit=${task.source}`, `--lines=${count}`);
+    outcome = await runProcess(words, { signal: job.signal, write }, context);
+  }
+  tail.writeTo(job);
+  return outcome;
+}
+
+/** Links are refused: whoever writes a log directory could point one at any file. */
+async function readFile({ source, search }: LogTask, tail: Tail, job: ExecJob): Promise<void> {
+  const file = await open(source, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  try {
+    const stat = await file.stat();
+    if (!stat.isFile()) throw new Error(`${source} is not a regular file.`);
+    if (stat.size === 0) return;
+    const bytes = search === '' ? 8 * EXEC_LIMITS.outputLength : SEARCH_BYTES;
+    const start = Math.max(0, stat.size - bytes);
+    if (start > 0 && search !== '') job.write('stderr', 'Searched only the last 32 MiB.\n');
+    const range = { start, end: stat.size - 1, autoClose: false };
+    let isPartial = start > 0;
+    for await (const text of file.createReadStream({ ...range, encoding: 'utf8' })) {
+      if (job.signal.aborted) return;
+      tail.push(isPartial ? text.slice(text.indexOf('\n') + 1) : text);
+      isPartial = false;
+    }
+  } finally {
+    await file.close();
+  }
+}
+
+function listSources({ units, files }: AllowedLogs): string[] {
+  const expand = (pattern: string) => {
+    const directory = posix.dirname(pattern);
+    try {
+      const paths = readdirSync(directory).map((name) => posix.join(directory, name));
+      return paths.filter((path) => matchesPattern(path, pattern)).sort();
+    } catch {
+      return [pattern];
+    }
+  };
+  return [...units, ...files.flatMap((file) => (file.includes('*') ? expand(file) : file))];
+}
+
+/** Keeps the last matching lines of a stream. */
+class Tail {
+  readonly #count: number;
+  readonly #search: string;
+  #lines: string[] = [];
+  #partial = '';
+
+  constructor({ lines, search }: LogTask) {
+    this.#count = lines;
+    this.#search = search.toLowerCase();
+  }
+
+  push(text: string): void {
+    const lines = (this.#partial + text).split('\n');
+    this.#partial = (lines.pop() ?? '').slice(0, EXEC_LIMITS.outputLength);
+    const matches = lines.filter((line) => line.toLowerCase().includes(this.#search));
+    const shorten = (line: string) =>
+      line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line;
+    // Copied, because a substring would keep its whole chunk in memory.
+    const kept = matches.slice(-this.#count).map((line) => Buffer.from(shorten(line)).toString());
+    this.#lines = [...this.#lines, ...kept].slice(-this.#count);
+  }
+
+  /** Drops the oldest lines if the output limit is reached. */
+  writeTo(job: ExecJob): void {
+    if (this.#partial !== '') this.push('\n');
+    const text = this.#lines.map((line) => `${line}\n`).join('');
+    const surplus = text.length - EXEC_LIMITS.outputLength;
+    if (surplus > 0) job.write('stderr', 'Older lines were omitted to fit the output limit.\n');
+    job.write('stdout', surplus > 0 ? text.slice(text.indexOf('\n', surplus) + 1) : text);
+  }
+}

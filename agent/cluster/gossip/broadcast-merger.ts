@@ -1,0 +1,318 @@
+import type { MemberChange, MemberMetadata } from '@/common/fleet/member';
+import {
+  compareMetadata,
+  type EventBroadcast,
+  isOfTwoRuns,
+  isPresent,
+  type LeftBroadcast,
+  type MetadataBroadcast,
+  type SuspectBroadcast,
+  subjectOf,
+} from './broadcast';
+import type { DropReason, GossipCounters } from './counters';
+import { RANKS } from './dissemination';
+import type { DuplicateIdentity } from './duplicate-identity';
+import type { EventLog } from './event-log';
+import type { FailureDetector } from './failure-detector';
+import type { GossipDeps } from './gossip-deps';
+import type { History } from './history';
+import type { LocalMember } from './local-member';
+import { Member } from './member';
+import type { Broadcast } from './message';
+import { speaksWith } from './metadata';
+import type { PacketSender } from './packet-sender';
+import type { RemoteMembers } from './remote-members';
+import type { Roster } from './roster';
+import type { SuspicionLimit } from './suspicion-limit';
+import type { ZoneVisibility } from './zone-visibility';
+
+/**
+ * What became of a piece of news. `stale`: whoever told it should be told better; `behind`: it builds
+ * on something that is not known here.
+ */
+export type MergeResult = 'new' | 'known' | 'stale' | 'behind' | 'dropped';
+
+/** All who are not known are one teller of events: else a thief of the zone's key makes itself a new one each time. */
+const UNKNOWN = '';
+
+interface LearnerParts {
+  readonly roster: Roster;
+  readonly horizon: ZoneVisibility;
+  readonly strangers: RemoteMembers;
+  readonly mail: PacketSender;
+  readonly own: LocalMember;
+  readonly twin: DuplicateIdentity;
+  readonly judge: FailureDetector;
+  readonly limit: SuspicionLimit;
+  readonly events: EventLog;
+  readonly history: History;
+  readonly counters: GossipCounters;
+  /** One that was held for dead is back. */
+  readonly onReturned: (member: Member) => void;
+  /** It is of another zone: it is nobody's here to probe. */
+  readonly onMoved: (member: Member) => void;
+  /** The zone's master key sends this member away. */
+  readonly onEvicted: () => void;
+}
+
+/** Takes news in: decides whether it is newer than what is known, and rightly signed, in this order. */
+export class BroadcastMerger {
+  readonly #deps: GossipDeps;
+  readonly #parts: LearnerParts;
+
+  constructor(deps: GossipDeps, parts: LearnerParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  /** @param isSpread false for what all others of the zone know already */
+  learn(news: Broadcast, isSpread = true): MergeResult {
+    const learned = this.#take(news, isSpread);
+    if (learned === 'new') this.#parts.counters.newsLearned += 1;
+    if (learned === 'known' && news.kind !== 'accused') this.#parts.mail.heard(news);
+    if (learned === 'stale') this.#parts.counters.newsStale += 1;
+    return learned;
+  }
+
+  /**
+   * Somebody declines what was asked, and shows why: another run goes on with this member's id,
+   * whatever its incarnation, or a member is in another zone by now.
+   */
+  hearProof(proof: Broadcast): void {
+    if (proof.kind !== 'alive') return;
+    const { horizon, own, roster, twin } = this.#parts;
+    const { bootEpochMs, id, zone } = proof.card;
+    if (id !== own.card.id) {
+      if (zone !== horizon.zone && roster.get(id) !== undefined) this.learn(proof);
+    } else if (bootEpochMs > own.card.bootEpochMs) {
+      if (this.#deps.keys.verify(proof, proof.lineage)) twin.hear(proof);
+    }
+  }
+
+  /** What to tell whoever told stale news. */
+  better(news: Broadcast): Broadcast | undefined {
+    const { own, roster } = this.#parts;
+    const subject = subjectOf(news);
+    if (subject === own.card.id) return own.left ?? own.news;
+    const member = roster.get(subject);
+    return member?.left ?? member?.news;
+  }
+
+  #take(news: Broadcast, isSpread: boolean): MergeResult {
+    switch (news.kind) {
+      case 'alive':
+        return this.#alive(news, isSpread);
+      case 'left':
+        return this.#left(news, isSpread);
+      case 'accused':
+        return this.#accused(news);
+      case 'event':
+        return this.#event(news, isSpread);
+    }
+  }
+
+  #alive(news: MetadataBroadcast, isSpread: boolean): MergeResult {
+    const { mail, own, roster } = this.#parts;
+    if (news.card.id === own.card.id) return this.#ofSelf(news);
+    const known = roster.get(news.card.id);
+    const isOld = known === undefined ? null : this.#isOld(news, known);
+    if (isOld !== null) return isOld;
+    const reason = this.#objection(news, known);
+    if (reason !== null) return this.#drop(reason);
+    if (known === undefined) this.#join(news);
+    else this.#update(known, news);
+    if (isSpread) mail.spread(news);
+    return 'new';
+  }
+
+  #ofSelf(news: MetadataBroadcast): MergeResult {
+    const { own, twin } = this.#parts;
+    const order = compareMetadata(news, own.news);
+    // No two runs share an incarnation: else whoever has the one would not miss the other.
+    const isShared = order < 0 && news.card.incarnation === own.card.incarnation;
+    if (order < 0 && !isShared) return 'stale';
+    if (order === 0 && Buffer.compare(news.signature, own.news.signature) === 0) return 'known';
+    if (!this.#deps.keys.verify(news, news.lineage)) return this.#drop('signature');
+    twin.hear(news);
+    return 'known';
+  }
+
+  /** Of one that is only remembered from the last run, its last card is new as well. */
+  #isOld(news: MetadataBroadcast, known: Member): MergeResult | null {
+    const order = compareMetadata(news, known.news);
+    if (order < 0) return 'stale';
+    if (order === 0) return known.isRemembered ? null : 'known';
+    const { left } = known;
+    return left !== null && news.card.incarnation <= left.incarnation ? 'stale' : null;
+  }
+
+  #objection(news: MetadataBroadcast, known: Member | undefined): DropReason | null {
+    const { card, lineage } = news;
+    const { horizon, strangers } = this.#parts;
+    if (known === undefined && !horizon.sees(card)) return 'zone';
+    if (!speaksWith(card)) return 'protocol';
+    if (known === undefined && !strangers.hasRoomFor(card)) return 'full';
+    return this.#deps.keys.verify(news, lineage) ? null : 'signature';
+  }
+
+  #join(news: MetadataBroadcast): void {
+    const { history, roster } = this.#parts;
+    roster.add(new Member(news, this.#deps.clock.nowMs()));
+    history.add(news.card, 'joined', '');
+  }
+
+  #update(member: Member, news: MetadataBroadcast): void {
+    const { counters, history, horizon, judge, mail, onMoved, onReturned, roster } = this.#parts;
+    const { state, isRemembered, news: former } = member;
+    judge.close(member);
+    member.left = null;
+    member.verdict = null;
+    member.isRemembered = false;
+    const isSeen = horizon.sees(news.card);
+    const nowMs = this.#deps.clock.nowMs();
+    roster.change(member, { news, state: isSeen ? 'alive' : 'left', nowMs });
+    if (state === 'suspect') {
+      counters.suspicionsRefuted += 1;
+      history.add(news.card, 'refuted', 'suspect → alive');
+    } else if (state !== 'alive' && isSeen && !isRemembered) {
+      history.add(news.card, 'returned', `${state} → alive`);
+    }
+    for (const [change, detail] of metadataChanges(former.card, news.card)) {
+      history.add(news.card, change, detail);
+    }
+    // It lost its last incarnation with the power: told so, it takes the next, and all hear of this run.
+    if (isOfTwoRuns(former, news)) mail.send(member.address, { kind: 'news' }, [former]);
+    if (roster.isStranger(member)) onMoved(member);
+    else if (state === 'dead') onReturned(member);
+  }
+
+  #left(news: LeftBroadcast, isSpread: boolean): MergeResult {
+    const { history, judge, mail, own, roster } = this.#parts;
+    if (news.id === own.card.id) return this.#leftOfSelf(news);
+    const member = roster.get(news.id);
+    if (member === undefined || member.state === 'left') return 'known';
+    if (news.incarnation < member.incarnation) return 'stale';
+    // A master key is one zone's.
+    const mayTell = news.by === 'itself' || !roster.isStranger(member);
+    const isSigned = mayTell && this.#deps.keys.verify(news, member.news.lineage);
+    if (!isSigned) return this.#drop('signature');
+    const { state } = member;
+    judge.close(member);
+    member.left = news;
+    member.isRemembered = false;
+    roster.change(member, { state: 'left', nowMs: this.#deps.clock.nowMs() });
+    history.add(
+      member.news.card,
+      'left',
+      `${state} → left${news.by === 'master' ? ': removed' : ''}`,
+    );
+    if (isSpread) mail.spread(news);
+    return 'new';
+  }
+
+  #leftOfSelf(news: LeftBroadcast): MergeResult {
+    const { onEvicted, own } = this.#parts;
+    if (own.left !== null) return 'known';
+    if (news.incarnation < own.card.incarnation) return 'stale';
+    if (!this.#deps.keys.verify(news, own.news.lineage)) return this.#drop('signature');
+    if (news.by === 'master') onEvicted();
+    else own.raise(news.incarnation + 1);
+    return news.by === 'master' ? 'known' : 'stale';
+  }
+
+  #accused(news: SuspectBroadcast): MergeResult {
+    const { own, roster, strangers } = this.#parts;
+    const { accuser, failure, incarnation, subject } = news.accusation;
+    if (subject === own.card.id) return this.#accusedSelf(news);
+    const member = roster.get(subject);
+    const isJudged = failure === 'judged';
+    if (accuser === own.card.id && !isJudged) return this.#accusedByMe(news, member);
+    if (member === undefined || member.isRemembered || incarnation > member.incarnation) {
+      return 'behind';
+    }
+    if (incarnation < member.incarnation || member.state === 'left') return 'stale';
+    if (member.state === 'dead') return 'known';
+    return isJudged ? strangers.sentence(member, news) : this.#charge(member, news);
+  }
+
+  #accusedSelf(news: SuspectBroadcast): MergeResult {
+    const { own } = this.#parts;
+    const { accuser, incarnation } = news.accusation;
+    if (incarnation > own.card.incarnation) return 'behind';
+    if (incarnation < own.card.incarnation) return 'stale';
+    return own.refute(incarnation, accuser, this.#isReproach(news)) ? 'stale' : 'known';
+  }
+
+  /** Whoever has the zone's key can write accusations; only a witness says that this agent is slow. */
+  #isReproach(news: SuspectBroadcast): boolean {
+    const { limit, roster } = this.#parts;
+    const { accuser } = news.accusation;
+    const witness = roster.get(accuser);
+    const isProven = witness !== undefined && this.#deps.keys.verify(news, witness.news.lineage);
+    return isProven && limit.reproach(accuser, this.#deps.clock.nowMs());
+  }
+
+  /** Of this run or the last: when it is of no more use, whoever carries it is told so. */
+  #accusedByMe({ accusation }: SuspectBroadcast, member: Member | undefined): MergeResult {
+    return member !== undefined && accusation.incarnation < member.incarnation ? 'stale' : 'known';
+  }
+
+  #charge(member: Member, news: SuspectBroadcast): MergeResult {
+    const { judge, limit, roster } = this.#parts;
+    const { accuser, failure } = news.accusation;
+    // Hearsay would fill the case, and leave no room for those who tried by themselves.
+    if (failure === 'told') return this.#drop('accuser');
+    if (member.suspicion?.hasAccuser(accuser) || member.suspicion?.isFull) return 'known';
+    const witness = roster.get(accuser);
+    if (witness === undefined) return 'behind';
+    // The dead accuse nobody: who is out of reach may well be the one that reaches nobody.
+    const isAbroad = roster.isStranger(witness) || roster.isStranger(member);
+    if (!isPresent(witness.state) || isAbroad) return this.#drop('accuser');
+    if (!this.#deps.keys.verify(news, witness.news.lineage)) return this.#drop('signature');
+    const nowMs = this.#deps.clock.nowMs();
+    if (!limit.open(accuser, roster.presentCount, nowMs)) return this.#drop('accuser');
+    judge.hear(member, news);
+    return 'new';
+  }
+
+  #event(news: EventBroadcast, isSpread: boolean): MergeResult {
+    const { events, mail, own, roster } = this.#parts;
+    const { from } = news.event;
+    if (events.recognise(news)) return 'known';
+    const sender = from === own.card.id ? own.news : roster.get(from)?.news;
+    if (sender !== undefined && sender.card.zone !== own.card.zone) return this.#drop('zone');
+    const teller = sender === undefined ? UNKNOWN : from;
+    if (!events.isWelcome(teller)) return this.#drop('sender');
+    // Who joins late never knew a sender that is gone by then; of one that is known its newest key counts.
+    const { lineage } = sender ?? news;
+    if (!this.#deps.keys.verify(news, lineage)) return this.#drop('signature');
+    events.add(news, teller);
+    if (isSpread) mail.spread(news, RANKS.other);
+    return 'new';
+  }
+
+  #drop(reason: DropReason): MergeResult {
+    this.#parts.counters.dropped[reason] += 1;
+    return 'dropped';
+  }
+}
+
+type Difference = readonly [change: MemberChange['change'], detail: string];
+
+/** What people may want to know of a card that took the place of another. */
+export function metadataChanges(before: MemberMetadata, after: MemberMetadata): Difference[] {
+  const found: Difference[] = [];
+  if (before.name !== after.name) found.push(['renamed', `${before.name} → ${after.name}`]);
+  if (before.zone !== after.zone) found.push(['zone-changed', `${before.zone} → ${after.zone}`]);
+  if (before.isRelay !== after.isRelay) {
+    found.push(['relay-changed', after.isRelay ? 'became a relay' : 'is no longer a relay']);
+  }
+  const without = (groups: readonly string[], others: readonly string[], sign: string) =>
+    groups.filter((group) => !others.includes(group)).map((group) => `${sign}${group}`);
+  const groups = [
+    ...without(after.groups, before.groups, '+'),
+    ...without(before.groups, after.groups, '-'),
+  ];
+  if (groups.length > 0) found.push(['groups-changed', groups.join(', ')]);
+  return found;
+}

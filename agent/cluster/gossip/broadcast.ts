@@ -1,0 +1,63 @@
+import type { Broadcast, MemberStatus } from './message';
+
+export type MetadataBroadcast = Extract<Broadcast, { readonly kind: 'alive' }>;
+export type LeftBroadcast = Extract<Broadcast, { readonly kind: 'left' }>;
+export type SuspectBroadcast = Extract<Broadcast, { readonly kind: 'accused' }>;
+export type EventBroadcast = Extract<Broadcast, { readonly kind: 'event' }>;
+
+/** What a piece of news is about: a later one of the same key takes its place. */
+export function broadcastKey(news: Broadcast): string {
+  switch (news.kind) {
+    case 'alive':
+      return news.card.id;
+    case 'left':
+      return news.id;
+    case 'accused':
+      return suspectKey(news.accusation.subject, news.accusation.accuser);
+    case 'event':
+      return `${news.event.from} ${news.event.id}`;
+  }
+}
+
+/** Whom it is about, by whoever it was said. */
+export function subjectOf(news: Broadcast): string {
+  switch (news.kind) {
+    case 'alive':
+      return news.card.id;
+    case 'left':
+      return news.id;
+    case 'accused':
+      return news.accusation.subject;
+    case 'event':
+      return news.event.from;
+  }
+}
+
+export function suspectKey(subject: string, accuser: string): string {
+  return `${subject}<${accuser}`;
+}
+
+/**
+ * Which of two cards of one member counts: the one under more keys (a stolen key that was replaced
+ * speaks no more), then the higher incarnation, then the later run. 0 for the same.
+ */
+export function compareMetadata(a: MetadataBroadcast, b: MetadataBroadcast): number {
+  return (
+    a.lineage.successions.length - b.lineage.successions.length ||
+    a.card.incarnation - b.card.incarnation ||
+    a.card.bootEpochMs - b.card.bootEpochMs
+  );
+}
+
+/** @param state none of one that is not known */
+export function isPresent(state: MemberStatus['state'] | undefined): boolean {
+  return state === 'alive' || state === 'suspect';
+}
+
+/** Whether two runs of a member show the same incarnation, which lists do not tell apart. */
+export function isOfTwoRuns(
+  { card: one }: MetadataBroadcast,
+  { card: other }: MetadataBroadcast,
+): boolean {
+  return one.incarnation === other.incarnation && one.bootEpochMs !== other.bootEpochMs;
+}

@@ -1,0 +1,155 @@
+import { storable } from '@/common/base/text';
+import { MEMBER_STATES, zoneName } from '@/common/fleet/member';
+import type { Broadcast, MemberStatus, StreamRequest, StreamResponse } from '../message';
+import { broadcastBytes } from './broadcast-codec';
+import { ByteReader, Malformed } from './byte-reader';
+import { ByteWriter } from './byte-writer';
+import { readBroadcasts, unlessMalformed } from './packet-codec';
+
+const REQUESTS = ['ping', 'compare', 'exchange'] as const;
+const ANSWERS = ['pong', 'compared', 'exchanged', 'declined'] as const;
+
+const BUCKETS = 32;
+const EVENTS_MAX = 1_024;
+/** Far above what a cluster has; the bytes of a stream are bounded besides. */
+const STANDINGS_MAX = 100_000;
+const STANDING_BYTES_MIN = 17 + 1 + 1;
+const REASON_LENGTH_MAX = 512;
+const ZONE_LENGTH_MAX = 128;
+
+/** A question as it goes under the seal of a stream. */
+export function encodeRequest(request: StreamRequest): Uint8Array<ArrayBuffer> {
+  const out = new ByteWriter();
+  out.word(REQUESTS, request.kind);
+  switch (request.kind) {
+    case 'ping':
+      out.id(request.target);
+      break;
+    case 'compare':
+      out.text(request.zone);
+      out.byte(request.isJoining ? 1 : 0);
+      out.list(request.buckets, (hash) => out.uint64(hash));
+      out.list(request.events, (id) => out.raw(Buffer.from(id, 'hex')));
+      break;
+    case 'exchange':
+      out.text(request.zone);
+      writeDifference(out, request);
+      break;
+  }
+  return out.done();
+}
+
+/** @returns `undefined` for whatever is no question, to its last byte */
+export function decodeRequest(bytes: Uint8Array): StreamRequest | undefined {
+  return unlessMalformed(() => readRequest(new ByteReader(bytes)));
+}
+
+export function encodeResponse(answer: StreamResponse): Uint8Array<ArrayBuffer> {
+  const out = new ByteWriter();
+  out.word(ANSWERS, answer.kind);
+  switch (answer.kind) {
+    case 'pong':
+      break;
+    case 'compared':
+      writeDifference(out, answer);
+      break;
+    case 'exchanged':
+      for (const news of answer.news) out.raw(broadcastBytes(news));
+      break;
+    case 'declined':
+      out.text(answer.reason.slice(0, REASON_LENGTH_MAX));
+      if (answer.proof !== undefined) out.raw(broadcastBytes(answer.proof));
+      break;
+  }
+  return out.done();
+}
+
+/** @returns `undefined` for whatever is no answer, to its last byte */
+export function decodeResponse(bytes: Uint8Array): StreamResponse | undefined {
+  return unlessMalformed(() => readAnswer(new ByteReader(bytes)));
+}
+
+function readRequest(from: ByteReader): StreamRequest {
+  const kind = from.word(REQUESTS);
+  switch (kind) {
+    case 'ping':
+      return ended(from, { kind, target: from.id() });
+    case 'compare':
+      return ended(from, {
+        kind,
+        zone: readZone(from),
+        isJoining: readBoolean(from),
+        buckets: from.list(BUCKETS, 8, () => from.uint64()),
+        events: from.list(EVENTS_MAX, 16, () => Buffer.from(from.raw(16)).toString('hex')),
+      });
+    case 'exchange':
+      return { kind, zone: readZone(from), ...readDifference(from) };
+  }
+}
+
+function readAnswer(from: ByteReader): StreamResponse {
+  const kind = from.word(ANSWERS);
+  switch (kind) {
+    case 'pong':
+      return ended(from, { kind });
+    case 'compared':
+      return { kind, ...readDifference(from) };
+    case 'exchanged':
+      return { kind, news: readBroadcasts(from) };
+    case 'declined':
+      return { kind, reason: storable(from.text(REASON_LENGTH_MAX)), ...readProof(from) };
+  }
+}
+
+function readProof(from: ByteReader): { proof?: Broadcast } {
+  const [proof, ...others] = readBroadcasts(from);
+  if (others.length > 0) throw new Malformed('more than one proof');
+  return proof === undefined ? {} : { proof };
+}
+
+function readZone(from: ByteReader): string {
+  const zone = zoneName.safeParse(from.text(ZONE_LENGTH_MAX));
+  if (!zone.success) throw new Malformed('invalid zone name');
+  return zone.data;
+}
+
+type Difference = Omit<Extract<StreamRequest, { kind: 'exchange' }>, 'kind' | 'zone'>;
+
+function writeDifference(out: ByteWriter, { buckets, standings, news }: Difference): void {
+  out.list(buckets, (bucket) => out.byte(bucket));
+  out.list(standings, ({ id, incarnation, state }) => {
+    out.id(id);
+    out.varint(incarnation);
+    out.word(MEMBER_STATES, state);
+  });
+  for (const one of news) out.raw(broadcastBytes(one));
+}
+
+function readDifference(from: ByteReader): Difference {
+  return {
+    buckets: from.list(BUCKETS, 1, () => readBucket(from)),
+    standings: from.list(STANDINGS_MAX, STANDING_BYTES_MIN, () => readStanding(from)),
+    news: readBroadcasts(from),
+  };
+}
+
+function readBucket(from: ByteReader): number {
+  const bucket = from.byte();
+  if (bucket >= BUCKETS) throw new Malformed('bucket out of range');
+  return bucket;
+}
+
+function readStanding(from: ByteReader): MemberStatus {
+  return { id: from.id(), incarnation: from.varint(), state: from.word(MEMBER_STATES) };
+}
+
+function readBoolean(from: ByteReader): boolean {
+  const byte = from.byte();
+  if (byte > 1) throw new Malformed('invalid boolean');
+  return byte === 1;
+}
+
+function ended<Read>(from: ByteReader, read: Read): Read {
+  from.end();
+  return read;
+}

@@ -1,0 +1,203 @@
+import { isPresent, type MetadataBroadcast } from './broadcast';
+import type { BroadcastMerger } from './broadcast-merger';
+import type { CrossZoneFilter } from './cross-zone-filter';
+import { type ExchangeOutcome, fitting, handleOf } from './exchange';
+import type { FailureAnnouncer } from './failure-announcer';
+import type { GossipDeps } from './gossip-deps';
+import type { LocalMember } from './local-member';
+import type { Member } from './member';
+import type { Broadcast, MemberStatus, StreamRequest, StreamResponse } from './message';
+import type { Roster } from './roster';
+import { remoteBroadcast } from './state-diff';
+import { BUCKET_COUNT, bucketOf, HashSums, statusHash } from './status-hash';
+import type { UnreachableZones } from './unreachable-zones';
+import type { ZoneVisibility } from './zone-visibility';
+
+export interface CrossZoneExchangeParts {
+  readonly horizon: ZoneVisibility;
+  readonly roster: Roster;
+  readonly own: LocalMember;
+  readonly learner: BroadcastMerger;
+  readonly crossing: CrossZoneFilter;
+  readonly verdicts: FailureAnnouncer;
+  readonly silent: UnreachableZones;
+}
+
+export type CrossZoneOutcome =
+  | (ExchangeOutcome & { readonly is: 'failed' })
+  /** `unlisted`: of those who are up here and whom the other should know better, whom it does not hold so. */
+  | { readonly is: 'done'; readonly unlisted: readonly MetadataBroadcast[] };
+
+type Comparing = StreamRequest & { readonly kind: 'compare' | 'exchange' };
+
+/**
+ * Push-pull between two zones of which one stands in the other. What both may know is the same set:
+ * all members of the lower zone and of those below it, and the relays of the upper zone and of those
+ * above. Whoever is suspected is up abroad; who is gone is so by a word that can be shown.
+ */
+export class CrossZoneExchange {
+  readonly #deps: GossipDeps;
+  readonly #parts: CrossZoneExchangeParts;
+
+  constructor(deps: GossipDeps, parts: CrossZoneExchangeParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  /** @param zone the neighbouring one, of which somebody listens there */
+  begin(zone: string, address: string, done: (outcome: CrossZoneOutcome) => void): void {
+    const { config, transport } = this.#deps;
+    const { horizon } = this.#parts;
+    const way = transport.wayTo(horizon.keyZoneOf(zone));
+    const asked = { zone: horizon.zone, isJoining: false, events: [] };
+    const compare = { ...asked, kind: 'compare', buckets: this.#hashes(zone) } as const;
+    way.request(address, compare, config.exchangeTimeoutMs, (answer) => {
+      const compared = handleOf(answer, 'compared');
+      if (typeof compared === 'string') return done({ is: 'failed', reason: compared });
+      const { buckets, standings } = compared;
+      if (buckets.length === 0) return done({ is: 'done', unlisted: [] });
+      const exchange = {
+        kind: 'exchange',
+        zone: horizon.zone,
+        buckets,
+        standings: this.#standings(zone, buckets),
+        news: this.#lackedBy(zone, standings, buckets),
+      } as const;
+      way.request(address, exchange, config.exchangeTimeoutMs, (second) => {
+        const exchanged = handleOf(second, 'exchanged');
+        if (typeof exchanged === 'string') return done({ is: 'failed', reason: exchanged });
+        this.#learnAll(zone, exchanged.news);
+        done({ is: 'done', unlisted: this.#unlistedBy(zone, standings, buckets) });
+      });
+    });
+  }
+
+  /** To what somebody of the neighbouring zone asks. */
+  answer(zone: string, request: Comparing): StreamResponse {
+    this.#parts.silent.heard(zone);
+    if (request.kind === 'exchange') {
+      const { buckets, news, standings } = request;
+      const corrections = this.#learnAll(zone, news);
+      const lacked = this.#lackedBy(zone, standings, buckets);
+      return { kind: 'exchanged', news: [...corrections, ...lacked] };
+    }
+    const own = this.#hashes(zone);
+    const buckets = own.flatMap((hash, index) => (hash === request.buckets[index] ? [] : [index]));
+    return { kind: 'compared', buckets, standings: this.#standings(zone, buckets), news: [] };
+  }
+
+  /** @returns what to tell whoever was behind */
+  #learnAll(zone: string, news: readonly Broadcast[]): readonly Broadcast[] {
+    const { crossing, learner } = this.#parts;
+    return news.flatMap((piece) => {
+      return crossing.learn(zone, piece) === 'stale' ? (learner.better(piece) ?? []) : [];
+    });
+  }
+
+  #unlistedBy(
+    zone: string,
+    theirs: readonly MemberStatus[],
+    buckets: readonly number[],
+  ): MetadataBroadcast[] {
+    const { horizon } = this.#parts;
+    const standings = new Map(theirs.map((standing) => [standing.id, standing]));
+    const differing = new Set(buckets);
+    const isUnlisted = ({ id, incarnation }: Member) => {
+      const standing = standings.get(id);
+      if (standing !== undefined && !isPresent(standing.state)) return true;
+      // A zone below takes a card that it lacks, and looks for itself; one above takes none of its own from here.
+      const isLacked = differing.has(bucketOf(id)) && (standing?.incarnation ?? -1) < incarnation;
+      return isLacked && zone === horizon.above;
+    };
+    return [...this.#shared(zone)]
+      .filter(({ news, state }) => state === 'alive' && !horizon.isOurs(zone, news.card.zone))
+      .filter(isUnlisted)
+      .map(({ news }) => news);
+  }
+
+  #hashes(zone: string): bigint[] {
+    const sums = new HashSums(BUCKET_COUNT);
+    const { own } = this.#parts;
+    const add = ({ id, incarnation, bootEpochMs }: Member['news']['card']) => {
+      const standing = { id, incarnation, bootEpochMs, state: 'alive' } as const;
+      sums.change(bucketOf(id), statusHash(standing), 1);
+    };
+    if (this.#isOwnShared(zone) && own.left === null) add(own.card);
+    for (const member of this.#shared(zone)) if (isPresent(member.state)) add(member.news.card);
+    return Array.from({ length: BUCKET_COUNT }, (_, index) => sums.at(index));
+  }
+
+  #standings(zone: string, buckets: readonly number[]): MemberStatus[] {
+    const { own } = this.#parts;
+    const { id, incarnation } = own.card;
+    const self = { id, incarnation, state: own.left === null ? 'alive' : 'left' } as const;
+    const wanted = new Set(buckets);
+    const standings = this.#isOwnShared(zone) && wanted.has(bucketOf(id)) ? [self] : [];
+    const others = [...this.#shared(zone)].filter((member) => wanted.has(bucketOf(member.id)));
+    return [...standings, ...others.map(({ standing }) => standing)];
+  }
+
+  #lackedBy(
+    zone: string,
+    theirs: readonly MemberStatus[],
+    buckets: readonly number[],
+  ): Broadcast[] {
+    const { own, roster } = this.#parts;
+    const standings = new Map(theirs.map((standing) => [standing.id, standing]));
+    const wanted = new Set(buckets);
+    const news = this.#selfLackedBy(zone, standings.get(own.card.id), wanted);
+    for (const member of roster.all()) {
+      if (member.isRemembered || !wanted.has(bucketOf(member.id))) continue;
+      news.push(...this.#newsOf(member, zone, standings.get(member.id)));
+    }
+    return fitting(news, this.#deps.transport);
+  }
+
+  #selfLackedBy(
+    zone: string,
+    standing: MemberStatus | undefined,
+    wanted: ReadonlySet<number>,
+  ): Broadcast[] {
+    const { own } = this.#parts;
+    const { id, incarnation } = own.card;
+    if (standing?.state === 'dead') own.refute(standing.incarnation, `the zone ${zone}`);
+    // Held for a relay that it is no more, it says so once.
+    const isUnknown = standing === undefined && this.#isOwnShared(zone);
+    const isOfAnother = isPresent(standing?.state) && !this.#isOwnShared(zone);
+    const isLacked =
+      isUnknown || isOfAnother || (standing?.incarnation ?? incarnation) < incarnation;
+    return isLacked && own.left === null && wanted.has(bucketOf(id)) ? [own.news] : [];
+  }
+
+  #newsOf(member: Member, zone: string, standing: MemberStatus | undefined): readonly Broadcast[] {
+    const { horizon, verdicts } = this.#parts;
+    const { card } = member.news;
+    if (horizon.isOurs(zone, card.zone)) {
+      if (horizon.isShared(zone, card)) {
+        return remoteBroadcast(member, standing, verdicts.farewellOf(member));
+      }
+      // It moved, or speaks for its zone no more: they know it, and are to forget it. With the same incarnation
+      // they have the card of another run, such as that of a copy.
+      const isHeldUp = standing !== undefined && isPresent(standing.state);
+      return isHeldUp && standing.incarnation <= member.incarnation ? [member.news] : [];
+    }
+    // Of their own members they hear whom they do not know, and who is said to be gone: it may object.
+    // And of a later card, which one that lost its state has to outbid; unless that would raise the dead there.
+    const isAtOdds =
+      standing === undefined ||
+      standing.incarnation === member.incarnation ||
+      isPresent(standing.state);
+    return isAtOdds ? remoteBroadcast(member, standing, member.left ?? member.verdict) : [];
+  }
+
+  *#shared(zone: string): Iterable<Member> {
+    const { horizon, roster } = this.#parts;
+    for (const member of roster.all()) {
+      if (!member.isRemembered && horizon.isShared(zone, member.news.card)) yield member;
+    }
+  }
+
+  #isOwnShared(zone: string): boolean {
+    return this.#parts.horizon.isShared(zone, this.#parts.own.card);
+  }
+}

@@ -1,0 +1,115 @@
+import type { MetadataBroadcast, SuspectBroadcast } from './broadcast';
+import type { BroadcastMerger, MergeResult } from './broadcast-merger';
+import type { GossipCounters } from './counters';
+import type { GossipDeps } from './gossip-deps';
+import type { LocalMember } from './local-member';
+import type { Member } from './member';
+import type { Broadcast } from './message';
+import type { Roster } from './roster';
+import type { ZoneVisibility } from './zone-visibility';
+
+interface CrossingParts {
+  readonly horizon: ZoneVisibility;
+  readonly own: LocalMember;
+  readonly roster: Roster;
+  readonly learner: BroadcastMerger;
+  readonly counters: GossipCounters;
+  /** Tells the relays of a neighbouring zone. */
+  readonly tell: (zone: string, news: Broadcast) => void;
+}
+
+/**
+ * What comes in from another zone. The key of a lower one is in more hands than that of this: it opens
+ * the way for news of that zone and of those below it. What it says of a member here or above is not
+ * believed, and only brought to that member, who answers with a new card.
+ */
+export class CrossZoneFilter {
+  readonly #deps: GossipDeps;
+  readonly #parts: CrossingParts;
+  /** When those above were last told what is held of one of theirs below. */
+  readonly #passedMs = new WeakMap<Member, number>();
+
+  constructor(deps: GossipDeps, parts: CrossingParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  /** @param zone the neighbouring one that says it */
+  learn(zone: string, news: Broadcast): MergeResult {
+    const { counters, horizon, learner } = this.#parts;
+    if (news.kind === 'accused' && zone !== horizon.above) this.#object(zone, news);
+    const mayCome = zone === horizon.above || this.#mayComeFrom(zone, news);
+    if (news.kind === 'event' || !mayCome) {
+      counters.dropped.zone += 1;
+      if (news.kind === 'alive') this.#passUp(news);
+      return 'dropped';
+    }
+    const learned = learner.learn(news);
+    if (news.kind === 'accused' && learned !== 'new') this.#passOn(news);
+    return learned;
+  }
+
+  /** From below it is no charge, whoever signed it; but nothing less than a new card ends what is held there. */
+  #object(zone: string, { accusation }: SuspectBroadcast): void {
+    const { own } = this.#parts;
+    const isHeldDead = accusation.subject === own.card.id && accusation.failure === 'judged';
+    if (isHeldDead) own.refute(accusation.incarnation, `the zone ${zone}`);
+  }
+
+  /** Who leaves says so itself, and who is dead is so by one of its own zone: both prove themselves. */
+  #mayComeFrom(zone: string, news: Broadcast): boolean {
+    const { horizon, own } = this.#parts;
+    switch (news.kind) {
+      case 'alive':
+        return horizon.isWithin(zone, news.card.zone) || news.card.id === own.card.id;
+      case 'left':
+        return news.by === 'itself';
+      case 'accused':
+        return news.accusation.failure === 'judged' && this.#isProven(news);
+      case 'event':
+        return false;
+    }
+  }
+
+  /** Ours are disturbed by the word of one of ours alone. */
+  #isProven(news: SuspectBroadcast): boolean {
+    const { horizon, own, roster } = this.#parts;
+    const newsOf = (id: string) => (id === own.card.id ? own : roster.get(id))?.news;
+    const { accuser, subject } = news.accusation;
+    if (newsOf(subject)?.card.zone !== horizon.zone) return true;
+    const witness = newsOf(accuser);
+    const isOurs = witness?.card.zone === horizon.zone;
+    return isOurs && this.#deps.keys.verify(news, witness.lineage);
+  }
+
+  /** Held for dead abroad and not here, by a word that this zone does not take: its own may object. */
+  #passOn(news: SuspectBroadcast): void {
+    const { horizon, roster, tell } = this.#parts;
+    const { incarnation, subject } = news.accusation;
+    const member = roster.get(subject);
+    if (member?.state !== 'alive' || member.incarnation !== incarnation) return;
+    const zone = horizon.wayTo(member.news.card.zone);
+    if (zone === undefined) return;
+    if (zone !== horizon.above || this.#isDue(member)) tell(zone, news);
+  }
+
+  /** Of one above that lost its state, a card from before: not believed here, and for that one to outbid. */
+  #passUp(news: MetadataBroadcast): void {
+    const { horizon, roster, tell } = this.#parts;
+    const member = roster.get(news.card.id);
+    if (member?.state !== 'alive' || member.incarnation >= news.card.incarnation) return;
+    const { zone } = member.news.card;
+    const { above } = horizon;
+    const isAbove = zone === news.card.zone && horizon.wayTo(zone) === above;
+    if (above !== null && isAbove && this.#isDue(member)) tell(above, news);
+  }
+
+  /** A key from far below is not to make those above object as fast as they can. */
+  #isDue(member: Member): boolean {
+    const { clock, config } = this.#deps;
+    const lastMs = this.#passedMs.get(member) ?? Number.NEGATIVE_INFINITY;
+    if (clock.nowMs() - lastMs < config.borderIntervalMs) return false;
+    this.#passedMs.set(member, clock.nowMs());
+    return true;
+  }
+}

@@ -1,0 +1,139 @@
+import type { Cancel } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import { type ClusterEvent, clusterEvent } from '@/common/fleet/member';
+import { broadcastKey, type EventBroadcast } from './broadcast';
+import type { GossipDeps } from './gossip-deps';
+
+const OWN_A_MINUTE_MAX = 30;
+/** Of one other: clocks and ways differ, so it may seem to tell a few more. */
+const OTHER_A_MINUTE_MAX = 60;
+const MINUTE_MS = 60_000;
+const EVENTS_MAX = 512;
+const BYTES_MAX = 262_144;
+/** Those that are over are remembered, so that nobody tells them anew. */
+const SEEN_MAX = 8_192;
+/** However old an event seems: the clock of its sender may be behind. */
+const KEPT_MS_MIN = 120_000;
+
+interface Kept {
+  readonly news: EventBroadcast;
+  /** Monotonic. */
+  readonly untilMs: number;
+  readonly sizeBytes: number;
+}
+
+/** Events of the last minutes, and which were ever seen; bounded in number, bytes, age and rate. */
+export class EventLog {
+  readonly #deps: GossipDeps;
+  readonly #kept = new Map<string, Kept>();
+  readonly #seen = new Map<string, number>();
+  readonly #rates = new Map<string, { startMs: number; count: number }>();
+  readonly #listeners = new Set<(event: ClusterEvent) => void>();
+  #bytes = 0;
+
+  constructor(deps: GossipDeps) {
+    this.#deps = deps;
+  }
+
+  /** Oldest first. */
+  get news(): EventBroadcast[] {
+    this.prune();
+    return [...this.#kept.values()].map(({ news }) => news);
+  }
+
+  /** @returns whether it was seen before; if so it is remembered for as long as anybody tells it */
+  recognise(news: EventBroadcast): boolean {
+    const key = broadcastKey(news);
+    const isSeen = this.#seen.delete(key);
+    if (isSeen) this.#seen.set(key, this.#deps.clock.nowMs());
+    return isSeen;
+  }
+
+  /** @throws {AppError} INVALID for what is no event, BUSY for too many */
+  create(type: string, payload: string): EventBroadcast {
+    const { clock, keys } = this.#deps;
+    const draft = { id: this.#newId(), type, payload, from: keys.id, atMs: clock.wallMs() };
+    const parsed = clusterEvent.safeParse(draft);
+    if (!parsed.success) {
+      const [issue] = parsed.error.issues;
+      const isLong = issue?.code === 'too_big';
+      const what = isLong ? `expected ${issue.maximum} characters at most` : issue?.message;
+      throw new AppError('INVALID', `Invalid event: ${issue?.path.join('.')}: ${what}.`);
+    }
+    if (!this.isWelcome(keys.id)) {
+      const hint = 'Wait a minute: each event is broadcast to every agent in the zone.';
+      throw new AppError(
+        'BUSY',
+        `This agent sent ${OWN_A_MINUTE_MAX} events within a minute. ${hint}`,
+      );
+    }
+    const unsigned = { kind: 'event', event: parsed.data, lineage: keys.lineage } as const;
+    return { ...unsigned, signature: keys.sign(unsigned) };
+  }
+
+  /** Whether this sender may tell one more now. */
+  isWelcome(from: string): boolean {
+    const nowMs = this.#deps.clock.nowMs();
+    const rate = this.#rates.get(from);
+    if (rate === undefined || nowMs - rate.startMs > MINUTE_MS) return true;
+    return rate.count < (from === this.#deps.keys.id ? OWN_A_MINUTE_MAX : OTHER_A_MINUTE_MAX);
+  }
+
+  /** @param teller whose share of events it takes */
+  add(news: EventBroadcast, teller = news.event.from): void {
+    const { clock, transport } = this.#deps;
+    const key = broadcastKey(news);
+    const nowMs = clock.nowMs();
+    this.#count(teller, nowMs);
+    this.#seen.set(key, nowMs);
+    const sizeBytes = transport.sizeOf(news);
+    this.#kept.set(key, { news, untilMs: nowMs + this.#keptMs(news.event), sizeBytes });
+    this.#bytes += sizeBytes;
+    this.prune();
+    for (const listener of this.#listeners) listener(news.event);
+  }
+
+  onEvent(listener: (event: ClusterEvent) => void): Cancel {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Forgets what is over. */
+  prune(): void {
+    const { clock, config } = this.#deps;
+    const nowMs = clock.nowMs();
+    for (const [key, { untilMs, sizeBytes }] of this.#kept) {
+      if (nowMs <= untilMs && this.#kept.size <= EVENTS_MAX && this.#bytes <= BYTES_MAX) continue;
+      this.#kept.delete(key);
+      this.#bytes -= sizeBytes;
+    }
+    for (const [key, seenMs] of this.#seen) {
+      if (nowMs - seenMs <= 2 * config.eventKeptMs && this.#seen.size <= SEEN_MAX) break;
+      this.#seen.delete(key);
+    }
+    for (const [from, { startMs }] of this.#rates) {
+      if (nowMs - startMs > MINUTE_MS) this.#rates.delete(from);
+    }
+  }
+
+  /** What is left of its time: begun anew by each who joins, an event would never end. */
+  #keptMs({ atMs }: ClusterEvent): number {
+    const { clock, config } = this.#deps;
+    return Math.max(KEPT_MS_MIN, config.eventKeptMs - Math.max(0, clock.wallMs() - atMs));
+  }
+
+  #count(from: string, nowMs: number): void {
+    const rate = this.#rates.get(from);
+    if (rate === undefined || nowMs - rate.startMs > MINUTE_MS) {
+      this.#rates.set(from, { startMs: nowMs, count: 1 });
+    } else rate.count += 1;
+  }
+
+  #newId(): string {
+    const word = () =>
+      Math.floor(this.#deps.random.next() * 2 ** 32)
+        .toString(16)
+        .padStart(8, '0');
+    return [word(), word(), word(), word()].join('');
+  }
+}

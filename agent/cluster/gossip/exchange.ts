@@ -1,0 +1,232 @@
+import { isPresent } from './broadcast';
+import type { BroadcastMerger } from './broadcast-merger';
+import type { EventLog } from './event-log';
+import type { GossipDeps } from './gossip-deps';
+import type { LocalMember } from './local-member';
+import type { Member } from './member';
+import type { Broadcast, MemberStatus, StreamRequest, StreamResponse } from './message';
+import type { PacketSender } from './packet-sender';
+import type { Roster } from './roster';
+import { stateDiffTo, statusesIn, withEvidence } from './state-diff';
+import { BUCKET_COUNT, bucketOf } from './status-hash';
+import { STREAM_FAILURES, type StreamFailure } from './stream-failure';
+import type { Transport } from './transport';
+
+/** News in one question or answer; what does not fit goes with the next. */
+const NEWS_BYTES_MAX = 1_048_576;
+/** A joiner asks on until it has all. */
+const ROUNDS_MAX = 64;
+/** Cards that are told at once to whoever had older ones; the rest follows with the next exchange. */
+const CORRECTIONS_MAX = 4;
+/** Members that are probed, or pinged, because two lists differ in them. */
+const SETTLED_MAX = 8;
+
+const ALL_BUCKETS = Array.from({ length: BUCKET_COUNT }, (_, index) => index);
+
+export type ExchangeOutcome =
+  | { readonly is: 'done' }
+  | { readonly is: 'failed'; readonly reason: string };
+
+type Compared = StreamResponse & { readonly kind: 'compared' };
+
+interface ExchangeParts {
+  readonly roster: Roster;
+  readonly mail: PacketSender;
+  readonly own: LocalMember;
+  readonly learner: BroadcastMerger;
+  readonly events: EventLog;
+  /** Others hold it for dead. */
+  readonly onDoubted: (member: Member) => void;
+  /** Others hold it for alive. */
+  readonly onRevived: (member: Member) => void;
+}
+
+/**
+ * Push-pull: two members compare hashes of their lists, then, where these differ, the lists, and give
+ * one another what each lacks. Nobody's judgement is taken over: news travels, and what is held for
+ * dead by one and not by the other is probed.
+ */
+export class Exchange {
+  readonly #deps: GossipDeps;
+  readonly #parts: ExchangeParts;
+
+  constructor(deps: GossipDeps, parts: ExchangeParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  /** @param isJoining this member knows nobody yet, and all others know what it is told */
+  begin(address: string, isJoining: boolean, done: (outcome: ExchangeOutcome) => void): void {
+    if (!isJoining) {
+      this.#compare(address, false, 1, done);
+      return;
+    }
+    // Gives its card and is given all others at once: from then on it is told what all are told.
+    this.#give(address, { buckets: ALL_BUCKETS, standings: [] }, true, (outcome) => {
+      if (outcome.is === 'failed') done(outcome);
+      else this.#compare(address, true, ROUNDS_MAX, done);
+    });
+  }
+
+  /** To what another asks. */
+  answer(request: StreamRequest & { readonly kind: 'compare' | 'exchange' }): StreamResponse {
+    return request.kind === 'compare' ? this.#compared(request) : this.#exchanged(request);
+  }
+
+  #compare(
+    address: string,
+    isJoining: boolean,
+    roundsLeft: number,
+    done: (outcome: ExchangeOutcome) => void,
+  ): void {
+    const { events, mail, own, roster } = this.#parts;
+    const request = {
+      kind: 'compare',
+      zone: own.card.zone,
+      isJoining,
+      buckets: roster.buckets(),
+      events: events.news.map(({ event }) => event.id),
+    } as const;
+    mail.ask(address, request, this.#deps.config.exchangeTimeoutMs, (answer) => {
+      const compared = handleOf(answer, 'compared');
+      if (typeof compared === 'string') return done({ is: 'failed', reason: compared });
+      this.#learnAll(compared.news, !isJoining, address);
+      mail.wake();
+      if (compared.buckets.length === 0) return done({ is: 'done' });
+      this.#give(address, compared, isJoining, (outcome) => {
+        const isMore = isJoining && roundsLeft > 1 && this.#lacksAny(compared.standings);
+        if (outcome.is === 'done' && isMore && outcome.learnedCount > 0) {
+          return this.#compare(address, isJoining, roundsLeft - 1, done);
+        }
+        done(outcome);
+      });
+    });
+  }
+
+  #give(
+    address: string,
+    { buckets, standings }: Pick<Compared, 'buckets' | 'standings'>,
+    isJoining: boolean,
+    done: (
+      outcome: (ExchangeOutcome & { is: 'failed' }) | { is: 'done'; learnedCount: number },
+    ) => void,
+  ): void {
+    const { mail, own } = this.#parts;
+    const request = {
+      kind: 'exchange',
+      zone: own.card.zone,
+      buckets,
+      standings: this.#standings(buckets),
+      news: this.#lackedBy(standings, buckets),
+    } as const;
+    mail.ask(address, request, this.#deps.config.exchangeTimeoutMs, (answer) => {
+      const exchanged = handleOf(answer, 'exchanged');
+      if (typeof exchanged === 'string') return done({ is: 'failed', reason: exchanged });
+      this.#learnAll(exchanged.news, !isJoining, address);
+      done({ is: 'done', learnedCount: exchanged.news.length });
+    });
+  }
+
+  #compared({ buckets, events, isJoining }: StreamRequest & { kind: 'compare' }): StreamResponse {
+    const { roster } = this.#parts;
+    const own = roster.buckets();
+    // No hash tells that one who is dead here has left, as others know: those are asked about one at a time.
+    const dead = roster.deadCount === 0 ? undefined : roster.pickDead(this.#deps.random);
+    const asked = dead === undefined ? undefined : bucketOf(dead.id);
+    const differing = ALL_BUCKETS.filter((at) => own[at] !== buckets[at] || at === asked);
+    const known = new Set(events);
+    const lacked = this.#parts.events.news.filter(({ event }) => !known.has(event.id));
+    const news = isJoining ? [...this.#lackedBy([], differing), ...lacked] : lacked;
+    return {
+      kind: 'compared',
+      buckets: differing,
+      standings: this.#standings(differing),
+      news: fitting(news, this.#deps.transport),
+    };
+  }
+
+  #exchanged({ buckets, news, standings }: StreamRequest & { kind: 'exchange' }): StreamResponse {
+    for (const piece of news) this.#parts.learner.learn(piece);
+    return { kind: 'exchanged', news: this.#lackedBy(standings, buckets) };
+  }
+
+  /** What they lack, as far as it fits; what is to be settled is seen to. */
+  #lackedBy(theirs: readonly MemberStatus[], buckets: readonly number[]): Broadcast[] {
+    const { onDoubted, onRevived, own, roster } = this.#parts;
+    const gap = stateDiffTo(theirs, buckets, roster);
+    for (const member of this.#some(gap.doubted)) onDoubted(member);
+    for (const member of this.#some(gap.revived)) onRevived(member);
+    const asTheySee = theirs.find(({ id }) => id === own.card.id);
+    const isSelfLacked = (asTheySee?.incarnation ?? -1) < own.card.incarnation;
+    // Whoever holds this member for dead is told by a new incarnation, which it takes an accusation to get.
+    if (asTheySee?.state === 'dead' && !isSelfLacked) {
+      own.refute(asTheySee.incarnation, 'member list from an unexpected peer');
+    }
+    const isOwnDue = buckets.length > 0 && own.left === null;
+    const isOwnNews = isSelfLacked || asTheySee?.state === 'dead';
+    return fitting(
+      isOwnDue && isOwnNews ? [own.news, ...gap.news] : gap.news,
+      this.#deps.transport,
+    );
+  }
+
+  #standings(buckets: readonly number[]): MemberStatus[] {
+    const { own, roster } = this.#parts;
+    const { id, incarnation } = own.card;
+    const self = { id, incarnation, state: own.left === null ? 'alive' : 'left' } as const;
+    return [self, ...statusesIn(buckets, roster)];
+  }
+
+  #lacksAny(standings: readonly MemberStatus[]): boolean {
+    const { own, roster } = this.#parts;
+    return standings.some(({ id, state }) => {
+      return isPresent(state) && id !== own.card.id && roster.get(id) === undefined;
+    });
+  }
+
+  /**
+   * What was told wrong is set right: a member that came back without its latest incarnation is heard
+   * only after it was told of that.
+   */
+  #learnAll(news: readonly Broadcast[], isSpread: boolean, toldBy: string): void {
+    const { learner, mail, roster } = this.#parts;
+    const stale = news.filter((piece) => learner.learn(piece, isSpread) === 'stale');
+    const better = stale.slice(0, CORRECTIONS_MAX).flatMap((piece) => learner.better(piece) ?? []);
+    const told = better.flatMap((piece) => withEvidence(piece, roster));
+    if (told.length > 0) mail.send(toldBy, { kind: 'news' }, told);
+  }
+
+  /** Others settle the rest: each exchange of a healed zone takes its share. */
+  #some(members: readonly Member[]): readonly Member[] {
+    if (members.length <= SETTLED_MAX) return members;
+    const start = Math.floor(this.#deps.random.next() * members.length);
+    return [...members.slice(start), ...members.slice(0, start)].slice(0, SETTLED_MAX);
+  }
+}
+
+/** @returns the first of them, as many as one question or answer has room for */
+export function fitting(news: readonly Broadcast[], transport: Transport): Broadcast[] {
+  let bytesLeft = NEWS_BYTES_MAX;
+  const end = news.findIndex((piece) => {
+    bytesLeft -= transport.sizeOf(piece);
+    return bytesLeft < 0;
+  });
+  return news.slice(0, end === -1 ? news.length : end);
+}
+
+/** @returns the answer, or in words why there is none of this kind */
+export function handleOf<K extends StreamResponse['kind']>(
+  answer: StreamResponse | StreamFailure,
+  kind: K,
+): (StreamResponse & { kind: K }) | string {
+  if (typeof answer === 'string') return STREAM_FAILURES[answer];
+  if (answer.kind === 'declined') return answer.reason;
+  return isOf(answer, kind) ? answer : `received ${answer.kind} instead of ${kind}`;
+}
+
+function isOf<K extends StreamResponse['kind']>(
+  answer: StreamResponse,
+  kind: K,
+): answer is StreamResponse & { kind: K } {
+  return answer.kind === kind;
+}

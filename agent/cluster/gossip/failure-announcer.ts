@@ -1,0 +1,47 @@
+import type { MemberMetadata, SuspicionReport } from '@/common/fleet/member';
+import type { SuspectBroadcast } from './broadcast';
+import type { GossipDeps } from './gossip-deps';
+import type { Member } from './member';
+import type { Broadcast } from './message';
+
+/** Says to other zones what its own holds of the dead: there nobody probes them. */
+export class FailureAnnouncer {
+  readonly #deps: Pick<GossipDeps, 'clock' | 'keys'>;
+
+  constructor(deps: Pick<GossipDeps, 'clock' | 'keys'>) {
+    this.#deps = deps;
+  }
+
+  /** What shows another zone that a member is gone; null for one that is up, or in another zone by now. */
+  farewellOf(member: Member): Broadcast | null {
+    const { left, state } = member;
+    if (state === 'dead') return this.#of(member);
+    if (state !== 'left' || left === null) return null;
+    // The master key of this zone is unknown to others.
+    return left.by === 'itself' ? left : this.#of(member);
+  }
+
+  /** Of one that is not there, by the card that somebody has of it. */
+  over({ id, incarnation }: MemberMetadata): SuspectBroadcast {
+    const { clock, keys } = this.#deps;
+    const accusation: SuspicionReport = {
+      subject: id,
+      incarnation,
+      accuser: keys.id,
+      atMs: clock.wallMs(),
+      failure: 'judged',
+      helpers: [],
+    };
+    const unsigned = { kind: 'accused', accusation } as const;
+    return { ...unsigned, signature: keys.sign(unsigned) };
+  }
+
+  /** Signed once for each incarnation. */
+  #of(member: Member): SuspectBroadcast {
+    const { verdict } = member;
+    if (verdict?.accusation.incarnation === member.incarnation) return verdict;
+    const signed = this.over(member.news.card);
+    member.verdict = signed;
+    return signed;
+  }
+}

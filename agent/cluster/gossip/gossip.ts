@@ -1,0 +1,236 @@
+import type { Cancel } from '@/common/base/clock';
+import type { ClusterEvent, MemberChange, MemberView } from '@/common/fleet/member';
+import type { ZonePlace } from '@/common/fleet/zone-tree';
+import { isPresent } from './broadcast';
+import { type Components, createComponents } from './components';
+import type { GossipCounters } from './counters';
+import { RANKS } from './dissemination';
+import type { GossipDeps, MetadataFacts } from './gossip-deps';
+import type { Joined, Membership, Pinged } from './membership';
+import type { Broadcast } from './message';
+import type { ProbeOutcome } from './probe';
+import { STREAM_FAILURES } from './stream-failure';
+import { WallAnchor } from './wall-anchor';
+
+/** A leave is told for so long at most. */
+const LEAVE_MS_MAX = 2_000;
+const LEAVE_STEP_MS = 50;
+
+/** The SWIM membership protocol: who is in the zone, and who seems not to be any more. */
+export class Gossip implements Membership {
+  readonly #deps: GossipDeps;
+  readonly #parts: Components;
+  readonly #anchor: WallAnchor;
+  readonly #sinceMs: number;
+  #isSilent = true;
+  #isGone = false;
+
+  constructor(deps: GossipDeps) {
+    this.#deps = deps;
+    this.#anchor = new WallAnchor(deps.clock);
+    this.#sinceMs = deps.clock.wallMs();
+    this.#parts = createComponents(deps, {
+      onSilenced: () => this.stop(),
+      onEvicted: () => this.#evicted(),
+    });
+    deps.transport.listen(this.#parts.post);
+  }
+
+  /** Asks the seeds and those of the last run, and probes from then on. */
+  start(): void {
+    const { border, history, mail, memory, own, post, prober, rendezvous } = this.#parts;
+    this.#isSilent = false;
+    post.open();
+    mail.open();
+    mail.spread(own.news, RANKS.own);
+    prober.start();
+    memory.start();
+    rendezvous.start();
+    border.start();
+    history.onChange(() => memory.touch());
+  }
+
+  /** Silent from now on, which others find out: a stop is no leave. */
+  stop(): void {
+    if (this.#isSilent) return;
+    this.#isSilent = true;
+    const { border, judge, mail, memory, own, post, prober, rendezvous } = this.#parts;
+    post.close();
+    mail.close();
+    own.stop();
+    prober.stop();
+    rendezvous.stop();
+    border.stop();
+    judge.stop();
+    memory.stop();
+  }
+
+  /** What this member says of itself from now on. Its zone stays: another one takes another `Gossip`. */
+  setFacts(facts: MetadataFacts): void {
+    this.#parts.own.setFacts(facts);
+  }
+
+  /** Zones stand otherwise in one another: who may be seen by now is so when it is told next. */
+  setPlaces(places: readonly ZonePlace[]): void {
+    const { border, horizon, strangers } = this.#parts;
+    horizon.setPlaces(places);
+    strangers.lookAgain();
+    border.soon();
+  }
+
+  /** Addresses that are asked at the start, whenever this member is alone, and now and then. */
+  setSeeds(addresses: readonly string[]): void {
+    this.#parts.rendezvous.setSeeds(addresses);
+  }
+
+  /**
+   * Takes in and spreads what was signed elsewhere, such as a `left` by the zone's master key.
+   * @returns whether it is believed, and new
+   */
+  submit(news: Broadcast): boolean {
+    return this.#parts.learner.learn(news) === 'new';
+  }
+
+  /** Delivers the order to leave to an evicted member. @param done receives whether it responded */
+  pingEvicted(id: string, done: (responded: boolean) => void): void {
+    const member = this.#parts.roster.get(id);
+    if (member === undefined) done(false);
+    else this.#parts.prober.pingEvicted(member, done);
+  }
+
+  /** Whether a neighbouring zone responds. Only relays know. */
+  reaches(zone: string): boolean | undefined {
+    return this.#parts.own.card.isRelay ? this.#parts.silent.isReachable(zone) : undefined;
+  }
+
+  get counters(): GossipCounters {
+    return this.#parts.counters;
+  }
+
+  get self(): MemberView {
+    return {
+      card: this.#parts.own.card,
+      state: this.#isGone || this.#parts.own.left !== null ? 'left' : 'alive',
+      sinceMs: this.#sinceMs,
+      accusations: [],
+      heardMs: null,
+      roundTripMs: null,
+    };
+  }
+
+  members(): readonly MemberView[] {
+    const wallOf = (nowMs: number) => this.#anchor.wallOf(nowMs);
+    const others = [...this.#parts.roster.all()].map((member) => member.view(wallOf));
+    return [this.self, ...others].sort((a, b) => (a.card.id < b.card.id ? -1 : 1));
+  }
+
+  find(name: string): MemberView | undefined {
+    if (name === this.self.card.id) return this.self;
+    const byId = this.#parts.roster.get(name);
+    if (byId !== undefined) return byId.view((nowMs) => this.#anchor.wallOf(nowMs));
+    const named = this.members().filter(({ card }) => card.name === name || card.hostname === name);
+    const present = named.filter(({ state }) => isPresent(state));
+    const [found, ...others] = present.length > 0 ? present : named;
+    return others.length === 0 ? found : undefined;
+  }
+
+  digest(): string {
+    return this.#parts.roster.digest();
+  }
+
+  join(address: string, done: (joined: Joined) => void): void {
+    if (this.#isSilent) {
+      done({ is: 'failed', reason: 'gossip has stopped' });
+      return;
+    }
+    const { border, rendezvous } = this.#parts;
+    const joined = () => {
+      const members = this.members().filter(({ state }) => isPresent(state)).length;
+      done({ is: 'joined', members });
+    };
+    rendezvous.join(address, (outcome) => {
+      if (outcome.is === 'done') joined();
+      // Whoever is silent is so whatever the key.
+      else if (outcome.reason === STREAM_FAILURES.timeout) done(outcome);
+      else border.join(address, (isJoined) => (isJoined ? joined() : done(outcome)));
+    });
+  }
+
+  leave(done: () => void): void {
+    if (this.#isSilent) {
+      done();
+      return;
+    }
+    const { clock } = this.#deps;
+    const { border, mail, own, prober, queue, rendezvous, roster } = this.#parts;
+    prober.stop();
+    rendezvous.stop();
+    mail.spread(own.left ?? own.leave(), RANKS.own);
+    const endMs = clock.nowMs() + LEAVE_MS_MAX;
+    const step = (): void => {
+      const isTold = !queue.has(own.card.id) || roster.presentCount === 1;
+      if (!(isTold && border.isTold) && clock.nowMs() < endMs) {
+        clock.after(LEAVE_STEP_MS, step);
+        return;
+      }
+      this.stop();
+      done();
+    };
+    step();
+  }
+
+  ping(id: string, done: (answer: Pinged) => void): void {
+    const { clock } = this.#deps;
+    const { own, prober, roster } = this.#parts;
+    const member = roster.get(id);
+    const startMs = clock.nowMs();
+    if (id === own.card.id) done({ is: 'alive', roundTripMs: 0 });
+    else if (member === undefined) done({ is: 'silent', reason: 'member not found' });
+    else if (roster.isStranger(member)) {
+      const reason = `reported by members of zone ${member.news.card.zone}`;
+      done({ is: 'unasked', reason });
+    } else prober.ask(member, (outcome) => done(pingedOf(outcome, clock.nowMs() - startMs)));
+  }
+
+  tell(type: string, payload: string): ClusterEvent {
+    const { events, mail } = this.#parts;
+    const news = events.create(type, payload);
+    events.add(news);
+    mail.spread(news);
+    return news.event;
+  }
+
+  events(): readonly ClusterEvent[] {
+    return this.#parts.events.news.map(({ event }) => event);
+  }
+
+  history(): readonly MemberChange[] {
+    return this.#parts.history.changes;
+  }
+
+  onChange(listener: (change: MemberChange) => void): Cancel {
+    return this.#parts.history.onChange(listener);
+  }
+
+  onEvent(listener: (event: ClusterEvent) => void): Cancel {
+    return this.#parts.events.onEvent(listener);
+  }
+
+  #evicted(): void {
+    const { history, own } = this.#parts;
+    this.#isGone = true;
+    history.add(own.card, 'left', 'alive → left: removed with the zone master key');
+    this.#deps.log.warn('removed with the zone master key, gossip stopped until restart');
+    this.stop();
+  }
+}
+
+function pingedOf(outcome: ProbeOutcome | undefined, elapsedMs: number): Pinged {
+  if (outcome === undefined) return { is: 'unasked', reason: 'last known state' };
+  if (outcome.is === 'answered') {
+    return { is: 'alive', roundTripMs: outcome.roundTripMs ?? elapsedMs };
+  }
+  const isRefused = outcome.failure === 'refused';
+  const reason = isRefused ? 'the host responds, but its agent does not' : 'no response';
+  return { is: 'silent', reason };
+}

@@ -1,0 +1,40 @@
+import type { Cancel, Clock } from '@/common/base/clock';
+import type { Transport } from './transport';
+
+/** A timer later than this did not fire for want of time: this agent was stopped, or starved. */
+const LATE_MS = 250;
+/** So often it waits for a transport that is behind: whoever floods a member shall not stop its judgement. */
+const WAITS_MAX = 3;
+
+interface Patience {
+  readonly clock: Clock;
+  readonly transport: Pick<Transport, 'isBehind'>;
+  readonly graceMs: number;
+  /** Told of each delay. */
+  readonly onLate: () => void;
+}
+
+/**
+ * Calls back after `delayMs`. When that comes late, or the transport is behind, what would have prevented
+ * it may lie unread in a socket: then packets get `graceMs` to be read first.
+ */
+export function lagAwareTimer(
+  { clock, transport, graceMs, onLate }: Patience,
+  delayMs: number,
+  callback: () => void,
+): Cancel {
+  let cancel: Cancel = () => {};
+  let waits = 0;
+  const arm = (waitMs: number): void => {
+    const dueMs = clock.nowMs() + waitMs;
+    cancel = clock.after(waitMs, () => {
+      const isLate = clock.nowMs() - dueMs > LATE_MS;
+      const isUnread = isLate || (transport.isBehind() && ++waits <= WAITS_MAX);
+      if (!isUnread || graceMs === 0) return callback();
+      onLate();
+      arm(graceMs);
+    });
+  };
+  arm(delayMs);
+  return () => cancel();
+}

@@ -1,0 +1,160 @@
+import { createHash } from 'node:crypto';
+import { BoundedCache } from '@/common/base/bounded-cache';
+import { isSignedBy, type Signer } from '@/common/node/ed25519';
+import { type TranscriptContext, transcript } from '@/common/protocol/transcript';
+import {
+  type Claim,
+  claimBytes,
+  encodeProof,
+  readKeyProof,
+  signedBytes,
+} from './codec/broadcast-codec';
+import { ByteReader } from './codec/byte-reader';
+import { unlessMalformed } from './codec/packet-codec';
+import { isEndorsed, memberIdOf, newestKeyOf } from './key-lineage';
+import type { Broadcast, KeyLineage, Signature } from './message';
+
+/** A claim, as the protocol has it before it is signed. */
+type Unsigned<Told> = Told extends { readonly signature: Signature }
+  ? Omit<Told, 'signature'>
+  : never;
+
+export interface SigningKey {
+  readonly signer: Signer;
+  /** Ends with the key of `signer`. */
+  readonly lineage: KeyLineage;
+}
+
+/** What members sign as texts; one of a kind passes for no other. */
+type TextContext = Extract<TranscriptContext, 'opsbro gossip-letter v1' | 'opsbro kv-entry v1'>;
+
+/** Verifications that are remembered, about 100 bytes each. What comes again does so within seconds. */
+const REMEMBERED_MAX = 512;
+
+/**
+ * This member's key, and the judge of what others have signed. A signature costs a tenth of a
+ * millisecond to check, and each piece of news arrives many times: so what was found right is
+ * remembered by its hash.
+ */
+export class MemberSignatures {
+  #key: SigningKey;
+  readonly #masterKey: () => Uint8Array | undefined;
+  /** Hashes of what was found right. */
+  readonly #right = new BoundedCache<string, true>(REMEMBERED_MAX);
+
+  /** @param masterKey raw Ed25519 of whoever may say of others that they left; none for nobody */
+  constructor(key: SigningKey, masterKey: () => Uint8Array | undefined = () => undefined) {
+    this.#key = key;
+    this.#masterKey = masterKey;
+  }
+
+  get id(): string {
+    return memberIdOf(this.#key.lineage);
+  }
+
+  get lineage(): KeyLineage {
+    return this.#key.lineage;
+  }
+
+  /** The key was changed: from here on the next one signs. */
+  adopt(key: SigningKey): void {
+    this.#key = key;
+  }
+
+  /** Over what `news` says, by the newest key of the lineage. */
+  sign(news: Unsigned<Broadcast>): Signature {
+    return this.#key.signer.sign(transcriptOf(news, claimBytes(news)));
+  }
+
+  /** @returns what `signerOfText` finds this member by */
+  signText(context: TextContext, text: string): Uint8Array {
+    const { lineage, signer } = this.#key;
+    return encodeProof({ lineage, signature: signer.sign(transcript(context, [text])) });
+  }
+
+  /**
+   * @param lineage of whoever must have signed it: the card's own, the accuser's, the sender's; of
+   *   the subject for a `left`, where one by the master key is judged by that
+   */
+  verify(news: Broadcast, lineage: KeyLineage): boolean {
+    if (news.kind === 'left' && news.by === 'master') {
+      const masterKey = this.#masterKey();
+      return masterKey !== undefined && this.#isSigned(news, masterKey);
+    }
+    if (memberIdOf(lineage) !== signerIdOf(news)) return false;
+    return this.#isLineage(lineage) && this.#isSigned(news, newestKeyOf(lineage));
+  }
+
+  #isSigned(news: Broadcast, publicKey: Uint8Array): boolean {
+    const bytes = transcriptOf(news, signedBytes(news));
+    const hash = hashOf('news', publicKey, bytes, news.signature);
+    return this.#once(hash, () => isSignedBy(publicKey, bytes, news.signature));
+  }
+
+  #isLineage(lineage: KeyLineage): boolean {
+    if (lineage.successions.length === 0) return true;
+    const parts = lineage.successions.flatMap((one) => [one.publicKey, one.endorsement]);
+    return this.#once(hashOf('lineage', lineage.firstKey, ...parts), () => isEndorsed(lineage));
+  }
+
+  #once(hash: string, isRight: () => boolean): boolean {
+    return this.#right.get(hash) ?? (isRight() && this.#right.put(hash, true));
+  }
+}
+
+/** A `left` that is signed with a zone's master key, which is kept off the nodes. */
+export function signLeftByMaster(id: string, incarnation: number, master: Signer): Broadcast {
+  const claim = { kind: 'left', id, incarnation, by: 'master' } as const;
+  return { ...claim, signature: master.sign(transcriptOf(claim, claimBytes(claim))) };
+}
+
+/**
+ * @param isRight judges what a key says of the next one; may remember what it found
+ * @returns the member that signed a text; nothing where the proof shows nobody
+ */
+export function signerOfText(
+  context: TextContext,
+  text: string,
+  proof: Uint8Array,
+  isRight = isSignedBy,
+): string | undefined {
+  const read = unlessMalformed(() => readKeyProof(new ByteReader(proof)));
+  if (read === undefined || !isEndorsed(read.lineage, isRight)) return undefined;
+  const bytes = transcript(context, [text]);
+  const isSigned = isSignedBy(newestKeyOf(read.lineage), bytes, read.signature);
+  return isSigned ? memberIdOf(read.lineage) : undefined;
+}
+
+function signerIdOf(news: Broadcast): string {
+  switch (news.kind) {
+    case 'alive':
+      return news.card.id;
+    case 'left':
+      return news.id;
+    case 'accused':
+      return news.accusation.accuser;
+    case 'event':
+      return news.event.from;
+  }
+}
+
+const CONTEXTS = {
+  alive: 'opsbro gossip-card v1',
+  accused: 'opsbro gossip-accusation v1',
+  event: 'opsbro gossip-event v1',
+} as const satisfies Partial<Record<Broadcast['kind'], TranscriptContext>>;
+
+function transcriptOf(claim: Claim, bytes: Uint8Array): Uint8Array {
+  if (claim.kind !== 'left') return transcript(CONTEXTS[claim.kind], [bytes]);
+  const isMaster = claim.by === 'master';
+  return transcript(isMaster ? 'opsbro gossip-left-by-master v1' : 'opsbro gossip-left v1', [
+    bytes,
+  ]);
+}
+
+/** @param parts all but one of a length that their number tells */
+function hashOf(what: 'news' | 'lineage', ...parts: readonly Uint8Array[]): string {
+  const hash = createHash('sha256').update(what);
+  for (const part of parts) hash.update(part);
+  return hash.digest('base64');
+}

@@ -1,0 +1,193 @@
+import type { BroadcastMerger, MergeResult } from './broadcast-merger';
+import { idStartOf, sealOf } from './codec/id-bytes';
+import type { GossipCounters } from './counters';
+import type { CrossZoneExchange } from './cross-zone-exchange';
+import type { CrossZoneFilter } from './cross-zone-filter';
+import type { Exchange } from './exchange';
+import type { GossipDeps } from './gossip-deps';
+import type { LocalMember } from './local-member';
+import type { Member } from './member';
+import {
+  ANOTHER_MEMBER,
+  type Broadcast,
+  type Packet,
+  type StreamRequest,
+  type StreamResponse,
+} from './message';
+import type { PacketSender } from './packet-sender';
+import type { Prober } from './prober';
+import type { Roster } from './roster';
+import { withEvidence } from './state-diff';
+import type { Receiver, Sender } from './transport';
+import type { UnreachableZones } from './unreachable-zones';
+import type { ZoneRelay } from './zone-relay';
+import type { ZoneVisibility } from './zone-visibility';
+
+/** Of what somebody told wrong, so much is set right on the answer. */
+const CORRECTIONS_MAX = 4;
+/** Whoever is set right is so at most this often, lest two that differ answer one another for ever. */
+const CORRECTION_INTERVAL_MS = 200;
+const CORRECTED_MAX = 1_024;
+
+interface PostParts {
+  readonly own: LocalMember;
+  readonly roster: Roster;
+  readonly mail: PacketSender;
+  readonly prober: Prober;
+  readonly learner: BroadcastMerger;
+  readonly exchange: Exchange;
+  readonly horizon: ZoneVisibility;
+  readonly border: ZoneRelay;
+  readonly borderExchange: CrossZoneExchange;
+  readonly crossing: CrossZoneFilter;
+  readonly silent: UnreachableZones;
+  readonly counters: GossipCounters;
+  /** At this address is one whose list should be compared with this one's. */
+  readonly onDiffering: (address: string) => void;
+}
+
+/** All that comes in: news first, then what the message itself asks for. */
+export class PacketReceiver implements Receiver {
+  readonly #deps: GossipDeps;
+  readonly #parts: PostParts;
+  readonly #corrected = new Map<string, number>();
+  #isOpen = false;
+
+  constructor(deps: GossipDeps, parts: PostParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  open(): void {
+    this.#isOpen = true;
+  }
+
+  close(): void {
+    this.#isOpen = false;
+  }
+
+  packet(from: Sender, packet: Packet): void {
+    if (!this.#isOpen) return;
+    const { address } = from;
+    const { counters, mail, own, prober } = this.#parts;
+    counters.packetsReceived += 1;
+    if (!this.#isOfZone(from)) {
+      this.#hearNeighbour(from, packet);
+      return;
+    }
+    const learned = this.#learn(packet.news, (piece) => this.#parts.learner.learn(piece));
+    if (learned.isBehind) this.#parts.onDiffering(address);
+    const corrections = [
+      ...learned.corrections.flatMap((piece) => withEvidence(piece, this.#parts.roster)),
+      ...this.#troubles(address),
+    ];
+    switch (packet.kind) {
+      case 'ping':
+        if (packet.target !== own.card.id) return;
+        mail.send(address, { kind: 'ack', sequence: packet.sequence }, corrections);
+        return;
+      case 'ack':
+        prober.ack(packet.sequence);
+        break;
+      case 'nack':
+        prober.nack(packet.sequence, address);
+        break;
+      case 'ping-req':
+        prober.favour(address, packet);
+        break;
+      case 'news':
+        break;
+    }
+    if (corrections.length > 0 && this.#mayCorrect(address)) {
+      mail.send(address, { kind: 'news' }, corrections);
+    }
+  }
+
+  request(from: Sender, request: StreamRequest): StreamResponse {
+    if (!this.#isOpen) return { kind: 'declined', reason: 'gossip has stopped' };
+    const { counters, own, silent } = this.#parts;
+    counters.streamsAnswered += 1;
+    if (request.kind !== 'ping') return this.#compare(from, request);
+    const isKnown = request.target === own.card.id || silent.isVouchedFor(request.target);
+    const isMeant = isKnown && this.#isOfZone(from);
+    return isMeant ? { kind: 'pong' } : { kind: 'declined', reason: ANOTHER_MEMBER };
+  }
+
+  laterRun(from: Sender): Broadcast | undefined {
+    const { own, roster } = this.#parts;
+    if (!this.#isOfZone(from)) return undefined;
+    // Whoever wrote a question down can ask it again and again: that is to cost next to nothing.
+    const start = idStartOf(from.seal);
+    const isMeant = (id: string) => id.startsWith(start) && sealOf(id) === from.seal;
+    if (isMeant(own.card.id)) return own.news;
+    for (const member of roster.all()) if (isMeant(member.id)) return member.news;
+    return undefined;
+  }
+
+  /** The key that opened it says more than the words: who has that of a lower zone speaks for that alone. */
+  #compare(
+    from: Sender,
+    request: Exclude<StreamRequest, { readonly kind: 'ping' }>,
+  ): StreamResponse {
+    const { borderExchange, exchange, horizon, own } = this.#parts;
+    const { zone } = request;
+    if (zone === horizon.zone && this.#isOfZone(from)) return exchange.answer(request);
+    const isOpened = from.zone === '' || from.zone === horizon.keyZoneOf(zone);
+    if (isOpened && horizon.isNeighbour(zone)) return borderExchange.answer(zone, request);
+    const proof = this.#isOfZone(from) ? { proof: own.news } : {};
+    return { kind: 'declined', reason: `the peer is in zone ${horizon.zone}`, ...proof };
+  }
+
+  #isOfZone({ zone }: Sender): boolean {
+    return zone === '' || zone === this.#parts.horizon.zone;
+  }
+
+  /** Members of a lower zone tell news over its key, and have nothing else to ask here. */
+  #hearNeighbour({ address, zone }: Sender, { kind, news }: Packet): void {
+    const { border, counters, crossing, horizon } = this.#parts;
+    if (kind !== 'news' || !horizon.isNeighbour(zone)) {
+      counters.dropped.zone += 1;
+      return;
+    }
+    const { corrections, isBehind } = this.#learn(news, (piece) => crossing.learn(zone, piece));
+    if (isBehind) border.soon();
+    if (corrections.length > 0 && this.#mayCorrect(address)) {
+      this.#deps.transport.wayTo(zone).send(address, { kind: 'news', news: corrections });
+    }
+  }
+
+  /** @returns what to set right, and whether something built on what is not known here */
+  #learn(news: readonly Broadcast[], learn: (piece: Broadcast) => MergeResult) {
+    const { learner } = this.#parts;
+    const corrections: Broadcast[] = [];
+    let isBehind = false;
+    for (const piece of news) {
+      const learned = learn(piece);
+      isBehind ||= learned === 'behind';
+      const better = learned === 'stale' ? learner.better(piece) : undefined;
+      if (better !== undefined && corrections.length < CORRECTIONS_MAX) corrections.push(better);
+    }
+    return { corrections: [...new Set(corrections)], isBehind };
+  }
+
+  /**
+   * A suspect, or one that is held for dead, spoke: it should know who accuses it. One that was sent away
+   * should know that too: nobody else tells it any more.
+   */
+  #troubles(address: string): readonly Broadcast[] {
+    const member: Member | undefined = this.#parts.roster.troubledAt(address);
+    if (member === undefined || !this.#deps.config.hasBuddy) return [];
+    if (member.isRemembered) this.#parts.onDiffering(address);
+    if (member.left !== null) return [member.left];
+    return member.suspicion?.accusations.slice(0, 1) ?? [];
+  }
+
+  #mayCorrect(address: string): boolean {
+    const nowMs = this.#deps.clock.nowMs();
+    const lastMs = this.#corrected.get(address) ?? Number.NEGATIVE_INFINITY;
+    if (nowMs - lastMs < CORRECTION_INTERVAL_MS) return false;
+    if (this.#corrected.size >= CORRECTED_MAX) this.#corrected.clear();
+    this.#corrected.set(address, nowMs);
+    return true;
+  }
+}

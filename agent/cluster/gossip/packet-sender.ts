@@ -1,0 +1,140 @@
+import type { Cancel } from '@/common/base/clock';
+import { broadcastKey } from './broadcast';
+import type { GossipCounters } from './counters';
+import { type Dissemination, RANKS } from './dissemination';
+import type { GossipDeps } from './gossip-deps';
+import type { Broadcast, Packet, StreamRequest, StreamResponse } from './message';
+import type { Roster } from './roster';
+import type { StreamFailure } from './stream-failure';
+
+type WithoutNews<T> = T extends { readonly news: readonly Broadcast[] } ? Omit<T, 'news'> : never;
+export type Envelope = WithoutNews<Packet>;
+
+const LARGE_BYTES_MAX = 65_536;
+const NOTHING: readonly Broadcast[] = [];
+
+/**
+ * All that leaves this member: packets with news on them, and, while there is news, a few packets
+ * each interval to members by chance. A zone at rest hears nothing but probes.
+ */
+export class PacketSender {
+  readonly #deps: GossipDeps;
+  readonly #roster: Roster;
+  readonly #queue: Dissemination;
+  readonly #counters: GossipCounters;
+  #cancel: Cancel | null = null;
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #isOpen = false;
+  #onSpread: (news: Broadcast) => void = () => undefined;
+  #onProof: (proof: Broadcast) => void = () => undefined;
+
+  constructor(deps: GossipDeps, roster: Roster, queue: Dissemination, counters: GossipCounters) {
+    this.#deps = deps;
+    this.#roster = roster;
+    this.#queue = queue;
+    this.#counters = counters;
+  }
+
+  /** @param onSpread all that this member tells its zone @param onProof why a question was declined */
+  follow(onSpread: (news: Broadcast) => void, onProof: (proof: Broadcast) => void): void {
+    this.#onSpread = onSpread;
+    this.#onProof = onProof;
+  }
+
+  open(): void {
+    this.#isOpen = true;
+    this.wake();
+  }
+
+  close(): void {
+    this.#isOpen = false;
+    this.#cancel?.();
+    this.#cancel = null;
+  }
+
+  /** @param first news for this receiver, before what all are told */
+  send(to: string, envelope: Envelope, first: readonly Broadcast[] = []): void {
+    if (!this.#isOpen) return;
+    this.#counters.packetsSent += 1;
+    const isQuiet = first.length === 0 && this.#queue.isEmpty;
+    this.#deps.transport.send(to, { ...envelope, news: isQuiet ? NOTHING : this.#newsFor(first) });
+  }
+
+  #newsFor(first: readonly Broadcast[]): Broadcast[] {
+    const { transport } = this.#deps;
+    let bytesLeft = transport.newsBytesMax;
+    const news: Broadcast[] = [];
+    for (const piece of first) {
+      const sizeBytes = transport.sizeOf(piece);
+      if (sizeBytes > bytesLeft) continue;
+      bytesLeft -= sizeBytes;
+      news.push(piece);
+    }
+    return [...news, ...this.#queue.take(bytesLeft, this.#transmitsMax)];
+  }
+
+  ask(
+    to: string,
+    request: StreamRequest,
+    timeoutMs: number,
+    done: (answer: StreamResponse | StreamFailure) => void,
+  ): void {
+    if (!this.#isOpen) return;
+    this.#counters.streamsAsked += 1;
+    this.#deps.transport.request(to, request, timeoutMs, (answer) => {
+      if (this.#isOpen) done(answer);
+      const proof = typeof answer === 'object' && answer.kind === 'declined' && answer.proof;
+      if (this.#isOpen && proof) this.#onProof(proof);
+    });
+  }
+
+  /** Somebody else tells this as well. */
+  heard(news: Broadcast): void {
+    this.#queue.heard(broadcastKey(news), this.#transmitsMax);
+  }
+
+  /** Tells everybody. */
+  spread(news: Broadcast, rank: (typeof RANKS)[keyof typeof RANKS] = RANKS.other): void {
+    this.#queue.add(news, rank);
+    this.#onSpread(news);
+    this.wake();
+  }
+
+  /** What is new goes at once, unless the last round was less than an interval ago. */
+  wake(): void {
+    if (!this.#isOpen || this.#cancel !== null || this.#queue.isEmpty) return;
+    if (this.#roster.presentCount === 1) return;
+    const { clock, config } = this.#deps;
+    const nextMs = this.#lastMs + config.gossipIntervalMs;
+    this.#cancel = clock.after(Math.max(0, nextMs - clock.nowMs()), () => this.#tick());
+  }
+
+  #tick(): void {
+    const { clock, config, random } = this.#deps;
+    this.#cancel = null;
+    this.#lastMs = clock.nowMs();
+    for (const member of this.#roster.pick(config.gossipFanout, random)) {
+      const hasNews = this.#queue.size > this.#queue.largeCount;
+      if (hasNews) this.send(member.address, { kind: 'news' });
+    }
+    this.#pushLarge();
+    this.wake();
+  }
+
+  /** A card that no packet has room for is handed over a stream, one member a round. */
+  #pushLarge(): void {
+    if (this.#queue.largeCount === 0) return;
+    const [member] = this.#roster.pick(1, this.#deps.random);
+    if (member === undefined) return;
+    const news = this.#queue.takeLarge(LARGE_BYTES_MAX, this.#transmitsMax);
+    const { exchangeTimeoutMs } = this.#deps.config;
+    const { zone } = this.#deps.facts;
+    const request = { kind: 'exchange', zone, buckets: [], standings: [], news } as const;
+    this.ask(member.address, request, exchangeTimeoutMs, () => {});
+  }
+
+  get #transmitsMax(): number {
+    const { transmitFactor } = this.#deps.config;
+    return transmitFactor * (1 + Math.ceil(Math.log10(this.#roster.presentCount + 1)));
+  }
+}

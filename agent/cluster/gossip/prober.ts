@@ -1,0 +1,239 @@
+import type { Cancel } from '@/common/base/clock';
+import type { Awareness } from './awareness';
+import type { GossipCounters } from './counters';
+import type { GossipDeps } from './gossip-deps';
+import type { Member } from './member';
+import type { Broadcast, Packet } from './message';
+import type { PacketSender } from './packet-sender';
+import { PendingAcks } from './pending-acks';
+import { Probe, type ProbeDeps, type ProbeOutcome } from './probe';
+import type { Roster } from './roster';
+import { RoundTrip } from './round-trip';
+
+/** Probes that run beside the one of the interval: by witnesses, for people, to settle a difference. */
+const EXTRA_PROBES_MAX = 8;
+/** Pings that are asked of this member for others, at once. */
+const FAVOURS_MAX = 256;
+
+interface ProberParts {
+  readonly roster: Roster;
+  readonly mail: PacketSender;
+  readonly awareness: Awareness;
+  readonly counters: GossipCounters;
+  /** The probe of the interval failed. */
+  readonly onFailure: (member: Member, outcome: ProbeOutcome & { readonly is: 'failed' }) => void;
+  /** One that is held for dead answered. */
+  readonly onRevenant: (member: Member) => void;
+}
+
+/** Told the outcome of a probe; nothing where it was ended before. */
+type Asker = (outcome?: ProbeOutcome) => void;
+
+/** Probes one member each interval, and answers those who probe for others. */
+export class Prober {
+  readonly #deps: GossipDeps;
+  readonly #parts: ProberParts;
+  readonly #awaited: PendingAcks;
+  readonly #probeDeps: ProbeDeps;
+  readonly #probes = new Map<Member, Probe>();
+  readonly #askers = new Map<Member, Asker[]>();
+  readonly #favours = new Set<number>();
+  #usual: RoundTrip | null = null;
+  #returned: Member | undefined;
+  #cancel: Cancel = () => {};
+
+  constructor(deps: GossipDeps, parts: ProberParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+    this.#awaited = new PendingAcks(deps.random);
+    const { clock, config, random, transport } = deps;
+    this.#probeDeps = { clock, config, random, transport, awaited: this.#awaited, ...parts };
+  }
+
+  /** After a random part of an interval, so that a zone does not beat in step. */
+  start(): void {
+    const { clock, config, random } = this.#deps;
+    this.#cancel = clock.after(random.next() * config.probeIntervalMs, () => this.#tick());
+  }
+
+  stop(): void {
+    this.#cancel();
+    for (const member of this.#probes.keys()) this.end(member);
+    this.#awaited.clear();
+  }
+
+  /**
+   * Beside the probe of the interval.
+   * @returns false when too many are under way, or one of this member is, or it is of another zone
+   */
+  probeAlso(member: Member, done: (outcome: ProbeOutcome) => void): boolean {
+    if (this.#parts.roster.isStranger(member)) return false;
+    if (this.#probes.size > EXTRA_PROBES_MAX || this.#probes.has(member)) return false;
+    this.#probe(member, done);
+    return true;
+  }
+
+  /** For a person, whom nothing but the outcome concerns: of the probe that is under way, or of a new one. */
+  ask(member: Member, done: Asker): void {
+    this.#askers.set(member, [...(this.#askers.get(member) ?? []), done]);
+    if (!this.#probes.has(member)) this.#probe(member, () => {});
+  }
+
+  /**
+   * One that was dead is back by its card, which anybody may have kept. It is probed with the next
+   * interval; of many who return together, as after a cut, the last.
+   */
+  welcome(member: Member): void {
+    this.#returned = member;
+  }
+
+  /** Whatever probe of it is under way has no outcome. */
+  end(member: Member): void {
+    this.#probes.get(member)?.end();
+    this.#ended(member);
+  }
+
+  /** A ping to whoever is held for dead, with the reasons: if it lives, it proves itself. */
+  nudge(member: Member): void {
+    const { clock, config } = this.#deps;
+    const startMs = clock.nowMs();
+    const sequence = this.#awaited.add({
+      ack: () => {
+        this.#awaited.remove(sequence);
+        this.#heard(member, clock.nowMs() - startMs);
+        if (member.state === 'dead') this.#parts.onRevenant(member);
+      },
+      nack: () => {},
+    });
+    clock.after(config.probeTimeoutMsMax * 2, () => this.#awaited.remove(sequence));
+    const ping = { kind: 'ping', sequence, target: member.id } as const;
+    this.#parts.mail.send(member.address, ping, this.#buddyNews(member));
+  }
+
+  /** Pings a member with the order to leave. @param done receives whether it still responded */
+  pingEvicted(member: Member, done: (responded: boolean) => void): void {
+    const { clock, config } = this.#deps;
+    let responded = false;
+    const sequence = this.#awaited.add({
+      ack() {
+        responded = true;
+      },
+      nack() {},
+    });
+    clock.after(config.probeIntervalMs, () => {
+      this.#awaited.remove(sequence);
+      done(responded);
+    });
+    const ping = { kind: 'ping', sequence, target: member.id } as const;
+    this.#parts.mail.send(member.address, ping, member.left === null ? [] : [member.left]);
+  }
+
+  ack(sequence: number): void {
+    this.#awaited.ack(sequence);
+  }
+
+  nack(sequence: number, from: string): void {
+    this.#awaited.nack(sequence, from);
+  }
+
+  /** Pings one member for another, and tells how it went: only members that are known, where they are. */
+  favour(asker: string, { sequence, target }: Packet & { readonly kind: 'ping-req' }): void {
+    const { mail, roster } = this.#parts;
+    const member = roster.get(target);
+    const finish = (kind: 'ack' | 'nack'): void => {
+      mail.send(asker, { kind, sequence });
+    };
+    if (member === undefined || roster.isStranger(member) || this.#favours.size >= FAVOURS_MAX) {
+      finish('nack');
+      return;
+    }
+    const own = this.#awaited.add({
+      ack: () => this.#endFavour(own, () => finish('ack')),
+      nack() {},
+    });
+    this.#favours.add(own);
+    const { clock, config } = this.#deps;
+    // A nack in time, an answer as late as it is still of use.
+    const cancel = clock.after(this.#timeoutMs(member), () => finish('nack'));
+    clock.after(config.probeIntervalMs, () => this.#endFavour(own, cancel));
+    mail.send(member.address, { kind: 'ping', sequence: own, target }, this.#buddyNews(member));
+  }
+
+  #endFavour(sequence: number, then: () => void): void {
+    this.#awaited.remove(sequence);
+    if (this.#favours.delete(sequence)) then();
+  }
+
+  #tick(): void {
+    const { clock, config, random } = this.#deps;
+    const { awareness, onFailure, roster } = this.#parts;
+    const delayMs = config.probeIntervalMs * awareness.scale;
+    this.#cancel = clock.after(delayMs, () => this.#tick());
+    const returned = this.#returned?.state === 'alive' ? this.#returned : undefined;
+    this.#returned = undefined;
+    for (const member of [roster.nextToProbe(random), returned]) {
+      if (member === undefined || this.#probes.has(member) || roster.isStranger(member)) continue;
+      this.#probe(member, (outcome) => {
+        if (outcome.is === 'failed') onFailure(member, outcome);
+      });
+    }
+    this.#nudgeDead();
+  }
+
+  /** The whole zone together nudges a steady few, however large it is. */
+  #nudgeDead(): void {
+    const { config, random } = this.#deps;
+    const { roster } = this.#parts;
+    if (roster.deadCount === 0) return;
+    if (random.next() * roster.presentCount >= config.deadPingsExpected) return;
+    const member = roster.pickDead(random);
+    if (member !== undefined) this.nudge(member);
+  }
+
+  #probe(member: Member, done: (outcome: ProbeOutcome) => void): void {
+    const { counters } = this.#parts;
+    counters.probes += 1;
+    const deps = this.#probeDeps;
+    const buddy = this.#buddyNews(member);
+    const finish = (outcome: ProbeOutcome): void => {
+      this.#ended(member, outcome);
+      if (outcome.is === 'failed') counters.probesFailed += 1;
+      else this.#heard(member, outcome.roundTripMs);
+      done(outcome);
+    };
+    const timeoutMs = this.#timeoutMs(member);
+    const probe = new Probe({ member, timeoutMs, buddy, deps, done: finish });
+    this.#probes.set(member, probe);
+    probe.begin();
+  }
+
+  #ended(member: Member, outcome?: ProbeOutcome): void {
+    const askers = this.#askers.get(member) ?? [];
+    this.#probes.delete(member);
+    this.#askers.delete(member);
+    for (const tell of askers) tell(outcome);
+  }
+
+  #heard(member: Member, roundTripMs: number | null): void {
+    const nowMs = this.#deps.clock.nowMs();
+    if (roundTripMs === null) {
+      if (member.roundTrip !== null) member.roundTrip.heardMs = nowMs;
+      return;
+    }
+    if (this.#usual === null) this.#usual = new RoundTrip(roundTripMs, nowMs);
+    else this.#usual.add(roundTripMs, nowMs);
+    if (member.roundTrip === null) member.roundTrip = new RoundTrip(roundTripMs, nowMs);
+    else member.roundTrip.add(roundTripMs, nowMs);
+  }
+
+  /** What is usual in this zone stands in for a member that was never probed. */
+  #timeoutMs(member: Member): number {
+    const { probeTimeoutMsMin, probeTimeoutMsMax } = this.#deps.config;
+    const wantedMs = (member.roundTrip ?? this.#usual)?.timeoutMs ?? probeTimeoutMsMax;
+    return Math.min(probeTimeoutMsMax, Math.max(probeTimeoutMsMin, wantedMs));
+  }
+
+  #buddyNews(member: Member): readonly Broadcast[] {
+    return this.#deps.config.hasBuddy ? (member.suspicion?.accusations ?? []) : [];
+  }
+}

@@ -1,0 +1,66 @@
+import type { MemberMetadata, MemberView } from '@/common/fleet/member';
+
+/** How many speak for a zone at a time: one of them may die. */
+export const RELAYS = 2;
+
+/** What an agent was configured to be. */
+export type RelayPreference = 'auto' | 'always' | 'never';
+
+/**
+ * How a card tells it: who is a relay by configuration is not up for election, so `canRelay` is said
+ * of those alone who are one only while they are needed.
+ * @param isElected whether `electRelays` names it
+ */
+export function relayFacts(
+  wish: RelayPreference,
+  isElected: boolean,
+): Pick<MemberMetadata, 'isRelay' | 'canRelay'> {
+  if (wish === 'always') return { isRelay: true, canRelay: false };
+  return { isRelay: wish === 'auto' && isElected, canRelay: wish === 'auto' };
+}
+
+/**
+ * The relays of a zone, as every member finds them out of the list that it has: those that are so by
+ * configuration, then those that are so already, then whoever comes first by the hash of zone and id,
+ * until there are two. A relay that is merely suspected stays one; who comes back from a restart finds
+ * its place taken, and leaves it so. Reports of whoever is cut off go through them, so one of them is to
+ * reach the server: where none does, the first who does is one as well. Members that see the same elect
+ * the same.
+ * @param members of one zone, this agent among them
+ */
+export function electRelays(
+  members: readonly Pick<MemberView, 'card' | 'state'>[],
+): readonly string[] {
+  const present = members.filter(({ state }) => state === 'alive' || state === 'suspect');
+  const fixed = present.filter(({ card }) => card.isRelay && !card.canRelay);
+  const needed = Math.max(0, RELAYS - fixed.length);
+  const candidates = present
+    .filter(({ card, state }) => card.canRelay && (card.isRelay || state === 'alive'))
+    .map(({ card }) => ({ ...card, rank: rankOf(card) }))
+    .sort((one, other) => Number(other.isRelay) - Number(one.isRelay) || byRank(one, other));
+  const elected = [...fixed.map(({ card }) => card), ...candidates.slice(0, needed)];
+  const guide = candidates.find(({ reachesServer }) => reachesServer);
+  if (guide !== undefined && !elected.some(({ reachesServer }) => reachesServer)) {
+    elected.splice(Math.max(fixed.length, RELAYS - 1), 1, guide);
+  }
+  return elected.map(({ id }) => id).sort();
+}
+
+interface Ranked {
+  readonly id: string;
+  readonly rank: number;
+}
+
+function byRank(one: Ranked, other: Ranked): number {
+  if (one.rank !== other.rank) return one.rank - other.rank;
+  return one.id < other.id ? -1 : 1;
+}
+
+/** FNV-1a over zone and id, so that no node is first in every zone that it is moved to. */
+export function rankOf({ zone, id }: Pick<MemberMetadata, 'zone' | 'id'>): number {
+  let hash = 0x81_1c_9d_c5;
+  for (const letter of `${zone} ${id}`) {
+    hash = Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 0x01_00_01_93);
+  }
+  return hash >>> 0;
+}

@@ -1,0 +1,113 @@
+import type { MemberMetadata } from '@/common/fleet/member';
+import type { SuspectBroadcast } from './broadcast';
+import type { MergeResult } from './broadcast-merger';
+import type { DropReason, GossipCounters } from './counters';
+import { RANKS } from './dissemination';
+import type { FailureAnnouncer } from './failure-announcer';
+import type { GossipDeps } from './gossip-deps';
+import type { History } from './history';
+import type { Member } from './member';
+import type { PacketSender } from './packet-sender';
+import type { Roster } from './roster';
+import type { SuspicionLimit } from './suspicion-limit';
+import type { ZoneVisibility } from './zone-visibility';
+
+/** Of all places in the list, so much is for members of other zones: none crowds out those of this. */
+const SHARE_MAX = 1 / 2;
+
+interface StrangersParts {
+  readonly horizon: ZoneVisibility;
+  readonly roster: Roster;
+  readonly mail: PacketSender;
+  readonly limit: SuspicionLimit;
+  readonly history: History;
+  readonly counters: GossipCounters;
+  readonly verdicts: FailureAnnouncer;
+}
+
+/**
+ * Members of other zones. Nobody here probes or judges them: a card, a leave, or the word of one that
+ * speaks for their zone says how they are, and the latest counts, in whatever order they come.
+ */
+export class RemoteMembers {
+  readonly #deps: GossipDeps;
+  readonly #parts: StrangersParts;
+
+  constructor(deps: GossipDeps, parts: StrangersParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  hasRoomFor({ zone }: MemberMetadata): boolean {
+    const { horizon, roster } = this.#parts;
+    const { membersMax } = this.#deps.config;
+    const isStranger = zone !== horizon.zone;
+    if (isStranger && roster.strangerCount >= membersMax * SHARE_MAX) return false;
+    return roster.size < membersMax;
+  }
+
+  /** A relay says that one of its zone is dead, of the incarnation that is known here. */
+  sentence(member: Member, news: SuspectBroadcast): MergeResult {
+    const { limit, mail, roster } = this.#parts;
+    if (!roster.isStranger(member)) {
+      // Abroad one of ours is held for dead, which is no charge here: it hears of it, and objects.
+      mail.send(member.address, { kind: 'news' }, [news]);
+      return 'known';
+    }
+    const { accuser } = news.accusation;
+    const witness = roster.get(accuser);
+    if (witness === undefined) return 'behind';
+    const { canRelay, isRelay, zone } = witness.news.card;
+    // It may have lost its post since, which makes nothing untrue.
+    if (!(isRelay || canRelay) || !this.#maySpeak(zone, member)) return this.#drop('accuser');
+    if (!this.#deps.keys.verify(news, witness.news.lineage)) return this.#drop('signature');
+    const isBelieved = limit.sentence(accuser, roster.size, this.#deps.clock.nowMs());
+    return isBelieved ? this.#end(member, news) : this.#drop('accuser');
+  }
+
+  /** Nobody answers for it any more: all of its zone are silent, or it is in none of their lists. */
+  giveUp(member: Member): void {
+    this.#end(member, this.#parts.verdicts.over(member.news.card));
+  }
+
+  /** Zones stand otherwise in one another: who is seen no more is gone, and who is again is back. */
+  lookAgain(): void {
+    const { horizon, roster } = this.#parts;
+    const nowMs = this.#deps.clock.nowMs();
+    for (const member of [...roster.all()]) {
+      if (!roster.isStranger(member) || member.left !== null || member.state === 'dead') continue;
+      if (member.verdict !== null) continue;
+      const state = horizon.sees(member.news.card) ? 'alive' : 'left';
+      if (state !== member.state) roster.change(member, { state, nowMs });
+    }
+  }
+
+  /** A zone speaks of its own and of those below it to all, and of those above to itself and those below. */
+  #maySpeak(zone: string, { news }: Member): boolean {
+    const { horizon } = this.#parts;
+    return horizon.isWithin(zone, news.card.zone) || horizon.isWithin(zone, horizon.zone);
+  }
+
+  #end(member: Member, news: SuspectBroadcast): MergeResult {
+    const { counters, history, horizon, mail, roster } = this.#parts;
+    const { card } = member.news;
+    const witness = roster.get(news.accusation.accuser)?.news.card.zone ?? horizon.zone;
+    // From below, a relay that died looks like one that has handed its post over: it is out of sight, no more.
+    const isDead = horizon.isWithin(witness, card.zone);
+    member.verdict = news;
+    roster.change(member, { state: isDead ? 'dead' : 'left', nowMs: this.#deps.clock.nowMs() });
+    if (isDead) {
+      counters.deaths += 1;
+      const isOfItsZone = witness === card.zone;
+      const reason = isOfItsZone ? 'reported by a zone relay' : 'no zone relay is reachable';
+      history.add(card, 'died', `alive → dead: ${reason}`, [news]);
+    }
+    mail.spread(news, RANKS.accusation);
+    return 'new';
+  }
+
+  #drop(reason: DropReason): MergeResult {
+    this.#parts.counters.dropped[reason] += 1;
+    return 'dropped';
+  }
+}

@@ -1,0 +1,106 @@
+import { isPresent } from './broadcast';
+import type { Member } from './member';
+import type { Broadcast, MemberStatus } from './message';
+import type { Roster } from './roster';
+import { bucketOf } from './status-hash';
+
+/** Where two lists differ, as one of the two sees it. */
+export interface StateDiff {
+  /** What the other lacks, cards first. */
+  readonly news: readonly Broadcast[];
+  /** Held for dead by the other and not here: to be looked at. */
+  readonly doubted: readonly Member[];
+  /** Dead here and not by the other: it may live. */
+  readonly revived: readonly Member[];
+}
+
+/** @param theirs all of their standings in `buckets` */
+export function stateDiffTo(
+  theirs: readonly MemberStatus[],
+  buckets: readonly number[],
+  roster: Roster,
+): StateDiff {
+  const standings = new Map(theirs.map((standing) => [standing.id, standing]));
+  const seen = ({ id }: Member) => standings.get(id);
+  const members = [...membersIn(buckets, roster)];
+  const own = members.filter((member) => !roster.isStranger(member));
+  const strangers = members.filter((member) => roster.isStranger(member));
+  return {
+    news: [
+      ...own.flatMap((member) => lackedOf(member, seen(member)) ?? []),
+      ...strangers.flatMap((one) => remoteBroadcast(one, seen(one), one.left ?? one.verdict)),
+      ...own.flatMap((member) => chargesOf(member, seen(member))),
+      // The other may remember them from its last run, and would hold them for dead.
+      ...own.flatMap((member) => (seen(member) === undefined ? (member.left ?? []) : [])),
+    ],
+    doubted: own.filter((member) => seen(member)?.state === 'dead' && isUndecided(member)),
+    revived: own.filter((member) => isPresent(seen(member)?.state) && member.state === 'dead'),
+  };
+}
+
+/**
+ * Of a member of another zone nobody judges: what was last said of it counts, and proves itself.
+ * @param farewell what shows that it is gone, for one that is
+ */
+export function remoteBroadcast(
+  member: Member,
+  standing: MemberStatus | undefined,
+  farewell: Broadcast | null,
+): readonly Broadcast[] {
+  const isUp = isPresent(member.state);
+  if (standing === undefined) return isUp ? [member.news] : [];
+  const isDeadToBoth = member.state === 'dead' && standing.state === 'dead';
+  if (isDeadToBoth || standing.incarnation > member.incarnation) return [];
+  const proof = isUp || farewell === null ? [] : [farewell];
+  if (standing.incarnation < member.incarnation) return [member.news, ...proof];
+  return isPresent(standing.state) ? proof : [];
+}
+
+/** By itself the last card of a dead one would bring it back to life for whoever lacked it. */
+export function withEvidence(news: Broadcast, roster: Roster): readonly Broadcast[] {
+  const member = news.kind === 'alive' ? roster.get(news.card.id) : undefined;
+  return member?.state === 'dead' ? [news, ...(member.suspicion?.accusations ?? [])] : [news];
+}
+
+/** Nothing speaks against it here, or the word of one alone. */
+function isUndecided({ state, suspicion }: Member): boolean {
+  return state === 'alive' || (state === 'suspect' && suspicion?.accusations.length === 1);
+}
+
+/** Of a case that is open here, and not closed there. */
+function chargesOf(
+  { state, suspicion }: Member,
+  standing: MemberStatus | undefined,
+): readonly Broadcast[] {
+  const isOpen = state === 'suspect' && standing?.state !== 'dead';
+  return isOpen ? (suspicion?.accusations ?? []) : [];
+}
+
+/** All that is known of the members in `buckets`, but for those of whom nothing was heard in this run. */
+export function statusesIn(buckets: readonly number[], roster: Roster): MemberStatus[] {
+  return [...membersIn(buckets, roster)].map((member) => member.standing);
+}
+
+function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member> {
+  // At rest nothing differs, and no list is walked for it.
+  if (buckets.length === 0) return;
+  const wanted = new Set(buckets);
+  for (const member of roster.all()) {
+    if (!member.isRemembered && wanted.has(bucketOf(member.id))) yield member;
+  }
+}
+
+/**
+ * Cards of the dead of whom the other never knew, and of those who left, stay untold. A newer card of a dead one is
+ * told, since it may be the other's own, from before it lost its state; but not to whoever holds it for dead as well,
+ * and would take it for back.
+ */
+function lackedOf(member: Member, standing: MemberStatus | undefined): Broadcast | undefined {
+  if (standing === undefined) return isPresent(member.state) ? member.news : undefined;
+  if (member.state === 'left') {
+    const isTold = standing.state === 'left' || standing.incarnation > member.incarnation;
+    return isTold ? undefined : (member.left ?? member.news);
+  }
+  if (member.state === 'dead' && standing.state === 'dead') return undefined;
+  return member.incarnation > standing.incarnation ? member.news : undefined;
+}

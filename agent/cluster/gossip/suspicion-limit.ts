@@ -1,0 +1,74 @@
+const OPEN_MIN = 3;
+const OPEN_SHARE = 1 / 8;
+const NEW_A_MINUTE_MAX = 30;
+const REPROACHES_A_MINUTE_MAX = 4;
+const MINUTE_MS = 60_000;
+
+interface Account {
+  openCount: number;
+  minuteStartMs: number;
+  inMinuteCount: number;
+  reproachCount: number;
+  sentenceCount: number;
+}
+
+const NEW_MINUTE = { inMinuteCount: 0, reproachCount: 0, sentenceCount: 0 };
+
+/**
+ * How much is believed of one accuser: a member that lost its own network, or that lies, can cast
+ * doubt on a few, and not on all.
+ */
+export class SuspicionLimit {
+  readonly #accounts = new Map<string, Account>();
+
+  /** @returns whether this one more is believed; if so it is open until `close` */
+  open(accuser: string, presentCount: number, nowMs: number): boolean {
+    const account = this.#account(accuser, nowMs);
+    const openMax = Math.max(OPEN_MIN, presentCount * OPEN_SHARE);
+    if (account.openCount >= openMax || account.inMinuteCount >= NEW_A_MINUTE_MAX) return false;
+    account.openCount += 1;
+    account.inMinuteCount += 1;
+    return true;
+  }
+
+  /** @returns whether it is believed once more that this agent did not answer it */
+  reproach(accuser: string, nowMs: number): boolean {
+    const account = this.#account(accuser, nowMs);
+    account.reproachCount += 1;
+    return account.reproachCount <= REPROACHES_A_MINUTE_MAX;
+  }
+
+  /** @returns whether it is believed once more that a member of its zone, of so many, is dead */
+  sentence(accuser: string, memberCount: number, nowMs: number): boolean {
+    const account = this.#account(accuser, nowMs);
+    // Counted apart: another zone can make a relay speak often, which is not to silence it in its own.
+    account.sentenceCount += 1;
+    return account.sentenceCount <= Math.max(NEW_A_MINUTE_MAX, memberCount);
+  }
+
+  /** The case is over, one way or the other. */
+  close(accuser: string): void {
+    const account = this.#accounts.get(accuser);
+    if (account !== undefined) account.openCount -= 1;
+  }
+
+  /** Forgets those who have accused nobody of late. */
+  prune(nowMs: number): void {
+    for (const [accuser, { openCount, minuteStartMs }] of this.#accounts) {
+      if (openCount <= 0 && nowMs - minuteStartMs > MINUTE_MS) this.#accounts.delete(accuser);
+    }
+  }
+
+  #account(accuser: string, nowMs: number): Account {
+    const known = this.#accounts.get(accuser);
+    if (known === undefined) {
+      const account = { openCount: 0, minuteStartMs: nowMs, ...NEW_MINUTE };
+      this.#accounts.set(accuser, account);
+      return account;
+    }
+    if (nowMs - known.minuteStartMs > MINUTE_MS) {
+      Object.assign(known, NEW_MINUTE, { minuteStartMs: nowMs });
+    }
+    return known;
+  }
+}

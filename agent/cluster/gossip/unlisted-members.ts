@@ -1,0 +1,52 @@
+import type { MetadataBroadcast } from './broadcast';
+import type { GossipDeps } from './gossip-deps';
+import type { RemoteMembers } from './remote-members';
+import type { Roster } from './roster';
+
+/** After so many intervals without an answer, what was missed before counts no more. */
+const GAP_MAX = 3;
+
+interface Missed {
+  readonly notedMs: number;
+  readonly sinceMs: ReadonlyMap<MetadataBroadcast, number>;
+}
+
+interface UnlistedParts {
+  readonly roster: Roster;
+  readonly strangers: RemoteMembers;
+}
+
+/**
+ * Members of other zones that are up here, and in no list of the neighbour through which news of them
+ * comes. No word of their end is to be waited for: there their last card was never heard, or is forgotten
+ * since a restart. So a relay gives its own. Whoever is in a list after all is told, and objects.
+ */
+export class UnlistedMembers {
+  readonly #deps: GossipDeps;
+  readonly #parts: UnlistedParts;
+  /** By neighbouring zone. */
+  readonly #missed = new Map<string, Missed>();
+
+  constructor(deps: GossipDeps, parts: UnlistedParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  /** @param cards all that none of its relays has, of those that answer: that zone may be cut in two */
+  note(zone: string, cards: readonly MetadataBroadcast[]): void {
+    const { clock, config } = this.#deps;
+    const { roster, strangers } = this.#parts;
+    const nowMs = clock.nowMs();
+    const last = this.#missed.get(zone);
+    const isRecent = last !== undefined && nowMs - last.notedMs < GAP_MAX * config.borderIntervalMs;
+    const earlier = isRecent ? last.sinceMs : undefined;
+    const missed = new Map(cards.map((news) => [news, earlier?.get(news) ?? nowMs]));
+    this.#missed.set(zone, { notedMs: nowMs, sinceMs: missed });
+    for (const [news, sinceMs] of missed) {
+      // Once is no proof: the card may be on its way, or that relay be joining its zone.
+      if (nowMs - sinceMs < config.borderIntervalMs) continue;
+      const member = roster.get(news.card.id);
+      if (member?.news === news && member.state === 'alive') strangers.giveUp(member);
+    }
+  }
+}

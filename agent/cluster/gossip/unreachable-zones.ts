@@ -1,0 +1,103 @@
+import { isPresent } from './broadcast';
+import type { GossipDeps } from './gossip-deps';
+import type { Member } from './member';
+import type { PacketSender } from './packet-sender';
+import type { RemoteMembers } from './remote-members';
+import type { Roster } from './roster';
+import type { ZoneVisibility } from './zone-visibility';
+
+/** So many times in a row that lists were to be compared, and nobody of a zone was heard of. */
+const MISSED_MAX = 12;
+
+interface SilentZonesParts {
+  readonly horizon: ZoneVisibility;
+  readonly roster: Roster;
+  readonly mail: PacketSender;
+  readonly strangers: RemoteMembers;
+}
+
+/**
+ * Of a zone that is gone as a whole nobody is left to say so. Its neighbours above do: a relay that has
+ * heard of none of it for two minutes asks its fellows, and when they have not either, holds all of it for
+ * gone. Whoever lives there after all is told, and objects.
+ */
+export class UnreachableZones {
+  readonly #deps: GossipDeps;
+  readonly #parts: SilentZonesParts;
+  /** When somebody of a zone was heard of here, or was first missed. */
+  readonly #heardMs = new Map<string, number>();
+  /** Whether the last exchange with each neighbouring zone succeeded. */
+  readonly #links = new Map<string, boolean>();
+
+  constructor(deps: GossipDeps, parts: SilentZonesParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  /** Lists were compared with somebody of that neighbouring zone. */
+  heard(zone: string): void {
+    this.#heardMs.set(zone, this.#deps.clock.nowMs());
+    this.#links.set(zone, true);
+  }
+
+  /** @returns `undefined` if this member has not tried to reach the zone */
+  isReachable(zone: string): boolean | undefined {
+    return this.#links.get(zone);
+  }
+
+  /** Whether this relay can speak for a member: it heard of its zone, or of one between, of late. */
+  isVouchedFor(id: string): boolean {
+    const member = this.#parts.roster.get(id);
+    const zone = member === undefined ? undefined : this.#neighbourOf(member);
+    return zone !== undefined && this.#heardMs.has(zone) && !this.#isSilent(zone);
+  }
+
+  /** Nobody of that neighbouring zone answered. @param onGone all who were held for up there */
+  missed(zone: string, onGone: (members: readonly Member[]) => void): void {
+    const { roster, strangers } = this.#parts;
+    if (!this.#heardMs.has(zone)) this.heard(zone);
+    this.#links.set(zone, false);
+    if (!this.#isSilent(zone)) return;
+    const isLost = (one: Member) => isPresent(one.state) && this.#neighbourOf(one) === zone;
+    const [first] = [...roster.all()].filter(isLost);
+    if (first === undefined) return;
+    this.#askFellows(first, this.#fellows(), () => {
+      const lost = this.#isSilent(zone) ? [...roster.all()].filter(isLost) : [];
+      for (const member of lost) strangers.giveUp(member);
+      onGone(lost);
+    });
+  }
+
+  /** One after another, until one has heard of it. */
+  #askFellows(lost: Member, [fellow, ...others]: readonly Member[], onNone: () => void): void {
+    if (fellow === undefined) {
+      onNone();
+      return;
+    }
+    const { probeIntervalMs } = this.#deps.config;
+    const request = { kind: 'ping', target: lost.id } as const;
+    this.#parts.mail.ask(fellow.address, request, probeIntervalMs, (answer) => {
+      const isHeard = typeof answer === 'object' && answer.kind === 'pong';
+      if (!isHeard) this.#askFellows(lost, others, onNone);
+    });
+  }
+
+  #fellows(): readonly Member[] {
+    const { roster } = this.#parts;
+    return [...roster.all()].filter((one) => {
+      return !roster.isStranger(one) && one.news.card.isRelay && isPresent(one.state);
+    });
+  }
+
+  /** The zone directly below, through which news of a member comes. */
+  #neighbourOf({ news }: Member): string | undefined {
+    const { horizon } = this.#parts;
+    return horizon.below.find((each) => horizon.isWithin(each, news.card.zone));
+  }
+
+  #isSilent(zone: string): boolean {
+    const { clock, config } = this.#deps;
+    const heardMs = this.#heardMs.get(zone) ?? clock.nowMs();
+    return clock.nowMs() - heardMs > MISSED_MAX * config.borderIntervalMs;
+  }
+}

@@ -1,0 +1,254 @@
+import type { Cancel } from '@/common/base/clock';
+import { broadcastKey, type MetadataBroadcast } from './broadcast';
+import type { CrossZoneExchange } from './cross-zone-exchange';
+import type { FailureAnnouncer } from './failure-announcer';
+import type { GossipDeps, RememberedMember } from './gossip-deps';
+import type { LocalMember } from './local-member';
+import type { Member } from './member';
+import type { Broadcast } from './message';
+import type { Roster } from './roster';
+import type { UnlistedMembers } from './unlisted-members';
+import type { UnreachableZones } from './unreachable-zones';
+import type { ZoneVisibility } from './zone-visibility';
+
+/** Relays of a neighbouring zone that are told at once: one of them may be gone. */
+const TOLD_MAX = 2;
+/** News that waits for one zone; the rest is found by comparing lists. */
+const WAITING_MAX = 1_024;
+/** After a start, or a reason to, lists are compared this soon. */
+const SOON_MS = 1_000;
+/** Relays of the last run that are asked while none is known. */
+const REMEMBERED_MAX = 8;
+
+interface BorderParts {
+  readonly horizon: ZoneVisibility;
+  readonly own: LocalMember;
+  readonly roster: Roster;
+  readonly verdicts: FailureAnnouncer;
+  readonly exchange: CrossZoneExchange;
+  readonly silent: UnreachableZones;
+  readonly unlisted: UnlistedMembers;
+}
+
+/**
+ * What a relay does for its zone: tells the relays of neighbouring zones at once what those may know,
+ * and compares lists with them now and then, since datagrams are lost.
+ */
+export class ZoneRelay {
+  readonly #deps: GossipDeps;
+  readonly #parts: BorderParts;
+  /** By zone, then by what it is about. */
+  readonly #waiting = new Map<string, Map<string, Broadcast>>();
+  /** Where relays were in the last run, by zone. */
+  readonly #remembered = new Map<string, readonly string[]>();
+  #cancelMeeting: Cancel = () => undefined;
+  #cancelTelling: Cancel | null = null;
+  #nextMeetingMs = Number.POSITIVE_INFINITY;
+  #toldMs = Number.NEGATIVE_INFINITY;
+  #isRunning = false;
+  #isSpeaking = false;
+
+  constructor(deps: GossipDeps, parts: BorderParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  /** Where to ask for a neighbouring zone while nobody of it is known. */
+  recall(members: readonly Pick<RememberedMember, 'news'>[]): void {
+    for (const { news } of members) {
+      const { addresses, isRelay, zone } = news.card;
+      const [address] = addresses;
+      const known = this.#remembered.get(zone) ?? [];
+      if (!isRelay || address === undefined || known.length >= REMEMBERED_MAX) continue;
+      this.#remembered.set(zone, [...known, address]);
+    }
+  }
+
+  start(): void {
+    this.#isRunning = true;
+    this.soon();
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+    this.#nextMeetingMs = Number.POSITIVE_INFINITY;
+    this.#cancelMeeting();
+    this.#cancelTelling?.();
+    this.#cancelTelling = null;
+  }
+
+  /** There is a reason to compare lists before it is time. */
+  soon(): void {
+    if (this.#parts.horizon.neighbours.length === 0) return;
+    this.#meetIn(SOON_MS * (0.5 + this.#deps.random.next()));
+  }
+
+  /** Compares lists with whoever listens there, by the key of each zone directly below until one opens. */
+  join(
+    address: string,
+    done: (isJoined: boolean) => void,
+    [zone, ...others] = this.#parts.horizon.below,
+  ): void {
+    if (zone === undefined) {
+      done(false);
+      return;
+    }
+    this.#parts.exchange.begin(zone, address, ({ is }) => {
+      if (is === 'done') done(true);
+      else this.join(address, done, others);
+    });
+  }
+
+  /** This member tells its own zone something. */
+  told(news: Broadcast): void {
+    const { own, silent } = this.#parts;
+    const isNew = own.card.isRelay && !this.#isSpeaking;
+    this.#isSpeaking = own.card.isRelay;
+    if (!this.#isRunning || !own.card.isRelay) return;
+    if (isNew) this.soon();
+    const card = this.#cardOf(news);
+    const isOfOwnZone = card?.zone === own.card.zone;
+    // Suspicions are for whoever can look for itself; the dead of this zone come by `buried`.
+    if (card === undefined || (news.kind === 'accused' && isOfOwnZone)) return;
+    const shown = this.#shownAbroad(news);
+    if (shown !== null) this.#spread(shown, card);
+    // Held for dead by others of this zone, who were cut off from it: it is to object.
+    if (news.kind === 'accused' && silent.isVouchedFor(card.id)) this.soon();
+  }
+
+  /** The master key of this zone is unknown to others. */
+  #shownAbroad(news: Broadcast): Broadcast | null {
+    const { roster, verdicts } = this.#parts;
+    if (news.kind !== 'left' || news.by === 'itself') return news;
+    const member = roster.get(news.id);
+    return member === undefined ? news : verdicts.farewellOf(member);
+  }
+
+  /** One of this zone is dead, as this member sees it. */
+  buried(member: Member): void {
+    const { own, verdicts } = this.#parts;
+    if (!this.#isRunning || !own.card.isRelay) return;
+    const verdict = verdicts.farewellOf(member);
+    if (verdict !== null) this.#spread(verdict, member.news.card);
+    // Of few relays on a bad way none may hear it.
+    this.soon();
+  }
+
+  /** Nothing waits to be told to other zones. */
+  get isTold(): boolean {
+    return this.#cancelTelling === null;
+  }
+
+  #cardOf(news: Broadcast): Member['news']['card'] | undefined {
+    const { own, roster } = this.#parts;
+    if (news.kind === 'event') return undefined;
+    if (news.kind === 'alive') return news.card;
+    const id = news.kind === 'left' ? news.id : news.accusation.subject;
+    return id === own.card.id ? own.card : roster.get(id)?.news.card;
+  }
+
+  #spread(news: Broadcast, card: Member['news']['card']): void {
+    const { horizon } = this.#parts;
+    for (const zone of horizon.neighbours) {
+      if (horizon.isOurs(zone, card.zone) && horizon.isShared(zone, card)) this.tell(zone, news);
+    }
+  }
+
+  /** To its relays, in a moment. */
+  tell(zone: string, news: Broadcast): void {
+    const waiting = this.#waiting.get(zone) ?? new Map<string, Broadcast>();
+    if (waiting.size < WAITING_MAX) waiting.set(broadcastKey(news), news);
+    this.#waiting.set(zone, waiting);
+    if (this.#cancelTelling !== null) return;
+    const { clock, config } = this.#deps;
+    const nextMs = this.#toldMs + config.gossipIntervalMs;
+    this.#cancelTelling = clock.after(Math.max(0, nextMs - clock.nowMs()), () => this.#send());
+  }
+
+  #send(): void {
+    this.#cancelTelling = null;
+    this.#toldMs = this.#deps.clock.nowMs();
+    const { transport } = this.#deps;
+    for (const [zone, waiting] of this.#waiting) {
+      const way = transport.wayTo(this.#parts.horizon.keyZoneOf(zone));
+      const packets = packed([...waiting.values()], transport);
+      for (const { address } of this.#relaysOf(zone).slice(0, TOLD_MAX)) {
+        for (const news of packets) way.send(address, { kind: 'news', news });
+      }
+    }
+    this.#waiting.clear();
+  }
+
+  #meetIn(delayMs: number): void {
+    const { clock } = this.#deps;
+    const atMs = clock.nowMs() + delayMs;
+    if (!this.#isRunning || atMs >= this.#nextMeetingMs) return;
+    this.#cancelMeeting();
+    this.#nextMeetingMs = atMs;
+    this.#cancelMeeting = clock.after(delayMs, () => this.#meet());
+  }
+
+  #meet(): void {
+    const { config, random } = this.#deps;
+    const { horizon, own } = this.#parts;
+    this.#nextMeetingMs = Number.POSITIVE_INFINITY;
+    if (horizon.neighbours.length === 0) return;
+    this.#meetIn(config.borderIntervalMs * (0.75 + random.next() / 2));
+    if (!own.card.isRelay) return;
+    for (const zone of horizon.neighbours) this.#compareWith(zone, this.#placesIn(zone));
+  }
+
+  /**
+   * One after another, until each who is held for up through that zone was in somebody's list.
+   * @param lacked by all who answered so far; null while nobody did
+   */
+  #compareWith(
+    zone: string,
+    [address, ...others]: readonly string[],
+    lacked: ReadonlySet<MetadataBroadcast> | null = null,
+  ): void {
+    const { exchange, silent, unlisted } = this.#parts;
+    if (!this.#isRunning) return;
+    if (address === undefined || lacked?.size === 0) {
+      if (lacked === null) silent.missed(zone, (gone) => this.recall(gone));
+      else unlisted.note(zone, [...lacked]);
+      return;
+    }
+    exchange.begin(zone, address, (outcome) => {
+      if (outcome.is === 'failed') return this.#compareWith(zone, others, lacked);
+      silent.heard(zone);
+      const still = outcome.unlisted.filter((news) => lacked?.has(news) ?? true);
+      this.#compareWith(zone, others, new Set(still));
+    });
+  }
+
+  #placesIn(zone: string): readonly string[] {
+    const relays = this.#relaysOf(zone).map(({ address }) => address);
+    return relays.length > 0 ? relays : (this.#remembered.get(zone) ?? []);
+  }
+
+  /** In an order that chance makes. */
+  #relaysOf(zone: string): readonly Member[] {
+    const keyed = this.#parts.roster
+      .relaysOf(zone)
+      .map((member) => ({ member, key: this.#deps.random.next() }));
+    return keyed.sort((a, b) => a.key - b.key).map(({ member }) => member);
+  }
+}
+
+/** As few packets as hold them in their order; what no packet has room for is left to comparing. */
+function packed(news: readonly Broadcast[], transport: GossipDeps['transport']): Broadcast[][] {
+  const packets: Broadcast[][] = [];
+  let bytesLeft = 0;
+  for (const piece of news) {
+    const sizeBytes = transport.sizeOf(piece);
+    if (sizeBytes > transport.newsBytesMax) continue;
+    if (sizeBytes > bytesLeft) {
+      packets.push([]);
+      bytesLeft = transport.newsBytesMax;
+    }
+    packets.at(-1)?.push(piece);
+    bytesLeft -= sizeBytes;
+  }
+  return packets;
+}

@@ -1,0 +1,109 @@
+import { join } from 'node:path';
+import type { AgentConfig } from '@/agent/config/config';
+import type { Cancel, Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import { MemberSignatures } from '../gossip/member-signature';
+import { openIdentity, openLineage } from '../identity';
+import { KV_CONTEXT, type KvEntry } from './kv-entry';
+import { KvFile } from './kv-file';
+import { KvPeers, type KvPeersDeps } from './kv-peers';
+import { type KvRefusals, KvReplica } from './kv-replica';
+import { KvStore } from './kv-store';
+
+export interface KeyValuesDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly config: Pick<AgentConfig, 'dataDirectory' | 'kv'>;
+  readonly uplink: { readonly nodeId: string };
+}
+
+type KnownCluster = KvPeersDeps['cluster'] & { readonly zone: string };
+
+export interface KvStatus {
+  readonly keys: number;
+  /** Of these, as they count for what a store may hold. */
+  readonly sizeBytes: number;
+  readonly refused: KvRefusals;
+}
+
+interface OpenStore {
+  readonly zone: string;
+  readonly book: KvReplica;
+  readonly store: KvStore;
+}
+
+/** The key-value store of this agent's zone; each zone has its own, in `<data>/kv/<zone>.jsonl`. */
+export class KeyValues {
+  readonly #deps: KeyValuesDeps;
+  readonly #cluster: KnownCluster;
+  readonly #peers: KvPeers;
+  readonly #listeners = new Set<(entry: KvEntry) => void>();
+  #opened: OpenStore | undefined;
+
+  constructor(deps: KeyValuesDeps, cluster: KnownCluster) {
+    this.#deps = deps;
+    this.#cluster = cluster;
+    const log = deps.log.part('kv');
+    this.#peers = new KvPeers({ ...deps, log, cluster, book: () => this.#open().book });
+  }
+
+  get zone(): string {
+    return this.#cluster.zone;
+  }
+
+  get store(): KvStore {
+    return this.#open().store;
+  }
+
+  /** How much there is, and what was not taken of others. */
+  status(): KvStatus {
+    const { book, store } = this.#open();
+    return { keys: store.list().length, sizeBytes: book.sizeBytes, refused: book.refusals };
+  }
+
+  /** Follows local and replicated writes, including deletions. */
+  onChange(listener: (entry: KvEntry) => void): Cancel {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  start(): void {
+    this.#peers.start();
+  }
+
+  stop(): void {
+    this.#peers.stop();
+  }
+
+  #open(): OpenStore {
+    const { clock, config, uplink } = this.#deps;
+    const { nodeId } = uplink;
+    const { zone } = this.#cluster;
+    if (this.#opened?.zone === zone) return this.#opened;
+    const log = this.#deps.log.part('kv');
+    const file = new KvFile(join(config.dataDirectory, 'kv', `${zone}.jsonl`));
+    const book = new KvReplica({
+      ...{ clock, log, file, zone, nodeId, writers: config.kv.writers },
+      onChange: (entry) => {
+        for (const listener of this.#listeners) listener(entry);
+      },
+    });
+    const store = new KvStore({
+      ...{ clock, zone, nodeId, book, sign: (text) => this.#sign(text) },
+      nameOf: (id) => this.#cluster.membership?.find(id)?.card.name ?? id,
+      written: (entry) => this.#peers.tell(entry),
+    });
+    this.#opened = { zone, book, store };
+    return this.#opened;
+  }
+
+  /** Read for each of the few writes, since the key of a node may be changed while it runs. */
+  #sign(text: string): Uint8Array {
+    const { dataDirectory } = this.#deps.config;
+    const signer = openIdentity(dataDirectory);
+    const lineage = openLineage(dataDirectory, signer);
+    return new MemberSignatures({ signer, lineage }).signText(KV_CONTEXT, text);
+  }
+}

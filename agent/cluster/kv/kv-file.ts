@@ -1,0 +1,75 @@
+import {
+  closeSync,
+  constants,
+  fdatasyncSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { parseJson } from '@/common/base/json';
+import { hasErrno, truncateAppended, writeFileAtomic, writeWhole } from '@/common/node/atomic-file';
+import type { SignedEntry } from './kv-entry';
+
+/** What counts no more may take so much of the file, and as much again as what counts. */
+const SLACK_BYTES = 1_048_576;
+
+/** The store of one zone on the disk: an entry a line, the last of a key counts. */
+export class KvFile {
+  readonly #path: string;
+  #bytes = 0;
+  /** When it was written anew. */
+  #bytesThen = 0;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Each line as it is, oldest first; what a power cut has torn is undefined. */
+  read(): readonly unknown[] {
+    try {
+      const text = readFileSync(this.#path, 'utf8');
+      this.#bytes = Buffer.byteLength(text);
+      return text.split('\n').filter(Boolean).map(parseJson);
+    } catch (error) {
+      if (hasErrno(error, 'ENOENT')) return [];
+      throw error;
+    }
+  }
+
+  /**
+   * It survives the death of the process, and a power cut where it `isSynced`.
+   * @throws {Error} when the disk does not take it; the file is then as it was before
+   */
+  append(entries: readonly SignedEntry[], isSynced: boolean): void {
+    const { O_WRONLY, O_CREAT, O_APPEND, O_NOFOLLOW = 0 } = constants;
+    mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
+    const fd = openSync(this.#path, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW, 0o600);
+    const before = fstatSync(fd).size;
+    try {
+      writeWhole(fd, linesOf(entries));
+      if (isSynced) fdatasyncSync(fd);
+      this.#bytes = fstatSync(fd).size;
+    } catch (error) {
+      truncateAppended(fd, this.#path, before);
+      throw error;
+    } finally {
+      closeSync(fd);
+    }
+  }
+
+  /** Writes the file anew where most of it counts no more. @param all that counts */
+  tidy(all: () => readonly SignedEntry[]): void {
+    if (this.#bytes <= 2 * this.#bytesThen + SLACK_BYTES) return;
+    const lines = linesOf(all());
+    writeFileAtomic(this.#path, lines);
+    this.#bytes = lines.length;
+    this.#bytesThen = lines.length;
+  }
+}
+
+/** A line begins with its break: whatever was torn before it stays alone. */
+function linesOf(entries: readonly SignedEntry[]): Buffer {
+  return Buffer.from(entries.map((entry) => `\n${JSON.stringify(entry)}`).join(''));
+}

@@ -1,0 +1,58 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { KV_LIMITS } from '@/common/fleet/kv';
+import { BUCKET_COUNT } from '../gossip/status-hash';
+import type { KvEntry, SignedEntry } from './kv-entry';
+import { TOMBSTONES_MAX } from './kv-replica';
+
+/** The topic of letters about the key-value store. */
+export const KV = 'kv';
+
+/** In one letter. */
+export const ENTRIES_MAX = 200;
+const ENTRIES_BYTES_MAX = 300_000;
+/** More keys do not fit into a store. */
+const KEYS_MAX = 2 * (KV_LIMITS.totalBytes / KV_LIMITS.entryBytes + TOMBSTONES_MAX);
+
+const part = z.int().min(0).lt(BUCKET_COUNT);
+const key = z.string().max(KV_LIMITS.keyLength);
+const version = z.string().max(64);
+/** Each is read by itself, so that one that is none spoils no other. */
+const entries = z.array(z.unknown()).max(ENTRIES_MAX);
+
+/** What one agent asks another of its zone. */
+export const kvRequest = z.discriminatedUnion('ask', [
+  /** What is different there? Answered with `kvDifference`. */
+  z.object({ ask: z.literal('compare'), digest: z.array(z.string().max(64)).length(BUCKET_COUNT) }),
+  /** Answered with the entries of the first of these keys. */
+  z.object({ ask: z.literal('give'), keys: z.array(key).min(1).max(ENTRIES_MAX) }),
+  /** Answered with how many were news. */
+  z.object({ ask: z.literal('take'), entries }),
+]);
+
+export type KvRequest = z.infer<typeof kvRequest>;
+
+/** The parts that are different, and all that is known there of them. */
+export const kvDifference = z.object({
+  parts: z.array(part).max(BUCKET_COUNT),
+  versions: z.array(z.tuple([key, version])).max(KEYS_MAX),
+  /** What the wall clock there says. */
+  wallMs: moment,
+});
+
+export type KvDifference = z.infer<typeof kvDifference>;
+
+export const kvEntries = entries;
+export const kvAccepted = z.number();
+
+/** The first of them, as many as one letter takes; at least one. */
+export function fittingEntries(given: readonly KvEntry[]): SignedEntry[] {
+  const fitting: SignedEntry[] = [];
+  let sizeBytes = 0;
+  for (const { signed } of given.slice(0, ENTRIES_MAX)) {
+    sizeBytes += KV_LIMITS.entryBytes + Buffer.byteLength(signed.value ?? '');
+    if (fitting.length > 0 && sizeBytes > ENTRIES_BYTES_MAX) break;
+    fitting.push(signed);
+  }
+  return fitting;
+}

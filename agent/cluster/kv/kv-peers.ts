@@ -1,0 +1,220 @@
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { MemberMetadata, MemberView } from '@/common/fleet/member';
+import type { Membership } from '../gossip/membership';
+import { bucketOf } from '../gossip/status-hash';
+import type { PeerRpc } from '../peer-rpc';
+import type { KvEntry } from './kv-entry';
+import {
+  ENTRIES_MAX,
+  fittingEntries,
+  KV,
+  type KvDifference,
+  type KvRequest,
+  kvAccepted,
+  kvDifference,
+  kvEntries,
+  kvRequest,
+} from './kv-peer-protocol';
+import type { KvReplica } from './kv-replica';
+import { stampMs } from './kv-stamp';
+
+export interface KvPeersDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  /** Gossip and its wire, while there are some. */
+  readonly cluster: {
+    readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
+    readonly wire: { readonly letters: PeerRpc } | undefined;
+  };
+  /** Of the zone that this agent is in now. */
+  readonly book: () => KvReplica;
+}
+
+const LOOK_MS = 1_000;
+/** How often two agents compare what they know; at once again after they found something. */
+const COMPARE_MS = 30_000;
+/** What is written within this time goes out together. */
+const GATHER_MS = 50;
+/** What was written earlier most know by now: who lacks it finds it by comparing. */
+const NEWS_MS = 60_000;
+/** In a letter that nobody asked for: whoever sends more of them does not do so in good faith. */
+const FORGED_MAX = 10;
+/** Each who hears news tells so many others: of a thousand all but some twenty hear it so. */
+const TOLD_COUNT = 4;
+
+/**
+ * Carries writes through a zone (Demers et al., 1987): news is told from agent to agent at once, and
+ * what somebody has missed is found when two of them compare hashes.
+ */
+export class KvPeers {
+  readonly #deps: KvPeersDeps;
+  /** Keys that others may not know of yet. */
+  readonly #news = new Set<string>();
+  #served: PeerRpc | undefined;
+  #compareMs = 0;
+  #cancelLook: Cancel = () => undefined;
+  #cancelTell: Cancel | undefined;
+  #isStopped = false;
+
+  constructor(deps: KvPeersDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    void this.#look().then(() => {
+      if (!this.#isStopped) this.#cancelLook = this.#deps.clock.after(LOOK_MS, () => this.start());
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelLook();
+    this.#cancelTell?.();
+  }
+
+  /** Others of the zone hear of this entry. */
+  tell({ key }: Pick<KvEntry, 'key'>): void {
+    this.#news.add(key);
+    this.#cancelTell ??= this.#deps.clock.after(GATHER_MS, () => this.#tellNews());
+  }
+
+  /** Never rejects. */
+  async #look(): Promise<void> {
+    const { clock, book } = this.#deps;
+    this.#serve();
+    if (clock.nowMs() < this.#compareMs) return;
+    book().prune();
+    const [other] = this.#neighbours(1);
+    if (other === undefined) return;
+    const isNews = await this.#compare(other);
+    this.#compareMs = clock.nowMs() + (isNews ? 0 : COMPARE_MS);
+  }
+
+  /** Gossip opens its wire anew when its zone or its keys change. */
+  #serve(): void {
+    const { clock, cluster } = this.#deps;
+    const letters = cluster.wire?.letters;
+    if (letters === this.#served) return;
+    letters?.serve(KV, ({ id }, body) => {
+      const asker = cluster.membership?.find(id);
+      return asker !== undefined && this.#isNeighbour(asker) ? this.#answer(body) : undefined;
+    });
+    this.#served = letters;
+    this.#compareMs = clock.nowMs();
+  }
+
+  /** @returns nothing for what is no question */
+  #answer(body: unknown): unknown {
+    const read = kvRequest.safeParse(body);
+    if (!read.success) return undefined;
+    const book = this.#deps.book();
+    const asked = read.data;
+    switch (asked.ask) {
+      case 'compare':
+        return { ...differenceOf(book, asked.digest), wallMs: this.#deps.clock.wallMs() };
+      case 'give':
+        return fittingEntries(asked.keys.flatMap((key) => book.find(key) ?? []));
+      case 'take':
+        return this.#take(asked.entries, FORGED_MAX);
+    }
+  }
+
+  /** @returns whether one of both has learnt something. Never rejects. */
+  async #compare(other: MemberMetadata): Promise<boolean> {
+    const book = this.#deps.book();
+    try {
+      const compared = await this.#ask(other, { ask: 'compare', digest: [...book.digest()] });
+      const { parts, versions, wallMs } = kvDifference.parse(compared);
+      book.hearTime(wallMs);
+      const theirs = new Map(versions);
+      const lacking = versions.filter((one) => book.lacks(...one)).map(([key]) => key);
+      const better = book
+        .all()
+        .filter(
+          ({ key, version }) => parts.includes(bucketOf(key)) && version > (theirs.get(key) ?? ''),
+        );
+      const learnt = lacking.length > 0 && (await this.#fetch(other, this.#turned(lacking))) > 0;
+      const taught = better.length > 0 && (await this.#offer(other, this.#turned(better))) > 0;
+      return learnt || taught;
+    } catch (error) {
+      const reason = messageOf(error);
+      this.#deps.log.debug('key-value sync failed', { with: other.name, reason });
+      return false;
+    }
+  }
+
+  /** From somewhere on: those that are always refused hold up no others behind them. */
+  #turned<Each>(all: readonly Each[]): readonly Each[] {
+    const start = Math.floor(this.#deps.random.next() * all.length);
+    return [...all.slice(start), ...all.slice(0, start)];
+  }
+
+  async #fetch(other: MemberMetadata, keys: readonly string[]): Promise<number> {
+    const given = await this.#ask(other, { ask: 'give', keys: keys.slice(0, ENTRIES_MAX) });
+    return this.#take(kvEntries.parse(given));
+  }
+
+  /** @returns how many were news there */
+  async #offer(other: MemberMetadata, entries: readonly KvEntry[]): Promise<number> {
+    return kvAccepted.parse(
+      await this.#ask(other, { ask: 'take', entries: fittingEntries(entries) }),
+    );
+  }
+
+  #take(given: readonly unknown[], forgedMax?: number): number {
+    const book = this.#deps.book();
+    const taken = book.takeAll(given, forgedMax);
+    const newsMs = this.#deps.clock.wallMs() - NEWS_MS;
+    for (const entry of taken) if (stampMs(entry.stamp) > newsMs) this.tell(entry);
+    return taken.length;
+  }
+
+  /** Whom this does not reach finds it by comparing. */
+  #tellNews(): void {
+    this.#cancelTell = undefined;
+    const { book, log } = this.#deps;
+    const news = [...this.#news].flatMap((key) => book().find(key) ?? []);
+    const told = fittingEntries(news);
+    this.#news.clear();
+    for (const entry of news.slice(told.length)) this.tell(entry);
+    if (told.length === 0) return;
+    for (const other of this.#neighbours(TOLD_COUNT)) {
+      this.#ask(other, { ask: 'take', entries: told }).catch((error) => {
+        log.debug('failed to replicate a value', { to: other.name, reason: messageOf(error) });
+      });
+    }
+  }
+
+  async #ask(other: MemberMetadata, question: KvRequest): Promise<unknown> {
+    return this.#deps.cluster.wire?.letters.send(other, KV, question);
+  }
+
+  /** So many, by chance. */
+  #neighbours(count: number): readonly MemberMetadata[] {
+    const { cluster, random } = this.#deps;
+    const others = (cluster.membership?.members() ?? []).filter((each) => this.#isNeighbour(each));
+    const chosen: MemberMetadata[] = [];
+    while (chosen.length < count && others.length > 0) {
+      const [next] = others.splice(Math.floor(random.next() * others.length), 1);
+      if (next !== undefined) chosen.push(next.card);
+    }
+    return chosen;
+  }
+
+  /** Who has left may still have the key of the zone. */
+  #isNeighbour({ state, card }: MemberView): boolean {
+    const self = this.#deps.cluster.membership?.self.card;
+    return state === 'alive' && card.zone === self?.zone && card.id !== self.id;
+  }
+}
+
+function differenceOf(book: KvReplica, digest: readonly string[]): Omit<KvDifference, 'wallMs'> {
+  const own = book.digest();
+  const parts = digest.flatMap((hash, part) => (hash === own[part] ? [] : [part]));
+  const entries = book.all().filter(({ key }) => parts.includes(bucketOf(key)));
+  return { parts, versions: entries.map(({ key, version }) => [key, version]) };
+}

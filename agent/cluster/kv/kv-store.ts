@@ -1,0 +1,127 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import { KV_LIMITS, type KvRecord, kvKey } from '@/common/fleet/kv';
+import { type KvEntry, type SignText, writeEntry } from './kv-entry';
+import type { KvReplica } from './kv-replica';
+import { nextStamp, stampMs } from './kv-stamp';
+
+export interface KvStoreDeps {
+  readonly clock: Clock;
+  readonly zone: string;
+  /** Of this node, which writes under its own key. */
+  readonly nodeId: string;
+  readonly sign: SignText;
+  readonly book: KvReplica;
+  /** How people call a node. */
+  readonly nameOf: (nodeId: string) => string;
+  /** Something was written here. */
+  readonly written: (entry: KvEntry) => void;
+}
+
+export interface WriteOptions {
+  /** How long the value stands; for good without. */
+  readonly ttlMs?: number | undefined;
+  /** It ends when what stands there does; `ttlMs` goes before. */
+  readonly keepTtl?: boolean | undefined;
+  /** Only where this version stands here now; `NO_VERSION` where there is no value. */
+  readonly version?: string | undefined;
+}
+
+/** What `version` is where nothing stands under a key. */
+const NO_VERSION = 'none';
+/** So much of a value is shown in a sentence. */
+const SHOWN_LENGTH = 200;
+
+/** The key-value store of a zone, as people, templates and checks use it. */
+export class KvStore {
+  readonly #deps: KvStoreDeps;
+
+  constructor(deps: KvStoreDeps) {
+    this.#deps = deps;
+  }
+
+  get(key: string): KvRecord | undefined {
+    return this.#live(this.#deps.book.find(key));
+  }
+
+  /** By key, all that begin so. */
+  list(prefix = ''): readonly KvRecord[] {
+    const found = this.#deps.book.all().filter(({ key }) => key.startsWith(prefix));
+    return found.flatMap((entry) => this.#live(entry) ?? []);
+  }
+
+  /** @throws {AppError} INVALID for what is no key or too long; CONFLICT for another version; BUSY without room */
+  put(key: string, value: string, options: WriteOptions = {}): KvRecord {
+    const sizeBytes = Buffer.byteLength(value);
+    if (sizeBytes > KV_LIMITS.valueBytes) {
+      const limit = `the maximum is ${KV_LIMITS.valueBytes}`;
+      throw new AppError('INVALID', `The value of ${key} has ${sizeBytes} bytes; ${limit}.`);
+    }
+    this.#expect(key, options.version, `${shown(value)} was not written`);
+    const { ttlMs, keepTtl } = options;
+    const keptMs = (keepTtl && this.get(key)?.expiresMs) || null;
+    const endsMs = ttlMs === undefined ? keptMs : this.#deps.clock.wallMs() + ttlMs;
+    return this.#recordOf(this.#write(key, value, endsMs), value);
+  }
+
+  /** @throws {AppError} NOT_FOUND; CONFLICT for another version */
+  delete(key: string, { version }: Pick<WriteOptions, 'version'> = {}): void {
+    this.#expect(key, version, 'it was not deleted');
+    if (this.get(key) === undefined) throw new AppError('NOT_FOUND', `Key ${key} not found.`);
+    this.#write(key, null, null);
+  }
+
+  /** @param value null for none any more */
+  #write(key: string, value: string | null, expiresMs: number | null): KvEntry {
+    const { book, clock, nodeId, sign, written, zone } = this.#deps;
+    const known = book.find(key);
+    const before = known === undefined || book.isMisdated(known) ? undefined : known.stamp;
+    const stamp = nextStamp(clock.wallMs(), before);
+    const endsMs = value === null ? stampMs(stamp) : expiresMs;
+    const coversMs = endsMs === null ? null : coverOf(known, endsMs);
+    const head = { zone, key, stamp, writer: nodeId, endsMs, coversMs };
+    const entry = writeEntry(head, value, sign);
+    book.write(entry);
+    written(entry);
+    return entry;
+  }
+
+  /** Against what is known here: another node may be writing at this moment, and the later one wins. */
+  #expect(key: string, version: string | undefined, consequence: string): void {
+    const read = kvKey.safeParse(key);
+    if (!read.success) {
+      throw new AppError('INVALID', `Invalid key ${shown(key)}: ${read.error.issues[0]?.message}.`);
+    }
+    const found = this.get(key);
+    if (version === undefined || version === (found?.version ?? NO_VERSION)) return;
+    const standing =
+      found === undefined
+        ? 'has no value'
+        : `is ${shown(found.value)}, version ${found.version} by ${found.writerName}`;
+    throw new AppError('CONFLICT', `${key} has changed: it ${standing} now; ${consequence}.`);
+  }
+
+  #live(entry: KvEntry | undefined): KvRecord | undefined {
+    const value = entry?.signed.value ?? null;
+    const isOver = (entry?.endsMs ?? Number.POSITIVE_INFINITY) <= this.#deps.clock.wallMs();
+    return entry === undefined || value === null || isOver
+      ? undefined
+      : this.#recordOf(entry, value);
+  }
+
+  #recordOf({ key, version, writer, stamp, endsMs }: KvEntry, value: string): KvRecord {
+    const writerName = this.#deps.nameOf(writer);
+    const written = { writer, writerName, writtenMs: stampMs(stamp), expiresMs: endsMs };
+    return { key, value, version, ...written };
+  }
+}
+
+/** Until when something older than a write that ends may stand somewhere; null for good. */
+function coverOf(known: KvEntry | undefined, endsMs: number): number | null {
+  if (known === undefined) return endsMs;
+  return known.coversMs === null ? null : Math.max(known.coversMs, endsMs);
+}
+
+function shown(text: string): string {
+  return JSON.stringify(text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}…` : text);
+}

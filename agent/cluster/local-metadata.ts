@@ -1,0 +1,50 @@
+import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { CheckCounts } from '@/common/base/check-counts';
+import type { NotifierState } from '@/common/fleet/member';
+import type { MetadataFacts } from './gossip/gossip-deps';
+import { relayFacts } from './gossip/relay-election';
+
+/** What the agent knows of itself that its card tells. */
+export interface LocalMetadata {
+  /** As people call it. */
+  readonly name: string;
+  readonly hostname: string;
+  readonly groups: readonly string[];
+  /** Ids of the roles that apply. */
+  readonly roles: readonly string[];
+  readonly checks: CheckCounts;
+  readonly teller: NotifierState;
+  readonly reachesServer: boolean;
+  readonly agentVersion: string;
+}
+
+const NAME_LENGTH_MAX = 128;
+const HOSTNAME_LENGTH_MAX = 255;
+
+export interface LocalPlacement {
+  readonly zone: string;
+  readonly addresses: readonly string[];
+  readonly relay: GossipChoice['relay'];
+  /** Among those that speak for the zone while nobody is configured to. */
+  readonly isElected: boolean;
+}
+
+/** The card of this agent, as far as the protocol does not know it by itself. */
+export function metadataFacts(
+  own: LocalMetadata,
+  { zone, addresses, relay, isElected }: LocalPlacement,
+): MetadataFacts {
+  return {
+    name: own.name.slice(0, NAME_LENGTH_MAX),
+    hostname: own.hostname.slice(0, HOSTNAME_LENGTH_MAX),
+    addresses: [...addresses],
+    zone,
+    groups: [...own.groups],
+    ...relayFacts(relay, isElected),
+    roles: [...own.roles],
+    checks: own.checks,
+    teller: own.teller,
+    reachesServer: own.reachesServer,
+    agentVersion: own.agentVersion,
+  };
+}

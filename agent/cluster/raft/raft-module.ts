@@ -1,0 +1,216 @@
+import { join } from 'node:path';
+import type { AgentModule } from '@/agent/platform/agent-module';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { RaftStatus } from '@/common/fleet/raft-status';
+import type { ZonePeers } from '../zone-peers';
+import { initialState, newClusterId, recovered, supersedes } from './cluster-lifecycle';
+import { describeRaft, NO_CLUSTER } from './describe-raft';
+import { type LockResult, lockRequest } from './lock-table';
+import { RaftClient } from './raft-client';
+import { readRaftFile, type StoredRaft } from './raft-file';
+import { TICK_MS } from './raft-node';
+import { RAFT_TOPIC, type RaftCall, raftCall } from './raft-protocol';
+import { RaftReplica } from './raft-replica';
+
+const LOCK_MS_MAX = 3_000;
+const CHANGE_MS_MAX = 15_000;
+
+export interface RaftModuleDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly config: { readonly dataDirectory: string };
+  readonly peers: ZonePeers;
+}
+
+/** Raft for this node's zone. Its operations throw {AppError} with the reason. */
+export class RaftModule implements AgentModule {
+  readonly #deps: RaftModuleDeps;
+  readonly #client: RaftClient;
+  readonly #counters = { messages: 0, malformed: 0, otherCluster: 0 };
+  #zone = '';
+  #replica: RaftReplica | undefined;
+  #failure = '';
+  #cancelTick: Cancel | undefined;
+
+  /** @throws {AppError} INVALID if the log is damaged */
+  constructor(deps: RaftModuleDeps) {
+    this.#deps = deps;
+    this.#client = new RaftClient(deps.peers, deps.clock);
+    this.#openZone();
+    deps.peers.serve(RAFT_TOPIC, ({ id }, body) => this.#guard(() => this.#handle(id, body)));
+    this.#tick();
+  }
+
+  get isLeader(): boolean {
+    return this.#replica?.node.hasLeaderLease ?? false;
+  }
+
+  /** The leader's view of the cluster with this node's role, or the local view without a leader. */
+  async state(): Promise<RaftStatus> {
+    const found = await this.#client.discover();
+    const own = this.#describe();
+    const status = found?.leader || own.cluster === '' ? (found ?? own) : own;
+    const isVoter = status.voters.some(({ id }) => id === this.#deps.peers.selfId);
+    const warnings = [this.#failure || [], status.warnings].flat();
+    return { ...status, state: isVoter ? own.state : 'client', warnings };
+  }
+
+  async lock(body: unknown): Promise<LockResult> {
+    const request = lockRequest.safeParse(body);
+    if (request.success) return this.#client.submit(request.data, LOCK_MS_MAX);
+    const [issue] = request.error.issues;
+    throw new AppError(
+      'INVALID',
+      `Invalid lock request: ${issue?.path.join('.')}: ${issue?.message}.`,
+    );
+  }
+
+  async bootstrap(voters: string[]): Promise<void> {
+    if (![3, 5].includes(voters.length) || new Set(voters).size < voters.length) {
+      throw new AppError('INVALID', 'Specify 3 or 5 different nodes.');
+    }
+    if ((await this.#client.discover()) !== undefined) {
+      throw new AppError(
+        'CONFLICT',
+        'This zone already has a Raft cluster. See "opsbro raft state".',
+      );
+    }
+    for (const id of voters) {
+      if ((await this.#client.statusOf(id))?.cluster !== '') throw this.#unavailable(id);
+    }
+    const cluster = newClusterId();
+    // In a fixed order, so that the first shared node decides between concurrent bootstraps.
+    for (const id of voters.toSorted()) await this.#invite(id, { call: 'join', cluster, voters });
+  }
+
+  async changeVoter(op: 'add' | 'remove', node: string): Promise<void> {
+    const { cluster, leader, voters } = await this.state();
+    const name = this.#deps.peers.nameOf(node);
+    if (leader === null) throw new AppError('CONFLICT', 'Changing voters requires a leader.');
+    if (voters.some(({ id }) => id === node) === (op === 'add')) {
+      throw new AppError('CONFLICT', `${name} is ${op === 'add' ? 'already' : 'not'} a voter.`);
+    }
+    if (op === 'add') await this.#invite(node, { call: 'join', cluster, voters: [] });
+    const result = await this.#client.submit({ op, node }, CHANGE_MS_MAX);
+    if ('reason' in result)
+      throw new AppError('CONFLICT', `Cannot ${op} ${name}: ${result.reason}.`);
+  }
+
+  /** Makes this node the only voter, after the majority was lost for good. */
+  async recover(): Promise<void> {
+    const { leader, failureTolerance } = await this.state();
+    const replica = this.#replica;
+    if (!replica?.node.voters.includes(this.#deps.peers.selfId)) {
+      throw new AppError('CONFLICT', 'Run the recovery on a surviving voter.');
+    }
+    const peers = await Promise.all(replica.node.voters.map((id) => this.#client.statusOf(id)));
+    const surviving = peers.filter((status) => status?.cluster === replica.cluster).length;
+    if (leader !== null || (failureTolerance >= 0 && surviving > peers.length / 2)) {
+      throw new AppError(
+        'CONFLICT',
+        'A majority of the voters is available. Use "opsbro raft remove".',
+      );
+    }
+    this.#deps.log.warn('forcing a new cluster', { from: replica.cluster });
+    const stored = { cluster: replica.cluster, state: replica.log.state };
+    this.#guard(() => this.#use(recovered(stored, this.#deps.peers.selfId)));
+    if (this.#failure !== '') throw new AppError('CONFLICT', this.#failure);
+  }
+
+  status(): ReturnType<AgentModule['status']> {
+    const { state, term } = this.#describe();
+    const detail = this.#failure || (state === 'client' ? 'not a voter' : `${state}, term ${term}`);
+    return { state: this.#failure === '' ? 'running' : 'error', detail, counters: this.#counters };
+  }
+
+  stop(): void {
+    this.#cancelTick?.();
+    this.#failure = 'The agent is stopping.';
+    this.#replica = undefined;
+  }
+
+  get #path(): string {
+    return join(this.#deps.config.dataDirectory, 'raft', `${this.#zone}.log`);
+  }
+
+  #openZone(): void {
+    this.#zone = this.#deps.peers.zone;
+    this.#replica = undefined;
+    const stored = readRaftFile(this.#path);
+    if (stored !== undefined) this.#use(stored);
+  }
+
+  #use(stored: StoredRaft): void {
+    this.#replica = new RaftReplica(stored, {
+      ...this.#deps,
+      path: this.#path,
+      guard: (replica, step) => replica === this.#replica && this.#guard(step),
+    });
+  }
+
+  #tick(): void {
+    const delayMs = this.#replica === undefined ? 10 * TICK_MS : TICK_MS;
+    this.#cancelTick = this.#deps.clock.after(delayMs, () => {
+      this.#guard(() => {
+        if (this.#zone !== this.#deps.peers.zone) this.#openZone();
+        this.#replica?.tick();
+      });
+      this.#tick();
+    });
+  }
+
+  /** After a failed write the disk may differ from memory, so the node stops voting. */
+  #guard<Result>(step: () => Result): Result | undefined {
+    if (this.#failure !== '') return undefined;
+    try {
+      return step();
+    } catch (error) {
+      this.#failure =
+        `Raft stopped on this node until the agent restarts: ${messageOf(error)}`.slice(0, 500);
+      this.#replica = undefined;
+      this.#deps.log.error('raft stopped', { reason: messageOf(error) });
+      return undefined;
+    }
+  }
+
+  #handle(from: string, body: unknown): unknown {
+    const call = raftCall.safeParse(body).data;
+    const replica = this.#replica;
+    if (call === undefined) this.#counters.malformed += 1;
+    if (call === undefined || this.#zone !== this.#deps.peers.zone) return undefined;
+    switch (call.call) {
+      case 'status':
+        return this.#describe();
+      case 'submit':
+        return replica?.submit(call.id, call.operation) ?? { is: 'not-leader' };
+      case 'join':
+        if (replica === undefined || supersedes(call.cluster, replica.cluster)) {
+          this.#use({ cluster: call.cluster, state: initialState(call.voters) });
+        }
+        return this.#replica?.cluster;
+      case 'message':
+        this.#counters[replica?.cluster === call.cluster ? 'messages' : 'otherCluster'] += 1;
+        return replica?.cluster === call.cluster ? replica.node.handle(from, call.request) : null;
+    }
+  }
+
+  #describe(): RaftStatus {
+    const { peers, clock } = this.#deps;
+    return this.#replica ? describeRaft(this.#replica, peers, clock.nowMs()) : NO_CLUSTER;
+  }
+
+  async #invite(id: string, call: Extract<RaftCall, { call: 'join' }>): Promise<void> {
+    if ((await this.#client.call(id, call)) !== call.cluster) throw this.#unavailable(id);
+  }
+
+  #unavailable(id: string): AppError {
+    return new AppError(
+      'CONFLICT',
+      `${this.#deps.peers.nameOf(id)} cannot join. It must be reachable in this zone, have raft.enabled set and belong to no other Raft cluster.`,
+    );
+  }
+}

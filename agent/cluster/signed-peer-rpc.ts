@@ -1,0 +1,97 @@
+import { z } from 'zod';
+import { parseJson } from '@/common/base/json';
+import { moment } from '@/common/base/moment';
+import { memberId } from '@/common/fleet/member';
+import { type MemberSignatures, signerOfText } from './gossip/member-signature';
+import type { PeerRpc, RpcHandler, RpcReceiver } from './peer-rpc';
+import { ReplayWindow } from './transport/replay-window';
+import type { RpcStreams } from './transport/rpc-streams';
+
+export interface SignedPeerRpcDeps {
+  readonly streams: Pick<RpcStreams, 'send' | 'serve'>;
+  readonly keys: Pick<MemberSignatures, 'id' | 'signText'>;
+  readonly epoch: { readonly valueMs: number };
+}
+
+const CONTEXT = 'opsbro gossip-letter v1';
+
+/** `text` is what was signed, to the letter; `proof` is base64. */
+const signedLetter = z.object({ text: z.string(), proof: z.base64() });
+
+const count = z.number().int().min(0);
+
+const writtenLetter = z.object({
+  topic: z.string(),
+  to: memberId,
+  /** Of the receiver and of the sender, when their runs began. */
+  toEpochMs: moment,
+  epochMs: moment,
+  /** Of the sender's letters in this run. */
+  number: count,
+  body: z.unknown(),
+});
+
+/** Of so many writers it is known which letters were taken. */
+const WRITERS_MAX = 4_096;
+
+/**
+ * Letters under the key of whoever writes them: with that of the zone anybody could write in the name
+ * of others. Each is taken once, and by the one run that it was written to.
+ */
+export class SignedPeerRpc implements PeerRpc {
+  readonly #deps: SignedPeerRpcDeps;
+  readonly #taken = new Map<string, ReplayWindow>();
+  #number = 0;
+
+  constructor(deps: SignedPeerRpcDeps) {
+    this.#deps = deps;
+  }
+
+  send(to: RpcReceiver, topic: string, body: unknown): Promise<unknown> {
+    const { epoch, keys, streams } = this.#deps;
+    const [address = ''] = to.addresses;
+    const written: z.input<typeof writtenLetter> = {
+      ...{ topic, to: to.id, toEpochMs: to.bootEpochMs, epochMs: epoch.valueMs },
+      ...{ number: this.#number++, body },
+    };
+    const text = JSON.stringify(written);
+    const proof = Buffer.from(keys.signText(CONTEXT, text)).toString('base64');
+    return streams.send(address, topic, { text, proof });
+  }
+
+  serve(topic: string, answer: RpcHandler): void {
+    this.#deps.streams.serve(topic, (letter) => {
+      const read = this.#read(letter);
+      return read?.topic === topic ? answer({ id: read.from }, read.body) : undefined;
+    });
+  }
+
+  /** @returns nothing for a letter that its writer did not sign, that is for another, or was taken */
+  #read(letter: unknown) {
+    const signed = signedLetter.safeParse(letter);
+    if (!signed.success) return undefined;
+    const { proof, text } = signed.data;
+    const written = writtenLetter.safeParse(parseJson(text));
+    const from = signerOfText(CONTEXT, text, Buffer.from(proof, 'base64'));
+    if (!written.success || from === undefined) return undefined;
+    const { epoch, keys } = this.#deps;
+    const { to, toEpochMs } = written.data;
+    const isMeant = to === keys.id && toEpochMs === epoch.valueMs;
+    return isMeant && this.#isNew(from, written.data) ? { ...written.data, from } : undefined;
+  }
+
+  #isNew(from: string, { epochMs, number }: z.output<typeof writtenLetter>): boolean {
+    const known = this.#taken.get(from);
+    if (known !== undefined && epochMs < known.epochMs) return false;
+    const window = known?.epochMs === epochMs ? known : new ReplayWindow(epochMs, -1);
+    if (window.has(number)) return false;
+    window.take(number);
+    this.#taken.delete(from);
+    this.#taken.set(from, window);
+    const [longestSilent] = this.#taken.keys();
+    if (this.#taken.size > WRITERS_MAX && longestSilent !== undefined) {
+      this.#taken.delete(longestSilent);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,183 @@
+import { randomBytes } from 'node:crypto';
+import { networkInterfaces } from 'node:os';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { DatagramSocket } from './datagram-socket';
+import {
+  type Detected,
+  decodeDiscovery,
+  encodeDiscovery,
+  isDiscovery,
+  NONCE_BYTES,
+} from './discovery-message';
+import type { Decrypted } from './frame-cipher';
+import type { Keyring } from './keyring';
+import { type SocketAddress, socketAddressText } from './socket-address';
+
+export interface DiscoveryOptions {
+  readonly clock: Clock;
+  readonly keyring: Keyring;
+  readonly isSealed: boolean;
+  /** Of this agent. */
+  readonly zone: string;
+  /** Where all agents of a network hear. */
+  readonly port: number;
+  readonly send: (plaintext: Uint8Array, to: SocketAddress, zone: string) => void;
+  readonly received: (bytes: Buffer, from: SocketAddress) => void;
+}
+
+/** An agent of the network that has a key which this one has, too. */
+export interface FoundAgent extends Detected {
+  /** Where it gossips. */
+  readonly address: string;
+}
+
+/** Of the range for one's own use (RFC 2365 §6.2). */
+const GROUP = '239.255.67.68';
+const EVERYBODY = '255.255.255.255';
+const ANY = '0.0.0.0';
+const ASKED_EVERY_MS = 1_000;
+/** One answer a second to each search, */
+const ANSWERED_EVERY_MS = 1_000;
+/** and to so many of them. */
+const ANSWERED_MAX = 16;
+const FOUND_MAX = 256;
+
+/**
+ * Finds agents of the network by a sealed question to all of it. Whoever has the key answers, with
+ * fewer bytes than it was asked with, each search once a second.
+ */
+export class Discovery {
+  readonly #options: DiscoveryOptions;
+  readonly #shared: DatagramSocket[] = [];
+  #self: (() => Detected) | undefined;
+  /** When, by the nonces of questions; those of the last second. */
+  readonly #answeredMs = new Map<string, number>();
+  /** Under way, by the nonce of its question. */
+  readonly #searches = new Map<string, Map<string, FoundAgent>>();
+
+  constructor(options: DiscoveryOptions) {
+    this.#options = options;
+  }
+
+  /** What this agent says of itself; until it is told nothing is answered. */
+  announce(self: () => Detected): void {
+    this.#self = self;
+  }
+
+  /**
+   * Has the socket of gossip reach all of a network, and hears what is sent to all. Where gossip does
+   * not hear that by itself there are sockets for it, shared with the other agents of the machine.
+   */
+  async open(main: DatagramSocket, address: SocketAddress): Promise<void> {
+    main.hearAll(GROUP);
+    const { port, received } = this.#options;
+    if (address.port === port && (address.host === ANY || address.host === '::')) return;
+    const handlers = { message: received, failed: () => undefined };
+    const places = this.#options.isSealed ? [GROUP, EVERYBODY] : ['127.255.255.255'];
+    for (const host of places) {
+      // One that cannot be opened, as where another agent has the port for itself, is done without.
+      const socket = await DatagramSocket.open({ host, port }, handlers, { isShared: true }).catch(
+        () => undefined,
+      );
+      if (host === GROUP) socket?.hearAll(GROUP);
+      if (socket !== undefined) this.#shared.push(socket);
+    }
+  }
+
+  close(): void {
+    for (const socket of this.#shared) socket.close();
+  }
+
+  /** Asks all of the network, again each second, and gathers who answers within `timeoutMs`. */
+  detect(timeoutMs: number): Promise<FoundAgent[]> {
+    const { clock } = this.#options;
+    const nonce = randomBytes(NONCE_BYTES);
+    const found = new Map<string, FoundAgent>();
+    this.#searches.set(nonce.toString('hex'), found);
+    let cancelNext: Cancel = () => undefined;
+    const ask = () => {
+      this.#ask(nonce);
+      cancelNext = clock.after(ASKED_EVERY_MS, ask);
+    };
+    ask();
+    return new Promise((resolve) => {
+      clock.after(timeoutMs, () => {
+        cancelNext();
+        this.#searches.delete(nonce.toString('hex'));
+        resolve([...found.values()]);
+      });
+    });
+  }
+
+  /** @returns whether it was one of discovery's, well-formed or not */
+  datagram({ plaintext, zone }: Decrypted, from: SocketAddress): boolean {
+    if (!isDiscovery(plaintext)) return false;
+    const message = decodeDiscovery(plaintext);
+    if (message?.kind === 'detect') this.#answer(message.nonce, zone, from);
+    if (message?.kind === 'detected') {
+      const search = this.#searches.get(Buffer.from(message.nonce).toString('hex'));
+      if (search === undefined || search.size >= FOUND_MAX) return true;
+      const { name, zone: ofZone, isRelay } = message;
+      const address = socketAddressText(from);
+      search.set(address, { name, zone: ofZone, isRelay, address });
+    }
+    return true;
+  }
+
+  #ask(nonce: Uint8Array): void {
+    const { keyring, isSealed, zone, port, send } = this.#options;
+    const question = encodeDiscovery({ kind: 'detect', nonce });
+    const places = [...broadcastAddresses(isSealed), ...(isSealed ? [GROUP, EVERYBODY] : [])];
+    for (const ofZone of isSealed ? keyring.zones() : [zone]) {
+      for (const host of places) send(question, { host, port }, ofZone);
+    }
+  }
+
+  #answer(nonce: Uint8Array, zone: string, to: SocketAddress): void {
+    const { isSealed, send, zone: own } = this.#options;
+    const search = Buffer.from(nonce).toString('hex');
+    const isOwn = this.#searches.has(search);
+    if (this.#self === undefined || isOwn || !this.#mayAnswer(search)) return;
+    const answer = encodeDiscovery({ kind: 'detected', nonce, ...this.#self() });
+    send(answer, to, isSealed ? zone : own);
+  }
+
+  #mayAnswer(search: string): boolean {
+    const nowMs = this.#options.clock.nowMs();
+    for (const [each, answeredMs] of this.#answeredMs) {
+      if (nowMs - answeredMs >= ANSWERED_EVERY_MS) this.#answeredMs.delete(each);
+    }
+    if (this.#answeredMs.has(search) || this.#answeredMs.size >= ANSWERED_MAX) return false;
+    this.#answeredMs.set(search, nowMs);
+    return true;
+  }
+}
+
+interface InterfaceAddress {
+  readonly address: string;
+  readonly netmask: string;
+  readonly family: string;
+  readonly internal: boolean;
+}
+
+/** Where all of each network of this machine hear; without a key only itself. */
+function broadcastAddresses(isSealed: boolean): string[] {
+  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  return broadcastsOf(all, isSealed);
+}
+
+/** The last address of each network of version 4 (RFC 919 §7). */
+export function broadcastsOf(all: readonly InterfaceAddress[], isSealed: boolean): string[] {
+  const heard = all
+    .filter(({ family, internal }) => family === 'IPv4' && (isSealed || internal))
+    .map(({ address, netmask }) => broadcastOf(address, netmask));
+  return [...new Set(heard)];
+}
+
+function broadcastOf(address: string, netmask: string): string {
+  const mask = netmask.split('.').map(Number);
+  return address
+    .split('.')
+    .map((part, index) => Number(part) | (~(mask[index] ?? 255) & 0xff))
+    .join('.');
+}

@@ -1,0 +1,80 @@
+import type { Socket } from 'node:net';
+import type { Cancel } from '@/common/base/clock';
+import type { RequestReader } from './request-reader';
+import type { StreamLimits } from './stream-limits';
+
+/** Whoever opened a stream. */
+export interface InboundStream {
+  readonly host: string;
+  readonly reader: RequestReader;
+  readonly cancelDeadline: Cancel;
+  /** Few are read at a time; whoever was answered has only to go. */
+  state: 'waits' | 'read' | 'answered';
+  readSinceMs: number;
+}
+
+/**
+ * All whose streams are open, in the order in which they came. Every address has its share of the
+ * places, so that one full of strangers keeps nobody else waiting.
+ */
+export class InboundStreams {
+  readonly #limits: StreamLimits;
+  readonly #bySocket = new Map<Socket, InboundStream>();
+
+  constructor(limits: StreamLimits) {
+    this.#limits = limits;
+  }
+
+  get all(): readonly (readonly [Socket, InboundStream])[] {
+    return [...this.#bySocket];
+  }
+
+  get isAnyWaiting(): boolean {
+    return this.all.some(([, { state }]) => state === 'waits');
+  }
+
+  add(socket: Socket, visitor: InboundStream): void {
+    this.#bySocket.set(socket, visitor);
+  }
+
+  get(socket: Socket): InboundStream | undefined {
+    return this.#bySocket.get(socket);
+  }
+
+  remove(socket: Socket): void {
+    this.#bySocket.delete(socket);
+  }
+
+  /** @returns who has to go for one more of this address, itself with `self`, or nobody */
+  inTheWayOf(host: string): Socket | 'self' | undefined {
+    const counts = this.#hosts(() => true);
+    if ((counts.get(host) ?? 0) >= this.#limits.visitorsEach) return 'self';
+    if (this.#bySocket.size < this.#limits.visitors) return undefined;
+    const most = Math.max(...counts.values());
+    return this.all.find(([, visitor]) => counts.get(visitor.host) === most)?.[0];
+  }
+
+  /** @returns who is read next: of those who wait, whose address has the fewest places */
+  next(): readonly [Socket, InboundStream] | undefined {
+    const read = this.#hosts(({ state }) => state === 'read');
+    const count = [...read.values()].reduce((sum, each) => sum + each, 0);
+    if (count >= this.#limits.streams) return undefined;
+    let fewest = this.#limits.streamsEach;
+    let next: readonly [Socket, InboundStream] | undefined;
+    for (const [socket, visitor] of this.#bySocket) {
+      const taken = read.get(visitor.host) ?? 0;
+      if (visitor.state !== 'waits' || taken >= fewest) continue;
+      fewest = taken;
+      next = [socket, visitor];
+    }
+    return next;
+  }
+
+  #hosts(isCounted: (visitor: InboundStream) => boolean): Map<string, number> {
+    const counts = new Map<string, number>();
+    for (const visitor of this.#bySocket.values()) {
+      if (isCounted(visitor)) counts.set(visitor.host, (counts.get(visitor.host) ?? 0) + 1);
+    }
+    return counts;
+  }
+}

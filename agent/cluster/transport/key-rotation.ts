@@ -1,0 +1,46 @@
+import { AppError } from '@/common/base/errors';
+import type { KeyEntry } from './keyring';
+import { zoneKeyOf } from './zone-key';
+
+/**
+ * The key of a zone is changed while all gossip on, in three steps. Each is taken on every node before
+ * the next on any: whoever skips one is deaf to the others. The entries stand in the order of their coming.
+ */
+
+/** The first step: what others seal with the next key is taken. @throws {AppError} CONFLICT */
+export function acceptKey(entries: readonly KeyEntry[], next: KeyEntry): readonly KeyEntry[] {
+  const { id } = zoneKeyOf(next.zone, next.bytes);
+  const known = entries.find(({ zone, bytes }) => zoneKeyOf(zone, bytes).id === id);
+  if (known === undefined) return [...entries, { ...next, state: 'accept' }];
+  throw new AppError('CONFLICT', `This node already has that key (state: ${known.state}).`);
+}
+
+/** The second: this node seals with it, and takes the former one still. @throws {AppError} CONFLICT */
+export function useNextKey(entries: readonly KeyEntry[]): readonly KeyEntry[] {
+  const next = entries.findLast(({ state }) => state !== 'retired');
+  if (next?.state !== 'accept') {
+    throw new AppError(
+      'CONFLICT',
+      'No new key found. Run "opsbro gossip zone key accept" on every node first.',
+    );
+  }
+  return entries.map((entry) => {
+    if (entry === next) return { ...entry, state: 'use' };
+    return entry.state === 'use' ? { ...entry, state: 'accept' } : entry;
+  });
+}
+
+/** The third: the former ones open nothing here any more. @throws {AppError} CONFLICT */
+export function retireFormerKeys(entries: readonly KeyEntry[]): readonly KeyEntry[] {
+  const used = entries.findIndex(({ state }) => state === 'use');
+  const isFormer = ({ state }: KeyEntry, place: number) => state === 'accept' && place < used;
+  if (!entries.some(isFormer)) {
+    throw new AppError(
+      'CONFLICT',
+      'No previous key found. Run "opsbro gossip zone key use" on every node first.',
+    );
+  }
+  return entries.map((entry, place) =>
+    isFormer(entry, place) ? { ...entry, state: 'retired' } : entry,
+  );
+}

@@ -1,0 +1,117 @@
+import type { Socket } from 'node:net';
+import type { Clock } from '@/common/base/clock';
+import type { PeerFilter } from './peer-filter';
+import { isLoopback, isWildcard, type SocketAddress, unmapped } from './socket-address';
+import { readSockets, type SocketRow } from './socket-table';
+import type { DropCause } from './transport-counters';
+
+/** The table of sockets is read again after this long, */
+const KNOWN_MS = 1_000;
+/** and for somebody new so often at most. */
+const AGAIN_MS = 20;
+/**
+ * The table of TCP takes 10 ms to read, and 100 with 10,000 sockets. Visitors who are turned away get
+ * this share of the agent's time,
+ */
+const REFUSED_SHARE = 0.05;
+/** and so much at once. */
+const REFUSED_BURST_MS = 1_000;
+
+/**
+ * Without a key nothing leaves this machine, and on it only root and the user whom the agent runs as are
+ * spoken with: what members share, such as values that rules write into files, is worth what a key is.
+ * Where the kernel does not say whose a socket is, all users of the machine are trusted.
+ */
+export class LocalOnly implements PeerFilter {
+  readonly #clock: Clock;
+  readonly #uid: number;
+  readonly #read: typeof readSockets;
+  #speakers: readonly SocketRow[] | undefined;
+  #readMs = Number.NEGATIVE_INFINITY;
+  /** When the time that was spent on refused visitors is earned again. */
+  #earnedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(clock: Clock, uid = process.getuid?.() ?? 0, read = readSockets) {
+    this.#clock = clock;
+    this.#uid = uid;
+    this.#read = read;
+  }
+
+  spansTo(host: string): boolean {
+    return isLoopback(host);
+  }
+
+  againstDatagram(from: SocketAddress): DropCause | undefined {
+    if (!isLoopback(from.host)) return 'not-loopback';
+    const ageMs = this.#clock.nowMs() - this.#readMs;
+    const known = ageMs < KNOWN_MS ? this.#trust(this.#speakers, from) : 'nobody';
+    const isDue = known === 'nobody' && ageMs >= AGAIN_MS;
+    return causeOf(isDue ? this.#trust(this.#readAgain(), from) : known);
+  }
+
+  againstVisitor(socket: Socket): DropCause | undefined {
+    const { here, there } = endsOf(socket);
+    if (!isLoopback(there.host)) return 'not-loopback';
+    const startMs = this.#clock.nowMs();
+    if ((this.#earnedMs - startMs) * REFUSED_SHARE > REFUSED_BURST_MS) return 'too-many';
+    const isIts = ({ local, remote, state }: SocketRow) =>
+      state === 'established' && isSame(local, there) && isSame(remote, here);
+    const cause = causeOf(this.#judge(this.#read('tcp'), isIts));
+    if (cause !== undefined) {
+      const spentMs = this.#clock.nowMs() - startMs;
+      this.#earnedMs = Math.max(this.#earnedMs, startMs) + spentMs / REFUSED_SHARE;
+    }
+    return cause;
+  }
+
+  againstHost(socket: Socket): DropCause | undefined {
+    const { there } = endsOf(socket);
+    const isIts = ({ local, state }: SocketRow) => state === 'listening' && hears(local, there);
+    return causeOf(this.#judge(this.#read('tcp'), isIts));
+  }
+
+  #readAgain(): readonly SocketRow[] | undefined {
+    this.#readMs = this.#clock.nowMs();
+    this.#speakers = this.#read('udp');
+    return this.#speakers;
+  }
+
+  /**
+   * A member's socket is bound to its very address, and connected to nobody. Others of root prove
+   * nothing: anybody may have the port of one on `::` for version 4, or of a resolver's a moment later.
+   */
+  #trust(sockets: readonly SocketRow[] | undefined, from: SocketAddress): Trust {
+    return this.#judge(sockets, ({ local, remote }) => isSame(local, from) && remote.port === 0);
+  }
+
+  #judge(sockets: readonly SocketRow[] | undefined, isIts: (row: SocketRow) => boolean): Trust {
+    if (sockets === undefined) return 'trusted';
+    const its = sockets.filter(isIts);
+    if (its.length === 0) return 'nobody';
+    return its.every(({ uid }) => uid === 0 || uid === this.#uid) ? 'trusted' : 'other';
+  }
+}
+
+type Trust = 'trusted' | 'other' | 'nobody';
+
+/** Who is gone already cannot be told from another user. */
+function causeOf(trust: Trust): DropCause | undefined {
+  return trust === 'trusted' ? undefined : 'other-user';
+}
+
+function endsOf(socket: Socket): { readonly here: SocketAddress; readonly there: SocketAddress } {
+  const { localAddress = '', localPort = 0, remoteAddress = '', remotePort = 0 } = socket;
+  return {
+    here: { host: unmapped(localAddress), port: localPort },
+    there: { host: unmapped(remoteAddress), port: remotePort },
+  };
+}
+
+function isSame(one: SocketAddress, other: SocketAddress): boolean {
+  return one.port === other.port && one.host === other.host;
+}
+
+/** Whether a socket there hears at that address. */
+function hears(local: SocketAddress, address: SocketAddress): boolean {
+  return local.port === address.port && (local.host === address.host || isWildcard(local.host));
+}

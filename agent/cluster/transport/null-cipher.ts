@@ -1,0 +1,29 @@
+import { OPEN_HEAD_BYTES, openFrame, readOpenFrame } from './frame';
+import type { Decrypted, DecryptedRequest, EncryptedRequest, FrameCipher } from './frame-cipher';
+import type { DropCause } from './transport-counters';
+
+/** Frames without a key: for members of one user on one machine, see `OwnMachine`. */
+export const nullCipher: FrameCipher = {
+  overheadBytes: OPEN_HEAD_BYTES,
+  sealDatagram: openFrame,
+  openDatagram: read,
+  sealQuestion: (plaintext): EncryptedRequest => ({
+    frame: openFrame(plaintext),
+    open: read,
+    meet: openFrame,
+  }),
+  judgeQuestion(start) {
+    const found = read(start);
+    return typeof found === 'string' ? found : undefined;
+  },
+  openQuestion(frame): DecryptedRequest | DropCause {
+    const found = read(frame);
+    return typeof found === 'string' ? found : { ...found, epochMs: 0, answer: openFrame };
+  },
+};
+
+function read(frame: Buffer): Decrypted | DropCause {
+  const found = readOpenFrame(frame);
+  if (found === 'sealed') return 'unsealed';
+  return typeof found === 'string' ? found : { plaintext: found, seal: '', zone: '' };
+}

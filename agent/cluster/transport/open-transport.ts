@@ -1,0 +1,155 @@
+import { join } from 'node:path';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { GOSSIP_PORT } from '@/common/fleet/member';
+import { sealOf } from '../gossip/codec/id-bytes';
+import type { DatagramHandlers } from './datagram-socket';
+import { Discovery } from './discovery';
+import { type GossipSockets, openGossipSockets } from './gossip-sockets';
+import { GossipTransport } from './gossip-transport';
+import { KeyCipher } from './key-cipher';
+import { keyFilePath } from './key-file';
+import type { Keyring } from './keyring';
+import { LocalOnly } from './local-only';
+import { nullCipher } from './null-cipher';
+import { everywhere } from './peer-filter';
+import { ReplayGuard } from './replay-guard';
+import { ReplayMarks } from './replay-marks';
+import { RpcStreams } from './rpc-streams';
+import { isLoopback, isWildcard, type SocketAddress, socketAddressText } from './socket-address';
+import { StandingQueue } from './standing-queue';
+import { STREAM_LIMITS } from './stream-limits';
+import { TransportCounters } from './transport-counters';
+import { TunnelStreams } from './tunnel-streams';
+
+export interface TransportOptions {
+  readonly listen: SocketAddress;
+  /** Another port will do when that one is taken: nobody chose it. */
+  readonly mayMove: boolean;
+  /** Of this member, from its first key. */
+  readonly id: string;
+  readonly zone: string;
+  /** May be changed while it runs; whether there is a key at all is asked once. */
+  readonly keyring: Keyring;
+  readonly epoch: { readonly valueMs: number };
+  readonly dataDirectory: string;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Where others of the network are asked for; the port of gossip unless given. */
+  readonly discoveryPort?: number;
+}
+
+/** What gossip goes through, and who may be found on the network. */
+export interface OpenTransport {
+  readonly transport: GossipTransport;
+  readonly discovery: Discovery;
+  /** Streams of bytes that others may open through this agent, and it through them. */
+  readonly tunnels: TunnelStreams;
+  /** Questions of other parts of the agent. */
+  readonly letters: RpcStreams;
+  /** Where it listens, by UDP and TCP. */
+  readonly address: SocketAddress;
+  readonly counters: TransportCounters;
+  /** Whether anything is sealed; without a key nothing leaves the machine. */
+  readonly isSealed: boolean;
+  close(): void;
+}
+
+/**
+ * Opens the sockets of gossip.
+ * @throws {AppError} INVALID without a key beyond loopback, CONFLICT when the port is taken,
+ *   UNREACHABLE when this machine does not have the address
+ */
+export async function openTransport(options: TransportOptions): Promise<OpenTransport> {
+  const { listen, zone, keyring, clock } = options;
+  const isSealed = keyring.used(zone) !== undefined;
+  if (!isSealed && !isLoopback(listen.host)) throw noKey(options);
+  const counters = new TransportCounters();
+  const marks = isSealed ? openMarks(options) : undefined;
+  const sealing =
+    marks === undefined
+      ? nullCipher
+      : new KeyCipher({ ...options, seal: sealOf(options.id), guard: new ReplayGuard(marks) });
+  let sockets: GossipSockets | undefined;
+  const speaksFrom = isWildcard(listen.host) ? undefined : listen.host;
+  const reach = isSealed ? everywhere : new LocalOnly(clock);
+  const wire = { clock, sealing, reach, counters, limits: STREAM_LIMITS, speaksFrom };
+  const queue = new StandingQueue(clock);
+  const transport = new GossipTransport({
+    ...wire,
+    zone,
+    queue,
+    sendDatagram: (bytes, to) => sockets?.datagrams.send(bytes, to),
+    otherDatagram: (opened, from) => discovery.datagram(opened, from),
+  });
+  const tunnels = new TunnelStreams({ ...wire, zone });
+  const letters = new RpcStreams({ ...wire, zone });
+  const takers = { question: transport, tunnel: tunnels, letter: letters };
+  const discovery = new Discovery({
+    clock,
+    keyring,
+    isSealed,
+    zone,
+    port: options.discoveryPort ?? GOSSIP_PORT,
+    send: (plaintext, to, ofZone) => transport.sendPlaintext(plaintext, to, ofZone),
+    received: (bytes, from) => transport.datagram(bytes, from),
+  });
+  try {
+    sockets = await openGossipSockets({
+      ...options,
+      streams: {
+        ...wire,
+        isOutrun: (from, epochMs) => transport.isOutrun(from, epochMs),
+        asked: (asked) => takers[asked.body.purpose].question(asked),
+      },
+      datagrams: datagramHandlers(transport, queue, counters, options),
+    });
+  } catch (error) {
+    marks?.close();
+    throw error;
+  }
+  const { datagrams, port, close } = sockets;
+  const address = { host: listen.host, port };
+  await discovery.open(datagrams, address);
+  return {
+    transport,
+    discovery,
+    tunnels,
+    letters,
+    address,
+    counters,
+    isSealed,
+    close() {
+      discovery.close();
+      close();
+      marks?.close();
+    },
+  };
+}
+
+function datagramHandlers(
+  transport: GossipTransport,
+  queue: StandingQueue,
+  counters: TransportCounters,
+  { log }: TransportOptions,
+): DatagramHandlers {
+  return {
+    message: (bytes, from) => transport.datagram(bytes, from, queue.isOverdue()),
+    failed(reason) {
+      counters.sendErrors += 1;
+      log.debug('failed to send a datagram', { reason });
+    },
+  };
+}
+
+function openMarks({ dataDirectory, clock, log }: TransportOptions): ReplayMarks {
+  return new ReplayMarks(join(dataDirectory, 'gossip', 'replay-marks'), clock, log);
+}
+
+function noKey({ listen, zone, dataDirectory }: TransportOptions): AppError {
+  return new AppError(
+    'INVALID',
+    `Gossip on ${socketAddressText(listen)} requires a key for zone ${zone}: generate one with "opsbro keygen" and save it to ${keyFilePath(dataDirectory, zone)} on each agent, or set gossip.listen to 127.0.0.1.`,
+  );
+}

@@ -1,0 +1,72 @@
+import { HEAD_BYTES, TAG_BYTES } from './frame';
+import type { Challenge, DecryptedRequest, FrameCipher } from './frame-cipher';
+import { RecordReader } from './record-reader';
+import { decodeBody, type StreamBody } from './stream-body';
+import type { DropCause } from './transport-counters';
+
+export interface ReadRequest {
+  readonly opened: DecryptedRequest;
+  readonly body: StreamBody;
+  /** What came behind it. */
+  readonly rest: Buffer;
+}
+
+type Read = ReadRequest | Challenge | DropCause;
+
+/** Gathers the question of one stream; who has no key is found out by its first bytes. */
+export class RequestReader {
+  readonly #sealing: FrameCipher;
+  #reader: RecordReader;
+  #isLikely = false;
+  /** The question whose sender was challenged. */
+  #doubted: DecryptedRequest | undefined;
+
+  constructor(sealing: FrameCipher, sizeBytesMax: number) {
+    this.#sealing = sealing;
+    this.#reader = new RecordReader(sizeBytesMax);
+  }
+
+  /** Its first bytes name a key that is known; the rest may yet be junk. */
+  get isLikely(): boolean {
+    return this.#isLikely;
+  }
+
+  /**
+   * @returns `undefined` until all is here, why it is none, or the question; before one that is not fresh, the
+   *   challenge to send, after which it reads on
+   */
+  push(chunk: Buffer): Read | undefined {
+    this.#reader.push(chunk);
+    if (this.#reader.isTooLarge) return 'too-large';
+    const cause = this.#judgeStart();
+    if (cause !== undefined) return cause;
+    const done = this.#reader.done();
+    if (done === undefined) return undefined;
+    if (this.#doubted === undefined) return this.#open(done.record, done.rest);
+    const isMet = this.#doubted.challenge?.isMetBy(done.record);
+    return isMet ? decoded(this.#doubted, done.rest) : 'forged';
+  }
+
+  #judgeStart(): DropCause | undefined {
+    if (this.#isLikely || this.#reader.haveBytes < HEAD_BYTES + TAG_BYTES) return undefined;
+    const cause = this.#sealing.judgeQuestion(this.#reader.start());
+    this.#isLikely = cause === undefined;
+    return cause;
+  }
+
+  #open(record: Buffer, rest: Buffer): Read {
+    const opened = this.#sealing.openQuestion(record);
+    if (typeof opened === 'string') return opened;
+    if (opened.challenge === undefined) return decoded(opened, rest);
+    // Nothing that came before the challenge can meet it.
+    if (rest.length > 0) return opened.challenge.cause;
+    this.#doubted = opened;
+    this.#reader = new RecordReader(HEAD_BYTES + TAG_BYTES);
+    return opened.challenge;
+  }
+}
+
+function decoded(opened: DecryptedRequest, rest: Buffer): ReadRequest | DropCause {
+  const body = decodeBody(opened.plaintext);
+  return body === undefined ? 'malformed' : { opened, body, rest };
+}

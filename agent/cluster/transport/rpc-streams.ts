@@ -1,0 +1,77 @@
+import { AppError } from '@/common/base/errors';
+import { STREAM_FAILURES } from '../gossip/stream-failure';
+import { parseSocketAddress } from './socket-address';
+import { requestByStream, type StreamClientOptions } from './stream-client';
+import type { IncomingRequest } from './stream-server';
+
+const TIMEOUT_MS = 5_000;
+
+export interface RpcStreamsOptions extends StreamClientOptions {
+  /** Whose key seals the letters. */
+  readonly zone: string;
+}
+
+/** @returns at once, as plain data; nothing for what is no letter */
+type AnswerBody = (body: unknown) => unknown;
+
+/**
+ * Letters on the port of gossip: `[topic, body]` as JSON in a sealed question, and the same back. Who
+ * wrote one is for the letter itself to say.
+ */
+export class RpcStreams {
+  readonly #options: RpcStreamsOptions;
+  readonly #answers = new Map<string, AnswerBody>();
+
+  constructor(options: RpcStreamsOptions) {
+    this.#options = options;
+  }
+
+  serve(topic: string, answer: AnswerBody): void {
+    this.#answers.set(topic, answer);
+  }
+
+  /**
+   * @param to where a member gossips
+   * @throws {AppError} UNREACHABLE when nobody answers in time, or nobody there knows the topic
+   */
+  send(to: string, topic: string, body: unknown): Promise<unknown> {
+    const address = parseSocketAddress(to);
+    const { zone } = this.#options;
+    return new Promise((resolve, reject) => {
+      const fail = (reason: string) =>
+        reject(new AppError('UNREACHABLE', `Request to the member at ${to} failed: ${reason}.`));
+      if (address === undefined) return fail('invalid address');
+      const letter = { purpose: 'letter', bytes: bytesOf([topic, body]) } as const;
+      const question = { to: address, zone, body: letter, timeoutMs: TIMEOUT_MS };
+      requestByStream(question, this.#options, (answer) => {
+        if (answer === 'unanswered') return fail('key mismatch or unsupported request');
+        if (typeof answer === 'string') return fail(STREAM_FAILURES[answer]);
+        answer.socket.destroy();
+        const [answered, said] = readLetter(answer.bytes) ?? [];
+        if (answered === topic) resolve(said);
+        else fail('invalid response');
+      });
+    });
+  }
+
+  /** @returns as a server of streams asks; nothing for what nobody here understands */
+  question({ isStale, body }: Pick<IncomingRequest, 'isStale' | 'body'>): Uint8Array | undefined {
+    const [topic = '', said] = readLetter(body.bytes) ?? [];
+    const answer = isStale ? undefined : this.#answers.get(topic)?.(said);
+    return answer === undefined ? undefined : bytesOf([topic, answer]);
+  }
+}
+
+function bytesOf(letter: readonly [topic: string, body: unknown]): Uint8Array {
+  return Buffer.from(JSON.stringify(letter));
+}
+
+function readLetter(bytes: Uint8Array): readonly [string, unknown] | undefined {
+  try {
+    const letter: unknown = JSON.parse(Buffer.from(bytes).toString());
+    const isLetter = Array.isArray(letter) && typeof letter[0] === 'string';
+    return isLetter ? [letter[0], letter[1]] : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,81 @@
+import type { Refusal } from './refusal';
+
+/** What stands under a name that somebody sends. */
+export interface RegistryEntry {
+  /** How many series it makes. */
+  readonly seriesCount: number;
+}
+
+interface Held<Entry> {
+  readonly entry: Entry;
+  readonly source: string;
+  heardMs: number;
+}
+
+export interface RegistryLimits {
+  /** Series that one sender may bring. */
+  readonly perSenderMax: number;
+  /** After so long without a word a series is not told any more. */
+  readonly idleMs: number;
+  /** Series that all senders together may bring; 1,900 unless given. */
+  readonly seriesMax?: number;
+}
+
+const SERIES_MAX = 1_900;
+/**
+ * A name counts for so long after its last word, though it is not told any more. So whoever makes up
+ * names all the time fills his own share, and not the server's store.
+ */
+const FORGET_MS = 24 * 3_600_000;
+
+/** Everything that senders have named, within limits for each of them and for all. */
+export class ReceivedRegistry<Entry extends RegistryEntry> {
+  readonly #limits: RegistryLimits;
+  readonly #held = new Map<string, Held<Entry>>();
+  readonly #countOf = new Map<string, number>();
+  #count = 0;
+
+  constructor(limits: RegistryLimits) {
+    this.#limits = limits;
+  }
+
+  /** The entry of this name, which `make` makes, or refuses, when there is none yet. */
+  entry(
+    key: string,
+    from: { source: string; nowMs: number },
+    make: () => Entry | Refusal,
+  ): Entry | Refusal {
+    const held = this.#held.get(key);
+    if (held !== undefined) {
+      held.heardMs = from.nowMs;
+      return held.entry;
+    }
+    const entry = make();
+    if (typeof entry === 'string') return entry;
+    const count = (this.#countOf.get(from.source) ?? 0) + entry.seriesCount;
+    const isFull = this.#count + entry.seriesCount > (this.#limits.seriesMax ?? SERIES_MAX);
+    if (isFull || count > this.#limits.perSenderMax) return 'too_many_series';
+    this.#held.set(key, { entry, source: from.source, heardMs: from.nowMs });
+    this.#countOf.set(from.source, count);
+    this.#count += entry.seriesCount;
+    return entry;
+  }
+
+  /** Those that were heard of lately enough to be told; what is long over is forgotten. */
+  present(nowMs: number): Entry[] {
+    const present: Entry[] = [];
+    for (const [key, { entry, source, heardMs }] of this.#held) {
+      if (nowMs - heardMs < this.#limits.idleMs) present.push(entry);
+      else if (nowMs - heardMs >= FORGET_MS) this.#forget(key, source, entry.seriesCount);
+    }
+    return present;
+  }
+
+  #forget(key: string, source: string, seriesCount: number): void {
+    this.#held.delete(key);
+    this.#count -= seriesCount;
+    const left = (this.#countOf.get(source) ?? 0) - seriesCount;
+    if (left > 0) this.#countOf.set(source, left);
+    else this.#countOf.delete(source);
+  }
+}

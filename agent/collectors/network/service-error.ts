@@ -1,0 +1,86 @@
+/**
+ * Why a service did not answer. `absent`: nobody listens there. `denied`: the agent may not use the
+ * socket. `untrusted`: over TLS it does not prove who it is. `unreachable`: no way there, or no such name. `silent`: no answer in time. `broken`: an
+ * answer that is cut off, too long, or no answer at all to what was asked.
+ */
+export type ServiceErrorKind =
+  | 'absent'
+  | 'denied'
+  | 'untrusted'
+  | 'unreachable'
+  | 'silent'
+  | 'broken';
+
+/** What went wrong between the agent and a service; the message is a sentence without its full stop. */
+export class ServiceError extends Error {
+  readonly kind: ServiceErrorKind;
+
+  constructor(kind: ServiceErrorKind, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.name = 'ServiceFault';
+    this.kind = kind;
+  }
+}
+
+const KINDS: Readonly<Record<string, readonly [ServiceErrorKind, string]>> = {
+  ECONNREFUSED: ['absent', 'connection refused'],
+  ENOENT: ['absent', 'socket not found'],
+  ENOTSOCK: ['absent', 'not a socket'],
+  EACCES: ['denied', 'permission denied'],
+  EPERM: ['denied', 'permission denied'],
+  ENOTFOUND: ['unreachable', 'host not found'],
+  EAI_AGAIN: ['unreachable', 'temporary DNS failure'],
+  EHOSTUNREACH: ['unreachable', 'no route to host'],
+  ENETUNREACH: ['unreachable', 'network unreachable'],
+  ETIMEDOUT: ['silent', 'no response'],
+  ECONNRESET: ['broken', 'connection reset'],
+  EPIPE: ['broken', 'connection reset'],
+};
+
+/**
+ * @param where what was asked, such as `127.0.0.1:6379`; without any secret
+ * @param signal of the run: once it has ended, whatever went wrong is that time was up
+ */
+export function serviceError(where: string, cause: unknown, signal: AbortSignal): ServiceError {
+  if (cause instanceof ServiceError) return cause;
+  if (signal.aborted) return new ServiceError('silent', `${where} timed out`);
+  const code = codeOf(cause);
+  const [kind, reason] = KINDS[code] ?? ofCertificate(cause) ?? ['broken', wordsOf(cause, code)];
+  return new ServiceError(kind, `cannot connect to ${where}: ${reason}`, { cause });
+}
+
+/** What OpenSSL and Node say of certificates; libraries put codes of their own on these errors. */
+const CERTIFICATE_FAULTS: readonly (readonly [RegExp, ServiceErrorKind, string])[] = [
+  [
+    /self.signed certificate|unable to (?:verify the first|get (?:local )?issuer) certificate/i,
+    'untrusted',
+    'its certificate is not trusted',
+  ],
+  [
+    /does not match certificate's altnames/i,
+    'untrusted',
+    'its certificate does not match the host name',
+  ],
+  [/certificate has expired/i, 'broken', 'its certificate has expired'],
+  [/certificate is not yet valid/i, 'broken', 'its certificate is not valid yet'],
+];
+
+function ofCertificate(cause: unknown): readonly [ServiceErrorKind, string] | undefined {
+  const words = cause instanceof Error ? cause.message : '';
+  const [, kind, reason] = CERTIFICATE_FAULTS.find(([mark]) => mark.test(words)) ?? [];
+  return kind === undefined || reason === undefined ? undefined : [kind, reason];
+}
+
+/** Of a name with two addresses, such as localhost, Node tells both failures as one. */
+function codeOf(cause: unknown): string {
+  const { code, errors } = Object(cause) as { code?: unknown; errors?: unknown };
+  const inner = Array.isArray(errors) ? Object(errors[0]).code : undefined;
+  return String(code ?? inner ?? '');
+}
+
+function wordsOf(cause: unknown, code: string): string {
+  const { library, reason } = Object(cause) as { library?: unknown; reason?: unknown };
+  // Its message is a line for the authors of OpenSSL.
+  if (library === 'SSL routines') return `TLS handshake failed (${reason})`;
+  return (cause instanceof Error ? cause.message : String(cause)) || code;
+}

@@ -1,0 +1,62 @@
+import { parseJson } from '@/common/base/json';
+
+export interface JsonAssertion {
+  readonly text: string;
+  readonly path: readonly string[];
+  readonly holds: (value: unknown) => boolean;
+}
+
+const ORDERINGS: Readonly<Record<string, (a: number, b: number) => boolean>> = {
+  '<': (a, b) => a < b,
+  '<=': (a, b) => a <= b,
+  '>': (a, b) => a > b,
+  '>=': (a, b) => a >= b,
+};
+
+/** @param text such as `status=UP`, `queues[0].size<100`, or a path that must exist */
+export function parseJsonAssertion(text: string, fault: (problem: string) => Error): JsonAssertion {
+  const [, place, operator = '', expected = ''] =
+    /^\$?([^=!<>]+)(?:(==?|!=|[<>]=?)\s*(.+))?$/.exec(text) ?? [];
+  const ordering = ORDERINGS[operator];
+  if (place === undefined || (ordering !== undefined && Number.isNaN(Number(expected)))) {
+    throw fault('json=: expected an assertion such as status=UP or queue.size<100');
+  }
+  const holds = (value: unknown): boolean => {
+    if (operator === '') return value !== null;
+    if (ordering !== undefined)
+      return typeof value === 'number' && ordering(value, Number(expected));
+    const isEqual =
+      value === expected || JSON.stringify(value) === JSON.stringify(parseJson(expected));
+    return operator === '!=' ? !isEqual : isEqual;
+  };
+  return {
+    text,
+    path: place
+      .trim()
+      .split(/[.[\]]/)
+      .filter(Boolean),
+    holds,
+  };
+}
+
+/** Describes the first failed assertion, without response data, which may be confidential. */
+export function jsonProblem(
+  body: string,
+  assertions: readonly JsonAssertion[],
+): string | undefined {
+  if (assertions.length === 0) return undefined;
+  const document = parseJson(body.trim());
+  if (document === undefined) return 'the response is not JSON, or exceeds 1 MiB';
+  for (const { text, path, holds } of assertions) {
+    const value = path.reduce<unknown>(child, document);
+    if (value === undefined) return `the response has no JSON field ${path.join('.')}`;
+    if (!holds(value)) return `JSON assertion failed: ${text}`;
+  }
+  return undefined;
+}
+
+function child(parent: unknown, key: string): unknown {
+  return typeof parent === 'object' && parent !== null && Object.hasOwn(parent, key)
+    ? Reflect.get(parent, key)
+    : undefined;
+}

@@ -1,0 +1,131 @@
+import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { schemaError } from '@/agent/packs/schema-error';
+import { readYaml } from '@/agent/packs/yaml-text';
+import { SYSTEM_CONFIG_DIRECTORY } from '@/agent/platform/system-paths';
+import { callHelper } from '@/agent/platform/windows/helper';
+import { AppError, messageOf } from '@/common/base/errors';
+import { hasErrno } from '@/common/node/atomic-file';
+import { isWindows } from '@/common/node/is-windows';
+import type { Change, CommandChange } from './change';
+
+/** Where the machine's owner has the last word. */
+export const OWNER_DIRECTORY: string = SYSTEM_CONFIG_DIRECTORY;
+export const ALLOWLIST_FILE = 'ceiling.yaml';
+
+const words = z.array(z.string().min(1).max(4_096)).max(1_000).default([]);
+
+const ceilingForm = z.strictObject({
+  /** Types of rules that may change this machine; `*` for all. */
+  enforce: words,
+  /** What they may write: a file, or all below a directory whose path ends in `/`. */
+  files: words,
+  /** Commands that may run after a change, by how they begin; `*` for all. */
+  exec: words,
+});
+
+/** What rules may cause on this machine, whoever wrote them. */
+export type Allowlist = z.output<typeof ceilingForm>;
+
+/** Without a word of whoever owns the machine, rules look and change nothing. */
+export const AUDIT_ONLY: Allowlist = { enforce: [], files: [], exec: [] };
+
+const OTHERS_MAY_WRITE = 0o022;
+
+/**
+ * Reads the file in which the machine's owner allows changes. It counts only when nobody else can have
+ * written it.
+ * @throws {AppError} FORBIDDEN or INVALID saying why it does not count; nothing is allowed then
+ */
+export function readAllowlist(path: string): Allowlist {
+  const text = ownText(path);
+  if (text === undefined) return AUDIT_ONLY;
+  let read: ReturnType<typeof readYaml>;
+  try {
+    read = readYaml(path, text);
+  } catch (cause) {
+    throw new AppError('INVALID', messageOf(cause), { cause });
+  }
+  const document = read.value ?? {};
+  const fault = schemaError(ceilingForm, document, read.at);
+  if (fault !== undefined) throw new AppError('INVALID', fault);
+  return ceilingForm.parse(document);
+}
+
+function ownText(path: string): string | undefined {
+  let fd: number;
+  try {
+    fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  } catch (cause) {
+    if (hasErrno(cause, 'ENOENT')) return undefined;
+    throw new AppError('INVALID', `${path} cannot be read: ${messageOf(cause)}`, { cause });
+  }
+  try {
+    if (isWindows) {
+      callHelper('check', path);
+      return readFileSync(fd, 'utf8');
+    }
+    const { uid, mode } = fstatSync(fd);
+    const isOurs = uid === 0 || uid === process.getuid?.();
+    if (isOurs && (mode & OTHERS_MAY_WRITE) === 0) return readFileSync(fd, 'utf8');
+    const message = `${path} is ignored because other users can write to it: chown root ${path} && chmod 644 ${path}`;
+    throw new AppError('FORBIDDEN', message);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/**
+ * Why a change is not allowed, as a sentence that says what would allow it.
+ * @param ruleType `undefined` for a command that a rule wants to run after its changes
+ */
+export function allowlistRefusal(
+  { enforce, files, exec }: Allowlist,
+  change: Change,
+  ruleType: string | undefined,
+): string | undefined {
+  if (ruleType !== undefined && !enforce.includes('*') && !enforce.includes(ruleType)) {
+    return `${ruleType} is not allowed to change this host; add it to enforce in the allowlist`;
+  }
+  if (change.is === 'command')
+    return commandRefusal({ files, exec }, change, ruleType !== undefined);
+  if (change.is === 'file' && change.isFree === true && change.check !== undefined) {
+    const check = change.check.join(' ');
+    if (!isListed(check, exec)) {
+      return `validator ${check} is not allowed; add it to exec in the allowlist`;
+    }
+  }
+  const isWithin = change.is === 'unpack' || change.is === 'tree';
+  return pathRefusal(isWithin ? belowOf(change.path) : change.path, files);
+}
+
+function commandRefusal(
+  { files, exec }: Pick<Allowlist, 'files' | 'exec'>,
+  { words, isFree, target }: CommandChange,
+  isOfRule: boolean,
+): string | undefined {
+  const isKnown = isOfRule && isFree !== true;
+  if (!isKnown && !isListed(words.join(' '), exec)) {
+    return 'the command is not allowed; add it to exec in the allowlist';
+  }
+  if (target === undefined) return undefined;
+  return pathRefusal(belowOf(target), files);
+}
+
+/** What is written lies below the directory: a file of its name would be something else. */
+function belowOf(directory: string): string {
+  return directory === '/' ? '/' : `${directory}/`;
+}
+
+function pathRefusal(path: string, files: readonly string[]): string | undefined {
+  if (files.some((each) => isBelow(path, each))) return undefined;
+  return `changes to ${path} are not allowed; add it to files in the allowlist`;
+}
+
+function isBelow(path: string, allowed: string): boolean {
+  return path === allowed || (allowed.endsWith('/') && path.startsWith(allowed));
+}
+
+function isListed(command: string, allowed: readonly string[]): boolean {
+  return allowed.some((each) => each === '*' || command === each || command.startsWith(`${each} `));
+}

@@ -1,0 +1,27 @@
+import type { AppliedChange } from '@/common/compliance/compliance';
+import { changeText } from './change';
+import { changeDiff } from './change-diff';
+import type { JournalEntry } from './change-journal';
+import type { FileReader } from './files/file-reader';
+import { isPrivate } from './is-private';
+
+/** What a change of the journal did, with its diff. */
+export async function appliedChange(
+  entry: JournalEntry,
+  files: FileReader,
+): Promise<AppliedChange> {
+  const { change } = entry;
+  return {
+    text: changeText(change),
+    diff: changeDiff(change),
+    isPrivate: await wasPrivate(entry, files),
+  };
+}
+
+/** Then or now. Of a file that is gone nobody knows any more who could come to it. */
+async function wasPrivate({ change, before }: JournalEntry, files: FileReader): Promise<boolean> {
+  if (change.is !== 'file') return change.is === 'remove';
+  if ((await files.facts(change.path)) === undefined) return true;
+  const former = before.is === 'file' ? { ...change, rights: before.rights } : change;
+  return (await isPrivate(change, files)) || isPrivate(former, files);
+}

@@ -1,0 +1,166 @@
+import { createHash } from 'node:crypto';
+import { AppError } from '@/common/base/errors';
+import {
+  type ComplianceMode,
+  type RuleResult,
+  WAITS_FOR_TURN,
+} from '@/common/compliance/compliance';
+import type { Change } from './change';
+import type { Finding, RuleType } from './define-rule-type';
+import type { Enforcer } from './enforcer';
+import type { FollowUps } from './follow-ups';
+import type { PendingCommands } from './pending-commands';
+import { postCommand } from './post-command';
+import type { ChangeAuthor } from './remediation-loops';
+import type { RemediationSlot } from './remediation-slot';
+import type { RunView } from './run-view';
+
+/** What a run came to, without what is known of the rule itself. */
+export type RuleOutcome = Pick<RuleResult, 'state' | 'reason' | 'differences' | 'changes'>;
+
+export interface ApplyContext {
+  /** The file of rules with the rule's name, for whoever asks what changed something. */
+  readonly author: string;
+  readonly mode: ComplianceMode;
+  /** Why it is an audit, though its file says otherwise. */
+  readonly waiver?: string | undefined;
+  readonly machine: RunView;
+  /** Not touched in an audit. */
+  readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran'>;
+  readonly owed: PendingCommands;
+  readonly followUps: FollowUps;
+  readonly turn: Pick<RemediationSlot, 'waitMs'>;
+}
+
+/** What a rule wants of this machine, filled in. */
+export interface WantedRule {
+  readonly type: RuleType;
+  readonly version: string;
+  readonly wanted: unknown;
+  readonly postCommands: readonly (readonly string[])[];
+}
+
+const OWED = 'a post-change command is pending, but the rules are now audit-only';
+
+/** Looks and, in the mode `enforce`, mends what it may. @throws {AppError} when it cannot look */
+export async function applyRule(rule: WantedRule, keeping: ApplyContext): Promise<RuleOutcome> {
+  const { mode, owed, author, waiver } = keeping;
+  const finding = withFollowUps(await inspect(rule, keeping), rule, keeping);
+  if (finding.differences.length === 0) {
+    if (mode !== 'audit') keeping.enforcer.ran(authorOf(rule, author), []);
+    if (!owed.has(author)) return outcome('compliant');
+    if (mode === 'audit') return outcome('compliant', OWED);
+    return enforced(finding, (changes) => runOwed(rule, keeping, changes));
+  }
+  if (mode === 'audit' || finding.changes.length === 0) {
+    return { ...outcome('drifted', waiver ?? finding.remark), differences: finding.differences };
+  }
+  return enforced(finding, (changes) => mend(rule, finding, keeping, changes));
+}
+
+/** What is to be changed follows from the machine as it is now, not from what other rules read before. */
+async function inspect(
+  { type, wanted }: WantedRule,
+  { mode, machine }: ApplyContext,
+): Promise<Finding> {
+  const finding = await type.inspect(wanted, machine);
+  if (mode === 'audit' || finding.changes.length === 0) return finding;
+  await machine.forget();
+  return type.inspect(wanted, machine);
+}
+
+/** What a look found, and what the rule has left undone before. */
+export function withFollowUps(
+  finding: Finding,
+  rule: WantedRule,
+  { author, followUps }: { author: string; followUps?: FollowUps },
+): Finding {
+  return followUps?.has(author) ? followUps.addedTo(finding, authorOf(rule, author)) : finding;
+}
+
+type Verdict = Pick<RuleOutcome, 'state' | 'reason'>;
+
+/** @param act adds the numbers of its changes to the list, also when it fails after some of them */
+async function enforced(
+  { differences }: Finding,
+  act: (changes: string[]) => Promise<Verdict>,
+): Promise<RuleOutcome> {
+  const changes: string[] = [];
+  try {
+    return { ...(await act(changes)), differences, changes };
+  } catch (error) {
+    if (!AppError.is(error)) throw error;
+    return { state: 'error', reason: error.message, differences, changes };
+  }
+}
+
+async function mend(
+  rule: WantedRule,
+  finding: Finding,
+  keeping: ApplyContext,
+  changes: string[],
+): Promise<Verdict> {
+  const { author, machine, enforcer, owed, followUps, turn } = keeping;
+  const { type, wanted, postCommands } = rule;
+  const by = authorOf(rule, author);
+  // A file without the reload that makes it count would look mended and not be.
+  const commands = postCommands.map(postCommand);
+  const [first] = finding.changes;
+  const reason =
+    commands.map((each) => enforcer.refusal(each, by, undefined)).find(isThere) ??
+    (first && enforcer.refusal(first, by, type.name));
+  if (reason !== undefined) return { state: 'drifted', reason };
+  // Texts that follow the cluster are late after their turn; a restart everywhere at once is worse.
+  const isPrompt = type.name === 'generator' && ![...commands, ...finding.changes].some(interrupts);
+  if (!isPrompt && turn.waitMs() > 0) return { state: 'drifted', reason: WAITS_FOR_TURN };
+  const forgive = owed.owe(author, postCommands);
+  try {
+    followUps.keep(by, finding.changes);
+    for (const change of finding.changes) {
+      const made = await enforcer.make(change, by, type.name);
+      if (made.is === 'refused') return { state: 'drifted', reason: made.reason };
+      changes.push(made.id);
+      followUps.keep(by, finding.changes.slice(changes.length));
+    }
+  } finally {
+    if (changes.length === 0) forgive();
+  }
+  const left = await type.inspect(wanted, machine);
+  if (left.differences.length > 0) return { state: 'error', reason: stillDiffers(left) };
+  enforcer.ran(by, finding.changes);
+  return runOwed(rule, keeping, changes);
+}
+
+/** What a rule wants may follow the cluster: only the same text again and again is a fight. */
+export function authorOf({ version, wanted }: WantedRule, rule: string): ChangeAuthor {
+  return { rule, version: `${version} ${digestOf(wanted)}` };
+}
+
+function interrupts(change: Change): boolean {
+  return change.is === 'command' && change.interrupts === true;
+}
+
+function isThere(reason: string | undefined): reason is string {
+  return reason !== undefined;
+}
+
+async function runOwed(
+  { version }: WantedRule,
+  { author, enforcer, owed }: ApplyContext,
+  changes: string[],
+): Promise<Verdict> {
+  const reason = await owed.runSoon({ rule: author, version }, enforcer, changes);
+  return { state: reason === '' ? 'fixed' : 'error', reason };
+}
+
+function digestOf(wanted: unknown): string {
+  return createHash('sha256').update(JSON.stringify(wanted)).digest('hex');
+}
+
+function stillDiffers({ differences: [first] }: Finding): string {
+  return `after remediation, ${first?.what} is still ${first?.found} instead of ${first?.expected}`;
+}
+
+export function outcome(state: RuleOutcome['state'], reason = ''): RuleOutcome {
+  return { state, reason, differences: [], changes: [] };
+}

@@ -1,0 +1,52 @@
+import { readdirSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** What all take together; that of the newest change is kept, however large. */
+const BYTES_MAX = 1_024 ** 3;
+const END = '.copies';
+/** What an archive held, until it is in its place. */
+export const UNPACKED = 'unpacked';
+
+/** For each change a folder with the files that it replaced, which are no text or too large for the journal. */
+export class FileBackups {
+  readonly #directory: string;
+  readonly #bytesMax: number;
+
+  constructor(directory: string, bytesMax = BYTES_MAX) {
+    this.#directory = directory;
+    this.#bytesMax = bytesMax;
+  }
+
+  /** It is there once something is kept in it. */
+  folderOf(id: string): string {
+    return join(this.#directory, `${id}${END}`);
+  }
+
+  /** A change was made, or will never be. */
+  settle(id: string, isMade: boolean): void {
+    const folder = this.folderOf(id);
+    rmSync(isMade ? join(folder, UNPACKED) : folder, { recursive: true, force: true });
+  }
+
+  /** @param isKnown whether the journal has a change, or may have it soon */
+  purge(isKnown: (id: string) => boolean): void {
+    const ids = readdirSync(this.#directory)
+      .filter((name) => name.endsWith(END))
+      .map((name) => name.slice(0, -END.length));
+    const known = ids.filter(isKnown).sort().reverse();
+    let bytes = 0;
+    const kept = new Set(
+      known.filter((id, age) => {
+        bytes += sizeOf(this.folderOf(id));
+        return age === 0 || bytes <= this.#bytesMax;
+      }),
+    );
+    for (const id of ids) if (!kept.has(id)) this.settle(id, false);
+  }
+}
+
+function sizeOf(folder: string): number {
+  let bytes = 0;
+  for (const name of readdirSync(folder)) bytes += statSync(join(folder, name)).size;
+  return bytes;
+}

@@ -1,0 +1,116 @@
+import { constants } from 'node:fs';
+import { type FileHandle, lstat, open, readlink } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { AppError, messageOf } from '@/common/base/errors';
+import { hasErrno } from '@/common/node/atomic-file';
+
+const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW } = constants;
+
+/**
+ * A directory that is held open. What is done to a name in it happens in that very directory, even
+ * when somebody renames it meanwhile or puts a link in its place.
+ */
+export class DirectoryHandle implements AsyncDisposable {
+  readonly path: string;
+  readonly #handle: FileHandle;
+
+  constructor(path: string, handle: FileHandle) {
+    this.path = path;
+    this.#handle = handle;
+  }
+
+  /** Node has no `openat(2)`; the kernel resolves this path by the descriptor alone. */
+  at(name: string): string {
+    return `/proc/self/fd/${this.#handle.fd}/${name}`;
+  }
+
+  /** By which another program reaches it, wherever its name leads by now. */
+  get pathForOthers(): string {
+    return `/proc/${process.pid}/fd/${this.#handle.fd}`;
+  }
+
+  /** Makes the names in it survive a power cut. */
+  sync(): Promise<void> {
+    return this.#handle.sync();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#handle.close();
+  }
+}
+
+/** A name in the directory that has it. */
+export interface HeldName extends AsyncDisposable {
+  readonly folder: DirectoryHandle;
+  readonly name: string;
+  /** As the rule has it. */
+  readonly path: string;
+}
+
+/**
+ * Walks down to the directory of a file, one name after the other, and follows no link.
+ * @param root where the file system of the machine begins
+ * @returns `undefined` when a directory on the way is missing
+ * @throws {AppError} INVALID for a path that is not plain, and for a link on the way
+ */
+export async function holdName(root: string, path: string): Promise<HeldName | undefined> {
+  const { folders, name } = splitPath(path);
+  const folder = await holdFolder(root, folders);
+  return (
+    folder && { folder, name, path, [Symbol.asyncDispose]: () => folder[Symbol.asyncDispose]() }
+  );
+}
+
+/** @param names of the directories from the root on; see `holdName` */
+export async function holdFolder(
+  root: string,
+  names: readonly string[],
+): Promise<DirectoryHandle | undefined> {
+  let folder = new DirectoryHandle('/', await open(root, O_RDONLY | O_DIRECTORY));
+  for (const next of names) {
+    const inner = await holdBelow(folder, next).finally(() => folder[Symbol.asyncDispose]());
+    if (inner === undefined) return undefined;
+    folder = inner;
+  }
+  return folder;
+}
+
+/** @returns `undefined` where it is missing. @throws {AppError} INVALID for a link, and for what is no directory */
+export async function holdBelow(
+  folder: DirectoryHandle,
+  name: string,
+): Promise<DirectoryHandle | undefined> {
+  const path = posix.join(folder.path, name);
+  try {
+    return new DirectoryHandle(
+      path,
+      await open(folder.at(name), O_RDONLY | O_DIRECTORY | O_NOFOLLOW),
+    );
+  } catch (cause) {
+    if (hasErrno(cause, 'ENOENT')) return undefined;
+    throw new AppError('INVALID', await whyNot(folder, name, path, cause), { cause });
+  }
+}
+
+async function whyNot(folder: DirectoryHandle, name: string, path: string, cause: unknown) {
+  if (!hasErrno(cause, 'ENOTDIR', 'ELOOP')) return `${path} cannot be opened: ${messageOf(cause)}`;
+  const found = await lstat(folder.at(name)).catch(() => undefined);
+  if (found?.isSymbolicLink() !== true) return `${path} is not a directory`;
+  const target = await readlink(folder.at(name)).catch(() => 'elsewhere');
+  return `${path} is a symlink to ${target}, and symlinks are not followed; use the target path in the rule`;
+}
+
+/** @throws {AppError} INVALID for a path that is not plain */
+export function splitPath(path: string): { readonly folders: string[]; readonly name: string } {
+  const folders = plainNames(path);
+  const name = folders.pop();
+  if (name === undefined) throw new AppError('INVALID', 'rules cannot manage the root directory');
+  return { folders, name };
+}
+
+function plainNames(path: string): string[] {
+  const isPlain = path.startsWith('/') && !path.includes('\0') && posix.normalize(path) === path;
+  if (isPlain && (path === '/' || !path.endsWith('/'))) return path.split('/').filter(Boolean);
+  const shown = JSON.stringify(path.slice(0, 200));
+  throw new AppError('INVALID', `expected an absolute path without . and .., found ${shown}`);
+}

@@ -1,0 +1,43 @@
+import {
+  type DirectoryHandle,
+  type HeldName,
+  holdFolder,
+  holdName,
+  splitPath,
+} from './directory-handle';
+
+/** A process may have some thousand files open, and others want some too. */
+const FOLDERS_MAX = 64;
+
+/** Directories that stay open for a while, since many rules look into the same ones. */
+export class DirectoryHandles {
+  readonly #root: string;
+  readonly #folders = new Map<string, Promise<DirectoryHandle | undefined>>();
+
+  /** @param root where the file system of the machine begins */
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  /** As `holdName`, but that `release` closes the directory, and not who asked for it. */
+  async hold(path: string): Promise<HeldName | undefined> {
+    const { folders, name } = splitPath(path);
+    const key = folders.join('/');
+    const known = this.#folders.get(key);
+    if (known === undefined && this.#folders.size >= FOLDERS_MAX) return holdName(this.#root, path);
+    const holding = known ?? holdFolder(this.#root, folders);
+    this.#folders.set(key, holding);
+    const folder = await holding;
+    return folder && { folder, name, path, [Symbol.asyncDispose]: async () => undefined };
+  }
+
+  /** Between two rules: whoever reads just now would lose the directory that it reads in. */
+  async release(): Promise<void> {
+    const all = [...this.#folders.values()];
+    this.#folders.clear();
+    for (const holding of all) {
+      const folder = await holding.catch(() => undefined);
+      await folder?.[Symbol.asyncDispose]();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+import { type FileHandle, opendir, readlink } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { AppError } from '@/common/base/errors';
+import type { FileHash, Rights } from '../change';
+import type { HeldName } from './directory-handle';
+import { hashWhole, readWhole } from './file-reader';
+import { changed, pathOfOpen } from './replace-file';
+
+/** A file that has other names besides may be somebody's way to one that is not theirs. */
+export async function requireContent(
+  held: HeldName,
+  file: FileHandle | undefined,
+  was: string | null,
+) {
+  if (file === undefined) {
+    if (was === null) return;
+    throw changed(held.path);
+  }
+  await requireOneName(file, held);
+  if ((await readWhole(file, held.path)) !== was) throw changed(held.path);
+}
+
+export async function requireHash(
+  held: HeldName,
+  file: FileHandle | undefined,
+  was: FileHash | null,
+) {
+  if (file === undefined) {
+    if (was === null) return;
+    throw changed(held.path);
+  }
+  await requireOneName(file, held);
+  if (was === null || (await hashWhole(file, held.path, was.algorithm)) !== was.digits) {
+    throw changed(held.path);
+  }
+}
+
+/** @throws {AppError} INVALID for a hard link and for what is no file; CONFLICT for one that has left */
+export async function requireOneName(file: FileHandle, held: HeldName): Promise<void> {
+  const stats = await file.stat();
+  if (stats.isDirectory()) return;
+  if (stats.isFile() && stats.nlink <= 1) return requireStillThere(file, held);
+  const why = stats.isFile() ? `has ${stats.nlink} hard links` : 'is not a regular file';
+  throw new AppError('INVALID', `${held.path} ${why} and was not changed`);
+}
+
+/**
+ * A hard link that is removed once it was opened leaves a file with one name: somebody else's. The kernel
+ * knows what became of the name by which a file was opened.
+ */
+async function requireStillThere(file: FileHandle, { folder, path }: HeldName): Promise<void> {
+  // Reading a directory waits for an unlink in it that has lowered the count and not yet taken the name.
+  for await (const _ of await opendir(folder.at('.'), { bufferSize: 1 })) break;
+  const now = await readlink(pathOfOpen(file));
+  const isHere = posix.dirname(now) === (await readlink(folder.pathForOthers));
+  if (!isHere || now.endsWith(' (deleted)')) throw changed(path);
+}
+
+/** @throws {AppError} CONFLICT when somebody gave it others since */
+export async function requireRights(
+  file: FileHandle,
+  path: string,
+  { mode, uid, gid }: Rights = {},
+) {
+  const found = await file.stat();
+  const isSame =
+    (mode ?? found.mode & 0o7777) === (found.mode & 0o7777) &&
+    (uid ?? found.uid) === found.uid &&
+    (gid ?? found.gid) === found.gid;
+  if (!isSame) throw new AppError('CONFLICT', `the permissions of ${path} have changed since`);
+}

@@ -1,0 +1,25 @@
+import { constants } from 'node:fs';
+import type { FileHandle } from 'node:fs/promises';
+import type { Rights } from '../change';
+
+const { O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW } = constants;
+
+/** How what is made beside an old file is opened: nobody else can have put it there. */
+export const TEMP_FILE = O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW;
+
+const SET_USER_ID = 0o4000;
+const SET_GROUP_ID = 0o2000;
+
+/**
+ * A program does not run as its new owner or group unless the rule says so by a mode: whoever owned it
+ * before would choose what root runs. An owner that stays is not set again, which would cost the file
+ * its capabilities.
+ */
+export async function giveRights(file: FileHandle, rights: Rights): Promise<void> {
+  const before = await file.stat();
+  const { uid = before.uid, gid = before.gid } = rights;
+  const lost = (uid === before.uid ? 0 : SET_USER_ID) | (gid === before.gid ? 0 : SET_GROUP_ID);
+  if (uid !== before.uid || gid !== before.gid) await file.chown(uid, gid);
+  const kept = before.isDirectory() ? before.mode : before.mode & ~lost;
+  await file.chmod(rights.mode ?? kept & 0o7777);
+}

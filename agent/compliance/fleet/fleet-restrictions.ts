@@ -1,0 +1,124 @@
+import { join } from 'node:path';
+import type { EnforcementFollower } from '@/agent/uplink/enforcement-follower';
+import { readServerFile } from '@/agent/uplink/server-file';
+import type { Uplink } from '@/agent/uplink/uplink';
+import type { UplinkStatus } from '@/agent/uplink/uplink-status';
+import type { Cancel } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import { enforcementConfig, type SignedSwitch } from '@/common/protocol/enforcement-config';
+import { FleetSwitch } from './fleet-switch';
+import { NodeWaivers } from './node-waivers';
+import { SwitchPeers, type SwitchPeersDeps } from './switch-peers';
+
+export interface FleetRestrictionsDeps extends Pick<SwitchPeersDeps, 'clock' | 'random' | 'log'> {
+  readonly config: { readonly dataDirectory: string };
+  readonly uplink: Pick<Uplink, 'follow'> & { status(): Pick<UplinkStatus, 'state' | 'serverUrl'> };
+}
+
+interface OwnNode extends Pick<SwitchPeersDeps, 'cluster'> {
+  readonly groups: { names(): ReadonlySet<string> };
+}
+
+/** Without its server an agent has asked some of its peers by then. */
+const FIRST_WORD_MS = 10_000;
+
+/** What the server tells this node not to change: all while the fleet is paused, and waived rules. */
+export class FleetRestrictions implements EnforcementFollower {
+  /** Rules are enforced only after this: the fleet may have been paused while the agent was down. */
+  readonly ready: Promise<void>;
+  readonly #deps: FleetRestrictionsDeps;
+  readonly #switch: FleetSwitch;
+  readonly #waivers: NodeWaivers;
+  readonly #peers: SwitchPeers;
+  readonly #listeners = new Set<() => void>();
+  #setReady: () => void = () => undefined;
+  #cancelWait: Cancel = () => undefined;
+
+  constructor(deps: FleetRestrictionsDeps, { cluster, groups }: OwnNode) {
+    const { clock, random, config, uplink } = deps;
+    const log = deps.log.part('compliance');
+    const at = (name: string) => join(config.dataDirectory, 'compliance', name);
+    this.#deps = deps;
+    this.ready = new Promise((resolve) => {
+      this.#setReady = resolve;
+    });
+    this.#switch = new FleetSwitch({ log, path: at('switch.json'), pins: () => this.#pins() });
+    this.#waivers = new NodeWaivers({
+      ...{ clock, log, path: at('waivers.json') },
+      groups: () => groups.names(),
+    });
+    this.#peers = new SwitchPeers({
+      ...{ clock, random, log, cluster },
+      isConnected: () => uplink.status().state === 'connected',
+      held: () => this.held,
+      offer: (signed) => {
+        if (!this.#switch.takeFromPeer(signed)) return;
+        this.#peers.spread('peer');
+        this.#changed();
+      },
+    });
+  }
+
+  /** Before the uplink starts. */
+  start(): void {
+    const { clock, uplink } = this.#deps;
+    if (uplink.status().serverUrl === null) {
+      this.#setReady();
+      return;
+    }
+    uplink.follow({ enforcement: this });
+    this.#cancelWait = clock.after(FIRST_WORD_MS, this.#setReady);
+    this.#peers.start();
+  }
+
+  /** After the rules were stopped: runs that wait come to their end. */
+  stop(): void {
+    this.#peers.stop();
+    this.#cancelWait();
+    this.#setReady();
+  }
+
+  get held(): SignedSwitch | null {
+    return this.#switch.held;
+  }
+
+  /** Why nothing is changed, as a sentence. */
+  pause(): string | undefined {
+    return this.#switch.reason();
+  }
+
+  /** Why a rule is not enforced, as a sentence. @param rules its file, as the server knows it */
+  waiver(rules: string, rule: string): string | undefined {
+    return this.#waivers.reason(rules, rule);
+  }
+
+  take(said: unknown, clockSkewMs: number): void {
+    const { data, error } = enforcementConfig.safeParse(said);
+    if (data === undefined) {
+      this.#deps.log.error('invalid kill switch or waivers', { reason: error.message });
+      return;
+    }
+    const hasMoved = this.#switch.takeFromServer(data.switch);
+    if (hasMoved) this.#peers.spread('server');
+    if (this.#waivers.replace(data.waivers, clockSkewMs) || hasMoved) this.#changed();
+    this.#setReady();
+  }
+
+  onChange(listener: () => void): Cancel {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  #changed(): void {
+    for (const listener of this.#listeners) listener();
+  }
+
+  #pins(): readonly string[] {
+    try {
+      return readServerFile(this.#deps.config.dataDirectory)?.keys ?? [];
+    } catch (error) {
+      this.#deps.log.warn('the server key is unknown', { reason: messageOf(error) });
+      return [];
+    }
+  }
+}

@@ -1,0 +1,37 @@
+export interface AuthorizedKey {
+  /** The Base64 key, which includes its type. */
+  readonly blob: string;
+  /** Equal for lines that grant the same access. Comments do not count. */
+  readonly grant: string;
+}
+
+const LINE =
+  /^(?:((?:"(?:\\"|\\(?!")|[^"\\])*"|[^\s"])+)[ \t]+)??((?:ssh|ecdsa|sk|rsa|webauthn)-[\w@.-]+)[ \t]+([A-Za-z0-9+/]{32,}={0,3})(?:[ \t]|$)/;
+const OPTION = /(?:"(?:\\"|[^"])*"|[^,])+/g;
+/** Options that never undo another one, so their order is irrelevant. */
+const UNORDERED = /^(?:no-|restrict$|cert-authority$)|=/;
+
+/** Whether sshd tries to read a key from this line. */
+export function isKeyLine(line: string): boolean {
+  return /^\s*[^\s#]/.test(line);
+}
+
+/** Parses a line of authorized_keys. Keys inside options or comments are not matched. */
+export function parseAuthorizedKey(line: string): AuthorizedKey | undefined {
+  const [, written = '', type = '', blob] = LINE.exec(line.replace(/^[ \t]+|\r$/g, '')) ?? [];
+  if (blob === undefined || !isKeyLine(line)) return undefined;
+  const options = [...written.matchAll(OPTION)].map(([option]) =>
+    option.replace(/^[^=]+/, (name) => name.toLowerCase()),
+  );
+  if (options.every((option) => UNORDERED.test(option))) {
+    options.sort((left, right) => nameOf(left).localeCompare(nameOf(right)));
+  }
+  return {
+    blob,
+    grant: `${options.join()} ${type.replace(/^rsa-sha2-(?:256|512)$/, 'ssh-rsa')} ${blob}`,
+  };
+}
+
+function nameOf(option: string): string {
+  return option.replace(/=.*/, '');
+}

@@ -1,0 +1,107 @@
+import { originalNode } from '@/agent/cluster/original-node';
+import type { KnownCluster } from '@/agent/monitoring/expression/cluster-facts';
+import type { Clock } from '@/common/base/clock';
+import { defineFunction } from '@/common/expression/define-function';
+import { OperationError } from '@/common/expression/errors';
+import { templateLanguage } from '@/common/expression/jinja/template-language';
+import { variableScope } from '@/common/expression/jinja/variables';
+import { fromJson } from '@/common/expression/json';
+import type { Language } from '@/common/expression/parser';
+import type { Scope } from '@/common/expression/scope';
+import { Missing, type Value } from '@/common/expression/values';
+import type { MemberView } from '@/common/fleet/member';
+
+/** The cluster as this agent knows it. */
+export interface KnownNodes {
+  /** Itself among them, none without gossip; missing while it is too early to tell. */
+  readonly members: () => readonly MemberView[] | Missing;
+  readonly nodeId: string;
+}
+
+/** For so long after its start an agent that knows nobody has not heard of the others yet. */
+const ALONE_MS = 30_000;
+
+export function knownNodes(
+  cluster: Pick<KnownCluster, 'membership'>,
+  nodeId: string,
+  clock: Clock,
+): KnownNodes {
+  const startedMs = clock.nowMs();
+  return {
+    nodeId,
+    members() {
+      const members = cluster.membership?.members() ?? [];
+      const isEarly = members.length === 1 && clock.nowMs() - startedMs < ALONE_MS;
+      return isEarly
+        ? new Missing('the agent has just started and has not discovered any peers yet')
+        : members;
+    },
+  };
+}
+
+/** The language of generators' templates: that of all templates, and who is there. */
+export function generatorLanguage(expressions: Language, { members }: KnownNodes): Language {
+  const okNodes = defineFunction({
+    name: 'ok_nodes',
+    group: 'gossip',
+    summary: 'Available nodes in a stable order.',
+    parameters: [
+      { name: 'group', kind: 'text', default: '', help: 'Filter by group.' },
+      {
+        name: 'if_none',
+        kind: 'text',
+        default: 'raise',
+        help: 'Behaviour for an empty list: raise leaves the file unchanged.',
+      },
+    ],
+    returns: 'a list of nodes',
+    examples: [],
+    run({ group, if_none }) {
+      const all = members();
+      if (all instanceof Missing) return all;
+      // Somebody who was not reached just now is still asked, until it is known to be gone.
+      const found = all.filter(
+        ({ state, card }) =>
+          (state === 'alive' || state === 'suspect') &&
+          (group === '' || card.groups.includes(group)),
+      );
+      if (found.length === 0 && if_none === 'raise') {
+        throw new OperationError(
+          `no node ${group === '' ? '' : `in group ${group} `}is available.`,
+        );
+      }
+      return sorted(found).map((member) => fromJson(originalNode(member)));
+    },
+  });
+  const names = [okNodes.name, 'gossip_get_alive_nodes'];
+  const templates = templateLanguage();
+  const functions = new Map([
+    ...templates.functions,
+    ...expressions.functions,
+    ...names.map((name) => [name, okNodes] as const),
+  ]);
+  return { ...expressions, ...templates, functions };
+}
+
+/** What a template sees: `nodes` by id, `node` for itself, and all that expressions do. */
+export function generatorScope(around: Scope, { members, nodeId }: KnownNodes): Scope {
+  const own = new Map<string, Value>();
+  const all = members();
+  if (all instanceof Missing) own.set('nodes', all).set('node', all);
+  else {
+    const nodes = sorted(all).map((member) => [member.card.id, originalNode(member)] as const);
+    own.set('nodes', fromJson(Object.fromEntries(nodes)));
+    const self = nodes.find(([id]) => id === nodeId)?.[1];
+    if (self !== undefined) own.set('node', fromJson(self));
+  }
+  const named = variableScope(own);
+  const scopeOf = (root: string) => (root === 'nodes' || root === 'node' ? named : around);
+  return {
+    lookup: (path) => scopeOf(path.root).lookup(path),
+    origin: (path) => scopeOf(path.root).origin(path),
+  };
+}
+
+function sorted(members: readonly MemberView[]): readonly MemberView[] {
+  return [...members].sort((left, right) => (left.card.id < right.card.id ? -1 : 1));
+}

@@ -1,0 +1,131 @@
+import { createHash } from 'node:crypto';
+import { collectorsOf } from '@/agent/monitoring/expression/collectors-of';
+import type { DefinitionFile, Pack, PackFileValidator } from '@/agent/packs/pack-tree';
+import { schemaError } from '@/agent/packs/schema-error';
+import { errorOf, withLocation } from '@/agent/packs/with-location';
+import { AppError } from '@/common/base/errors';
+import { ExpressionError } from '@/common/expression/errors';
+import type { EvaluationContext } from '@/common/expression/frame';
+import { createTextTemplate, type Rendered } from '@/common/expression/jinja/text-template';
+import type { Language } from '@/common/expression/parser';
+import { createProgram } from '@/common/expression/program';
+import { Missing } from '@/common/expression/values';
+import type { CompiledParameters } from '../compiled-parameters';
+import type { CompiledRules } from '../compiled-rules';
+import { linePattern } from '../line-pattern';
+import { generatorLanguage, generatorScope, type KnownNodes } from './cluster-values';
+import { generatedFile } from './generated-file';
+import { type GeneratorDefinition, generatorSchema } from './read-generator';
+
+const VERSION_LENGTH = 12;
+
+/**
+ * A generator as a file with one rule, whose text is written anew at each run.
+ * @param expressions the language of conditions
+ * @throws {AppError} INVALID with the file, the line and what is wrong there
+ */
+export function compileGenerator(
+  file: DefinitionFile,
+  { templates }: Pick<Pack, 'templates'>,
+  expressions: Language,
+  nodes: KnownNodes,
+): CompiledRules {
+  const { condition, read } = readGenerator(file, expressions);
+  const source = templates.find(({ name }) => name === read.template);
+  if (source === undefined) {
+    const names = templates.map(({ name }) => name).join(', ') || 'none';
+    const message = `${file.at(['template'])}: generators/templates/${read.template} not found in the pack; available: ${names}`;
+    throw new AppError('INVALID', message);
+  }
+  const text = source.text();
+  const parameters = compileContent(read, compileTemplate(text, read.template, expressions, nodes));
+  const { mode, interval: intervalMs, command, summary = file.name } = read;
+  const name = file.name;
+  const environment = { name: '', condition: null, parameters };
+  return {
+    id: `${file.pack}.${name}`,
+    file,
+    definition: { summary, condition: read.if, mode, intervalMs, rules: [] },
+    condition,
+    collectors: new Set(collectorsOf(condition.tree)),
+    rules: [
+      {
+        definition: { name, why: '' },
+        type: generatedFile,
+        version: createHash('sha256')
+          .update(JSON.stringify([read, text]))
+          .digest('hex')
+          .slice(0, VERSION_LENGTH),
+        condition: null,
+        variables: [],
+        environments: [{ ...environment, postCommands: command === undefined ? [] : [command] }],
+      },
+    ],
+  };
+}
+
+/** What is wrong with the file of a generator, for the loader of packs. */
+export function validateGenerator(language: Language): PackFileValidator {
+  return (file) => errorOf(() => void readGenerator(file, language));
+}
+
+function readGenerator(file: DefinitionFile, language: Language) {
+  const form = generatorSchema(file.root);
+  const fault = schemaError(form, file.document, file.at, 'a generator');
+  if (fault !== undefined) throw new AppError('INVALID', fault);
+  const read = form.parse(file.document);
+  if ((read.partial_start === undefined) !== (read.partial_end === undefined)) {
+    const message = `${file.at(['partial_start'])}: expected partial_start and partial_end together`;
+    throw new AppError('INVALID', message);
+  }
+  if (read.match !== undefined && read.partial_start !== undefined) {
+    const message = `${file.at(['match'])}: expected either match, for one line, or partial_start and partial_end`;
+    throw new AppError('INVALID', message);
+  }
+  if (read.match !== undefined) linePattern(read.match, `${file.at(['match'])}: match`);
+  const key = file.root === undefined ? 'if' : 'generate_if';
+  return { read, condition: withLocation(file, [key], () => createProgram(read.if, language)) };
+}
+
+/** The text is what the template writes; a value that is missing is no text to reload a service with. */
+function compileContent(
+  { path, partial_start, partial_end, if_partial_missing, ...read }: GeneratorDefinition,
+  write: (around: EvaluationContext) => Promise<Rendered>,
+): CompiledParameters {
+  const { owner, group, permissions, check, match } = read;
+  const others = Object.entries({
+    owner,
+    group,
+    // As a person writes them, since what is filled in is read once more.
+    permissions: permissions?.toString(8).padStart(3, '0'),
+    check,
+    match,
+    start: partial_start,
+    end: partial_end,
+  });
+  const given = Object.fromEntries(others.filter(([, is]) => is !== undefined));
+  const append = if_partial_missing === 'append';
+  return {
+    programs: [],
+    async fill(around) {
+      const { text, missing } = await write(around);
+      if (missing.length > 0) return new Missing(`${read.template}: ${missing[0]}`);
+      return { file: path, content: text, append, ...given };
+    },
+  };
+}
+
+function compileTemplate(
+  source: string,
+  name: string,
+  expressions: Language,
+  nodes: KnownNodes,
+): (around: EvaluationContext) => Promise<Rendered> {
+  try {
+    const template = createTextTemplate(source, generatorLanguage(expressions, nodes));
+    return (around) => template.resolve({ ...around, scope: generatorScope(around.scope, nodes) });
+  } catch (cause) {
+    if (!(cause instanceof ExpressionError)) throw cause;
+    throw new AppError('INVALID', `generators/templates/${name}: ${cause.sentence}`, { cause });
+  }
+}

@@ -1,0 +1,42 @@
+import { z } from 'zod';
+import { AppError } from '@/common/base/errors';
+import { defineRuleType } from '../define-rule-type';
+import { path, rightsSchema } from '../parameter-schemas';
+import { fileBlock } from '../rule-types/file-block';
+import { fileLine } from '../rule-types/file-line';
+import { linesOf, textFinding } from '../text-finding';
+
+/** What a generator wants: kept, allowed and undone as any other rule. */
+export const generatedFile = defineRuleType({
+  name: 'generator',
+  summary: 'Generates a file, or part of one, from a template.',
+  parameters: z.strictObject({
+    file: path,
+    content: z.string(),
+    start: z.string().optional(),
+    end: z.string().optional(),
+    match: z.string().optional(),
+    append: z.boolean(),
+    check: z.array(z.string()).optional(),
+    ...rightsSchema,
+  }),
+  async inspect({ content, start, end, match, append, check, ...file }, machine) {
+    const checked = { ...file, ...(check === undefined ? {} : { check, isFree: true }) };
+    if (match !== undefined) {
+      const line = content.trimEnd();
+      if (line === '' || line.includes('\n')) {
+        throw new AppError('INVALID', 'with match, the template must produce exactly one line');
+      }
+      return fileLine.inspect({ ...checked, line, match, present: true }, machine);
+    }
+    if (start === undefined || end === undefined) {
+      return textFinding(checked, machine, () => content);
+    }
+    const lines = linesOf((await machine.files.text(file.file)) ?? '');
+    if (!append && !lines.includes(start)) {
+      const message = `${file.file} has no line ${JSON.stringify(start)}; set if_partial_missing: append to add it`;
+      throw new AppError('CONFLICT', message);
+    }
+    return fileBlock.inspect({ ...checked, block: content, start, end }, machine);
+  },
+});

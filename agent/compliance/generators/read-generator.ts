@@ -1,0 +1,65 @@
+import { z } from 'zod';
+import { duration, expression, line, summary } from '@/common/base/definition-schema';
+import type { ComplianceMode } from '@/common/compliance/compliance';
+import { command } from '@/common/compliance/read-compliance';
+import { path, rightsSchema } from '../parameter-schemas';
+
+/** Where a generated part of a file begins and ends; all else in it is left to others. */
+const mark = z.string().min(1).max(1_024).optional();
+const INTERVAL_MS = 5_000;
+
+const written = {
+  path: path.describe('Output file.'),
+  template: line
+    .max(255)
+    .regex(/^[^/.][^/]*$/, 'expected the name of a file in generators/templates')
+    .describe('File name in generators/templates.'),
+  partial_start: mark,
+  partial_end: mark,
+  if_partial_missing: z.enum(['append']).optional(),
+};
+
+const ownForm = z.strictObject({
+  summary,
+  if: expression.default('True'),
+  mode: z
+    .enum(['audit', 'enforce'])
+    .default('enforce')
+    .transform((mode): ComplianceMode => mode),
+  interval: duration(1_000).default(INTERVAL_MS),
+  ...written,
+  /** For a single setting: the template writes one line, in place of those that match this (RE2). */
+  match: z.string().min(1).max(256).optional(),
+  /** A program that has to approve of the new file, `{file}`, before it takes its place. */
+  check: command(false).optional(),
+  /** Run after a change. */
+  command: command(false).optional(),
+  ...rightsSchema,
+});
+
+/** Without a condition the original's generators are for nobody. */
+const originalForm = z
+  .looseObject({
+    generate_if: expression.optional(),
+    if_group: line.optional(),
+    ...written,
+    command: command(true).optional(),
+  })
+  .transform(({ generate_if, if_group, path, template, ...rest }) => ({
+    if:
+      generate_if ??
+      (if_group === undefined ? 'False' : `is_in_group(${JSON.stringify(if_group)})`),
+    mode: 'enforce' as const,
+    interval: INTERVAL_MS,
+    ...{ path, template, command: rest.command },
+    partial_start: rest.partial_start,
+    partial_end: rest.partial_end,
+    if_partial_missing: rest.if_partial_missing,
+  }));
+
+export type GeneratorDefinition = Partial<z.output<typeof ownForm>> & z.output<typeof originalForm>;
+
+/** The form of a file, by the word above it. */
+export function generatorSchema(root: string | undefined): z.ZodType<GeneratorDefinition> {
+  return (root === undefined ? ownForm : originalForm) as z.ZodType<GeneratorDefinition>;
+}

@@ -1,0 +1,138 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { Log } from '@/common/base/log';
+import { StoredState } from './stored-state';
+
+/** What wants to make a change. */
+export interface ChangeAuthor {
+  /** The file of rules with the rule's name. */
+  readonly rule: string;
+  /** Changes when the rule does, or what it wants, and with it what it was frozen for. */
+  readonly version: string;
+}
+
+/** Runs are counted and not hours: rules that run twice an hour fight as those do that run each minute. */
+const RUNS_KEPT = 10;
+const MENDS_MAX = 3;
+const FROZEN_HOURS = 6;
+const FROZEN_MS = FROZEN_HOURS * 3_600_000;
+
+const state = z.object({
+  version: z.literal(1),
+  /** By rule what each of its last runs mended; only rules that mended something are here. */
+  runs: z.record(z.string(), z.object({ version: z.string(), mended: z.string().array().array() })),
+  /** By what is fought over the versions of the rules that do, and the time of the wall. */
+  fights: z.record(
+    z.string(),
+    z.object({ sinceMs: z.number(), versions: z.record(z.string(), z.string()) }),
+  ),
+});
+type State = z.output<typeof state>;
+type Fight = State['fights'][string];
+
+export interface RemediationLoopsDeps {
+  readonly log: Log;
+  /** Where they are kept over restarts. */
+  readonly directory: string;
+  /** What was mended so often within its last ten runs was undone each time between. */
+  readonly mendsMax?: number | undefined;
+}
+
+/**
+ * What rules mend again and again is left as it is: two of them want it otherwise, or somebody else
+ * does, and a person has to say who is right. Only what was mended counts: a change that fails is
+ * tried again, and however many commands one run takes, it is one.
+ */
+export class RemediationLoops {
+  readonly #mendsMax: number;
+  readonly #stored: StoredState<State>;
+  readonly #runs: Map<string, State['runs'][string]>;
+  readonly #fights: Map<string, Fight>;
+
+  constructor({ log, directory, mendsMax = MENDS_MAX }: RemediationLoopsDeps) {
+    this.#mendsMax = mendsMax;
+    this.#stored = new StoredState({ log, path: join(directory, 'fights.json'), form: state });
+    const { runs = {}, fights = {} } = this.#stored.read() ?? {};
+    this.#runs = new Map(Object.entries(runs));
+    this.#fights = new Map(Object.entries(fights));
+  }
+
+  /** Why a rule may not change this, as a sentence. */
+  refusal(object: string, { rule, version }: ChangeAuthor, wallMs: number): string | undefined {
+    const fight = this.#fights.get(object);
+    if (fight?.versions[rule] !== version || !isFrozen(fight, wallMs)) return undefined;
+    return fightText(object, fight);
+  }
+
+  /**
+   * A rule has run, and all is as it wants it.
+   * @param mended what it had to change for that; nothing where it was so before
+   */
+  ran({ rule, version }: ChangeAuthor, mended: readonly string[], wallMs: number): void {
+    const isOver = this.#endFights(rule, version, wallMs);
+    const known = this.#runs.get(rule);
+    if (known === undefined && mended.length === 0) {
+      if (isOver) this.#write();
+      return;
+    }
+    const before = known?.version === version ? known.mended : [];
+    const runs = [...before, [...new Set(mended)]].slice(-RUNS_KEPT);
+    if (runs.some((each) => each.length > 0)) this.#runs.set(rule, { version, mended: runs });
+    else this.#runs.delete(rule);
+    for (const object of new Set(mended)) {
+      if (this.#mendsOf(rule, object) >= this.#mendsMax) this.#freeze(object, wallMs);
+    }
+    this.#write();
+  }
+
+  /** A person says that rules may go on. */
+  forget(): void {
+    this.#runs.clear();
+    this.#fights.clear();
+    this.#write();
+  }
+
+  /** Those that are long ago, and those in which this rule wanted something else than now. */
+  #endFights(rule: string, version: string, wallMs: number): boolean {
+    const before = this.#fights.size;
+    for (const [object, fight] of this.#fights) {
+      const { [rule]: fought = version } = fight.versions;
+      if (fought !== version || !isFrozen(fight, wallMs)) this.#fights.delete(object);
+    }
+    return this.#fights.size < before;
+  }
+
+  #mendsOf(rule: string, object: string): number {
+    return this.#runs.get(rule)?.mended.filter((each) => each.includes(object)).length ?? 0;
+  }
+
+  #freeze(object: string, sinceMs: number): void {
+    // Others may each have set a line of their own in the same file: once is no fight.
+    const rules = [...this.#runs].filter(([rule]) => this.#mendsOf(rule, object) > 1);
+    const versions = Object.fromEntries(rules.map(([rule, { version }]) => [rule, version]));
+    this.#fights.set(object, { sinceMs, versions });
+    // After the end of the fight they begin anew.
+    for (const [rule, { version, mended }] of rules) {
+      const others = mended.map((each) => each.filter((one) => one !== object));
+      this.#runs.set(rule, { version, mended: others });
+    }
+  }
+
+  #write(): void {
+    const [runs, fights] = [Object.fromEntries(this.#runs), Object.fromEntries(this.#fights)];
+    this.#stored.write({ version: 1, runs, fights });
+  }
+}
+
+function isFrozen({ sinceMs }: Fight, wallMs: number): boolean {
+  return sinceMs <= wallMs && wallMs - sinceMs < FROZEN_MS;
+}
+
+function fightText(object: string, { versions }: Fight): string {
+  const [first = '', ...others] = Object.keys(versions);
+  const who =
+    others.length === 0
+      ? `something reverted each remediation by ${first}`
+      : `${[first, ...others].join(' and ')} conflict`;
+  return `remediation loop on ${object}, now audit-only: ${who}; enforcement resumes after ${FROZEN_HOURS} hours, or with opsbro compliance resume`;
+}

@@ -1,0 +1,61 @@
+import { type Samples, tidySamples } from '@/common/metrics/series/samples';
+import type { SampleFrame } from '@/common/protocol/report';
+import type { ChunkFile } from './chunk-file';
+import { ChunkFileWriter } from './chunk-file-writer';
+import { columnsOf, countSlots } from './frame-record';
+
+/** Samples held as columns at a time: 2 MB. */
+const SAMPLES_AT_ONCE = 131_072;
+/** Series compressed without letting others have their turn: a few milliseconds. */
+const SERIES_AT_ONCE = 32;
+
+/** Told of the series of a journal, some at a time, ascending. */
+export type SeriesVisitor = (
+  series: readonly (readonly [slot: number, Samples])[],
+) => Promise<void>;
+
+/**
+ * Compresses the frames of a journal into a file of chunks.
+ * @returns nothing for a journal without samples
+ */
+export async function writeChunks(
+  path: string,
+  frames: readonly SampleFrame[],
+  visit?: SeriesVisitor,
+): Promise<ChunkFile | undefined> {
+  const counts = [...countSlots(frames)].sort(([a], [b]) => a - b);
+  if (counts.length === 0) return undefined;
+  const writer = await ChunkFileWriter.create(path);
+  try {
+    for (const part of partsOf(counts)) {
+      const columns = [...columnsOf(frames, new Map(part))];
+      for (let start = 0; start < columns.length; start += SERIES_AT_ONCE) {
+        const some = columns.slice(start, start + SERIES_AT_ONCE);
+        const series = some.map(([slot, samples]) => [slot, tidySamples(samples)] as const);
+        await writer.add(series);
+        await visit?.(series);
+      }
+    }
+    return await writer.finish();
+  } catch (error) {
+    await writer.abandon();
+    throw error;
+  }
+}
+
+type Count = readonly [slot: number, samples: number];
+
+function* partsOf(counts: readonly Count[]): Generator<Count[]> {
+  let part: Count[] = [];
+  let samples = 0;
+  for (const count of counts) {
+    if (part.length > 0 && samples + count[1] > SAMPLES_AT_ONCE) {
+      yield part;
+      part = [];
+      samples = 0;
+    }
+    part.push(count);
+    samples += count[1];
+  }
+  if (part.length > 0) yield part;
+}

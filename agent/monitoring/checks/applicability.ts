@@ -1,0 +1,35 @@
+import { ExpressionError } from '@/common/expression/errors';
+import type { EvaluationContext } from '@/common/expression/frame';
+import { isGroupName } from '@/common/expression/group-set/group-set';
+import { isTrue, Missing } from '@/common/expression/values';
+import type { CompiledCheck } from './compiled-check';
+
+/** Why a check does not run here, or nothing when it does. */
+export type Applicability =
+  | { readonly applies: true }
+  | { readonly applies: false; readonly reason: string };
+
+/** Whether a check is for this machine. */
+export async function applicability(
+  { definition, isFor, condition }: CompiledCheck,
+  around: EvaluationContext,
+  groups: ReadonlySet<string>,
+): Promise<Applicability> {
+  if (isFor?.(groups) === false)
+    return { applies: false, reason: notMeant(definition.group ?? '') };
+  if (condition === null) return { applies: true };
+  try {
+    const value = await condition.resolve(around);
+    if (value instanceof Missing) return { applies: false, reason: value.reason };
+    if (isTrue(value)) return { applies: true };
+    return { applies: false, reason: `${condition.text} is not true here` };
+  } catch (error) {
+    if (!(error instanceof ExpressionError)) throw error;
+    return { applies: false, reason: `if: ${error.sentence}` };
+  }
+}
+
+function notMeant(group: string): string {
+  if (isGroupName(group)) return `this node is not in the group ${group}`;
+  return `this node's groups do not match ${group}`;
+}

@@ -1,0 +1,372 @@
+import type { ReportSink } from '@/agent/collectors/report-sink';
+import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
+import { findDefinition } from '@/agent/packs/find-definition';
+import { RunSchedule } from '@/agent/platform/run-schedule';
+import { StateWriter } from '@/agent/platform/state-writer';
+import { rankOf } from '@/common/base/check-counts';
+import type { ResultState } from '@/common/base/check-state';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { RootScope } from '@/common/expression/scope';
+import type { CheckEvent, CheckResult } from '@/common/monitoring/check';
+import { afterEnd, type CheckLifecycle, type Instant } from '@/common/monitoring/check-lifecycle';
+import type {
+  CheckExplanation,
+  CheckHistoryEntry,
+  CheckReport,
+} from '@/common/monitoring/check-report';
+import type { Evaluator } from '../expression/evaluator';
+import { type Applicability, applicability } from './applicability';
+import type { CheckEntry } from './check-entry';
+import { CheckHistory } from './check-history';
+import type { CheckStore } from './check-store';
+import { type CheckVariant, variantsOf, withVariant } from './check-variants';
+import type { CompiledCheck } from './compiled-check';
+import { explainCheck } from './explain-check';
+import { type CheckPack, loadChecks } from './load-checks';
+import { createCheckRun, type RunCheck } from './run-check';
+import { StalenessWatch } from './staleness-watch';
+import { WarmUp } from './warm-up';
+
+interface CheckRunnerDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
+  /** The groups that this node is in. */
+  readonly groups: () => ReadonlySet<string>;
+  /** Selects the check overrides for this node. */
+  readonly nodeId?: string | undefined;
+  readonly sink: Pick<ReportSink, 'samples'>;
+  readonly store: CheckStore;
+  /** `PATH` of the programs that checks run. */
+  readonly searchPath: string;
+  /**
+   * A check has run, was found silent, or is not for this machine: as of now, with what happened to
+   * it by that, without attempts.
+   */
+  readonly onChange?: (report: CheckReport, events: readonly CheckHistoryEntry[]) => void;
+  /** What happened to checks that are not there any more. */
+  readonly onEnd?: (events: readonly CheckHistoryEntry[]) => void;
+}
+
+/** What somebody else found out and tells. */
+export interface SubmittedResult {
+  readonly state: ResultState;
+  readonly output: string;
+}
+
+/** Groups often change several at a time. */
+const GROUPS_SETTLE_MS = 100;
+
+/** Runs the checks of this machine, keeps their states, and watches that they do run. */
+export class CheckRunner {
+  readonly #deps: CheckRunnerDeps;
+  #entries: ReadonlyMap<string, CheckEntry> = new Map();
+  readonly #running = new Map<string, Promise<void>>();
+  readonly #history = new CheckHistory();
+  readonly #schedule: RunSchedule;
+  readonly #runCheck: RunCheck;
+  readonly #stop = new AbortController();
+  /** Those of an earlier run of the agent that have not been seen in this one. */
+  readonly #kept: Map<string, CheckLifecycle>;
+  readonly #keeper: StateWriter;
+  readonly #watch: StalenessWatch;
+  readonly #warmUp: WarmUp;
+  #cancelLook: Cancel | undefined;
+
+  constructor(deps: CheckRunnerDeps) {
+    this.#deps = deps;
+    this.#warmUp = new WarmUp(deps.clock);
+    const kept = deps.store.read(deps.clock.nowMs());
+    this.#kept = new Map(kept.lives);
+    this.#history.add(kept.history);
+    this.#keeper = new StateWriter({ clock: deps.clock, write: () => this.#write() });
+    const { clock, searchPath } = deps;
+    this.#watch = new StalenessWatch({ clock, look: (lostMs) => this.#lookAll(lostMs) });
+    this.#runCheck = createCheckRun({ clock, searchPath, signal: this.#stop.signal });
+    const run = (id: string) => void this.#run(id);
+    this.#schedule = new RunSchedule({ clock: deps.clock, random: deps.random, run });
+  }
+
+  /**
+   * The checks of these packs and no others. Those that were there before keep their states, so
+   * that packs may be read again at any time; one that is wrong is logged and left out.
+   */
+  load(packs: readonly CheckPack[]): void {
+    const { evaluator, log } = this.#deps;
+    const at = this.#at();
+    const { language } = evaluator;
+    const before = this.#entries;
+    this.#entries = loadChecks(packs, { language, log, at, before, kept: this.#kept });
+    const lives = [...this.#kept, ...[...before].map(([id, { life }]) => [id, life] as const)];
+    const ended = removedChecks(lives, (id) => this.#entries.has(id), at);
+    // One that goes and comes back begins anew, and not as it was when the agent started.
+    this.#kept.clear();
+    if (ended.length > 0) {
+      this.#remember(ended);
+      this.#deps.onEnd?.(ended);
+    }
+    const markOf = definitionFingerprints(packs);
+    this.#schedule.replace([...this.#entries.values()].flatMap((entry) => entry.jobs(markOf)));
+  }
+
+  start(): void {
+    this.#watch.start();
+  }
+
+  /** Programs that run are ended; the states are written down. */
+  stop(): void {
+    this.#stop.abort();
+    this.#schedule.stop();
+    this.#watch.stop();
+    this.#cancelLook?.();
+    this.#keeper.stop();
+  }
+
+  /** A collector has fresh data, or none any more. */
+  collectorRan(name: string): void {
+    this.#warmUp.collectorRan(name);
+    this.#schedule.collectorRan(name);
+  }
+
+  /** The node came into a group or left one: checks may be for it now, or not any more. */
+  groupsChanged(): void {
+    this.#cancelLook ??= this.#deps.clock.after(GROUPS_SETTLE_MS, () => {
+      this.#cancelLook = undefined;
+      for (const entry of this.#entries.values()) void this.#lookAgain(entry);
+    });
+  }
+
+  reports(): CheckReport[] {
+    return [...this.#entries.values()].map(({ report }) => report);
+  }
+
+  /** @param name `linux.memory`, or `memory` where no other is for this machine @throws {AppError} NOT_FOUND */
+  report(name: string): CheckReport {
+    return this.#find(name).report;
+  }
+
+  /** As their files define them. */
+  definitions(): CompiledCheck[] {
+    return [...this.#entries.values()].map(({ check }) => check);
+  }
+
+  /** Oldest first. */
+  history(): readonly CheckHistoryEntry[] {
+    return this.#history.entries;
+  }
+
+  /** @throws {AppError} NOT_FOUND */
+  explain(name: string): Promise<CheckExplanation> {
+    const entry = this.#find(name);
+    return explainCheck(entry, (variables) => this.#surroundings(entry, variables, entry.variant));
+  }
+
+  /**
+   * @throws {AppError} NOT_FOUND; CONFLICT for a check that finds its results itself, or that is not
+   * for this machine
+   */
+  tell(name: string, { state, output }: SubmittedResult): CheckReport {
+    const entry = this.#find(name);
+    if (entry.check.definition.way.is !== 'passive') {
+      throw new AppError(
+        'CONFLICT',
+        `Check ${entry.check.id} is active. Submitting results requires passive: true.`,
+      );
+    }
+    const { id, applies, reason } = entry.report;
+    if (!applies)
+      throw new AppError('CONFLICT', `Check ${id} does not apply to this node: ${reason}.`);
+    this.#take(entry, { state, output, perfdata: [], holds: false, durationMs: 0 });
+    return entry.report;
+  }
+
+  /**
+   * Runs it now, whenever its turn would be.
+   * @throws {AppError} NOT_FOUND; CONFLICT for a check whose results others tell
+   */
+  async run(name: string): Promise<CheckReport> {
+    const entry = this.#find(name);
+    const { id, definition } = entry.check;
+    if (definition.way.is === 'passive') {
+      throw new AppError('CONFLICT', `Cannot run passive check ${id}. Submit a result instead.`);
+    }
+    await this.#run(id);
+    return this.#find(id).report;
+  }
+
+  #find(name: string): CheckEntry {
+    return findDefinition(this.#entries, 'check', name, ({ applies }) => applies);
+  }
+
+  /** One run of a check at a time; who asks meanwhile gets the one under way. */
+  #run(id: string): Promise<void> {
+    const underWay = this.#running.get(id);
+    if (underWay !== undefined) return underWay;
+    const run = this.#runOnce(id).finally(() => this.#running.delete(id));
+    this.#running.set(id, run);
+    return run;
+  }
+
+  async #runOnce(id: string): Promise<void> {
+    const entry = this.#entries.get(id);
+    if (entry === undefined || this.#stop.signal.aborted) return;
+    if (this.#warmUp.lacksData(entry)) return this.#wait(entry);
+    try {
+      const found = await this.#found(entry);
+      if (this.#stop.signal.aborted) return;
+      // Packs were read again meanwhile: this was said of a definition that is not in force any more.
+      if (!this.#isInForce(entry)) return await this.#runOnce(id);
+      if (found !== undefined && this.#warmUp.isNothing(entry, found)) this.#wait(entry);
+      else if (found !== undefined) this.#take(entry, found);
+      else this.#deps.onChange?.(entry.report, []);
+    } catch (error) {
+      this.#deps.log.error('a check failed', { check: id, reason: messageOf(error) });
+    }
+  }
+
+  #wait(entry: CheckEntry): void {
+    entry.wait(this.#at());
+    this.#schedule.tryAgain(entry.check.id);
+  }
+
+  #isInForce(entry: CheckEntry): boolean {
+    return this.#entries.get(entry.check.id) === entry;
+  }
+
+  /** @returns `undefined` for a check that is not for this machine */
+  async #found(entry: CheckEntry): Promise<CheckResult | undefined> {
+    if (!(await this.#look(entry))) return undefined;
+    if (entry.overrides.length === 0)
+      return this.#runCheck(entry.check, (variables) => this.#surroundings(entry, variables));
+    let worst: CheckResult | undefined;
+    let holds = false;
+    for (const variant of this.#variants(entry)) {
+      const result = await this.#runCheck(entry.check, (variables) =>
+        this.#surroundings(entry, variables, variant),
+      );
+      holds ||= result.holds;
+      if (worst !== undefined && rankOf(result.state) >= rankOf(worst.state)) continue;
+      entry.variant = variant;
+      worst =
+        variant.mount === '' ? result : { ...result, output: `${variant.mount}: ${result.output}` };
+    }
+    return worst && { ...worst, holds };
+  }
+
+  #variants(entry: CheckEntry): CheckVariant[] {
+    const { nodeId = '', groups, evaluator } = this.#deps;
+    return variantsOf(
+      entry.overrides,
+      { id: nodeId, groups: groups() },
+      evaluator.surroundings().scope,
+    );
+  }
+
+  /** @returns whether it is for this machine */
+  async #look(entry: CheckEntry): Promise<boolean> {
+    const { check } = entry;
+    // A former definition may have had conditions.
+    const isForAll = check.condition === null && check.isFor === null;
+    let found: Applicability = { applies: true };
+    if (entry.overrides.length > 0 && this.#variants(entry).length === 0)
+      found = { applies: false, reason: 'disabled by an override' };
+    else if (!isForAll)
+      found = await applicability(check, this.#surroundings(entry), this.#deps.groups());
+    const events = entry.applyIf(found, this.#at());
+    if (events.length > 0 && this.#isInForce(entry)) this.#happened(entry, events);
+    return found.applies;
+  }
+
+  /** One that is for this machine now runs at once. */
+  async #lookAgain(entry: CheckEntry): Promise<void> {
+    if (this.#warmUp.lacksData(entry)) return;
+    const did = entry.applies;
+    const does = await this.#look(entry);
+    if (!this.#isInForce(entry)) return;
+    if (did !== does) {
+      this.#keeper.remember(true);
+      this.#deps.onChange?.(entry.report, []);
+    }
+    if (does && !did && entry.check.definition.way.is !== 'passive') {
+      await this.#run(entry.check.id);
+    }
+  }
+
+  #surroundings({ parameters }: CheckEntry, variables?: RootScope, variant?: CheckVariant) {
+    const roots = variables === undefined ? { parameters } : { parameters, variables };
+    const context = this.#deps.evaluator.surroundings(roots);
+    return variant === undefined ? context : withVariant(context, variant);
+  }
+
+  #take(entry: CheckEntry, found: CheckResult): void {
+    const at = this.#at();
+    this.#happened(entry, entry.take(found, at));
+    this.#schedule.pace(entry.check.id, entry.paceMs);
+    if (entry.life.state === 'pending' && found.state === 'unknown') {
+      this.#schedule.tryAgain(entry.check.id);
+    }
+    const samples = entry.series.samples(found.perfdata);
+    if (samples.length > 0) this.#deps.sink.samples(at.wallMs, samples);
+  }
+
+  #happened(entry: CheckEntry, events: readonly CheckEvent[]): void {
+    const { check } = entry;
+    const entries = events.map((event) => ({ check: check.id, ...event }));
+    const changes = entries.filter(({ kind }) => kind !== 'attempt');
+    this.#remember(changes);
+    this.#deps.onChange?.(entry.report, changes);
+  }
+
+  #remember(changes: readonly CheckHistoryEntry[]): void {
+    this.#history.add(changes);
+    logChanges(this.#deps.log, changes);
+    this.#keeper.remember(changes.length > 0);
+  }
+
+  #lookAll(lostMs: number): void {
+    for (const entry of this.#entries.values()) {
+      // Nothing else ever looks whether one that others run is for this machine.
+      if (entry.check.definition.way.is === 'passive') void this.#lookAgain(entry);
+      const events = entry.look(lostMs, this.#at());
+      if (events.length > 0) this.#happened(entry, events);
+    }
+  }
+
+  #write(): void {
+    const { clock, store } = this.#deps;
+    const lives = new Map([...this.#entries].map(([id, { life }]) => [id, life]));
+    store.write({ lives, history: this.#history.entries }, clock.nowMs());
+  }
+
+  #at(): Instant {
+    const { clock } = this.#deps;
+    return { nowMs: clock.nowMs(), wallMs: clock.wallMs() };
+  }
+}
+
+/** Changes of state, for whoever reads the log of this machine. */
+function logChanges(log: Log, changes: readonly CheckHistoryEntry[]): void {
+  for (const change of changes) {
+    if (change.kind !== 'state') continue;
+    const { check, from, to } = change;
+    if (to === 'stale') log.warn('check stopped running', { check });
+    else log.info('check changed', { check, from, to });
+  }
+}
+
+const REASON = 'its pack or file is no longer active on this node';
+
+/** What happened to the checks of which nothing is left but how they stood. */
+function removedChecks(
+  lives: Iterable<readonly [id: string, life: CheckLifecycle]>,
+  isThere: (id: string) => boolean,
+  at: Instant,
+): CheckHistoryEntry[] {
+  return [...lives].flatMap(([check, life]) =>
+    isThere(check) ? [] : afterEnd(life, REASON, at).events.map((event) => ({ check, ...event })),
+  );
+}

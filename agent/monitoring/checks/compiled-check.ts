@@ -1,0 +1,167 @@
+import type { DefinitionFile, PackFileValidator } from '@/agent/packs/pack-tree';
+import { errorOf, withLocation } from '@/agent/packs/with-location';
+import { AppError } from '@/common/base/errors';
+import { ExpressionError } from '@/common/expression/errors';
+import { compileGroupSet } from '@/common/expression/group-set/group-set';
+import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { Meter } from '@/common/expression/limits';
+import type { Language } from '@/common/expression/parser';
+import { createProgram, type Program } from '@/common/expression/program';
+import { textOf } from '@/common/expression/show';
+import { createTemplate, type Template } from '@/common/expression/template';
+import { Missing } from '@/common/expression/values';
+import type { CheckDefinition, CheckOutputs } from '@/common/monitoring/check-definition';
+import { FLAP_BOUNDS } from '@/common/monitoring/check-flapping';
+import type { CheckPolicy } from '@/common/monitoring/check-lifecycle';
+import type { CheckOutput, CheckPrograms } from '@/common/monitoring/evaluate-check';
+import { readCheck } from '@/common/monitoring/read-check';
+import { collectorsOf } from '../expression/collectors-of';
+
+/** A check whose expressions are compiled. */
+export interface CompiledCheck extends CheckPrograms {
+  /** `linux.memory`: the pack and the file. */
+  readonly id: string;
+  readonly file: DefinitionFile;
+  readonly definition: CheckDefinition;
+  readonly policy: CheckPolicy;
+  /** Whether it is for a node that is in these groups; null for every node. */
+  readonly isFor: ((groups: ReadonlySet<string>) => boolean) | null;
+  readonly condition: Program | null;
+  /** Of a plugin in this project's form: the program and its arguments. */
+  readonly words: readonly Template[];
+  /** The collectors that it reads from. */
+  readonly collectors: ReadonlySet<string>;
+  /** Something in it asks the machine. */
+  readonly needsHost: boolean;
+}
+
+/** Without a result for so many of its intervals a check is stale, and no sooner than this. */
+const STALE_INTERVALS = 3;
+const STALE_MS_MIN = 15_000;
+
+/** Every expression of a check with its key in the file, in the order of their evaluation. */
+export function checkExpressions(
+  check: CompiledCheck,
+): readonly { readonly key: string; readonly program: Program }[] {
+  const written: readonly (readonly [key: string, program: Program | null])[] = [
+    ['if', check.condition],
+    ...check.variables.map(([name, program]) => [`variables.${name}`, program] as const),
+    ['critical_if', check.criticalIf],
+    ['warning_if', check.warningIf],
+    ['recover_if', check.recoverIf],
+  ];
+  return written.flatMap(([key, program]) => (program === null ? [] : [{ key, program }]));
+}
+
+/** @throws {AppError} INVALID with the file, the line and what is wrong there */
+export function compileCheck(file: DefinitionFile, language: Language): CompiledCheck {
+  const definition = readCheck(file);
+  if ('problem' in definition) {
+    const { path, message } = definition.problem;
+    throw new AppError('INVALID', `${file.at(path)}: ${message}`);
+  }
+  const { way } = definition;
+  const compile = (key: string, text: string) =>
+    withLocation(file, [key], () => createProgram(text, language));
+  const optional = (key: string, text: string | null) =>
+    text === null ? null : compile(key, text);
+  const isEvaluated = way.is === 'evaluated';
+  const condition = optional('if', definition.condition);
+  const variables = Object.entries(definition.variables).map(
+    ([name, text]) =>
+      [name, withLocation(file, ['variables', name], () => createProgram(text, language))] as const,
+  );
+  const criticalIf = optional('critical_if', isEvaluated ? way.criticalIf : null);
+  const warningIf = optional('warning_if', isEvaluated ? way.warningIf : null);
+  const recoverIf = optional('recover_if', isEvaluated ? way.recoverIf : null);
+  const programs = [
+    condition,
+    criticalIf,
+    warningIf,
+    recoverIf,
+    ...variables.map(([, each]) => each),
+  ];
+  const present = programs.filter((program) => program !== null);
+  return {
+    id: `${file.pack}.${file.name}`,
+    file,
+    definition,
+    policy: policyOf(definition),
+    isFor: membersOf(file, definition.group),
+    condition,
+    variables,
+    criticalIf,
+    warningIf,
+    recoverIf,
+    outputs: outputsOf(file, isEvaluated ? way.outputs : null, language),
+    words: way.is === 'plugin' && file.root === undefined ? wordsOf(file, way.words, language) : [],
+    collectors: new Set(present.flatMap(({ tree }) => collectorsOf(tree))),
+    needsHost: present.some(({ needsHost }) => needsHost),
+  };
+}
+
+/** What is wrong with a file of checks, for the loader of packs. */
+export function validateCheck(language: Language): PackFileValidator {
+  return (file) => errorOf(() => compileCheck(file, language));
+}
+
+function membersOf(file: DefinitionFile, group: string | null) {
+  if (group === null) return null;
+  return withLocation(file, ['if_group'], () => compileGroupSet(readGroupSet(group)));
+}
+
+function policyOf({ attempts, forMs, delay, intervalMs, way }: CheckDefinition): CheckPolicy {
+  const runMs = way.is === 'plugin' ? way.timeoutMs : 0;
+  const staleAfterMs =
+    way.is === 'passive'
+      ? Number.POSITIVE_INFINITY
+      : Math.max(STALE_MS_MIN, STALE_INTERVALS * intervalMs) + runMs;
+  return { attempts, forMs, delay, staleAfterMs, ...FLAP_BOUNDS };
+}
+
+function outputsOf(file: DefinitionFile, outputs: CheckOutputs | null, language: Language) {
+  const output = (state: 'ok' | 'warning' | 'critical') => {
+    const text = outputs?.[state] ?? null;
+    if (outputs === null || text === null) return null;
+    const { areExpressions } = outputs;
+    return withLocation(file, [`${state}_output`], () =>
+      createOutput(text, areExpressions, language),
+    );
+  };
+  return { ok: output('ok'), warning: output('warning'), critical: output('critical') };
+}
+
+function wordsOf(file: DefinitionFile, words: readonly string[], language: Language): Template[] {
+  return words.map((word, at) =>
+    withLocation(file, ['run', at], () => createTemplate(word, language)),
+  );
+}
+
+/**
+ * @param isExpression as the original has it; otherwise a text with references
+ * @throws {ExpressionError} for a text that is none
+ */
+function createOutput(text: string, isExpression: boolean, language: Language): CheckOutput {
+  if (!isExpression) {
+    const template = createTemplate(text, language);
+    return { fill: (around) => tried(() => template.fill(around)) };
+  }
+  const program = createProgram(text, language);
+  return {
+    fill: (around) =>
+      tried(() => {
+        const value = program.evaluate(around);
+        return value instanceof Missing ? value : textOf(value, new Meter());
+      }),
+  };
+}
+
+function tried(fill: () => string | Missing): string | undefined {
+  try {
+    const text = fill();
+    return typeof text === 'string' ? text : undefined;
+  } catch (error) {
+    if (error instanceof ExpressionError) return undefined;
+    throw error;
+  }
+}

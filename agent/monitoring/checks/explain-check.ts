@@ -1,0 +1,17 @@
+import type { CheckExplanation, CheckExplanationPart } from '@/common/monitoring/check-report';
+import { type ContextOf, contextOfCheck } from '@/common/monitoring/evaluate-check';
+import type { CheckEntry } from './check-entry';
+import { checkExpressions } from './compiled-check';
+
+/** Every expression of a check, evaluated now, with what each part came to. */
+export async function explainCheck(
+  { check, report }: Pick<CheckEntry, 'check' | 'report'>,
+  surroundings: ContextOf,
+): Promise<CheckExplanation> {
+  const around = await contextOfCheck(check, surroundings);
+  const parts: CheckExplanationPart[] = [];
+  for (const { key, program } of checkExpressions(check)) {
+    parts.push({ key, explanation: await program.explain(around) });
+  }
+  return { report, parts };
+}

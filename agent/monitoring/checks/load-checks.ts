@@ -1,0 +1,56 @@
+import type { Pack } from '@/agent/packs/pack-tree';
+import { parameterScope } from '@/agent/packs/parameter-scope';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Language } from '@/common/expression/parser';
+import {
+  type CheckLifecycle,
+  type Instant,
+  newCheckLifecycle,
+} from '@/common/monitoring/check-lifecycle';
+import { CheckEntry } from './check-entry';
+import { readOverrides } from './check-variants';
+import { compileCheck } from './compiled-check';
+
+/** What a pack gives to checks. */
+export type CheckPack = Pick<Pack, 'name' | 'parameters' | 'files'>;
+
+export interface CheckLoading {
+  readonly language: Language;
+  readonly log: Log;
+  readonly at: Instant;
+  /** Those that were there before, which keep how they stand. */
+  readonly before: ReadonlyMap<string, CheckEntry>;
+  /** How those stood that an earlier run of the agent wrote down. */
+  readonly kept: ReadonlyMap<string, CheckLifecycle>;
+}
+
+/** The checks of these packs that are on, by id; one that is wrong is logged and left out. */
+export function loadChecks(
+  packs: readonly CheckPack[],
+  { language, log, at, before, kept }: CheckLoading,
+): ReadonlyMap<string, CheckEntry> {
+  const entries = new Map<string, CheckEntry>();
+  for (const pack of packs) {
+    const parameters = parameterScope(pack);
+    const overrides = readOverrides(pack, (entry, error) =>
+      log.error('invalid check override', { pack: pack.name, entry, reason: messageOf(error) }),
+    );
+    for (const file of pack.files.checks.filter(({ enabled }) => enabled)) {
+      try {
+        const check = compileCheck(file, language);
+        const former = before.get(check.id);
+        const isKept = kept.has(check.id);
+        const life = former?.life ?? kept.get(check.id) ?? newCheckLifecycle(at);
+        const past = { life, former, isKept };
+        const entry = new CheckEntry(check, parameters, past, at.nowMs);
+        entry.overrides = overrides.filter((override) => override.check === file.name);
+        entries.set(check.id, entry);
+      } catch (error) {
+        if (!AppError.is(error)) throw error;
+        log.error('failed to load check', { reason: error.message });
+      }
+    }
+  }
+  return entries;
+}

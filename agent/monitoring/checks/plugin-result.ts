@@ -1,0 +1,131 @@
+import { type PluginExit, runPlugin } from '@/agent/platform/plugin-process';
+import { RESULT_STATES, type ResultState } from '@/common/base/check-state';
+import type { Clock } from '@/common/base/clock';
+import { ExpressionError } from '@/common/expression/errors';
+import type { EvaluationContext } from '@/common/expression/frame';
+import { Meter } from '@/common/expression/limits';
+import { createPath } from '@/common/expression/path';
+import { textOf } from '@/common/expression/show';
+import { Missing } from '@/common/expression/values';
+import { type PerfValue, parsePerfdata } from '@/common/monitoring/perfdata';
+import { fillMacros } from '@/common/monitoring/plugin-arguments';
+import type { CompiledCheck } from './compiled-check';
+import { SERIES_MAX } from './perf-series';
+
+/** What a plugin said. */
+export interface PluginResult {
+  readonly state: ResultState;
+  readonly output: string;
+  readonly perfdata: readonly PerfValue[];
+}
+
+export interface PluginDeps {
+  readonly clock: Clock;
+  readonly searchPath: string;
+  readonly signal: AbortSignal;
+}
+
+/** Runs the program of a check; what goes wrong is an unknown with its reason. Never rejects. */
+export async function runPluginCheck(
+  check: CompiledCheck,
+  around: EvaluationContext,
+  deps: PluginDeps,
+): Promise<PluginResult> {
+  const words = filledWords(check, around);
+  if (typeof words === 'string') return unknown(words);
+  const { way } = check.definition;
+  const timeoutMs = way.is === 'plugin' ? way.timeoutMs : 0;
+  const { clock, searchPath, signal } = deps;
+  if (signal.aborted) return unknown('the agent is stopping');
+  return pluginResult(await runPlugin({ words, timeoutMs, searchPath, signal }, clock));
+}
+
+/**
+ * Exit codes 0 to 3 are states, anything else is unknown. The first line is the output; what is
+ * behind a `|`, there and from the first one in later lines on, are performance data.
+ * https://www.monitoring-plugins.org/doc/guidelines.html#PLUGOUTPUT
+ */
+function pluginResult(end: PluginExit): PluginResult {
+  if (end.is === 'failed') return unknown(end.reason);
+  const { code, stdout, stderr } = end;
+  const { text, perfdata } = parseOutput(stdout);
+  const said = text === '' ? stderr.trim() : text;
+  const state = RESULT_STATES[code];
+  if (state === undefined) return { ...unknown(`exit code ${code}: ${said}`), perfdata };
+  return { state, output: said === '' ? '(no output)' : said, perfdata };
+}
+
+export function parseOutput(stdout: string): { text: string; perfdata: PerfValue[] } {
+  const [first = '', ...rest] = stdout.split('\n');
+  const long = rest.join('\n');
+  const [line, linePerf] = parted(first);
+  const [more, morePerf] = parted(long);
+  const text = `${line.trim()}\n${more}`.trim();
+  const problems: string[] = [];
+  const perfdata = parsePerfdata(`${linePerf} ${morePerf}`, undefined, (item) =>
+    problems.push(`ambiguous comma in ${item}`),
+  );
+  const labels = new Set(perfdata.map(({ label }) => label));
+  if (labels.size < perfdata.length) problems.push('duplicate labels (quote labels with spaces)');
+  if (labels.size > SERIES_MAX) problems.push(`more than ${SERIES_MAX} labels`);
+  const note =
+    problems.length === 0 ? '' : `\nSome performance data was not stored: ${problems[0]}`;
+  return { text: `${text}${note}`.trim(), perfdata };
+}
+
+function parted(text: string): [before: string, behind: string] {
+  const at = text.indexOf('|');
+  return at === -1 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
+}
+
+/** @returns why it cannot be run, when it cannot */
+function filledWords(check: CompiledCheck, around: EvaluationContext): string[] | string {
+  const { way } = check.definition;
+  const written = way.is === 'plugin' ? way.words : [];
+  const found =
+    check.file.root === undefined
+      ? check.words.map((template) => templateText(() => template.fill(around)))
+      : written.map((word) => macroText(word, check, around));
+  const words: string[] = [];
+  for (const word of found) {
+    if ('reason' in word) return word.reason;
+    if (word.text.includes('\0')) return 'an argument contains a NUL byte';
+    words.push(word.text);
+  }
+  return words;
+}
+
+type Word = { readonly text: string } | { readonly reason: string };
+
+function templateText(fill: () => string | Missing): Word {
+  try {
+    const text = fill();
+    return text instanceof Missing ? { reason: text.reason } : { text };
+  } catch (error) {
+    if (error instanceof ExpressionError) return { reason: error.sentence };
+    throw error;
+  }
+}
+
+/** As the original looks macros up: in the check, then in its pack, then in the configuration. */
+function macroText(
+  word: string,
+  { definition: { way } }: CompiledCheck,
+  { scope }: EvaluationContext,
+): Word {
+  const own = way.is === 'plugin' ? way.macros : {};
+  const filled = fillMacros(word, (name) => {
+    if (Object.hasOwn(own, name)) return own[name];
+    for (const root of ['parameters', 'configuration']) {
+      const value = scope.lookup(createPath(root, name.split('.')));
+      if (!(value instanceof Missing)) return textOf(value, new Meter());
+    }
+    return undefined;
+  });
+  if ('text' in filled) return filled;
+  return { reason: `the macro $${filled.missing}$ has no value and no default` };
+}
+
+function unknown(output: string): PluginResult {
+  return { state: 'unknown', output, perfdata: [] };
+}

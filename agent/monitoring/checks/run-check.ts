@@ -1,0 +1,42 @@
+import type { Clock } from '@/common/base/clock';
+import type { EvaluationContext } from '@/common/expression/frame';
+import type { RootScope } from '@/common/expression/scope';
+import type { CheckResult } from '@/common/monitoring/check';
+import { evaluateCheck, resolveCheck } from '@/common/monitoring/evaluate-check';
+import type { CompiledCheck } from './compiled-check';
+import { type PluginDeps, runPluginCheck } from './plugin-result';
+import { RunSlots } from './run-slots';
+
+/** What an evaluation of a check sees, with its variables once it has them. */
+export type CheckContext = (variables?: RootScope) => EvaluationContext;
+
+export type RunCheck = (check: CompiledCheck, around: CheckContext) => Promise<CheckResult>;
+
+/** Programs that run at a time. */
+const PARALLEL_MAX = 4;
+
+/** Makes what evaluates a check, or runs its program, and says what came of it. */
+export function createCheckRun(deps: PluginDeps): RunCheck {
+  const slots = new RunSlots(PARALLEL_MAX);
+  return (check, around) =>
+    check.definition.way.is === 'plugin'
+      ? slots.run(() => timed(deps.clock, () => runProgram(check, around(), deps)))
+      : timed(deps.clock, () => evaluated(check, around));
+}
+
+async function runProgram(check: CompiledCheck, around: EvaluationContext, deps: PluginDeps) {
+  return { ...(await runPluginCheck(check, around, deps)), holds: false };
+}
+
+async function evaluated(check: CompiledCheck, around: CheckContext) {
+  const judged = check.needsHost ? await resolveCheck(check, around) : evaluateCheck(check, around);
+  return { ...judged, perfdata: [] };
+}
+
+async function timed(
+  clock: Clock,
+  find: () => Promise<Omit<CheckResult, 'durationMs'>>,
+): Promise<CheckResult> {
+  const begunMs = clock.nowMs();
+  return { ...(await find()), durationMs: clock.nowMs() - begunMs };
+}

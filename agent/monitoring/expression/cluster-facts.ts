@@ -1,0 +1,130 @@
+import type { Membership } from '@/agent/cluster/gossip/membership';
+import type { KvStore } from '@/agent/cluster/kv/kv-store';
+import type { ComplianceReport } from '@/common/compliance/compliance';
+import type { ClusterFacts } from '@/common/expression/host-facts';
+import { fromJson } from '@/common/expression/json';
+import { Missing, type Value } from '@/common/expression/values';
+import { MEMBER_STATES, type MemberView } from '@/common/fleet/member';
+
+/** The groups of a node, by name. */
+interface OwnGroups {
+  /** Those that people gave it. */
+  static(): readonly string[];
+  all(): readonly string[];
+}
+
+/** Gossip, as far as expressions ask of it. */
+export interface KnownCluster {
+  /** This agent's zone, whether or not it gossips. */
+  readonly zone: string;
+  /** Undefined while this agent does not gossip. */
+  readonly membership: Pick<Membership, 'members' | 'find' | 'events'> | undefined;
+}
+
+type KnownStore = Pick<KvStore, 'get' | 'list'>;
+
+/** What an agent has that expressions ask of. */
+interface KnownAgent {
+  readonly groups: OwnGroups;
+  /** Undefined for an agent that takes part in none. */
+  readonly cluster: KnownCluster | undefined;
+  readonly modules?: { find(name: 'raft'): { readonly isLeader: boolean } | undefined };
+  readonly keyValues?: { readonly store: KnownStore };
+  /** Looked at with the first question, since it is made of expressions itself. */
+  readonly monitoring?: {
+    readonly compliance: {
+      stateOf(rule: string): string | undefined;
+      reports(): readonly ComplianceReport[];
+    };
+  };
+  readonly reactions?: {
+    readonly handlers: { reports(): readonly { id: string; state: string; text: string }[] };
+  };
+}
+
+/** What an agent without gossip knows of its place; what asks for more is missing, and says so. */
+export function standaloneClusterFacts(
+  groups: OwnGroups,
+  isHostingDriverActive: ClusterFacts['isHostingDriverActive'],
+): ClusterFacts {
+  return clusterFacts({ groups, cluster: undefined }, isHostingDriverActive);
+}
+
+/**
+ * What an agent knows of its place: its groups, its hoster, its cluster, its rules.
+ * @param isHostingDriverActive see `hostingDrivers`
+ */
+export function clusterFacts(
+  agent: KnownAgent,
+  isHostingDriverActive: ClusterFacts['isHostingDriverActive'],
+): ClusterFacts {
+  const { groups, cluster } = agent;
+  const asked = (ask: (membership: NonNullable<KnownCluster['membership']>) => Value): Value =>
+    cluster?.membership === undefined
+      ? new Missing('gossip is not running on this agent')
+      : ask(cluster.membership);
+  const withStore = (ask: (store: KnownStore) => Value): Value =>
+    agent.keyValues === undefined
+      ? new Missing('the key-value store is unavailable')
+      : ask(agent.keyValues.store);
+  return {
+    staticGroups: () => groups.static(),
+    groups: () => groups.all(),
+    zone(node) {
+      if (node === '' && cluster !== undefined) return cluster.zone;
+      return asked(
+        (membership) => membership.find(node)?.card.zone ?? new Missing(`member ${node} not found`),
+      );
+    },
+    countNodes: ({ group, state }) =>
+      asked((membership) => countNodes(membership.members(), group, state)),
+    hasEvent: (kind) =>
+      asked((membership) => membership.events().some(({ type }) => type === kind)),
+    isLeader: () =>
+      agent.modules?.find('raft')?.isLeader ?? new Missing('Raft is not running on this agent'),
+    complianceState: (rule) =>
+      agent.monitoring?.compliance.stateOf(rule) ?? new Missing(`rule ${rule} not found`),
+    driftedRules: (mode) => driftedRules(agent.monitoring?.compliance.reports() ?? [], mode),
+    failedHandlers: () => {
+      const busy = (agent.reactions?.handlers.reports() ?? []).filter(
+        ({ state }) => state !== 'idle',
+      );
+      if (busy.length === 0) return new Missing('no handler has run yet');
+      return busy
+        .filter(({ state }) => state === 'error' || state === 'broken')
+        .map(({ id, text }) => `${id}: ${text}`);
+    },
+    isHostingDriverActive,
+    keyValue: (key) =>
+      withStore((store) => store.get(key)?.value ?? new Missing(`key ${key} not found`)),
+    keyValues: (prefix) =>
+      withStore((store) =>
+        fromJson(Object.fromEntries(store.list(prefix).map(({ key, value }) => [key, value]))),
+      ),
+  };
+}
+
+function driftedRules(reports: readonly ComplianceReport[], mode: string): Value {
+  const meant = reports.filter((report) => mode === 'all' || report.mode === mode);
+  if (meant.length === 0) return new Missing(`this node has no rules in mode ${mode}`);
+  return meant.flatMap(({ id, rules }) =>
+    rules
+      .filter(({ state }) => state === 'drifted' || state === 'error')
+      .map(({ name }) => `${id}: ${name}`),
+  );
+}
+
+/** The word of the original for a member that left. */
+const LEAVE = 'leave';
+
+function countNodes(members: readonly MemberView[], group: string, state: string): Value {
+  const wanted = state === LEAVE ? 'left' : state;
+  if (wanted !== '' && !MEMBER_STATES.some((known) => known === wanted)) {
+    return new Missing(`invalid member state ${state}: expected ${MEMBER_STATES.join(', ')}`);
+  }
+  return members.filter(
+    (member) =>
+      (wanted === '' || member.state === wanted) &&
+      (group === '' || member.card.groups.includes(group)),
+  ).length;
+}

@@ -1,0 +1,73 @@
+import type { CollectedData } from '@/agent/collectors/collector-lifecycle';
+import type { CollectorReport } from '@/agent/collectors/runner';
+import type { Clock } from '@/common/base/clock';
+import { formatExact } from '@/common/base/format';
+import { nearest } from '@/common/base/nearest';
+import { CollectedTree } from '@/common/expression/collected-tree';
+import type { RootScope } from '@/common/expression/scope';
+import { Missing } from '@/common/expression/values';
+
+type CollectorStanding = Pick<CollectorReport, 'state' | 'reason' | 'intervalMs' | 'pack'>;
+
+/** The collectors as expressions see them. */
+export interface CollectorValues {
+  readonly names: () => readonly string[];
+  /** `undefined` for a name that no collector has. */
+  readonly report: (name: string) => CollectorStanding | undefined;
+  readonly data: (name: string) => CollectedData | undefined;
+}
+
+/** After so many intervals without good data, and no sooner than this, the last ones say nothing. */
+const STALE_INTERVALS = 5;
+const STALE_MS_MIN = 60_000;
+
+/**
+ * `{{collector.NAME.…}}`: the last good data of each collector, unless they are stale: then they are
+ * missing, so that what watches them becomes unknown rather than stays as it was.
+ */
+export function collectorScope(collectors: CollectorValues, clock: Clock): RootScope {
+  const trees = new WeakMap<CollectedData, CollectedTree>();
+  const freshOf = (name: string): CollectedData | Missing => {
+    const data = collectors.data(name);
+    const report = collectors.report(name);
+    if (report === undefined) return unknown(name, collectors.names());
+    if (data === undefined)
+      return new Missing(`collector ${name}: ${report.state}, ${report.reason}`);
+    const ageMs = clock.wallMs() - data.atMs;
+    if (ageMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * report.intervalMs)) {
+      // An age would make another reason each time: it is told from when on it counts.
+      return new Missing(
+        `collector ${name} has had no data since ${formatExact(data.atMs, 'UTC')}`,
+      );
+    }
+    return data;
+  };
+  return {
+    lookup(path) {
+      const [name = ''] = path.segments;
+      if (name === '*')
+        return new Missing('the path must include a collector: {{collector.name.…}}');
+      const data = freshOf(name);
+      if (data instanceof Missing) return data;
+      const tree = trees.get(data) ?? new CollectedTree(name, data);
+      trees.set(data, tree);
+      return tree.lookup(path);
+    },
+    origin(path) {
+      const [name = ''] = path.segments;
+      const data = freshOf(name);
+      const report = collectors.report(name);
+      if (data instanceof Missing || report === undefined) return undefined;
+      const { atMs, samples } = data;
+      const unit = samples.find(({ series }) => series.path === path.below)?.series.unit;
+      const source = `collector ${name}`;
+      return { source, atMs, pack: report.pack, ...(unit === undefined ? {} : { unit }) };
+    },
+  };
+}
+
+function unknown(name: string, names: readonly string[]): Missing {
+  const near = nearest(name.slice(0, 60), names);
+  const meant = near === undefined ? '' : `; did you mean ${near}?`;
+  return new Missing(`collector ${name.slice(0, 60)} not found${meant}`);
+}

@@ -1,0 +1,141 @@
+import { execFile } from 'node:child_process';
+import { access, readdir, readFile, stat } from 'node:fs/promises';
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import { Missing, type Value } from '@/common/expression/values';
+
+const DPKG = '/var/lib/dpkg/status';
+const APK = '/lib/apk/db/installed';
+const PACMAN = '/var/lib/pacman/local';
+const RPM = ['/var/lib/rpm', '/usr/lib/sysimage/rpm'];
+const RPM_MS = 10_000;
+/** No word that `rpm` would take for an option. */
+const PACKAGE_NAME = /^[A-Za-z0-9][A-Za-z0-9+._:-]{0,127}$/;
+
+/** By name the version of each; with the architecture too: `libc6` and `libc6:amd64`. */
+type Versions = ReadonlyMap<string, string>;
+
+/** The version of a package, `undefined` for none; missing where it cannot be told. */
+export type InstalledPackages = (
+  name: string,
+  signal?: AbortSignal,
+) => Promise<string | undefined | Missing>;
+
+/** Runs a program of the machine to its end. */
+type RunProgram = (
+  words: readonly string[],
+  timeoutMs: number,
+  signal?: AbortSignal,
+) => Promise<PluginExit>;
+
+/** Whether a package is installed; missing where it cannot be told. */
+export function createPackageReader(
+  at: (path: string) => string,
+): (name: string, signal: AbortSignal) => Promise<Value> {
+  const packages = createPackagesReader(at);
+  return async (name, signal) => {
+    const versionOf = await packages();
+    const found = await versionOf(name, signal);
+    return found instanceof Missing ? found : found !== undefined;
+  };
+}
+
+/**
+ * What is installed, as dpkg, apk, pacman or rpm keep it. The files of the first three are read again
+ * only when they changed; rpm's database only rpm can read.
+ * @param at where a path of the machine is
+ */
+export function createPackagesReader(
+  at: (path: string) => string,
+  run = runHere,
+): () => Promise<InstalledPackages> {
+  const readers = [
+    listReader(at(DPKG), async (path) => dpkgPackages(await readFile(path, 'utf8'))),
+    listReader(at(APK), async (path) => apkPackages(await readFile(path, 'utf8'))),
+    listReader(at(PACMAN), async (path) => pacmanPackages(await readdir(path))),
+  ];
+  return async () => {
+    for (const read of readers) {
+      const versions = await read();
+      if (versions !== undefined) return async (name) => versions.get(name);
+    }
+    const hasRpm = await Promise.all(RPM.map((path) => exists(at(path))));
+    if (hasRpm.includes(true)) return askRpm(run);
+    return async () => new Missing('no dpkg, apk, pacman or rpm database found on this host');
+  };
+}
+
+function listReader(
+  path: string,
+  read: (path: string) => Promise<Versions>,
+): () => Promise<Versions | undefined> {
+  let known: { readonly version: string; readonly versions: Versions } | undefined;
+  return async () => {
+    const found = await stat(path).catch(() => undefined);
+    if (found === undefined) return undefined;
+    const version = `${found.mtimeMs} ${found.size}`;
+    if (known?.version !== version) known = { version, versions: await read(path) };
+    return known.versions;
+  };
+}
+
+function dpkgPackages(text: string): Versions {
+  const versions = new Map<string, string>();
+  for (const stanza of text.split('\n\n')) {
+    const [, name] = /^Package: (.+)$/m.exec(stanza) ?? [];
+    if (name === undefined || !/^Status: .* installed$/m.test(stanza)) continue;
+    const [, version = ''] = /^Version: (.+)$/m.exec(stanza) ?? [];
+    const [, architecture] = /^Architecture: (.+)$/m.exec(stanza) ?? [];
+    versions.set(name, version).set(`${name}:${architecture}`, version);
+  }
+  return versions;
+}
+
+function apkPackages(text: string): Versions {
+  return new Map(
+    text.split('\n\n').flatMap((stanza) => {
+      const [, name] = /^P:(.+)$/m.exec(stanza) ?? [];
+      const [, version = ''] = /^V:(.+)$/m.exec(stanza) ?? [];
+      return name === undefined ? [] : [[name, version] as const];
+    }),
+  );
+}
+
+/** @param folders one for each package, as `bash-5.2.037-1` */
+function pacmanPackages(folders: readonly string[]): Versions {
+  return new Map(
+    folders.flatMap((folder) => {
+      const [, name, version] = /^(.+)-([^-]+-[^-]+)$/.exec(folder) ?? [];
+      return name === undefined || version === undefined ? [] : [[name, version] as const];
+    }),
+  );
+}
+
+function exists(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
+}
+
+function askRpm(run: RunProgram): InstalledPackages {
+  return async (name, signal) => {
+    if (!PACKAGE_NAME.test(name)) return undefined;
+    const words = ['rpm', '-q', '--queryformat', '%{EPOCHNUM}:%{VERSION}-%{RELEASE}\n', name];
+    const end = await run(words, RPM_MS, signal);
+    if (end.is === 'failed') return new Missing(`rpm query failed: ${end.reason}`);
+    if (end.code === 0) return end.stdout.split('\n', 1)[0];
+    if (end.code === 1) return undefined;
+    return new Missing(`rpm query failed: exit code ${end.code}`);
+  };
+}
+
+/** With the `PATH` of this process. */
+const runHere: RunProgram = ([program = '', ...words], timeout, signal) =>
+  new Promise((resolve) => {
+    const options = { timeout, ...(signal && { signal }) };
+    execFile(program, words, options, (error, stdout, stderr) => {
+      const code = error === null ? 0 : error.code;
+      if (typeof code === 'number') resolve({ is: 'ended', code, stdout, stderr });
+      else resolve({ is: 'failed', reason: error?.message.split('\n')[0] ?? '' });
+    });
+  });

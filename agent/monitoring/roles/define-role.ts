@@ -1,0 +1,96 @@
+import { existsSync } from 'node:fs';
+import {
+  type LocalEditor,
+  type LocalName,
+  localFile,
+  localName,
+  localPath,
+  namesProgram,
+  refuseProgram,
+  removeLocal,
+  writeLocal,
+} from '@/agent/packs/local-definition';
+import { needsOf } from '@/agent/packs/role-dependency-errors';
+import { AppError } from '@/common/base/errors';
+import { cycleOf, cycleText } from '@/common/monitoring/role-cycle';
+import { compileCheck } from '../checks/compiled-check';
+import { compileRole } from './compiled-role';
+
+/**
+ * Writes a role at the level local: in this project's form among the roles, or as a service of the
+ * original, which has its check inside of it, among the checks.
+ * @param asked `web.shop` in that pack, `shop` in the pack `local`, which is made for it
+ * @param document as its file would have it, a service without the word above it
+ * @returns its id
+ * @throws {AppError} INVALID, also for roles that would need one another in a circle; NOT_FOUND for an unknown pack; FORBIDDEN for one that runs a program;
+ * CONFLICT for a service with the name of a check
+ */
+export function defineRole(desk: LocalEditor, asked: string, document: object): string {
+  const name = localName(desk, asked);
+  const rolePath = localPath(name, 'roles');
+  if (isService(document)) return defineService(desk, name, document);
+  const file = { document, root: undefined, noun: 'role' };
+  const { id, definition } = compileRole(localFile(name, rolePath, file), desk.language);
+  const needs = new Map([...needsOf(desk.tree.packs), [id, definition.needs]]);
+  const circle = cycleOf(id, needs);
+  if (circle !== undefined) {
+    throw new AppError('INVALID', `needs: ${cycleText(circle)}: remove one of these dependencies.`);
+  }
+  writeLocal(name, rolePath, document);
+  const service = servicePath(desk, name);
+  if (service !== undefined) removeLocal(service, 'services');
+  return id;
+}
+
+/**
+ * Takes a role of the level local away; one of a weaker level is in force then, if there is one.
+ * @returns the file
+ * @throws {AppError} NOT_FOUND when this level has none of that name
+ */
+export function removeRole(desk: LocalEditor, asked: string): string {
+  const name = localName(desk, asked);
+  const path = servicePath(desk, name) ?? localPath(name, 'roles');
+  removeLocal(path, 'roles');
+  return path;
+}
+
+function isService(document: object): boolean {
+  return !('summary' in document || 'healthy_if' in document || 'group' in document);
+}
+
+function defineService(desk: LocalEditor, name: LocalName, document: object): string {
+  const path = localPath(name, 'checks');
+  refuseCheck(desk, name);
+  const inner = 'check' in document ? document.check : undefined;
+  refuseProgram(path, namesProgram(document) || namesProgram(inner));
+  const file = localFile(name, path, { document, root: 'service', noun: 'service' });
+  const check = compileCheck(file, desk.language);
+  refuseProgram(path, check.definition.way.is === 'plugin');
+  const { id } = compileRole(file, desk.language);
+  writeLocal(name, path, { service: document });
+  const own = localPath(name, 'roles');
+  if (existsSync(own)) removeLocal(own, 'roles');
+  return id;
+}
+
+/** The check inside of a service is called as it is, and would stand before this one. */
+function refuseCheck(desk: LocalEditor, { pack, name }: LocalName): void {
+  const file = checkFile(desk, { pack, name });
+  if (file === undefined || file.root === 'service') return;
+  throw new AppError(
+    'CONFLICT',
+    `Check ${pack}.${name} already exists (${file.path}), and this service's check would replace it: choose another name, or send a role with summary and healthy_if.`,
+  );
+}
+
+/** Of a service that this level has. */
+function servicePath(desk: LocalEditor, name: LocalName): string | undefined {
+  const path = localPath(name, 'checks');
+  const file = checkFile(desk, name);
+  return file?.root === 'service' && file.path === path ? path : undefined;
+}
+
+function checkFile({ tree }: LocalEditor, { pack, name }: Pick<LocalName, 'pack' | 'name'>) {
+  const files = tree.packs.find((each) => each.name === pack)?.files.checks;
+  return files?.find((each) => each.name === name);
+}

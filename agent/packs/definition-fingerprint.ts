@@ -1,0 +1,15 @@
+import type { DefinitionFile, Pack } from './pack-tree';
+
+/** A text that changes when a file does, or what is set for its pack. */
+export type FingerprintOf = (file: Pick<DefinitionFile, 'pack' | 'document'>) => string;
+
+export function definitionFingerprints(
+  packs: readonly Pick<Pack, 'name' | 'parameters'>[],
+): FingerprintOf {
+  const values = new Map(
+    packs.map(({ name, parameters }) => {
+      return [name, parameters.map((each) => [each.name, each.value])] as const;
+    }),
+  );
+  return ({ pack, document }) => JSON.stringify([document, values.get(pack)]);
+}

@@ -1,0 +1,171 @@
+import { PACK_FILE_KINDS, type PackFileKind, type PackLevel } from '@/common/base/pack';
+import type { LastGoodCache } from './last-good-cache';
+import { overlayParameters } from './overlay-parameters';
+import { type PackPart, roleOf } from './pack-part';
+import type { PackEntry } from './pack-source';
+import type {
+  Pack,
+  PackCodeFile,
+  PackError,
+  PackFile,
+  PackFileValidators,
+  PackTemplate,
+} from './pack-tree';
+import { type PackFileVersion, readPackFile } from './read-pack-file';
+import { didYouMean } from './schema-error';
+
+interface Laying {
+  readonly memory: LastGoodCache;
+  readonly judges: PackFileValidators;
+  /** Where what is wrong is added. */
+  readonly faults: PackError[];
+}
+
+/**
+ * Lays what the levels have of one pack over one another.
+ * @param parts the weakest first
+ * @returns `undefined` when none of them has a manifest
+ */
+export function overlayPack(
+  name: string,
+  parts: readonly PackPart[],
+  laying: Laying,
+): Pack | undefined {
+  const { memory, faults } = laying;
+  const main = parts.findLast(({ manifest }) => manifest !== undefined);
+  const strongest = parts.at(-1);
+  if (main?.manifest === undefined || strongest === undefined) return undefined;
+  const files = parts
+    .flatMap((part) => filesOf(part, part.hasManifest ? part.isOriginal : main.isOriginal))
+    .reverse();
+  const ofParameters = files.filter(({ role }) => role.is === 'parameters').reverse();
+  const parameters = overlayParameters(name, ofParameters, memory);
+  faults.push(...parameters.faults);
+  const definitions = PACK_FILE_KINDS.map((kind) => [kind, layKind(kind, name, files, laying)]);
+  return {
+    name,
+    manifest: main.manifest,
+    level: strongest.level,
+    directories: parts.map(({ level, directory }) => ({ level, path: directory.path })).reverse(),
+    parameters: parameters.parameters,
+    files: Object.fromEntries(definitions) as Pack['files'],
+    collectors: layCode('collector', files),
+    handlers: layCode('handler', files),
+    templates: layTemplates(files),
+    notLoaded: files
+      .filter(({ role }) => role.is === 'not-loaded')
+      .map(({ entry }) => entry.path)
+      .sort(),
+  };
+}
+
+interface FileAt {
+  readonly entry: PackEntry;
+  readonly level: PackPart['level'];
+  readonly isOriginal: boolean;
+  readonly isPushed: boolean;
+  readonly role: ReturnType<typeof roleOf>;
+}
+
+function filesOf({ level, directory, isPushed }: PackPart, isOriginal: boolean): FileAt[] {
+  const around = { level, isOriginal, isPushed };
+  return directory.files.map((entry) => ({ entry, ...around, role: roleOf(entry.name) }));
+}
+
+/** @param files the strongest first */
+function layKind(
+  kind: PackFileKind,
+  pack: string,
+  files: readonly FileAt[],
+  { memory, judges, faults }: Laying,
+): PackFile[] {
+  const versions = new Map<string, PackFileVersion[]>();
+  for (const { entry, level, isOriginal, isPushed, role } of files) {
+    if (role.is !== 'definition' || role.kind !== kind) continue;
+    const around = {
+      kind,
+      pack,
+      name: role.name,
+      level,
+      isOriginal,
+      isPushed,
+      judge: judges[kind],
+    };
+    const { read, faults: wrong } = readPackFile(entry, memory, around);
+    faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));
+    if (read !== undefined) versions.set(role.name, [...(versions.get(role.name) ?? []), read]);
+  }
+  const inForce: PackFile[] = [];
+  for (const own of versions.values()) {
+    const file = effectiveFile(own);
+    if (file !== undefined) inForce.push(file);
+    else faults.push(...own.map((version) => switchesNothing(version, [...versions.values()])));
+  }
+  return inForce.sort(byName);
+}
+
+function switchesNothing(
+  { pack, kind, level, path, name, at }: PackFileVersion,
+  all: readonly (readonly PackFileVersion[])[],
+): PackError {
+  const others = all.flat().filter(({ isSwitch }) => !isSwitch);
+  const message = `${at(['enabled'])}: cannot enable or disable ${name}: not found among the ${kind} of the pack ${pack}; ${didYouMean(
+    name,
+    others.map((other) => other.name),
+  )}.`;
+  return { pack, level, path, message };
+}
+
+/** @param files the strongest first */
+function layTemplates(files: readonly FileAt[]): PackTemplate[] {
+  const found = new Map<string, PackTemplate>();
+  for (const { entry, role } of files) {
+    if (role.is !== 'template' || found.has(role.name)) continue;
+    found.set(role.name, { name: role.name, text: () => entry.text() });
+  }
+  return [...found.values()];
+}
+
+/** @param files the strongest first */
+function layCode(kind: 'collector' | 'handler', files: readonly FileAt[]): PackCodeFile[] {
+  const found = new Map<string, FileAt[]>();
+  for (const file of files) {
+    if (file.role.is !== kind) continue;
+    found.set(file.role.name, [...(found.get(file.role.name) ?? []), file]);
+  }
+  return [...found]
+    .flatMap(([name, [strongest, ...weaker]]) => {
+      if (strongest === undefined) return [];
+      const { entry, level } = strongest;
+      const hides = weaker.map((other) => ({ level: other.level, path: other.entry.path }));
+      const { path, fingerprint, load } = entry;
+      return [{ name, path, level, hides, fingerprint, load }];
+    })
+    .sort(byName);
+}
+
+function byName(left: { readonly name: string }, right: { readonly name: string }): number {
+  return left.name < right.name ? -1 : 1;
+}
+
+/**
+ * The one of all versions of a file that is in force.
+ * @param versions the strongest first, each of them whole
+ * @returns `undefined` when they are all switches of something that is not there
+ */
+function effectiveFile(versions: readonly PackFileVersion[]): PackFile | undefined {
+  const [strongest] = versions;
+  const whole = versions.find(({ isSwitch }) => !isSwitch);
+  if (strongest === undefined || whole === undefined) return undefined;
+  const { isSwitch: _, ...file } = whole;
+  return {
+    ...file,
+    enabled: strongest.enabled,
+    level: strongest.level,
+    hides: versions.slice(1).map(placeOf),
+  };
+}
+
+function placeOf({ level, path }: { readonly level: PackLevel; readonly path: string }) {
+  return { level, path };
+}

@@ -1,0 +1,76 @@
+import type { PackLevel } from '@/common/base/pack';
+import type { ParameterDefinition } from '@/common/base/parameter';
+import type { LastGoodCache } from './last-good-cache';
+import type { PackEntry } from './pack-source';
+import type { PackError, PackParameter } from './pack-tree';
+import { readLastGood } from './read-last-good';
+import { type ParameterEntry, readParameters } from './read-parameters';
+import { readYaml } from './yaml-text';
+
+/** A file of parameters at its level. */
+export interface ParameterFile {
+  readonly level: PackLevel;
+  readonly entry: PackEntry;
+  readonly isOriginal: boolean;
+  readonly isPushed: boolean;
+}
+
+type LevelEntry = ParameterEntry & { readonly level: PackLevel };
+
+/**
+ * Lays files of parameters over one another, name by name.
+ * @param files the weakest first
+ */
+export function overlayParameters(
+  pack: string,
+  files: readonly ParameterFile[],
+  memory: LastGoodCache,
+): { readonly parameters: PackParameter[]; readonly faults: PackError[] } {
+  const definitions = new Map<string, ParameterDefinition>();
+  const said = new Map<string, LevelEntry[]>();
+  const faults: PackError[] = [];
+  for (const { level, entry, isOriginal, isPushed } of files) {
+    const { read = [], faults: wrong } = readLastGood(entry, memory, (text) => {
+      const yaml = readYaml(entry.path, text, isOriginal ? '1.1' : '1.2');
+      const result = readParameters(yaml, { pack, known: definitions, isOriginal });
+      const { allowed, refused } = isPushed
+        ? withoutPrograms(result.entries, definitions)
+        : { allowed: result.entries, refused: [] };
+      return { read: allowed, faults: [...result.faults, ...refused] };
+    });
+    faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));
+    for (const each of read) {
+      definitions.set(each.name, each.definition);
+      said.set(each.name, [{ ...each, level }, ...(said.get(each.name) ?? [])]);
+    }
+  }
+  const parameters = [...said.values()].flatMap(parameterOf).sort(byName);
+  return { parameters, faults };
+}
+
+/** Whoever could name programs from afar could do everything on this machine. */
+function withoutPrograms(
+  entries: readonly ParameterEntry[],
+  known: ReadonlyMap<string, ParameterDefinition>,
+) {
+  const isProgram = ({ name }: ParameterEntry) => known.get(name)?.program === true;
+  return {
+    allowed: entries.filter((entry) => !isProgram(entry)),
+    refused: entries
+      .filter(isProgram)
+      .map(
+        ({ name, place }) =>
+          `${place}: ${name} specifies programs to run, which is not accepted from a server; set it on the host.`,
+      ),
+  };
+}
+
+function parameterOf([strongest, ...weaker]: readonly LevelEntry[]): PackParameter[] {
+  if (strongest === undefined) return [];
+  const hides = weaker.map(({ level, place, value }) => ({ level, place, value }));
+  return [{ ...strongest, hides }];
+}
+
+function byName(left: PackParameter, right: PackParameter): number {
+  return left.name < right.name ? -1 : 1;
+}

@@ -1,0 +1,57 @@
+import { join } from 'node:path';
+import type { AgentConfig } from '@/agent/config/config';
+import { SYSTEM_CONFIG_DIRECTORY, SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
+import type { PackLevel } from '@/common/base/pack';
+
+/** A directory whose sub-directories are packs of a level. */
+export interface PackLocation {
+  readonly level: PackLevel;
+  readonly path: string;
+  /** A server writes it, which may define what is observed, and no programs. */
+  readonly isPushed?: boolean;
+  /** Pack sync writes it, so it is never edited. */
+  readonly isSynced?: boolean;
+}
+
+/** Where the agent keeps what its server hands out; each level is a link to a whole revision. */
+export function pushedDirectory(dataDirectory: string): string {
+  return join(dataDirectory, 'packs', 'pushed');
+}
+
+/** Where the agent keeps signed packs from other nodes. */
+export function syncedDirectory(dataDirectory: string): string {
+  return join(dataDirectory, 'packs', 'synced');
+}
+
+/** Below a revision, beside the order that it came with. */
+export const REVISION_PACKS = 'packs';
+
+/** Where an operator of an installed agent expects to write; outranks the data directory. */
+const SYSTEM_LOCAL_PACKS = join(SYSTEM_CONFIG_DIRECTORY, 'packs');
+
+/** Where the packs of this machine are, the weakest first. */
+export function packLocations({
+  dataDirectory,
+  packsDirectory,
+}: Pick<AgentConfig, 'dataDirectory' | 'packsDirectory'>): PackLocation[] {
+  const below = (level: PackLevel) => ({ level, path: join(dataDirectory, 'packs', level) });
+  const pushed = (level: PackLevel) => {
+    const path = join(pushedDirectory(dataDirectory), level, REVISION_PACKS);
+    return { level, path, isPushed: true };
+  };
+  const synced = (level: PackLevel) => ({
+    level,
+    path: join(syncedDirectory(dataDirectory), level),
+    isSynced: true,
+  });
+  const places: PackLocation[] = [
+    { level: 'core', path: packsDirectory },
+    ...[below('global'), synced('global'), pushed('global')],
+    ...[below('zone'), synced('zone'), pushed('zone')],
+    below('local'),
+  ];
+  if (dataDirectory === SYSTEM_DATA_DIRECTORY) {
+    places.push({ level: 'local', path: SYSTEM_LOCAL_PACKS });
+  }
+  return places;
+}

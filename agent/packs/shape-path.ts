@@ -1,0 +1,75 @@
+import type { Shape, Spec } from '@/agent/collectors/shape';
+import { didYouMean } from './schema-error';
+
+/**
+ * Why a collector of this shape never has anything at a path: `collector.memory never has phys_usd;
+ * did you mean phys_used.`
+ * @param segments of the path, behind the collector's name
+ * @param name how the place is called from which they go on
+ * @returns `undefined` when something may be there
+ */
+export function shapeProblem(
+  spec: Spec,
+  segments: readonly string[],
+  name: string,
+): string | undefined {
+  const problem = walk(spec, segments, name);
+  // The whole path of a series is found as it is written, whatever dots its mounts have.
+  if (problem === undefined || segments.includes('*')) return problem;
+  return isSeries(spec, segments) ? undefined : problem;
+}
+
+function walk(spec: Spec, segments: readonly string[], name: string): string | undefined {
+  const [key, ...rest] = segments;
+  if (key === undefined) return undefined;
+  const { node } = spec;
+  const below = `${name}.${key}`;
+  switch (node.is) {
+    case 'fact':
+    case 'received':
+      return undefined;
+    case 'metric':
+      return `${name} is a number (${node.unit}) and has no fields.`;
+    case 'each':
+      return walk(node.inner, rest, below);
+    case 'open': {
+      const known = childOf(node.known, key);
+      return known === undefined ? undefined : walk(known, rest, below);
+    }
+    case 'group': {
+      if (key === '*') return inAnyOf(node.inner, rest, below);
+      const child = childOf(node.inner, key);
+      return child === undefined ? absent(node.inner, key, name) : walk(child, rest, below);
+    }
+  }
+}
+
+function inAnyOf(shape: Shape, rest: readonly string[], name: string): string | undefined {
+  const problems = Object.values(shape).map((child) => walk(child, rest, name));
+  return problems.includes(undefined) ? undefined : problems[0];
+}
+
+function absent(shape: Shape, key: string, name: string): string {
+  const keys = Object.keys(shape).map((each) => each.toLowerCase());
+  return `${name} has no field ${key.slice(0, 64)}; ${didYouMean(key, keys)}.`;
+}
+
+function isSeries({ node }: Spec, segments: readonly string[]): boolean {
+  const [key, ...rest] = segments;
+  if (key === undefined) return node.is === 'metric';
+  switch (node.is) {
+    case 'each':
+      return segments.some((_, at) => isSeries(node.inner, segments.slice(at + 1)));
+    case 'group': {
+      const child = childOf(node.inner, key);
+      return child !== undefined && isSeries(child, rest);
+    }
+    default:
+      return false;
+  }
+}
+
+/** Keys are lower-case in paths, whatever the collector calls them. */
+function childOf(shape: Shape, key: string): Spec | undefined {
+  return Object.entries(shape).find(([name]) => name.toLowerCase() === key)?.[1];
+}

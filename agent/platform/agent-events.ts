@@ -1,0 +1,20 @@
+import type { EventEmitter } from 'node:events';
+import type { ComplianceReport, ComplianceState, RuleEvent } from '@/common/compliance/compliance';
+import type { CheckHistoryEntry, CheckReport } from '@/common/monitoring/check-report';
+import type { GroupChange } from '@/common/monitoring/detection';
+import type { DocumentKind } from '@/common/protocol/node-document';
+
+/** The agent's event bus. Listeners run synchronously and must not throw. */
+export type AgentEvents = EventEmitter<{
+  /** A collector has new data, or none any more. */
+  collectorRan: [name: string];
+  /** A check ran, became stale or no longer applies. `changes` omits soft attempts. */
+  checkChanged: [report: CheckReport, changes: readonly CheckHistoryEntry[]];
+  groupChanged: [change: GroupChange];
+  /** A rule file ran. `changes` lists the rules whose state changed. */
+  rulesRan: [changes: readonly RuleEvent[]];
+  /** The state of a rule file changed, or it remediated something. */
+  complianceChanged: [report: ComplianceReport, before: ComplianceState];
+  /** Documents of this kind may differ from those last reported. */
+  documentChanged: [kind: DocumentKind];
+}>;

@@ -1,0 +1,59 @@
+import { open } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { HOST_EVENTS_MAX, type HostEvent } from '@/common/compliance/drift-cause';
+import { hasErrno } from '@/common/node/atomic-file';
+import { readLogins, readWtmpdb, utmpFormOf } from './login-log';
+import { PACKAGE_LOGS } from './package-log';
+
+export interface HostEventsDeps {
+  /** Where the file system of the machine begins; a directory of its own in tests. */
+  readonly root: string;
+  readonly architecture: string;
+}
+
+const LOGINS = '/var/log/wtmp';
+const WTMPDB_PATHS = ['/var/log/wtmp.db', '/var/lib/wtmpdb/wtmp.db'];
+/** Of a log its end is read: some thousand lines, or sign-ins. */
+const TAIL_BYTES = 1_048_576;
+
+/**
+ * What the machine wrote down of a time: packages, sign-ins, starts. Logs that are not there, or were
+ * rotated since, tell nothing.
+ * @returns the last one first
+ */
+export async function hostEvents(
+  { root, architecture }: HostEventsDeps,
+  fromMs: number,
+  untilMs: number,
+): Promise<readonly HostEvent[]> {
+  const traces: HostEvent[] = [];
+  for (const { path, read } of PACKAGE_LOGS) {
+    const tail = await readTail(posix.join(root, path), 1);
+    traces.push(...read(tail.toString('utf8').split('\n')));
+  }
+  const form = utmpFormOf(architecture);
+  traces.push(...readLogins(await readTail(posix.join(root, LOGINS), form.sizeBytes), form));
+  for (const path of WTMPDB_PATHS)
+    traces.push(...(await readWtmpdb(posix.join(root, path), TAIL_BYTES)));
+  // A login can be recorded in several of these files.
+  const unique = new Map(traces.map((event) => [`${event.atMs} ${event.text}`, event]));
+  return [...unique.values()]
+    .filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
+    .sort((left, right) => right.atMs - left.atMs)
+    .slice(0, HOST_EVENTS_MAX);
+}
+
+/** @param entryBytes it begins at a multiple of them; nothing where there is no such file */
+async function readTail(path: string, entryBytes: number): Promise<Buffer> {
+  try {
+    await using file = await open(path);
+    const { size } = await file.stat();
+    const entries = Math.floor(Math.max(0, size - TAIL_BYTES) / entryBytes);
+    const bytes = Buffer.alloc(Math.min(size - entries * entryBytes, TAIL_BYTES + entryBytes));
+    const { bytesRead } = await file.read(bytes, 0, bytes.length, entries * entryBytes);
+    return bytes.subarray(0, bytesRead);
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT')) return Buffer.alloc(0);
+    throw error;
+  }
+}

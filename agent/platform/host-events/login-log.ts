@@ -1,0 +1,79 @@
+import { open } from 'node:fs/promises';
+import type { HostEvent } from '@/common/compliance/drift-cause';
+import { hasErrno } from '@/common/node/atomic-file';
+import { readLastRows } from './sqlite-table';
+
+/** Where glibc's `struct utmp` has what, in bytes; see utmp(5). */
+interface UtmpForm {
+  readonly sizeBytes: number;
+  readonly secondsAt: number;
+}
+
+const USER_AT = 44;
+const USER_BYTES = 32;
+const HOST_AT = 76;
+const HOST_BYTES = 256;
+
+const BOOT_TIME = 2;
+const USER_PROCESS = 7;
+const WTMPDB_BOOT = 1;
+const WTMPDB_LOGIN = 3;
+
+/** Times are 32 bits wide where programs of 32 bits read the same file, and 64 elsewhere. */
+const COMMON: UtmpForm = { sizeBytes: 384, secondsAt: 340 };
+const WIDE: UtmpForm = { sizeBytes: 400, secondsAt: 344 };
+
+export function utmpFormOf(architecture: string): UtmpForm {
+  return ['arm64', 'riscv64', 'loong64'].includes(architecture) ? WIDE : COMMON;
+}
+
+/**
+ * Sign-ins and starts of the machine, in their order.
+ * @param bytes the end of `/var/log/wtmp`, from the beginning of an entry on
+ */
+export function readLogins(bytes: Buffer, { sizeBytes, secondsAt }: UtmpForm): HostEvent[] {
+  const traces: HostEvent[] = [];
+  for (let at = 0; at + sizeBytes <= bytes.length; at += sizeBytes) {
+    const entry = bytes.subarray(at, at + sizeBytes);
+    const atMs = entry.readUInt32LE(secondsAt) * 1_000;
+    const type = entry.readInt16LE(0);
+    if (type === BOOT_TIME) traces.push(bootEvent(atMs));
+    if (type !== USER_PROCESS) continue;
+    traces.push(
+      loginEvent(atMs, textAt(entry, USER_AT, USER_BYTES), textAt(entry, HOST_AT, HOST_BYTES)),
+    );
+  }
+  return traces;
+}
+
+/** Recent logins and boots from a wtmpdb database, in whole seconds like those from wtmp. */
+export async function readWtmpdb(path: string, bytesMax: number): Promise<HostEvent[]> {
+  try {
+    await using file = await open(path);
+    const rows = await readLastRows(file, 'wtmp', bytesMax);
+    return rows.flatMap(([, type, user, loginMicros, , , host]) => {
+      const atMs = Math.floor(Number(loginMicros) / 1e6) * 1_000;
+      if (type === WTMPDB_BOOT) return [bootEvent(atMs)];
+      return type === WTMPDB_LOGIN ? [loginEvent(atMs, String(user), String(host ?? ''))] : [];
+    });
+  } catch (error) {
+    // The file is read without a lock, so a concurrent write can look like damage.
+    if (hasErrno(error, 'ENOENT') || error instanceof RangeError) return [];
+    throw error;
+  }
+}
+
+function bootEvent(atMs: number): HostEvent {
+  return { atMs, kind: 'boot', text: 'the host booted' };
+}
+
+function loginEvent(atMs: number, user: string, host: string): HostEvent {
+  const from = host === '' ? '' : ` from ${host}`;
+  return { atMs, kind: 'login', text: `${user} signed in${from}`.slice(0, 512) };
+}
+
+function textAt(entry: Buffer, at: number, length: number): string {
+  const field = entry.subarray(at, at + length);
+  const end = field.indexOf(0);
+  return field.subarray(0, end === -1 ? length : end).toString('utf8');
+}

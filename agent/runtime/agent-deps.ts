@@ -1,0 +1,43 @@
+import type { GossipSeams } from '@/agent/cluster/cluster';
+import type { Host } from '@/agent/collectors/host';
+import type { AgentConfig } from '@/agent/config/config';
+import type { SampleStore } from '@/agent/metrics/sample-store';
+import type { Draft, PackStore, Packs } from '@/agent/packs/pack-store';
+import type { ProcessMeter } from '@/agent/platform/process-meter';
+import type { Uplink } from '@/agent/uplink/uplink';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { ChannelSender } from '@/common/node/delivery/channel-sender';
+import type { PackDraft } from '@/common/packs/pack-revision';
+
+/** Reads the packs with a draft in them, for one use. */
+export type WithDraft = <Found>(
+  draft: PackDraft,
+  use: (draft: Draft) => Promise<Found>,
+) => Promise<Found>;
+
+/** All that an agent is handed. */
+export interface AgentDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly host: Host;
+  readonly log: Log;
+  readonly config: AgentConfig;
+  readonly version: string;
+  readonly uplink: Uplink;
+  readonly packs: Packs;
+  readonly process: ProcessMeter;
+  readonly gossip: GossipSeams;
+  readonly courier: ChannelSender;
+  /** Its own samples; an agent without one only reports them. */
+  readonly store?: SampleStore | undefined;
+  /** Reads packs with a draft in them; only where they come from a server. */
+  readonly withDraft?: WithDraft | undefined;
+  /** Lets pack sync install packs. */
+  readonly packStore?: PackStore | undefined;
+  /** Where the machine's owner says what may be changed; `/etc/opsbro`. */
+  readonly ownerDirectory?: string | undefined;
+  /** The agent's environment, for `get_env`. */
+  readonly variables: Readonly<Record<string, string | undefined>>;
+}

@@ -1,0 +1,173 @@
+import { join } from 'node:path';
+import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
+import type { Compliance } from '@/agent/compliance/compliance';
+import type { FleetRestrictions } from '@/agent/compliance/fleet/fleet-restrictions';
+import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
+import { type OpenCompliance, openCompliance } from '@/agent/compliance/open-compliance';
+import { undoRevision } from '@/agent/compliance/undo-revision';
+import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
+import { CheckStore } from '@/agent/monitoring/checks/check-store';
+import { Detection } from '@/agent/monitoring/detection/detection';
+import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { Roles } from '@/agent/monitoring/roles/roles';
+import type { Pack } from '@/agent/packs/pack-tree';
+import type { AgentEvents } from '@/agent/platform/agent-events';
+import type { RolledBackRevision } from '@/agent/uplink/pushed-packs/rolled-back-revision';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { CollectorState } from '@/common/fleet/collector';
+
+export interface MonitoringDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly evaluator: Evaluator;
+  readonly groups: NodeGroups;
+  readonly sink: Pick<ReportSink, 'samples'> & SectionSink;
+  /** `undefined` for a collector that is not there. */
+  readonly collectorState: (name: string) => CollectorState | undefined;
+  readonly dataDirectory: string;
+  /** Where the machine's owner says what may be changed; `/etc/opsbro`. */
+  readonly ownerDirectory?: string | undefined;
+  /** `PATH` of the programs that checks run. */
+  readonly searchPath: string | undefined;
+  readonly fleet: FleetRestrictions;
+  /** Whom generators write of. */
+  readonly nodes: KnownNodes;
+  readonly bus: AgentEvents;
+  readonly nodeId?: string;
+}
+
+/** Where programs are, for an agent that was started without a word about it. */
+const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin';
+
+/**
+ * What is made of the data of collectors: groups of the node, states of its checks, health of its
+ * roles, and whether the machine is as its rules want it.
+ */
+export class Monitoring {
+  readonly checks: CheckRunner;
+  readonly detection: Detection;
+  readonly roles: Roles;
+  readonly compliance: Compliance;
+  readonly generators: Compliance;
+  /** What changes the machine for its rules, and stops them. */
+  readonly enforcement: Omit<OpenCompliance, 'compliance' | 'generators'>;
+  readonly #groups: NodeGroups;
+  readonly #nodes: KnownNodes;
+  readonly #bus: AgentEvents;
+  readonly #clock: Clock;
+  readonly #fleet: FleetRestrictions;
+
+  constructor(deps: MonitoringDeps) {
+    const { clock, random, log, evaluator, groups, bus, fleet, searchPath = DEFAULT_PATH } = deps;
+    const ofChecks = log.part('checks');
+    this.#groups = groups;
+    this.#nodes = deps.nodes;
+    this.#bus = bus;
+    this.#clock = clock;
+    this.#fleet = fleet;
+    this.checks = new CheckRunner({
+      clock,
+      random,
+      log: ofChecks,
+      evaluator,
+      groups: () => groups.names(),
+      nodeId: deps.nodeId,
+      sink: deps.sink,
+      store: new CheckStore(join(deps.dataDirectory, 'checks.json'), ofChecks),
+      searchPath,
+      onChange: (report, events) => {
+        bus.emit('checkChanged', report, events);
+        if (events.length > 0) this.roles.look();
+      },
+      onEnd: (events) => deps.sink.add('checkEvents', ...events),
+    });
+    this.detection = new Detection({
+      clock,
+      random,
+      log: log.part('detection'),
+      evaluator,
+      groups,
+      collectorState: deps.collectorState,
+      onChange: () => bus.emit('documentChanged', 'detector'),
+    });
+    this.roles = new Roles({
+      clock,
+      log: log.part('roles'),
+      evaluator,
+      groups: () => groups.names(),
+      checks: () => this.checks.reports(),
+      onChange: () => bus.emit('documentChanged', 'role'),
+    });
+    const ofRules = log.part('compliance');
+    const { compliance, generators, ...enforcement } = openCompliance({
+      ...{ clock, random, evaluator, fleet, searchPath, log: ofRules },
+      dataDirectory: deps.dataDirectory,
+      ownerDirectory: deps.ownerDirectory,
+      nodes: deps.nodes,
+      onRun: (report, events, before) => {
+        bus.emit('rulesRan', events);
+        for (const { rules, rule, to, text } of events) {
+          ofRules.info('rule status changed', { rules, rule, state: to, text });
+        }
+        const hasChanged = report.rules.some(({ changes }) => changes.length > 0);
+        if (report.state !== before || hasChanged) bus.emit('complianceChanged', report, before);
+      },
+    });
+    this.compliance = compliance;
+    this.generators = generators;
+    this.enforcement = enforcement;
+    bus.on('collectorRan', (name) => {
+      for (const part of [this.detection, this.checks, compliance, generators])
+        part.collectorRan(name);
+    });
+    this.detection.onGroupChange((change) => {
+      bus.emit('groupChanged', change);
+      this.checks.groupsChanged();
+      this.roles.look();
+    });
+  }
+
+  /** What these packs define, and nothing else. */
+  load(packs: readonly Pack[]): void {
+    this.detection.load(packs);
+    this.checks.load(packs);
+    this.roles.load(packs);
+    this.compliance.load(packs);
+    this.generators.load(packs);
+  }
+
+  /** What rules changed that a server took back since; it is told as what happened to them. */
+  async undoRevision(undone: RolledBackRevision): Promise<void> {
+    const { enforcer } = this.enforcement;
+    const keepers = [this.compliance, this.generators];
+    this.#bus.emit(
+      'rulesRan',
+      await undoRevision(undone, { clock: this.#clock, enforcer, keepers }),
+    );
+  }
+
+  /** What tells what other packs would change: it looks, and changes nothing. */
+  planning() {
+    return { ...this.enforcement, nodes: this.#nodes, groups: this.#groups.names() };
+  }
+
+  start(): void {
+    this.checks.start();
+    this.#fleet.start();
+  }
+
+  /** Writes down what shall outlive the agent. */
+  stop(): void {
+    this.detection.stop();
+    this.roles.stop();
+    void this.compliance.stop();
+    void this.generators.stop();
+    this.#fleet.stop();
+    this.checks.stop();
+    this.#groups.stop();
+  }
+}

@@ -1,0 +1,19 @@
+import { validateRules } from '@/agent/compliance/compiled-rules';
+import { validateGenerator } from '@/agent/compliance/generators/compile-generator';
+import { templateErrors } from '@/agent/compliance/generators/template-errors';
+import { validateCheck } from '@/agent/monitoring/checks/compiled-check';
+import { validateDetector } from '@/agent/monitoring/detection/compiled-detector';
+import { validateRole } from '@/agent/monitoring/roles/compiled-role';
+import { validateDashboard } from '@/agent/packs/dashboard-descriptor';
+import type { MakeValidators } from '@/agent/packs/pack-store';
+
+/** Who says whether a definition means anything, by kind. */
+export const packValidators: MakeValidators = (language) => ({
+  checks: validateCheck(language),
+  detectors: validateDetector(language),
+  roles: validateRole(language),
+  dashboards: validateDashboard,
+  compliance: validateRules(language),
+  generators: validateGenerator(language),
+  templates: (tree) => templateErrors(tree, language),
+});

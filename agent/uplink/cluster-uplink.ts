@@ -1,0 +1,138 @@
+import { join } from 'node:path';
+import type { Cluster } from '@/agent/cluster/cluster';
+import { type TunnelCounts, TunnelEndpoint } from '@/agent/cluster/tunnel/tunnel-endpoint';
+import type { Wire } from '@/agent/cluster/wire';
+import { readZoneFiles } from '@/agent/cluster/zone-files';
+import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { Cancel, Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { ZonePlace } from '@/common/fleet/zone-tree';
+import type { GossipSelf } from '@/common/protocol/zone-config';
+import { MemberRelays } from './member-relays';
+import type { Uplink } from './uplink';
+import type { UplinkStatus } from './uplink-status';
+import { type KnownZones, ZoneStore } from './zone-store';
+
+export interface ClusterUplinkDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly dataDirectory: string;
+  readonly choice: GossipChoice;
+  readonly cluster: Cluster;
+  readonly uplink: Pick<Uplink, 'follow' | 'onKeyChanged' | 'setRelays' | 'dialServer'> & {
+    status(): Pick<UplinkStatus, 'state' | 'through'>;
+  };
+}
+
+/** How soon the server hears where this agent gossips, and a new wire has a door. */
+const LOOK_EVERY_MS = 2_000;
+/** An outage that is over by then, such as a restart of the server, makes no other agent a relay. */
+const WAY_KEPT_MS = 120_000;
+
+/**
+ * What cluster and server have to do with one another: zones, keys and first members come down over
+ * the session; reports go up through relays where the way is cut, and through this one for others.
+ */
+export class ClusterUplink {
+  readonly #deps: ClusterUplinkDeps;
+  readonly #book: ZoneStore;
+  readonly #door: TunnelEndpoint;
+  #served: Wire | undefined;
+  #cancelLook: Cancel = () => undefined;
+  #reachedMs = Number.NEGATIVE_INFINITY;
+  #reachesServer = false;
+
+  constructor(deps: ClusterUplinkDeps) {
+    const { clock, log, dataDirectory, cluster, uplink } = deps;
+    this.#deps = deps;
+    this.#book = new ZoneStore({
+      dataDirectory,
+      log: log.part('zones'),
+      self: () => this.#self(),
+      onChange: (known, keyZones) => this.#told(known, keyZones),
+    });
+    this.#door = new TunnelEndpoint({
+      clock,
+      log: log.part('relay'),
+      isRelay: () => cluster.membership?.self.card.isRelay ?? false,
+      isConnected: () => uplink.status().state === 'connected',
+      dialServer: (hops) => uplink.dialServer(hops),
+    });
+  }
+
+  /** Before the cluster starts: it begins in the zone that the server told last. */
+  start(): void {
+    const { cluster, uplink } = this.#deps;
+    if (this.#book.known !== undefined) this.#told(this.#book.known, []);
+    uplink.follow({ zones: this.#book });
+    uplink.onKeyChanged(() => cluster.identityChanged());
+    cluster.setPlaces(() => this.#book.known?.zones ?? this.#zonesOfFiles());
+    uplink.setRelays(
+      new MemberRelays(() => {
+        const { membership, places, wire } = cluster;
+        return membership && wire && { membership, places, wire: wire.tunnels };
+      }),
+    );
+    this.#look();
+  }
+
+  stop(): void {
+    this.#cancelLook();
+    this.#door.stop();
+  }
+
+  /** Without the help of others, now or moments ago. */
+  get reachesServer(): boolean {
+    return this.#reachesServer;
+  }
+
+  /** What this agent passes on for others. */
+  tunnels(): TunnelCounts {
+    return this.#door.counts();
+  }
+
+  #told({ zone, peers }: KnownZones, keyZones: readonly string[]): void {
+    const { cluster } = this.#deps;
+    cluster.setServerZone(zone);
+    cluster.placesChanged();
+    cluster.setServerSeeds(peers.map(({ address }) => address));
+    for (const each of keyZones) cluster.keysChanged(each);
+  }
+
+  /** Those of an agent without a server, `<data>/zones/<zone>.yaml`. */
+  #zonesOfFiles(): readonly ZonePlace[] {
+    const { dataDirectory, log } = this.#deps;
+    const { places, faults } = readZoneFiles(join(dataDirectory, 'zones'));
+    for (const fault of faults) log.warn('invalid zone', { fault });
+    return places;
+  }
+
+  #self(): GossipSelf {
+    const { choice, cluster } = this.#deps;
+    return {
+      mayRelay: choice.isEnabled && choice.relay !== 'never',
+      addresses: [...(cluster.membership?.self.card.addresses ?? [])],
+      isLone: !choice.isEnabled && choice.relay !== 'never',
+    };
+  }
+
+  #lookAtWay(): void {
+    const { clock, cluster, uplink } = this.#deps;
+    const { state, through } = uplink.status();
+    if (state === 'connected' && through === null) this.#reachedMs = clock.nowMs();
+    const reachesServer = clock.nowMs() - this.#reachedMs < WAY_KEPT_MS;
+    if (reachesServer === this.#reachesServer) return;
+    this.#reachesServer = reachesServer;
+    cluster.factsChanged();
+  }
+
+  #look(): void {
+    const { clock, cluster } = this.#deps;
+    const { wire } = cluster;
+    if (wire !== this.#served) wire?.tunnels.serve(this.#door);
+    this.#served = wire;
+    this.#book.selfChanged();
+    this.#lookAtWay();
+    this.#cancelLook = clock.after(LOOK_EVERY_MS, () => this.#look());
+  }
+}

@@ -1,0 +1,43 @@
+import { AppError } from '@/common/base/errors';
+import type { ConfigTopic, ConfigTopics } from '@/common/protocol/pushed-config';
+import type { Connection } from './connection';
+
+type OnOrder = (said: unknown) => void;
+
+/** Follows what a server orders: all topics that are asked for in one turn, by one subscription. */
+export class ConfigFeed {
+  readonly #connection: Connection;
+  readonly #followers = new Map<unknown, OnOrder>();
+  #wanted: ConfigTopics | undefined;
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** `onOrder` is given what the server says on the topic, unchecked, until the connection ends. */
+  follow<Topic extends ConfigTopic>(
+    topic: Topic,
+    wish: NonNullable<ConfigTopics[Topic]>,
+    onOrder: OnOrder,
+  ): void {
+    this.#followers.set(topic, onOrder);
+    if (this.#wanted === undefined) queueMicrotask(() => this.#subscribe());
+    this.#wanted = { ...this.#wanted, [topic]: wish };
+  }
+
+  #subscribe(): void {
+    // tRPC would open the socket again for it, without end.
+    if (this.#connection.isEnded) return;
+    const following = this.#connection.following((order) => this.#take(order));
+    this.#connection.client.orders.subscribe(this.#wanted ?? {}, following);
+    this.#wanted = undefined;
+  }
+
+  #take(order: unknown): void {
+    const [topic, said] = Array.isArray(order) ? order : [];
+    const onOrder = this.#followers.get(topic);
+    if (onOrder !== undefined) onOrder(said);
+    else
+      this.#connection.end(new AppError('UNREACHABLE', 'Invalid configuration from the server.'));
+  }
+}

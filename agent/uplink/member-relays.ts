@@ -1,0 +1,70 @@
+import type { Duplex } from 'node:stream';
+import type { Membership } from '@/agent/cluster/gossip/membership';
+import { DeferredStream } from '@/agent/cluster/tunnel/deferred-stream';
+import type { TunnelWire } from '@/agent/cluster/tunnel/tunnel-wire';
+import { AppError } from '@/common/base/errors';
+import type { MemberView } from '@/common/fleet/member';
+import { type ZonePlace, ZoneTree } from '@/common/fleet/zone-tree';
+import type { Relay, Relays } from './relays';
+
+/** Gossip and its wire, while there are some. */
+interface LiveMembers {
+  readonly membership: Pick<Membership, 'self' | 'members' | 'find'>;
+  readonly wire: Pick<TunnelWire, 'open'>;
+  readonly places: readonly ZonePlace[];
+}
+
+/** The relays that gossip knows, and tunnels through them. */
+export class MemberRelays implements Relays {
+  readonly #live: () => LiveMembers | undefined;
+
+  /** @param live asked each time: gossip begins anew with another zone or key */
+  constructor(live: () => LiveMembers | undefined) {
+    this.#live = live;
+  }
+
+  /**
+   * Those that reach the server themselves first, of these those of the own zone, then by how fast they
+   * answered; those below have not the key that this agent seals with.
+   */
+  list(): readonly Relay[] {
+    const live = this.#live();
+    if (live === undefined) return [];
+    const { membership, places } = live;
+    const { self } = membership;
+    const tree = new ZoneTree(places);
+    const isBelow = ({ card }: MemberView) => tree.relation(self.card.zone, card.zone) === 'below';
+    const isForeign = ({ card }: MemberView) => Number(card.zone !== self.card.zone);
+    const isCutOff = ({ card }: MemberView) => Number(!card.reachesServer);
+    const roundTripMs = (member: MemberView) => member.roundTripMs ?? Number.POSITIVE_INFINITY;
+    return membership
+      .members()
+      .filter(({ state }) => state === 'alive')
+      .filter(({ card }) => card.isRelay && card.id !== self.card.id)
+      .filter((member) => !isBelow(member))
+      .sort(
+        (a, b) =>
+          isCutOff(a) - isCutOff(b) ||
+          isForeign(a) - isForeign(b) ||
+          order(roundTripMs(a), roundTripMs(b)) ||
+          order(a.card.id, b.card.id),
+      )
+      .map(({ card: { id, name } }) => ({ id, name }));
+  }
+
+  dial({ id, name }: Relay, hops: number): Duplex {
+    return new DeferredStream(async (signal) => {
+      const live = this.#live();
+      const [address] = live?.membership.find(id)?.card.addresses ?? [];
+      if (live === undefined || address === undefined) {
+        throw new AppError('UNREACHABLE', `The relay ${name} is no longer a known member.`);
+      }
+      return live.wire.open(address, { hops }, signal);
+    });
+  }
+}
+
+function order<Value extends number | string>(one: Value, other: Value): number {
+  if (one === other) return 0;
+  return one < other ? -1 : 1;
+}

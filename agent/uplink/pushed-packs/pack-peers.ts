@@ -1,0 +1,117 @@
+import type { Membership } from '@/agent/cluster/gossip/membership';
+import type { PeerRpc } from '@/agent/cluster/peer-rpc';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
+import type { MemberMetadata, MemberView } from '@/common/fleet/member';
+import { isAnswered, type UplinkStatus } from '../uplink-status';
+import { availableFiles, availablePacks, PACKS, type PackRequest } from './pack-peer-protocol';
+import { PackPeerServer } from './pack-peer-server';
+import type { PushedPacks } from './pushed-packs';
+
+export interface PackPeersDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  /** Where revisions lie. */
+  readonly directory: string;
+  /** Gossip and its wire, while there are some. */
+  readonly cluster: {
+    readonly serverZone: string;
+    readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
+    readonly wire: { readonly letters: PeerRpc } | undefined;
+  };
+  readonly uplink: { status(): Pick<UplinkStatus, 'state' | 'reason'> };
+  readonly packs: Pick<PushedPacks, 'running' | 'refused' | 'offer'>;
+}
+
+const LOOK_MS = 10_000;
+/** A server that starts anew, or a relay that takes over, is back by then. */
+const ALONE_MS = 30_000;
+
+/**
+ * Packs pass from node to node while no server answers, neither by itself nor through a relay: who was
+ * away asks one member of its zone after the other. What it gets is signed by the server, so that
+ * nobody has to be trusted. Who has a server hands on nothing: whom that refuses could ask here.
+ */
+export class PackPeers {
+  readonly #deps: PackPeersDeps;
+  readonly #giver: PackPeerServer;
+  #served: PeerRpc | undefined;
+  #answeredMs: number;
+  #cancel: Cancel = () => undefined;
+  #isStopped = false;
+
+  constructor(deps: PackPeersDeps) {
+    this.#deps = deps;
+    this.#giver = new PackPeerServer(deps.directory);
+    this.#answeredMs = deps.clock.nowMs();
+  }
+
+  start(): void {
+    const { clock, cluster } = this.#deps;
+    const letters = cluster.wire?.letters;
+    if (letters !== this.#served) {
+      letters?.serve(PACKS, ({ id }, body) => {
+        const asker = cluster.membership?.find(id);
+        const mayHave = asker !== undefined && this.#isNeighbour(asker) && this.#isAlone();
+        return mayHave ? this.#giver.answer(body) : undefined;
+      });
+    }
+    this.#served = letters;
+    const again = () => {
+      if (!this.#isStopped) this.#cancel = clock.after(LOOK_MS, () => this.start());
+    };
+    if (this.#isAlone()) void this.#ask().finally(again);
+    else again();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel();
+  }
+
+  /** No server has said a word for long enough; a refusal is one. */
+  #isAlone(): boolean {
+    const { clock, uplink } = this.#deps;
+    if (isAnswered(uplink.status())) this.#answeredMs = clock.nowMs();
+    return clock.nowMs() - this.#answeredMs >= ALONE_MS;
+  }
+
+  /** Zones have packs of their own; who left or was sent away may still have the key of this one. */
+  #isNeighbour({ state, card }: MemberView): boolean {
+    const self = this.#deps.cluster.membership?.self.card;
+    return state === 'alive' && card.zone === self?.zone && card.id !== self.id;
+  }
+
+  /** Never rejects. */
+  async #ask(): Promise<void> {
+    const { cluster, packs, random, log, clock } = this.#deps;
+    const { membership, wire, serverZone } = cluster;
+    const others = (membership?.members() ?? []).filter((member) => this.#isNeighbour(member));
+    const card = others[Math.floor(random.next() * others.length)]?.card;
+    if (card === undefined || wire === undefined) return;
+    try {
+      const ask = (question: PackRequest) => write(wire.letters, card, question);
+      const known = { ...packs.running(), refused: [...packs.refused()] };
+      const held = availablePacks.parse(await ask({ ask: 'orders', ...known }));
+      if (held.global === null && held.own === null) return;
+      log.info('fetching packs from a peer', { from: card.name });
+      await packs.offer(
+        { zone: serverZone, ...held },
+        {
+          nowMs: () => clock.wallMs(),
+          texts: async (hashes) =>
+            availableFiles.parse(await ask({ ask: 'texts', hashes: [...hashes] })),
+        },
+      );
+    } catch (error) {
+      log.info('failed to fetch packs from a peer', { from: card.name, reason: messageOf(error) });
+    }
+  }
+}
+
+function write(letters: PeerRpc, to: MemberMetadata, question: PackRequest): Promise<unknown> {
+  return letters.send(to, PACKS, question);
+}

@@ -1,0 +1,329 @@
+import type { PackStore } from '@/agent/packs/pack-store';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { hashOfText } from '@/common/node/text-hash';
+import {
+  differencesOf,
+  GLOBAL_SCOPE,
+  levelOfScope,
+  type PushedLevel,
+  scopeOfZone,
+} from '@/common/packs/pack-revision';
+import {
+  FILES_REQUESTED_MAX,
+  type PackDeployment,
+  type PackDeployments,
+  type PacksApplied,
+  packDeployments,
+  type ScopeApplied,
+  type SignedPackDeployment,
+} from '@/common/protocol/pack-deployments';
+import type { PackFollower, PackServer } from '../pack-follower';
+import { RejectedDeployments } from './rejected-deployments';
+import { RevisionFolder } from './revision-folder';
+import type { RolledBackRevision } from './rolled-back-revision';
+import { type ActiveDeployment, hasSameFiles, verifiedDeployment } from './verify-deployment';
+
+export interface PushedPacksDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Where revisions lie. */
+  readonly directory: string;
+  readonly packs: Pick<PackStore, 'change' | 'faultsWith'>;
+  /** Fingerprints of the server's keys that are believed now. */
+  readonly pins: () => readonly string[];
+  /** Takes back what the rules of a revision changed; never rejects. */
+  readonly undo: (undone: RolledBackRevision) => Promise<void>;
+}
+
+/** After a disk that was full, or a connection that broke. */
+const RETRY_MS = 30_000;
+/** In which another node has to hand over all that it offered. */
+const OFFER_MS_MAX = 60_000;
+const LEVELS: readonly PushedLevel[] = ['global', 'zone'];
+const FAULTS_TOLD = 3;
+
+interface Wanted {
+  readonly scope: string;
+  readonly level: PushedLevel;
+  readonly signed: SignedPackDeployment;
+  /** By another node. */
+  readonly isHandedOn: boolean;
+}
+
+interface Said {
+  readonly said: unknown;
+  readonly server: PackServer;
+}
+
+/**
+ * Has in force what the server wants of the levels that it owns: a revision whole, or the one before.
+ * One after another; of several that come meanwhile the last counts.
+ */
+export class PushedPacks implements PackFollower {
+  readonly #deps: PushedPacksDeps;
+  readonly #folders: Readonly<Record<PushedLevel, RevisionFolder>>;
+  readonly #taken = new Map<PushedLevel, ScopeApplied>();
+  readonly #refused: RejectedDeployments;
+  #next: Said | undefined;
+  /** Ends what another node is handing over. */
+  #offer: AbortController | undefined;
+  #working = false;
+  #retry: Cancel | undefined;
+  #tell: ((taken: PacksApplied) => void) | undefined;
+
+  constructor(deps: PushedPacksDeps) {
+    this.#deps = deps;
+    const { directory, clock } = deps;
+    this.#refused = new RejectedDeployments(clock);
+    this.#folders = {
+      global: new RevisionFolder(directory, 'global'),
+      zone: new RevisionFolder(directory, 'zone'),
+    };
+    for (const level of LEVELS) this.#clean(this.#folders[level]);
+  }
+
+  take(said: unknown, server: PackServer): void {
+    this.#retry?.();
+    this.#next = { said, server };
+    this.#offer?.abort(new AppError('BUSY', 'The server is reachable again.'));
+    if (!this.#working) void this.#work();
+  }
+
+  onTaken(tell: (taken: PacksApplied) => void): Cancel {
+    this.#tell = tell;
+    return () => {
+      if (this.#tell === tell) this.#tell = undefined;
+    };
+  }
+
+  /** What is in force of each level; 0 for nothing. */
+  running(): Readonly<Record<'global' | 'own', number>> {
+    const of = (level: PushedLevel) => this.#folders[level].running()?.order.revision ?? 0;
+    return { global: of('global'), own: of('zone') };
+  }
+
+  /** Hashes of orders that other nodes need not offer again. */
+  refused(): readonly string[] {
+    return this.#refused.hashes();
+  }
+
+  /**
+   * Takes what another node has in force. The server has the last word: what is refused here is no
+   * concern of its own, and it need not wait for the other node.
+   */
+  async offer({ zone, global, own }: PackDeployments, peer: PackServer): Promise<void> {
+    if (this.#working) return;
+    this.#working = true;
+    const offer = new AbortController();
+    this.#offer = offer;
+    const cancel = this.#deps.clock.after(OFFER_MS_MAX, () => {
+      offer.abort(new AppError('UNREACHABLE', 'The peer timed out.'));
+    });
+    const source = abortableSource(peer, offer.signal);
+    const offered = [[GLOBAL_SCOPE, global] as const, [scopeOfZone(zone), own] as const];
+    for (const [scope, signed] of offered) {
+      if (signed === null || this.#refused.has(signed)) continue;
+      await this.#takeOffered(scope, signed, source);
+    }
+    cancel();
+    this.#offer = undefined;
+    await this.#work();
+  }
+
+  async #takeOffered(scope: string, signed: SignedPackDeployment, peer: PackServer): Promise<void> {
+    const level = levelOfScope(scope);
+    const folder = this.#folders[level];
+    try {
+      await this.#install(folder, { scope, level, signed, isHandedOn: true }, peer);
+      await this.#undo(folder);
+      const revision = folder.running()?.order.revision ?? 0;
+      this.#taken.set(level, { scope, revision, refused: 0, reason: '' });
+    } catch (error) {
+      const reason = messageOf(error);
+      this.#deps.log.warn('peer packs rejected', { scope, reason });
+      if (!isOfPeer(error)) this.#refused.add(signed);
+    }
+  }
+
+  async #work(): Promise<void> {
+    this.#working = true;
+    for (let next = this.#next; next !== undefined; next = this.#next) {
+      this.#next = undefined;
+      await this.#follow(next);
+    }
+    this.#working = false;
+  }
+
+  async #follow({ said, server }: Said): Promise<void> {
+    const read = packDeployments.safeParse(said);
+    if (!read.success) {
+      this.#deps.log.error('invalid packs from the server', { reason: read.error.message });
+      return;
+    }
+    const { zone, global, own } = read.data;
+    const isDone = [
+      await this.#followLevel('global', global, server),
+      await this.#followLevel(scopeOfZone(zone), own, server),
+    ];
+    this.#tell?.({ scopes: [...this.#taken.values()] });
+    if (isDone.every(Boolean)) return;
+    this.#retry = this.#deps.clock.after(RETRY_MS, () => {
+      if (this.#tell !== undefined) this.take(said, server);
+    });
+  }
+
+  /** @returns whether there is nothing to try again */
+  async #followLevel(
+    scope: string,
+    signed: SignedPackDeployment | null,
+    server: PackServer,
+  ): Promise<boolean> {
+    const level = levelOfScope(scope);
+    const folder = this.#folders[level];
+    let wanted = 0;
+    let reason = '';
+    let isDone = true;
+    try {
+      await this.#undo(folder);
+      // Of a zone that this node has left nothing holds any more.
+      const before = folder.running();
+      if (before !== undefined && before.order.scope !== scope) {
+        await this.#deps.packs.change(() => folder.drop());
+      }
+      if (signed !== null) {
+        wanted = revisionSaid(signed);
+        await this.#install(folder, { scope, level, signed, isHandedOn: false }, server);
+        await this.#undo(folder);
+      }
+    } catch (error) {
+      reason = messageOf(error).slice(0, 1_024);
+      isDone = AppError.is(error) && error.code !== 'UNREACHABLE' && error.code !== 'BUSY';
+      this.#deps.log.warn('server packs rejected', { scope, revision: wanted, reason });
+    }
+    const revision = folder.running()?.order.revision ?? 0;
+    // What is tried again is no refusal, which would take it back from everybody.
+    const refused = isDone && reason !== '' ? Math.max(1, wanted) : 0;
+    this.#taken.set(level, { scope, revision, refused, reason });
+    return isDone;
+  }
+
+  async #install(
+    folder: RevisionFolder,
+    { scope, level, signed, isHandedOn }: Wanted,
+    source: PackServer,
+  ): Promise<void> {
+    const { pins, packs, log, clock } = this.#deps;
+    const running = folder.running();
+    const around = { pins: pins(), scope, nowMs: source.nowMs(), running, isHandedOn };
+    const order = verifiedDeployment(signed, around);
+    const isSame =
+      running !== undefined &&
+      running.order.revision === order.revision &&
+      around.pins.includes(running.keyId) &&
+      hasSameFiles(running.order, order);
+    if (isSame && folder.isWhole(order)) {
+      if (folder.signed()?.text !== signed.text) folder.renew(signed);
+      return;
+    }
+    const texts = await fetchFiles(order, folder, source);
+    const undone = running && undoneBy(order, running);
+    const staged = await folder.stage({ signed, order, undone, nowMs: clock.wallMs() }, texts);
+    try {
+      const faults = packs.faultsWith(level, staged);
+      if (faults.length > 0) throw new AppError('INVALID', faults.slice(0, FAULTS_TOLD).join(' '));
+      await packs.change(() => folder.use(staged));
+    } finally {
+      this.#clean(folder);
+    }
+    log.info('server packs applied', { scope, revision: order.revision });
+  }
+
+  /** An agent that ended meanwhile goes on with it when it hears of the server again. */
+  async #undo(folder: RevisionFolder): Promise<void> {
+    const undone = folder.undone();
+    if (undone === undefined) return;
+    await this.#deps.undo(undone);
+    folder.forgetUndone();
+  }
+
+  /** What stays takes space, and harms nobody. */
+  #clean(folder: RevisionFolder): void {
+    try {
+      folder.clean();
+    } catch (error) {
+      this.#deps.log.warn('failed to remove previous packs', { reason: messageOf(error) });
+    }
+  }
+}
+
+/** Another node may hand over the same order as it should: this one did not answer, or changed a file. */
+function isOfPeer(error: unknown): boolean {
+  return AppError.is(error) && ['UNREACHABLE', 'BUSY', 'CONFLICT'].includes(error.code);
+}
+
+/** What runs, if the server took it back. */
+function undoneBy(
+  { scope, undone = [], files }: PackDeployment,
+  { order: running, sinceMs }: ActiveDeployment,
+): RolledBackRevision | undefined {
+  const { revision } = running;
+  if (!undone.includes(revision)) return undefined;
+  const packs = differencesOf(running.files, files).map(({ path }) => path.split('/', 1).join());
+  return { scope, revision, sinceMs, packs: [...new Set(packs)] };
+}
+
+/** For whoever reads why it was refused; nobody has checked it. */
+function revisionSaid({ text }: SignedPackDeployment): number {
+  const [, said = '0'] = /"revision":(\d{1,9})\b/.exec(text) ?? [];
+  return Number(said);
+}
+
+/** The same source until `signal` ends it: what is on its way then is rejected with its reason. */
+function abortableSource(source: PackServer, signal: AbortSignal): PackServer {
+  const ended = new Promise<never>((_, reject) => {
+    signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+  });
+  // It may end while nobody waits for anything.
+  ended.catch(() => undefined);
+  return {
+    nowMs: () => source.nowMs(),
+    texts: async (hashes) => {
+      signal.throwIfAborted();
+      return Promise.race([source.texts(hashes), ended]);
+    },
+  };
+}
+
+/**
+ * The texts of all files of a revision, by hash. What is here already is not fetched; what comes is
+ * what was signed, or nothing is taken.
+ * @throws {AppError} UNREACHABLE without an answer, CONFLICT for a text that is another
+ */
+async function fetchFiles(
+  { files }: PackDeployment,
+  folder: Pick<RevisionFolder, 'textOf'>,
+  source: Pick<PackServer, 'texts'>,
+): Promise<ReadonlyMap<string, string>> {
+  const texts = new Map<string, string>();
+  for (const { path, sha256 } of files) {
+    const known = await folder.textOf(path, sha256);
+    if (known !== undefined) texts.set(sha256, known);
+  }
+  const missing = [...new Set(files.map(({ sha256 }) => sha256))].filter(
+    (hash) => !texts.has(hash),
+  );
+  while (missing.length > 0) {
+    const fetched = await source.texts(missing.slice(0, FILES_REQUESTED_MAX));
+    if (fetched.length === 0) throw new AppError('UNREACHABLE', 'No source provided the files.');
+    for (const [index, hash] of missing.splice(0, fetched.length).entries()) {
+      const text = fetched[index] ?? '';
+      if (hashOfText(text) !== hash) {
+        throw new AppError('CONFLICT', 'A file does not match its signed hash.');
+      }
+      texts.set(hash, text);
+    }
+  }
+  return texts;
+}

@@ -1,0 +1,107 @@
+import { AppError } from '@/common/base/errors';
+import { fingerprintOf, isSignedBy } from '@/common/node/ed25519';
+import {
+  type PackDeployment,
+  packDeployment,
+  packDeploymentTranscript,
+  type SignedPackDeployment,
+} from '@/common/protocol/pack-deployments';
+
+export interface DeploymentContext {
+  /** Fingerprints of the server's keys that this agent believes. */
+  readonly pins: readonly string[];
+  /** Whose packs are expected. */
+  readonly scope: string;
+  /** By the server's clock. */
+  readonly nowMs: number;
+  readonly running: ActiveDeployment | undefined;
+  /** Another node hands it on, and not the server. */
+  readonly isHandedOn: boolean;
+}
+
+/** What is in force, as it was signed then. */
+export interface ActiveDeployment {
+  readonly order: PackDeployment;
+  /** Fingerprint of the key. */
+  readonly keyId: string;
+  /** Since when, by the clock of this machine. */
+  readonly sinceMs: number;
+}
+
+/** Two clocks are never quite the same. */
+const AHEAD_MS_MAX = 600_000;
+
+/**
+ * The order, if it is one that this agent may follow now, wherever it came from.
+ * @throws {AppError} FORBIDDEN with what is wrong with it
+ */
+export function verifiedDeployment(
+  signed: SignedPackDeployment,
+  around: DeploymentContext,
+): PackDeployment {
+  const { text, publicKey, signature } = signed;
+  const { pins, scope, nowMs, running, isHandedOn } = around;
+  if (!pins.includes(fingerprintOf(publicKey))) {
+    throw refusal("The deployment is not signed by this node's server.");
+  }
+  if (!isSignedBy(publicKey, packDeploymentTranscript(text), signature)) {
+    throw refusal('Invalid signature: the deployment was modified in transit, or never signed.');
+  }
+  const order = readOrder(text);
+  if (order.scope !== scope) {
+    throw refusal(
+      `The deployment is for ${order.scope}, but this node expects packs for ${scope}.`,
+    );
+  }
+  if (order.expiresMs <= nowMs || order.issuedMs > nowMs + AHEAD_MS_MAX) {
+    const [from, until] = [order.issuedMs, order.expiresMs].map((ms) => new Date(ms).toISOString());
+    throw refusal(`The deployment is valid only from ${from} until ${until}.`);
+  }
+  if (isHandedOn && order.isForAll !== true) {
+    throw refusal('The rollout is incomplete: only the server may deploy it.');
+  }
+  if (running === undefined) return order;
+  const before = running.order.scope;
+  if (isHandedOn && before !== scope) {
+    throw refusal(
+      `The deployment is for ${scope}, but ${before} is active here: only the server can change the scope.`,
+    );
+  }
+  // Another server, which this node joined since, counts from the start again, and so does each zone.
+  if (before === scope && pins.includes(running.keyId)) checkNumber(order, running.order);
+  return order;
+}
+
+function readOrder(text: string): PackDeployment {
+  const read = packDeployment.safeParse(parsed(text));
+  if (read.success) return read.data;
+  const [issue] = read.error.issues;
+  const place = issue?.path.join('.') ?? '';
+  throw refusal(`Unsupported pack set: ${place}: ${issue?.message}.`);
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function checkNumber(order: PackDeployment, running: PackDeployment): void {
+  if (order.revision > running.revision) return;
+  if (order.revision === running.revision && hasSameFiles(order, running)) return;
+  throw refusal(
+    `Revision ${order.revision} is not newer than the active revision ${running.revision}; push again to get a higher number.`,
+  );
+}
+
+export function hasSameFiles(one: PackDeployment, other: PackDeployment): boolean {
+  const textOf = ({ files }: PackDeployment) =>
+    JSON.stringify(files.map((f) => [f.path, f.sha256]));
+  return textOf(one) === textOf(other);
+}
+
+function refusal(message: string): AppError {
+  return new AppError('FORBIDDEN', message);
+}

@@ -1,0 +1,71 @@
+import { isLoopback } from '@/common/alerting/channels/loopback';
+import { AppError, type ErrorCode } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
+
+/** A procedure of the server's API, with the rights of a token. */
+export type CallServer = <Answer>(
+  type: 'query' | 'mutation',
+  procedure: string,
+  input: object,
+) => Promise<Answer>;
+
+const ANSWER_MS_MAX = 15_000;
+
+/**
+ * @param url where the server is; a token does not cross a network in the clear
+ * @throws {AppError} INVALID for another address; the calls throw what the server says, or UNREACHABLE
+ */
+export function serverCall(url: string, token: string): CallServer {
+  const { protocol, hostname } = new URL(url);
+  if (protocol === 'http:' && !isLoopback(hostname)) {
+    const why = 'tokens must not be sent unencrypted';
+    throw new AppError(
+      'INVALID',
+      `Invalid server address ${url}: expected https://, because ${why}.`,
+    );
+  }
+  return async <Answer>(type: 'query' | 'mutation', procedure: string, input: object) => {
+    const words = JSON.stringify({ json: input });
+    const place = `${url.replace(/\/+$/, '')}/api/trpc/${procedure}`;
+    const response = await ask(
+      type === 'query' ? `${place}?input=${encodeURIComponent(words)}` : place,
+      {
+        headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+        ...(type === 'query' ? {} : { method: 'POST', body: words }),
+      },
+    );
+    return answerOf(parseJson(response)) as Answer;
+  };
+}
+
+async function ask(url: string, options: RequestInit): Promise<string> {
+  try {
+    const response = await fetch(url, { ...options, signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+    return await response.text();
+  } catch (cause) {
+    const { host } = new URL(url);
+    const told = isDistrusted(cause)
+      ? `The certificate of ${host} is not trusted. If it is self-signed, add its file to NODE_EXTRA_CA_CERTS.`
+      : `The server at ${host} is not responding.`;
+    throw new AppError('UNREACHABLE', told, { cause });
+  }
+}
+
+/** As OpenSSL names what is wrong with a certificate, below the error of `fetch`. */
+function isDistrusted(error: unknown): boolean {
+  const { cause } = error as { readonly cause?: { readonly code?: unknown } };
+  return /CERT|SIGNATURE|ALTNAME/.test(String(cause?.code));
+}
+
+interface Answered {
+  readonly result?: { readonly data?: { readonly json?: unknown } };
+  readonly error?: { readonly json?: { readonly message?: string } };
+}
+
+const REFUSED: ErrorCode = 'FORBIDDEN';
+
+function answerOf(given: unknown): unknown {
+  const { result, error } = (given ?? {}) as Answered;
+  if (result !== undefined) return result.data?.json;
+  throw new AppError(REFUSED, error?.json?.message ?? 'This is not an OpsBro server.');
+}

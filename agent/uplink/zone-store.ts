@@ -1,0 +1,162 @@
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { keyFilePath, readKeyFileIfSound, writeKeyFile } from '@/agent/cluster/transport/key-file';
+import type { Cancel } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { zoneName } from '@/common/fleet/member';
+import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
+import { zoneKeyName } from '@/common/node/zone-key-id';
+import {
+  type GossipSelf,
+  heldKey,
+  type ZoneConfig,
+  type ZonesApplied,
+  zoneConfig,
+} from '@/common/protocol/zone-config';
+import type { ZoneFollower } from './zone-follower';
+
+/** What the server told last, without the keys: those lie in files of their own. */
+const written = zoneConfig.omit({ rings: true }).extend({ keyZones: z.array(zoneName) });
+
+export type KnownZones = z.infer<typeof written>;
+
+export interface ZoneStoreOptions {
+  readonly dataDirectory: string;
+  readonly log: Log;
+  /** What the server is told before it tells anything. */
+  readonly self: () => GossipSelf;
+  /** @param keyZones whose key files were written or removed */
+  readonly onChange: (known: KnownZones, keyZones: readonly string[]) => void;
+}
+
+type Ring = ZoneConfig['rings'][number];
+
+/**
+ * What this agent was told of zones by its server, kept on the disk: keys in `gossip/<zone>.key`, all
+ * else in `gossip/zones.json`, so that a start without a server has them. The server's word holds for
+ * the zones that it gave keys of; a key that somebody else put there is another zone's, and stays.
+ */
+export class ZoneStore implements ZoneFollower {
+  readonly #options: ZoneStoreOptions;
+  readonly #listeners = new Set<(taken: ZonesApplied) => void>();
+  #known: KnownZones | undefined;
+  /** Since the server told it in this run. */
+  #held: readonly string[] | undefined;
+  #toldSelf = '';
+
+  constructor(options: ZoneStoreOptions) {
+    this.#options = options;
+    this.#known = this.#read();
+  }
+
+  /** Nothing for an agent whose server never told it anything. */
+  get known(): KnownZones | undefined {
+    return this.#known;
+  }
+
+  self(): GossipSelf {
+    return this.#options.self();
+  }
+
+  take(said: unknown): ZonesApplied | undefined {
+    const { log } = this.#options;
+    const parsed = zoneConfig.safeParse(said);
+    if (!parsed.success) {
+      // Not the parser's own words: what they are about is secret.
+      const places = parsed.error.issues.map(({ path }) => path.join('.'));
+      log.error('invalid zones from the server', { places });
+      return undefined;
+    }
+    try {
+      this.#keep(parsed.data);
+    } catch (error) {
+      log.error('failed to save zone keys, keeping the previous ones', {
+        reason: messageOf(error),
+      });
+      return undefined;
+    }
+    this.#held = parsed.data.rings.flatMap(({ zone, keys }) =>
+      keys.map(({ bytes, state }) => heldKey(zone, zoneKeyName(bytes), state)),
+    );
+    return this.#taken();
+  }
+
+  onTaken(tell: (taken: ZonesApplied) => void): Cancel {
+    this.#listeners.add(tell);
+    return () => this.#listeners.delete(tell);
+  }
+
+  /** How this agent stands may be otherwise: the server hears of it, if it is. */
+  selfChanged(): void {
+    if (this.#held === undefined || JSON.stringify(this.self()) === this.#toldSelf) return;
+    const taken = this.#taken();
+    for (const tell of this.#listeners) tell(taken);
+  }
+
+  #taken(): ZonesApplied {
+    const self = this.self();
+    this.#toldSelf = JSON.stringify(self);
+    return { held: [...(this.#held ?? [])], self };
+  }
+
+  /** The list is written before a key goes and after a key comes: what it names is there. */
+  #keep({ rings, ...told }: ZoneConfig): void {
+    const changed = rings.filter((ring) => this.#writeRing(ring)).map(({ zone }) => zone);
+    const keyZones = rings.map(({ zone }) => zone);
+    const gone = (this.#known?.keyZones ?? []).filter((zone) => !keyZones.includes(zone));
+    const known = { ...told, keyZones };
+    if (changed.length === 0 && JSON.stringify(known) === JSON.stringify(this.#known)) return;
+    const { dataDirectory, log, onChange } = this.#options;
+    mkdirSync(join(dataDirectory, 'gossip'), { recursive: true, mode: 0o700 });
+    writeFileAtomic(pathIn(dataDirectory), `${JSON.stringify(known, null, 2)}\n`);
+    for (const zone of gone) unlinkIfThere(keyFilePath(dataDirectory, zone));
+    this.#known = known;
+    log.info('zones received from the server', { zone: known.zone, keys: keyZones });
+    onChange(known, [...changed, ...gone]);
+  }
+
+  /** @returns false when the file has these keys already */
+  #writeRing({ zone, keys }: Ring): boolean {
+    const { dataDirectory } = this.#options;
+    const before = readKeyFileIfSound(dataDirectory, zone);
+    const entries = keys.map(({ bytes, state }) => ({ zone, bytes, state }));
+    if (before !== undefined && linesOf(before.entries) === linesOf(entries)) return false;
+    writeKeyFile(dataDirectory, zone, { entries, masterKey: before?.masterKey });
+    return true;
+  }
+
+  #read(): KnownZones | undefined {
+    try {
+      return readKnownZones(this.#options.dataDirectory);
+    } catch (error) {
+      this.#options.log.warn('stored zones unreadable, waiting for the server', {
+        reason: messageOf(error),
+      });
+      return undefined;
+    }
+  }
+}
+
+/** What a server told last; nothing where none has. @throws for a file that cannot be read */
+export function readKnownZones(dataDirectory: string): KnownZones | undefined {
+  try {
+    return written.parse(JSON.parse(readFileSync(pathIn(dataDirectory), 'utf8')));
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT', 'ENOTDIR')) return undefined;
+    const isDamaged = error instanceof SyntaxError || error instanceof z.ZodError;
+    const why = isDamaged
+      ? 'it is corrupt. Remove it; the server will resend the zones.'
+      : messageOf(error);
+    throw new AppError('INVALID', `${pathIn(dataDirectory)} cannot be read: ${why}`);
+  }
+}
+
+function pathIn(dataDirectory: string): string {
+  return join(dataDirectory, 'gossip', 'zones.json');
+}
+
+function linesOf(keys: readonly { readonly bytes: Uint8Array; readonly state: string }[]): string {
+  return keys.map(({ bytes, state }) => `${zoneKeyName(bytes)} ${state}`).join();
+}

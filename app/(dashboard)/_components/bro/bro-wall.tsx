@@ -1,0 +1,118 @@
+'use client';
+
+import { Maximize } from 'lucide-react';
+import { memo } from 'react';
+import { Button } from '@/app/_components/ui/button';
+import { useLost } from '@/app/_lib/use-lost';
+import type { NodeCounts, NodeRow } from '@/common/fleet/node';
+import { useKiosk } from '../../dashboards/_components/use-kiosk';
+import { FleetNumbers } from '../fleet-numbers';
+import { FleetTiles } from '../fleet-tiles';
+import { healthRank, nodeKind } from '../fleet-view';
+import type { FleetHealth } from '../use-fleet-health';
+import { OpenIncidents } from './open-incidents';
+import { TRIANGLE_BOX, trianglesOf } from './triangles';
+
+const MOODS = {
+  ok: {
+    face: '\\o/',
+    headline: 'All good, bro.',
+    fills: ['fill-chart-6', 'fill-ok', 'fill-chart-1', 'fill-chart-3'],
+  },
+  warning: {
+    face: '(o_O)',
+    headline: 'Heads up, bro.',
+    fills: ['fill-chart-3', 'fill-chart-5', 'fill-chart-2', 'fill-chart-7'],
+  },
+  critical: {
+    face: '(>_<)',
+    headline: 'Bro, we need you.',
+    fills: ['fill-chart-2', 'fill-critical', 'fill-chart-5', 'fill-chart-3'],
+  },
+  unknown: {
+    face: '(-_-)',
+    headline: 'No live data.',
+    fills: ['fill-chart-8', 'fill-stale', 'fill-chart-8', 'fill-pending'],
+  },
+} as const;
+
+const TILES_MAX = 24;
+
+interface BroWallProps {
+  readonly nodes: readonly NodeRow[];
+  readonly counts: NodeCounts;
+  readonly health: FleetHealth;
+  readonly nowMs: number;
+}
+
+function moodOf({ nodes, health, nowMs }: BroWallProps): keyof typeof MOODS {
+  const kinds = new Set([
+    ...nodes.map((node) => nodeKind(node, nowMs)),
+    ...health.incidents.rows.map(({ severity }) => severity),
+  ]);
+  if (kinds.has('critical') || kinds.has('stale')) return 'critical';
+  if (kinds.has('warning') || kinds.has('unknown')) return 'warning';
+  return kinds.has('ok') ? 'ok' : 'unknown';
+}
+
+/** The playful display mode: the fleet's mood at a glance, for a wall screen. */
+export function BroWall(props: BroWallProps) {
+  const { nodes, counts, health, nowMs } = props;
+  const { face, headline, fills } = MOODS[useLost() ? 'unknown' : moodOf(props)];
+  const openKiosk = useKiosk();
+  const worst = nodes
+    .toSorted((a, b) => healthRank(a, nowMs) - healthRank(b, nowMs))
+    .slice(0, TILES_MAX);
+  return (
+    <section
+      aria-label="Bro display"
+      className="relative isolate flex flex-1 flex-col gap-5 overflow-hidden rounded-lg p-4 sm:p-8 kiosk:min-h-[calc(100dvh-2.5rem)]"
+    >
+      <Background seed={nodes[0]?.name ?? 'opsbro'} fills={fills} />
+      <div className="flex flex-wrap items-start justify-between gap-4">
+        <h2 className="flex flex-wrap items-center gap-x-5 rounded-lg bg-surface px-6 py-4 text-[clamp(1.5rem,4vw,3.5rem)] leading-tight font-medium shadow-raised">
+          <span aria-hidden className="font-mono text-accent">
+            {face}
+          </span>
+          {headline}
+        </h2>
+        <Button icon={Maximize} onClick={openKiosk} className="kiosk:hidden">
+          Full screen
+        </Button>
+      </div>
+      <div className="rounded-lg shadow-raised">
+        <FleetNumbers counts={counts} health={health} />
+      </div>
+      <OpenIncidents incidents={health.incidents} />
+      <div className="[&_a]:bg-surface [&_a]:shadow-raised">
+        <FleetTiles nodes={worst} nowMs={nowMs} />
+      </div>
+    </section>
+  );
+}
+
+const Background = memo(function Background({
+  seed,
+  fills,
+}: {
+  seed: string;
+  fills: readonly string[];
+}) {
+  return (
+    <svg
+      aria-hidden="true"
+      viewBox={`0 0 ${TRIANGLE_BOX.width} ${TRIANGLE_BOX.height}`}
+      preserveAspectRatio="xMidYMid slice"
+      className="absolute inset-0 -z-10 size-full"
+    >
+      {trianglesOf(seed).map(({ points, shade, opacity }) => (
+        <polygon
+          key={points}
+          points={points}
+          opacity={opacity}
+          className={fills[Math.floor(shade * fills.length)]}
+        />
+      ))}
+    </svg>
+  );
+});

@@ -1,0 +1,69 @@
+import { History } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { ButtonLink } from '@/app/_components/ui/button';
+import { EmptyState } from '@/app/_components/ui/empty-state';
+import { ExactTime } from '@/app/_components/ui/exact-time';
+import { PageHeader } from '@/app/_components/ui/page-header';
+import { PageTabs } from '@/app/_components/ui/page-tabs';
+
+const PAGES = [
+  { path: '/', label: 'Overview' },
+  { path: '/nodes', label: 'Nodes' },
+  { path: '/compliance', label: 'Compliance' },
+];
+
+interface PastFrameProps {
+  readonly title: string;
+  /** The page of now. */
+  readonly path: string;
+  readonly atMs: number;
+  /** Since when anything is known. */
+  readonly sinceMs: number | null;
+  /** Whether anything was known then. */
+  readonly isKnown: boolean;
+  readonly children: ReactNode;
+}
+
+/** What stands around a page that shows another time, so that nobody takes it for now. */
+export function HistoryFrame({ title, path, atMs, sinceMs, isKnown, children }: PastFrameProps) {
+  return (
+    <>
+      <PageHeader
+        title={title}
+        note={
+          <span className="text-warning">
+            as of <ExactTime atMs={atMs} />
+          </span>
+        }
+        actions={
+          <>
+            <ButtonLink href={`/timeline/changes?from=${atMs}`}>Changes since then</ButtonLink>
+            <ButtonLink href={path} variant="primary">
+              Back to now
+            </ButtonLink>
+          </>
+        }
+      />
+      <PageTabs
+        label="Snapshot"
+        tabs={PAGES.map((page) => ({ href: `${page.path}?at=${atMs}`, label: page.label }))}
+        openHref={`${path}?at=${atMs}`}
+      />
+      {isKnown ? (
+        children
+      ) : (
+        <div className="rounded-lg border border-line bg-surface">
+          <EmptyState icon={History} title="No data for this time">
+            {sinceMs === null ? (
+              'Snapshots are recorded every minute, starting with a node’s first report.'
+            ) : (
+              <>
+                History starts at <ExactTime atMs={sinceMs} />.
+              </>
+            )}
+          </EmptyState>
+        </div>
+      )}
+    </>
+  );
+}

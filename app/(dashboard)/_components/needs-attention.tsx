@@ -1,0 +1,211 @@
+'use client';
+import { useQuery } from '@tanstack/react-query';
+import { Card } from '@/app/_components/ui/card';
+import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
+import { useTRPC } from '@/app/_lib/trpc';
+import { useLost } from '@/app/_lib/use-lost';
+import type { IncidentRow } from '@/common/alerting/incident';
+import type { CheckProblem } from '@/common/base/check-counts';
+import { formatCount, formatPlural } from '@/common/base/format';
+import type { Attention, NodeCounts, NodeRow } from '@/common/fleet/node';
+import { attentionOf } from '@/common/monitoring/attention';
+import { SEVERITY_STATUS } from '../alerts/_components/severity-status';
+import { AttentionLine, AttentionSection } from './attention-section';
+import { Handled, HandledMark, useOpenIncidents } from './handled';
+import { calmText } from './prepare-attention';
+
+interface Cause {
+  readonly status: StatusKind;
+  readonly title: string;
+  /** Where the rest of a long list is. */
+  readonly href: string;
+}
+
+/** Worst first. */
+const CAUSES: Readonly<Record<Attention['kind'], Cause>> = {
+  'node-quarantined': {
+    status: 'critical',
+    title: 'Quarantined',
+    href: '/settings/enrolment',
+  },
+  'node-down': { status: 'critical', title: 'Down', href: '/nodes?state=down' },
+  'node-stale': { status: 'stale', title: 'No data', href: '/nodes?state=stale' },
+  'check-critical': {
+    status: 'critical',
+    title: 'Critical checks',
+    href: '/checks?state=critical',
+  },
+  'check-warning': {
+    status: 'warning',
+    title: 'Checks in warning state',
+    href: '/checks?state=warning',
+  },
+  'check-unknown': {
+    status: 'unknown',
+    title: 'Checks in unknown state',
+    href: '/checks?state=unknown,stale',
+  },
+  'node-pending': {
+    status: 'pending',
+    title: 'Awaiting approval',
+    href: '/settings/enrolment',
+  },
+  'node-unreporting': {
+    status: 'stale',
+    title: 'Up, not reporting',
+    href: '/nodes?state=unreporting',
+  },
+  'clock-skew': { status: 'warning', title: 'Clock skew', href: '/nodes' },
+  'collectors-failing': { status: 'warning', title: 'Failing collectors', href: '/nodes' },
+};
+
+interface NeedsYouProps {
+  readonly nodes: readonly NodeRow[];
+  /** Nodes that need a look no more than those. */
+  readonly leftOut: number;
+  readonly counts: NodeCounts;
+  /** By checks. */
+  readonly problems: readonly CheckProblem[];
+  readonly nowMs: number;
+}
+
+/**
+ * What asks for a person, by cause: ten nodes behind one broken switch are one thing to read.
+ * Told from the rows that the page shows, so that it says the same when the server is silent.
+ */
+export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: NeedsYouProps) {
+  const attention = attentionOf(nodes, problems, nowMs);
+  const serverProblems = useServerProblems();
+  const { incidents, isCut } = useOpenIncidents();
+  const outside = incidents.filter(({ node, check }) => node === null && check !== null);
+  const lost = useLost();
+  const count = attention.length + serverProblems.length + outside.length;
+  const mayBeMore =
+    isCut || (leftOut > 0 && attention.reduce((sum, one) => sum + one.nodes, 0) >= nodes.length);
+  return (
+    <Card
+      flush
+      title="Needs attention"
+      note={count === 0 ? undefined : `${formatCount(count)}${mayBeMore ? '+' : ''}`}
+    >
+      {lost && (
+        <p className="flex items-start gap-2 px-4 py-3 text-warning">
+          <StatusIcon kind="warning" className="mt-0.5" />
+          Connection to the server lost. The current node status is unknown.
+        </p>
+      )}
+      {!lost && count === 0 && (
+        <p className="flex items-start gap-2 px-4 py-3 text-ink-2">
+          <StatusIcon kind="ok" className="mt-0.5" />
+          {calmText(counts)}
+        </p>
+      )}
+      <AttentionSection
+        status="warning"
+        title="Server"
+        href="/settings/health"
+        items={serverProblems}
+        keyOf={(problem) => problem}
+      >
+        {(problem) => (
+          <AttentionLine href="/settings/health">
+            <span className="[overflow-wrap:anywhere]">{problem}</span>
+          </AttentionLine>
+        )}
+      </AttentionSection>
+      <ExternalAlerts incidents={outside} isCut={isCut} />
+      {Object.entries(CAUSES).map(([of, cause]) => (
+        <AttentionSection
+          key={of}
+          {...cause}
+          items={attention.filter(({ kind }) => kind === of)}
+          keyOf={({ check, nodeId }) => check ?? nodeId}
+        >
+          {(item) =>
+            item.check === null ? (
+              <NodeLine item={item} incidents={incidents} />
+            ) : (
+              <CheckLine item={item} incidents={incidents} />
+            )
+          }
+        </AttentionSection>
+      ))}
+    </Card>
+  );
+}
+
+/** Of the server itself, such as that it has no fresh backup; the same as the dot of every page. */
+function useServerProblems(): readonly string[] {
+  const trpc = useTRPC();
+  const { data } = useQuery(trpc.health.server.queryOptions());
+  return data?.problems ?? [];
+}
+
+interface LineProps {
+  readonly item: Attention;
+  readonly incidents: readonly IncidentRow[];
+}
+
+function NodeLine({ item, incidents }: LineProps) {
+  const { nodeId, nodeName, sinceMs, text } = item;
+  return (
+    <AttentionLine href={`/nodes/${nodeId}`}>
+      <span className="max-w-full truncate font-medium">{nodeName}</span>
+      <span className="text-small text-ink-3">
+        {sinceMs === null ? text : <RelativeTime atMs={sinceMs} />}
+      </span>
+      <Handled item={item} incidents={incidents} />
+    </AttentionLine>
+  );
+}
+
+/** Leads to why it is so, on the node that it is worst on. */
+function CheckLine({ item, incidents }: LineProps) {
+  return (
+    <AttentionLine href={`/checks/${item.check}?node=${item.nodeId}`} title={item.text}>
+      <span className="max-w-full truncate font-medium">{item.check}</span>
+      <span className="max-w-full truncate text-small text-ink-3">
+        {item.nodes === 1 ? item.nodeName : `on ${formatPlural(item.nodes, 'node')}`}
+        {item.sinceMs !== null && (
+          <>
+            {' · '}
+            <RelativeTime atMs={item.sinceMs} />
+          </>
+        )}
+      </span>
+      <Handled item={item} incidents={incidents} />
+    </AttentionLine>
+  );
+}
+
+interface OutsideAlertsProps {
+  /** The worst first. */
+  readonly incidents: readonly IncidentRow[];
+  /** Whether there are more than these. */
+  readonly isCut: boolean;
+}
+
+/** What is wrong outside of all nodes: told by other monitors, or a channel that fails. */
+function ExternalAlerts({ incidents, isCut }: OutsideAlertsProps) {
+  return (
+    <AttentionSection
+      status={SEVERITY_STATUS[incidents[0]?.severity ?? 'ok'].kind}
+      title="Other alerts"
+      href="/alerts"
+      items={incidents}
+      isCut={isCut}
+      keyOf={({ id }) => id}
+    >
+      {(incident) => (
+        <AttentionLine href={`/alerts/${incident.id}`} title={incident.title}>
+          <span className="max-w-full truncate font-medium">{incident.title}</span>
+          <span className="text-small text-ink-3">
+            <RelativeTime atMs={incident.openedMs} />
+          </span>
+          <HandledMark incident={incident} />
+        </AttentionLine>
+      )}
+    </AttentionSection>
+  );
+}

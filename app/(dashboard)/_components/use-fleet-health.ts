@@ -1,0 +1,50 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { usePausedAtMs } from '@/app/_lib/live-store';
+import { useTRPCClient } from '@/app/_lib/trpc';
+import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import type { OpenIncidentPage } from '@/common/alerting/incident';
+import type { ComplianceOverview } from '@/common/compliance/compliance-view';
+import type { CheckTotals } from '@/common/monitoring/check-view';
+
+const REFRESH_MS = 15_000;
+
+export interface FleetHealth {
+  readonly checks: CheckTotals;
+  readonly incidents: OpenIncidentPage;
+  readonly compliance: ComplianceOverview;
+}
+
+export function useFleetHealth(first: FleetHealth): FleetHealth {
+  const api = useTRPCClient();
+  const paused = usePausedAtMs() !== null;
+  const live = {
+    staleTime: REFRESH_MS,
+    gcTime: 0,
+    refetchInterval: paused ? (false as const) : REFRESH_MS,
+  };
+  // The keys are private: initial data in a query that the navigation shares would break hydration.
+  const checks = useQuery({
+    ...live,
+    queryKey: ['fleet-checks'],
+    queryFn: () => api.checks.counts.query(),
+    initialData: first.checks,
+  });
+  const incidents = useQuery({
+    ...live,
+    queryKey: ['fleet-incidents'],
+    queryFn: () => api.alerts.list.query({ limit: 5 }),
+    initialData: first.incidents,
+  });
+  const compliance = useQuery({
+    ...live,
+    queryKey: ['fleet-compliance'],
+    queryFn: () => api.compliance.overview.query(),
+    initialData: first.compliance,
+  });
+  useCheckPulse(undefined, () => void checks.refetch());
+  useAlertPulse(() => void incidents.refetch());
+  return { checks: checks.data, incidents: incidents.data, compliance: compliance.data };
+}

@@ -1,0 +1,32 @@
+import { SEVERITIES } from '@/common/alerting/alert';
+import { type AlertMatcher, isEverything } from '@/common/alerting/alert-matcher';
+import { formatPlural } from '@/common/base/format';
+
+export const ROLES_EXPECTED = 'Enter roles such as web.shop, or web.* for all roles in a pack.';
+
+/** Checks or roles as people type them, with spaces or commas between. */
+export function namesOf(text: string): string[] {
+  return [...new Set(text.split(/[\s,]+/).filter((word) => word !== ''))];
+}
+
+/**
+ * `linux.* on web & !db, critical only`; `everything` where nothing is left out.
+ * @param nodeNames of the nodes that it lists; where they are unknown or many, they are counted
+ */
+export function matcherText(matcher: AlertMatcher, nodeNames: readonly string[] = []): string {
+  if (isEverything(matcher)) return 'everything';
+  const { group, nodeIds, roles, checks, kinds, severities } = matcher;
+  const what = [...checks, ...kinds.map((kind) => KIND_WORDS[kind])].join(', ') || 'everything';
+  const isNamed = nodeNames.length === nodeIds.length && nodeIds.length <= NAMES_MAX;
+  const nodes = isNamed ? nodeNames.join(', ') : formatPlural(nodeIds.length, 'node');
+  const played = roles.join(' or ');
+  const players = [nodes || (played && 'nodes'), played]
+    .filter((part) => part !== '')
+    .join(' with role ');
+  const where = [players, group].filter((part) => part !== '').join(' in ');
+  const bad = SEVERITIES.filter((severity) => severities.includes(severity)).join(' or ');
+  return `${what}${where === '' ? '' : ` on ${where}`}${bad === '' ? '' : `, ${bad} only`}`;
+}
+
+const NAMES_MAX = 3;
+const KIND_WORDS = { node: 'node alerts', check: 'checks', external: 'external alerts' };

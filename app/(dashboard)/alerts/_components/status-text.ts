@@ -1,0 +1,24 @@
+import type { IncidentStatus } from '@/common/alerting/alert-query';
+import type { IncidentRow } from '@/common/alerting/incident';
+
+export const STATUS_LABELS: Readonly<Record<IncidentStatus, string>> = {
+  'needs-you': 'Needs attention',
+  acknowledged: 'Acknowledged',
+  held: 'Suppressed',
+};
+
+/** In this order on every page: what nobody sees to comes first. */
+export const STATUSES_SHOWN = ['needs-you', 'acknowledged', 'held'] as const;
+
+/** Rows of each standing, in the order in which they came; those without any are left out. */
+export function byStatus(rows: readonly IncidentRow[]) {
+  return STATUSES_SHOWN.map((standing) => ({
+    standing,
+    rows: rows.filter((row) => row.standing === standing),
+  })).filter((part) => part.rows.length > 0);
+}
+
+/** `1 of 3`, `12`: how many subjects of an incident are wrong now. */
+export function openText({ open, subjects }: Pick<IncidentRow, 'open' | 'subjects'>): string {
+  return open === subjects ? String(open) : `${open} of ${subjects}`;
+}

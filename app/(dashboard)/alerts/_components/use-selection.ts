@@ -1,0 +1,60 @@
+'use client';
+import { useState } from 'react';
+import { useHotkey } from '@/app/_lib/hotkeys';
+
+export interface Picked {
+  /** Those that are still there. */
+  readonly selected: ReadonlySet<string>;
+  readonly toggle: (id: string) => void;
+  /** Selects all of the list, or none where all are selected. */
+  readonly toggleAll: () => void;
+  readonly clear: () => void;
+  /** What an action is meant for: what is selected, else the one that has the focus. */
+  readonly meant: () => readonly string[];
+}
+
+/** Which alerts of a list are picked, by `x` or by hand; `j` and `k` go from one to the next. */
+export function useSelection(ids: readonly string[]): Picked {
+  const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
+  const selected = new Set(ids.filter((id) => chosen.has(id)));
+  const toggle = (id: string) => {
+    const next = new Set(selected);
+    if (!next.delete(id)) next.add(id);
+    setChosen(next);
+  };
+  useHotkey('j', 'Next alert', () => moveFocus(1));
+  useHotkey('k', 'Previous alert', () => moveFocus(-1));
+  useHotkey('x', 'Select the alert', () => {
+    const id = focused();
+    if (id !== undefined) toggle(id);
+  });
+  return {
+    selected,
+    toggle,
+    toggleAll: () => setChosen(new Set(selected.size < ids.length ? ids : [])),
+    clear: () => setChosen(new Set()),
+    meant() {
+      const id = focused();
+      if (selected.size > 0) return [...selected];
+      return id === undefined ? [] : [id];
+    },
+  };
+}
+
+/** By their links: a press of Enter opens the one that has the focus. */
+function linksOfAlerts(): readonly HTMLElement[] {
+  return [...document.querySelectorAll<HTMLElement>('a[data-alert]')];
+}
+
+function focused(): string | undefined {
+  const row = document.activeElement?.closest('tr');
+  return row?.querySelector<HTMLElement>('a[data-alert]')?.dataset.alert;
+}
+
+function moveFocus(step: 1 | -1): void {
+  const links = linksOfAlerts();
+  const now = links.findIndex((link) => link.dataset.alert === focused());
+  const next = now < 0 ? links[0] : links[now + step];
+  next?.focus();
+  next?.scrollIntoView({ block: 'nearest' });
+}

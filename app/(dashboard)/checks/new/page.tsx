@@ -1,0 +1,29 @@
+import { PageHeader } from '@/app/_components/ui/page-header';
+import { requireUser } from '@/app/_lib/current-user';
+import { serverApi } from '@/app/_lib/server-api';
+import { CustomChecks } from './_components/custom-checks';
+import { NewCheckForm } from './_components/new-check-form';
+
+export const metadata = { title: 'New check' };
+
+export default async function NewCheckPage({
+  searchParams,
+}: {
+  searchParams: Promise<{ metric?: string | string[] }>;
+}) {
+  await requireUser('/checks/new');
+  const api = await serverApi();
+  const fromChart = [(await searchParams).metric ?? []].flat();
+  const { metrics } = await api.metrics.catalogue({});
+  return (
+    <>
+      <PageHeader
+        title="New check"
+        trail={[{ href: '/checks', label: 'Checks' }]}
+        note="Alert when a metric crosses a threshold."
+      />
+      <NewCheckForm metrics={metrics} fromChart={fromChart} />
+      <CustomChecks first={await api.checks.custom()} />
+    </>
+  );
+}

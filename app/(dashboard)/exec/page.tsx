@@ -1,0 +1,32 @@
+import { ExecPermission } from '@/app/_components/exec-permission';
+import { PageHeader } from '@/app/_components/ui/page-header';
+import { requireUser } from '@/app/_lib/current-user';
+import { FleetTabs } from '../nodes/_components/fleet-tabs';
+import { ExecForm } from './_components/exec-form';
+import { RecentRuns } from './_components/recent-runs';
+import { RunResults } from './_components/run-results';
+
+export const metadata = { title: 'Run a command' };
+
+export default async function ExecPage({ searchParams }: PageProps<'/exec'>) {
+  const { role, grants } = await requireUser('/exec');
+  const { run } = await searchParams;
+  return (
+    <>
+      <PageHeader
+        title="Run a command"
+        note="Each node runs only what its exec.allow setting permits."
+      />
+      <FleetTabs />
+      {role !== 'viewer' && grants.includes('exec') ? (
+        <>
+          <ExecForm />
+          {typeof run === 'string' && <RunResults key={run} id={run} />}
+          <RecentRuns />
+        </>
+      ) : (
+        <ExecPermission />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,14 @@
+import { notFound } from 'next/navigation';
+import { requireUser } from '@/app/_lib/current-user';
+import { serverApi } from '@/app/_lib/server-api';
+import { MonitorPageView } from '../_components/monitor-page-view';
+
+export const metadata = { title: 'Monitor' };
+
+export default async function MonitorPage({ params }: { params: Promise<{ name: string }> }) {
+  const { name } = await params;
+  await requireUser(`/monitors/${name}`);
+  const first = await (await serverApi()).monitors.list();
+  if (!first.some((monitor) => monitor.name === name)) notFound();
+  return <MonitorPageView name={name} first={first} />;
+}

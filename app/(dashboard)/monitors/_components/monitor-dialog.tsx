@@ -1,0 +1,116 @@
+'use client';
+
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { Play } from 'lucide-react';
+import { useRouter } from 'next/navigation';
+import type { FormEvent } from 'react';
+import { useState } from 'react';
+import { PendingNotice } from '@/app/_components/pending-notice';
+import { Button } from '@/app/_components/ui/button';
+import { CheckField } from '@/app/_components/ui/check-field';
+import { Dialog } from '@/app/_components/ui/dialog';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { Segmented } from '@/app/_components/ui/segmented';
+import { formErrors } from '@/app/_lib/field-errors';
+import { useTRPC } from '@/app/_lib/trpc';
+import type { MonitorRow } from '@/common/monitoring/monitor-view';
+import { MonitorFields } from './monitor-fields';
+import type { MonitorForm, MonitorType } from './monitor-form';
+import {
+  definitionOf,
+  MONITOR_TEXT_FIELDS,
+  MONITOR_TYPES,
+  monitorForm,
+  monitorNameOf,
+} from './monitor-form';
+import { ProbeResults } from './monitor-status';
+
+interface MonitorDialogProps {
+  readonly type: MonitorType;
+  /** Absent for a new one. */
+  readonly monitor?: MonitorRow;
+  readonly onClose: () => void;
+}
+
+export function MonitorDialog({ type, monitor, onClose }: MonitorDialogProps) {
+  const { monitors } = useTRPC();
+  const cache = useQueryClient();
+  const router = useRouter();
+  const [form, setForm] = useState(() => monitorForm(type, monitor?.definition));
+  const test = useMutation(monitors.test.mutationOptions());
+  const save = useMutation(
+    monitors.save.mutationOptions({
+      async onSuccess({ pending }, { name }) {
+        if (pending !== '') return;
+        await cache.invalidateQueries(monitors.list.pathFilter());
+        if (monitor === undefined) router.push(`/monitors/${name}`);
+        else onClose();
+      },
+    }),
+  );
+  const definition = definitionOf(form);
+  const errors = formErrors(save.error ?? test.error, MONITOR_TEXT_FIELDS);
+
+  function change(fields: Partial<MonitorForm>): void {
+    setForm({ ...form, ...fields });
+    test.reset();
+    save.reset();
+  }
+
+  function submit(event: FormEvent): void {
+    event.preventDefault();
+    save.mutate({
+      name: monitor?.name ?? monitorNameOf(form),
+      definition,
+      replace: monitor !== undefined,
+    });
+  }
+
+  return (
+    <Dialog
+      title={monitor === undefined ? 'Add monitor' : `Edit ${monitor.title}`}
+      onClose={onClose}
+      className="sm:max-w-xl"
+    >
+      <DialogForm
+        onSubmit={submit}
+        noValidate
+        does="Save"
+        saving={{ isPending: save.isPending, error: errors.rest }}
+        disabled={save.isSuccess}
+        onCancel={onClose}
+      >
+        {monitor === undefined && (
+          <div className="overflow-x-auto">
+            <Segmented
+              label="Type"
+              options={MONITOR_TYPES}
+              value={form.type}
+              onChange={(next) => change({ type: next, expect: '' })}
+            />
+          </div>
+        )}
+        <MonitorFields form={form} errors={errors.fields} onChange={change} />
+        {monitor !== undefined && (
+          <CheckField
+            label="Paused"
+            hint="A paused monitor does not run or alert."
+            checked={form.paused}
+            onChange={(paused) => change({ paused })}
+          />
+        )}
+        {form.type !== 'heartbeat' && (
+          <div className="flex flex-col items-start gap-2">
+            <Button icon={Play} busy={test.isPending} onClick={() => test.mutate({ definition })}>
+              Test now
+            </Button>
+            <div role="status" className="w-full">
+              {test.data !== undefined && <ProbeResults result={test.data} />}
+            </div>
+          </div>
+        )}
+        <PendingNotice pending={save.data?.pending} />
+      </DialogForm>
+    </Dialog>
+  );
+}

@@ -1,0 +1,38 @@
+import { CHECK_STATUS } from '@/app/_components/ui/check-status';
+import { Status } from '@/app/_components/ui/status';
+import type { CheckState } from '@/common/base/check-state';
+import { formatMs } from '@/common/base/format';
+import type { MonitorResult, MonitorRow } from '@/common/monitoring/monitor-view';
+
+const WORDS: Readonly<Partial<Record<CheckState, string>>> = { ok: 'Up', critical: 'Down' };
+
+function StateLabel({ state }: { state: CheckState }) {
+  const { kind, word } = CHECK_STATUS[state];
+  return <Status kind={kind} word={WORDS[state] ?? word} />;
+}
+
+export function MonitorState({ monitor: { definition, status } }: { monitor: MonitorRow }) {
+  if (definition?.paused) return <Status kind="revoked" word="Paused" />;
+  if (status !== null && status.failures > 0) return <Status kind="warning" word="Retrying" />;
+  return <StateLabel state={status?.state ?? 'pending'} />;
+}
+
+/** What each probing node found. */
+export function ProbeResults({ result }: { result: MonitorResult }) {
+  const rows = result.nodes.length > 0 ? result.nodes : [{ ...result, node: '' }];
+  return (
+    <ul className="flex flex-col gap-1.5">
+      {rows.map(({ node, state, output, latencyMs }) => (
+        <li key={node} className="flex flex-wrap items-center gap-x-3 [overflow-wrap:anywhere]">
+          <StateLabel state={state} />
+          <span className="min-w-0">{output}</span>
+          <span className="text-small text-ink-3">
+            {[latencyMs !== null && formatMs(latencyMs), node && `from ${node}`]
+              .filter(Boolean)
+              .join(' ')}
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+}

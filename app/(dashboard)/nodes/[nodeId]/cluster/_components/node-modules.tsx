@@ -1,0 +1,51 @@
+'use client';
+import { useQuery } from '@tanstack/react-query';
+import { Card } from '@/app/_components/ui/card';
+import { Status } from '@/app/_components/ui/status';
+import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { useTRPC } from '@/app/_lib/trpc';
+import { useRefetch } from '@/app/_lib/use-refetch';
+import { RaftCard } from './raft-card';
+
+const KINDS = { off: 'pending', running: 'ok', error: 'critical' } as const;
+
+/** Fetched from the agent. After a failed request the previous status is hidden. */
+export function NodeModules({ nodeId }: { nodeId: string }) {
+  const { data, error, refetch } = useQuery(
+    useTRPC().exec.modules.queryOptions({ nodeId }, { retry: false, gcTime: 0 }),
+  );
+  useRefetch(refetch, 10_000);
+  if (error !== null || data === undefined) {
+    return (
+      <Card title="Modules">
+        <p className="text-ink-2">{error?.message ?? 'Loading…'}</p>
+      </Card>
+    );
+  }
+  return (
+    <>
+      {data.raft && <RaftCard status={data.raft} />}
+      <Card flush title="Modules">
+        <Table caption="Optional modules of this agent" className="cards-on-phones">
+          <TableHead columns={['Module', 'State', 'Detail', 'Counters']} />
+          <tbody>
+            {data.modules.map(({ name, state, detail, counters }) => (
+              <tr key={name} className="[overflow-wrap:anywhere]">
+                <RowTh className="font-medium">{name}</RowTh>
+                <Td label="State">
+                  <Status kind={KINDS[state]} word={state} />
+                </Td>
+                <Td label="Detail">{detail}</Td>
+                <Td label="Counters">
+                  {Object.entries(counters)
+                    .map(([counter, value]) => `${counter}: ${value}`)
+                    .join(', ')}
+                </Td>
+              </tr>
+            ))}
+          </tbody>
+        </Table>
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,85 @@
+'use client';
+import { useQuery } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import { type FormEvent, useId } from 'react';
+import { Button } from '@/app/_components/ui/button';
+import { Card } from '@/app/_components/ui/card';
+import { FormError } from '@/app/_components/ui/form-error';
+import { OutputText } from '@/app/_components/ui/output-text';
+import { TextField } from '@/app/_components/ui/text-field';
+import { useTRPC } from '@/app/_lib/trpc';
+
+interface NodeLogsProps {
+  readonly nodeId: string;
+  readonly source: string;
+  readonly search: string;
+  /** The check that linked here. A source named after its pack is preselected. */
+  readonly check: string;
+}
+
+/** Each read is audited, so nothing is fetched in the background. */
+const ON_DEMAND = { retry: false, gcTime: 0, refetchOnWindowFocus: false } as const;
+
+export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProps) {
+  const trpc = useTRPC();
+  const router = useRouter();
+  const listId = useId();
+  const listing = useQuery(trpc.exec.logs.queryOptions({ nodeId }, ON_DEMAND));
+  const sources = listing.data?.text.split('\n').filter(Boolean) ?? [];
+  const [pack = ''] = check.split('.');
+  const source = chosen || (sources.find((each) => each.includes(pack)) ?? sources[0] ?? '');
+  const log = useQuery(
+    trpc.exec.logs.queryOptions(
+      { nodeId, source, search },
+      { ...ON_DEMAND, enabled: source !== '' },
+    ),
+  );
+  // Without a source, the query above shares the listing's result.
+  const shown = source === '' ? undefined : log.data;
+
+  function submit(event: FormEvent<HTMLFormElement>) {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget);
+    const next = { source: String(form.get('source')), search: String(form.get('search')) };
+    if (next.source === source && next.search === search) void log.refetch();
+    else router.replace(`/nodes/${nodeId}/logs?${new URLSearchParams(next)}`, { scroll: false });
+  }
+
+  return (
+    <Card title="Logs" note="last 200 matching lines">
+      <div className="flex flex-col gap-4">
+        <form
+          key={source}
+          onSubmit={submit}
+          className="grid items-end gap-3 sm:grid-cols-[1fr_1fr_auto]"
+        >
+          <TextField
+            label="Unit or file"
+            name="source"
+            list={listId}
+            defaultValue={source}
+            required
+          />
+          <TextField label="Search" name="search" maxLength={200} defaultValue={search} />
+          <Button type="submit" busy={log.isFetching}>
+            Read
+          </Button>
+          <datalist id={listId}>
+            {sources.map((each) => (
+              <option key={each} value={each} />
+            ))}
+          </datalist>
+        </form>
+        <FormError>{(log.error ?? listing.error)?.message}</FormError>
+        {listing.isSuccess && sources.length === 0 && (
+          <p className="text-ink-2">
+            This node allows no logs. Set logs.units or logs.files in its agent.yaml.
+          </p>
+        )}
+        {shown?.note && <p className="text-warning">{shown.note}</p>}
+        {shown?.text === '' && <p className="text-ink-2">No matching lines.</p>}
+        {shown?.text && <OutputText text={shown.text} />}
+      </div>
+    </Card>
+  );
+}

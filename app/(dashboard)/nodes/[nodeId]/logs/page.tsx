@@ -1,0 +1,25 @@
+import { ExecPermission } from '@/app/_components/exec-permission';
+import { requireUser } from '@/app/_lib/current-user';
+import { findNode } from '../find-node';
+import { NodeLogs } from './_components/node-logs';
+
+export const metadata = { title: 'Logs' };
+
+export default async function NodeLogsPage({
+  params,
+  searchParams,
+}: PageProps<'/nodes/[nodeId]/logs'>) {
+  const { nodeId } = await params;
+  const { role, grants } = await requireUser(`/nodes/${nodeId}/logs`);
+  const node = await findNode(nodeId);
+  if (role === 'viewer' || !grants.includes('exec')) return <ExecPermission />;
+  const { source = '', search = '', check = '' } = await searchParams;
+  return (
+    <NodeLogs
+      nodeId={node.id}
+      source={String(source)}
+      search={String(search)}
+      check={String(check)}
+    />
+  );
+}

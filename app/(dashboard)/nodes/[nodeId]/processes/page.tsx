@@ -1,0 +1,14 @@
+import { requireUser } from '@/app/_lib/current-user';
+import { serverApi } from '@/app/_lib/server-api';
+import { findNode } from '../find-node';
+import { NodeProcesses } from './_components/node-processes';
+
+export const metadata = { title: 'Processes' };
+
+export default async function ProcessesPage({ params }: { params: Promise<{ nodeId: string }> }) {
+  const { nodeId } = await params;
+  await requireUser(`/nodes/${nodeId}/processes`);
+  await findNode(nodeId);
+  const api = await serverApi();
+  return <NodeProcesses nodeId={nodeId} first={await api.collectors.list({ nodeId })} />;
+}

@@ -1,0 +1,49 @@
+'use client';
+import Link from 'next/link';
+import { useId, useState } from 'react';
+import { peerText } from '@/app/_components/membership/peer-text';
+import { useEvidence } from '@/app/_components/membership/use-evidence';
+import { NodeStatus } from '@/app/_components/ui/node-status';
+import { Tip } from '@/app/_components/ui/tip';
+import { useNow } from '@/app/_lib/now';
+import { type NodeRow, nodeStatus } from '@/common/fleet/node';
+
+const REFRESH_MS = 3_000;
+
+/** The status of a node; pointed at, what its peers say of it. Pressed, all of their evidence. */
+export function StatusReason({ node }: { node: NodeRow }) {
+  const [anchor, setAnchor] = useState<HTMLElement | null>(null);
+  const id = useId();
+  const leave = () => setAnchor(null);
+  return (
+    <Link
+      href={`/nodes/${node.id}/cluster`}
+      prefetch={false}
+      aria-describedby={anchor === null ? undefined : id}
+      onPointerEnter={({ currentTarget }) => setAnchor(currentTarget)}
+      onPointerLeave={leave}
+      onFocus={({ currentTarget }) => setAnchor(currentTarget)}
+      onBlur={leave}
+      className="touch-target rounded-sm hover:underline"
+    >
+      <NodeStatus short signs={node} />
+      {anchor !== null && (
+        <Tip anchor={anchor} id={id}>
+          <Evidence node={node} />
+        </Tip>
+      )}
+    </Link>
+  );
+}
+
+function Evidence({ node }: { node: NodeRow }) {
+  const standing = useNow((nowMs) => nodeStatus(node, nowMs));
+  const { data } = useEvidence(node.id, REFRESH_MS);
+  if (data === undefined) return <p className="text-small text-ink-3">Loading peer reports…</p>;
+  const words = peerText(data, standing);
+  return (
+    <p className="text-small first-letter:uppercase">
+      {words === '' ? 'No peer reports for this node.' : words}
+    </p>
+  );
+}

@@ -1,0 +1,34 @@
+import { RelativeTime } from '@/app/_components/ui/relative-time';
+import type { KvRecord } from '@/common/fleet/kv';
+
+interface KvStandingProps {
+  /** What stands there; null for nothing. */
+  readonly known: KvRecord | null;
+  /** Somebody wrote it while the form was open. */
+  readonly isBeaten: boolean;
+}
+
+/** Who wrote what is there; its value too where that is not what the form began with. */
+export function KvStatus({ known, isBeaten }: KvStandingProps) {
+  if (known === null) {
+    return isBeaten && <p role="alert">This key was deleted while you were editing.</p>;
+  }
+  const when = <RelativeTime atMs={known.writtenMs} />;
+  if (!isBeaten) {
+    return (
+      <p className="text-small text-ink-3">
+        Updated {when} by {known.writerName}.
+      </p>
+    );
+  }
+  return (
+    <div role="alert" className="flex flex-col gap-1.5">
+      <p className="font-medium">
+        {known.writerName} changed this value while you were editing ({when}):
+      </p>
+      <pre className="max-h-48 overflow-auto rounded-md border border-line bg-canvas p-2 font-mono text-small">
+        {known.value}
+      </pre>
+    </div>
+  );
+}

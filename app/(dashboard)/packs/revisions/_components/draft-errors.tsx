@@ -1,0 +1,40 @@
+import { useMutation } from '@tanstack/react-query';
+import { useEffect } from 'react';
+import { useTRPC } from '@/app/_lib/trpc';
+import type { PackDraft } from '@/common/packs/pack-revision';
+
+/** Since the last key. */
+const PAUSE_MS = 600;
+
+/** What is wrong with a draft, as a node finds it, said while it is written. */
+export function DraftErrors({ draft }: { readonly draft: PackDraft }) {
+  const { packs } = useTRPC();
+  const { mutate, data, variables, error } = useMutation(packs.check.mutationOptions());
+  const wanted = JSON.stringify(draft);
+  useEffect(() => {
+    const timer = setTimeout(() => mutate(JSON.parse(wanted)), PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [wanted, mutate]);
+  const isOld = JSON.stringify(variables) !== wanted;
+  const faults = error === null ? (data?.faults ?? []) : [error.message];
+  return (
+    <div role="status" className="min-h-5 text-small [overflow-wrap:anywhere]">
+      {isOld || (data === undefined && error === null) ? (
+        <p className="text-ink-3">Validating…</p>
+      ) : (
+        faults.map((fault) => (
+          <p key={fault} className="text-critical">
+            {fault}
+          </p>
+        ))
+      )}
+      {!isOld && data !== undefined && faults.length === 0 && (
+        <p className="text-ink-3">
+          {data.by === null
+            ? 'No node is responding, so only the format was validated.'
+            : `Validated by ${data.by}.`}
+        </p>
+      )}
+    </div>
+  );
+}

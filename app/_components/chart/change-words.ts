@@ -1,7 +1,0 @@
-import type { TimelineEntry } from '@/common/domain/timeline';
-
-/** `web-1 agent started (Ada Lovelace)`; machines need no mention. */
-export function changeWords({ nodeName, text, actor }: TimelineEntry): string {
-  const who = actor === 'agent' || actor === 'server' || text.includes(actor) ? '' : ` (${actor})`;
-  return `${nodeName === null ? '' : `${nodeName} `}${text}${who}`;
-}

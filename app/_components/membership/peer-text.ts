@@ -1,0 +1,24 @@
+import { formatMs, formatPlural } from '@/common/base/format';
+import type { MembershipEvidence } from '@/common/fleet/membership-view';
+import type { NodeStatusName } from '@/common/fleet/node';
+import { suspicionText } from '@/common/fleet/suspicion-text';
+
+/** `dead for 3 peers: web-1 did not reach it`, `answers 24 peers, the nearest web-2 in 0.4 ms`. */
+export function peerText(evidence: MembershipEvidence, standing: NodeStatusName): string {
+  const { heldBy, reachedBy, reachedByCount, names } = evidence;
+  const witnesses = heldBy.filter(({ reports }) => reports);
+  const [witness] = witnesses;
+  if (witness !== undefined) {
+    const { state } = witness;
+    const same = witnesses.filter((one) => one.state === state).length;
+    const why = suspicionText(witness.accusations, (id) => names[id] ?? id.slice(0, 8), 2);
+    const still =
+      standing === 'live' && state !== 'suspect' ? '; still reporting to the server' : '';
+    return `${STATES[state]} according to ${formatPlural(same, 'peer')}${why === '' ? '' : `: ${why}`}${still}`;
+  }
+  const [nearest] = reachedBy;
+  if (nearest === undefined) return '';
+  return `reachable from ${formatPlural(reachedByCount, 'peer')}, ${nearest.name} in ${formatMs(nearest.ms)}`;
+}
+
+const STATES = { suspect: 'suspect', dead: 'dead', left: 'left' } as const;

@@ -1,0 +1,18 @@
+import type { ReportedParameter } from '@/common/base/pack-descriptor';
+
+interface HiddenValuesProps {
+  readonly parameter: Pick<ReportedParameter, 'hides' | 'isSecret'>;
+}
+
+/** What weaker levels say of a parameter, the strongest first, and where. */
+export function OverriddenValues({ parameter: { hides, isSecret } }: HiddenValuesProps) {
+  return hides.map(({ level, place, value }) => (
+    <span
+      key={place}
+      className="block font-sans text-small whitespace-normal text-ink-3 [overflow-wrap:anywhere]"
+    >
+      overrides {!isSecret && <code className="font-mono">{value}</code>} from level {level}{' '}
+      <code className="font-mono">{place}</code>
+    </span>
+  ));
+}

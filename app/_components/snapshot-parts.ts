@@ -1,0 +1,14 @@
+import type { SnapshotPart } from '@/common/fleet/node-snapshot';
+
+/** What parts of a node are called. */
+export const PART_LABELS: Readonly<Record<SnapshotPart, string>> = {
+  node: 'Node details',
+  groups: 'Groups',
+  checks: 'Checks',
+  rules: 'Rules',
+  packs: 'Packs',
+  parameters: 'Parameters',
+  packages: 'Packages',
+  files: 'Files in /etc',
+  facts: 'Facts',
+};

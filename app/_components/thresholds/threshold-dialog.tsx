@@ -1,0 +1,179 @@
+'use client';
+
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import type { FormEvent } from 'react';
+import { useState } from 'react';
+import { PendingNotice } from '@/app/_components/pending-notice';
+import { Dialog } from '@/app/_components/ui/dialog';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { SelectField } from '@/app/_components/ui/select-field';
+import { TextField } from '@/app/_components/ui/text-field';
+import { cx } from '@/app/_lib/cx';
+import { formErrors } from '@/app/_lib/field-errors';
+import { useTRPC } from '@/app/_lib/trpc';
+import type { ThresholdLevel, ThresholdScope, Thresholds } from '@/common/monitoring/threshold';
+import { choiceOf, ScopeFields, scopeOf } from './scope-fields';
+import { ThresholdBacktest } from './threshold-backtest';
+import { ThresholdLevels, thresholdLabel } from './threshold-levels';
+
+interface ThresholdDialogProps {
+  readonly check: string;
+  readonly nodeId?: string | undefined;
+  readonly mount?: string;
+  readonly onClose: () => void;
+}
+
+export function ThresholdDialog({ check, nodeId, mount = '', onClose }: ThresholdDialogProps) {
+  const input = { check, ...(nodeId !== undefined && { nodeId }) };
+  const { data, error } = useQuery(
+    useTRPC().checks.thresholds.queryOptions(input, { retry: false, staleTime: 0 }),
+  );
+  const first = { zone: '', group: '', nodeId: nodeId ?? '', mount };
+  return (
+    <Dialog title={`Thresholds of ${check}`} onClose={onClose} className="sm:max-w-4xl">
+      {data === undefined ? (
+        <p className={cx('p-4', error === null ? 'text-ink-2' : 'text-critical')}>
+          {error?.message ?? 'Loading…'}
+        </p>
+      ) : (
+        <ThresholdForm check={check} thresholds={data} first={first} onClose={onClose} />
+      )}
+    </Dialog>
+  );
+}
+
+const STATES = [
+  { value: 'null', label: 'Inherit' },
+  { value: 'true', label: 'Enabled' },
+  { value: 'false', label: 'Disabled' },
+] as const;
+
+interface ThresholdFormProps {
+  readonly check: string;
+  readonly thresholds: Thresholds;
+  readonly first: ThresholdScope;
+  readonly onClose: () => void;
+}
+
+function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps) {
+  const trpc = useTRPC();
+  const cache = useQueryClient();
+  const { fields, levels } = thresholds;
+  const [choice, setChoice] = useState(choiceOf(first));
+  const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
+  const [state, setState] = useState<(typeof STATES)[number]['value']>();
+  const save = useMutation(
+    trpc.packs.setThresholds.mutationOptions({
+      async onSuccess({ pending }) {
+        await cache.invalidateQueries(trpc.checks.thresholds.pathFilter());
+        if (pending === '') onClose();
+      },
+    }),
+  );
+  const { scope, isComplete } = scopeOf(choice);
+  const level = isComplete
+    ? levels.find((one) => one.scope !== null && isSameScope(one.scope, scope))
+    : undefined;
+  const textOf = (name: string) => typed[name] ?? String(level?.values[name] ?? '');
+  const filled = fields.filter(({ name }) => textOf(name).trim() !== '');
+  const values = Object.fromEntries(
+    filled.map(({ name }) => [name, Number(textOf(name).replace(',', '.').replace(/%$/, ''))]),
+  );
+  const isValid = Object.values(values).every(Number.isFinite);
+  const shownState = state ?? (`${level?.enabled ?? null}` as const);
+  const errors = formErrors(
+    save.error,
+    fields.map(({ name }) => name),
+  );
+  const inherited = (name: string) =>
+    levels.findLast(
+      (one) => one !== level && one.applies && name in one.values && isBroader(one, scope),
+    )?.values[name];
+
+  function edit(next: ThresholdScope): void {
+    setChoice(choiceOf(next));
+    setTyped({});
+    setState(undefined);
+  }
+
+  function submit(event: FormEvent): void {
+    event.preventDefault();
+    save.mutate({
+      check,
+      scope,
+      values,
+      enabled: shownState === 'null' ? null : shownState === 'true',
+    });
+  }
+
+  return (
+    <DialogForm
+      onSubmit={submit}
+      noValidate
+      does="Save"
+      saving={{ isPending: save.isPending, error: errors.rest }}
+      disabled={!isComplete || !isValid}
+      note="Applies at once, as a new pack revision."
+      onCancel={onClose}
+    >
+      <div className="grid items-start gap-6 md:grid-cols-2">
+        <div className="flex min-w-0 flex-col gap-4">
+          <ScopeFields choice={choice} thresholds={thresholds} onChange={setChoice} />
+          <div className="grid items-start gap-4 sm:grid-cols-2">
+            {fields
+              .toSorted((a, b) => b.name.localeCompare(a.name))
+              .map(({ name, help, unit }) => (
+                <TextField
+                  key={name}
+                  label={thresholdLabel(name, fields)}
+                  name={name}
+                  inputMode="decimal"
+                  autoComplete="off"
+                  hint={help}
+                  placeholder={`Inherit (${inherited(name) ?? 'default'})`}
+                  end={
+                    <span className="pr-2 text-small text-ink-3">
+                      {unit === 'percent' ? '%' : unit}
+                    </span>
+                  }
+                  error={Number.isNaN(values[name]) ? 'Enter a number.' : errors.fields[name]}
+                  value={textOf(name)}
+                  onChange={({ target }) => setTyped({ ...typed, [name]: target.value })}
+                />
+              ))}
+          </div>
+          <SelectField
+            label="Check state"
+            options={STATES}
+            value={shownState}
+            onChange={setState}
+            hint="To remove this level, inherit everything."
+          />
+        </div>
+        <div className="flex min-w-0 flex-col gap-5">
+          <ThresholdLevels
+            thresholds={thresholds}
+            subject={first.nodeId === '' ? 'nodes without overrides' : 'this node'}
+            onEdit={edit}
+          />
+          {fields.length > 0 && isComplete && isValid && (
+            <ThresholdBacktest check={check} scope={scope} values={values} />
+          )}
+        </div>
+      </div>
+      <PendingNotice pending={save.data?.pending} />
+    </DialogForm>
+  );
+}
+
+function isSameScope(a: ThresholdScope, b: ThresholdScope): boolean {
+  return a.zone === b.zone && a.group === b.group && a.nodeId === b.nodeId && a.mount === b.mount;
+}
+
+/** Whether a scope can inherit from a level. Only a single node inherits from zones and groups. */
+function isBroader({ scope: level }: ThresholdLevel, { nodeId }: ThresholdScope): boolean {
+  if (level === null) return true;
+  return nodeId === ''
+    ? level.zone + level.group + level.nodeId === ''
+    : level.nodeId === '' || level.nodeId === nodeId;
+}

@@ -1,0 +1,85 @@
+import { Check, Pencil } from 'lucide-react';
+import { IconButton } from '@/app/_components/ui/button';
+import { cx } from '@/app/_lib/cx';
+import type { ThresholdScope, Thresholds } from '@/common/monitoring/threshold';
+
+interface ThresholdLevelsProps {
+  readonly thresholds: Thresholds;
+  /** Whom the marked values apply to: `this node`. */
+  readonly subject: string;
+  readonly onEdit?: (scope: ThresholdScope) => void;
+}
+
+/** A check's settings at each level, with the winning values marked. */
+export function ThresholdLevels({
+  thresholds: { fields, levels },
+  subject,
+  onEdit,
+}: ThresholdLevelsProps) {
+  const winnerOf = (name: string) =>
+    levels.findLast(({ applies, values }) => applies && name in values);
+  const switchWinner = levels.findLast(({ applies, enabled }) => applies && enabled !== null);
+  if (levels.length === 0)
+    return <p className="text-ink-2">This check has no thresholds or overrides.</p>;
+  return (
+    <div className="flex flex-col gap-1">
+      <ul aria-label="Levels">
+        {levels.map((level) => (
+          <li
+            key={level.label}
+            className="flex min-h-9 flex-wrap items-center gap-x-3 gap-y-1 border-b border-line py-1"
+          >
+            <span className="mr-auto [overflow-wrap:anywhere]">{level.label}</span>
+            {level.enabled !== null && (
+              <Setting
+                wins={level === switchWinner}
+                text={level.enabled ? 'enabled' : 'disabled'}
+              />
+            )}
+            {fields
+              .filter(({ name }) => name in level.values)
+              .map(({ name }) => (
+                <Setting
+                  key={name}
+                  wins={level === winnerOf(name)}
+                  text={`${thresholdLabel(name, fields).toLowerCase()} ${level.values[name]}`}
+                />
+              ))}
+            {onEdit !== undefined && level.scope !== null && (
+              <IconButton
+                label={`Edit: ${level.label}`}
+                icon={Pencil}
+                onClick={() => level.scope && onEdit(level.scope)}
+              />
+            )}
+          </li>
+        ))}
+      </ul>
+      <p className="text-small text-ink-3">
+        Marked values are in effect for {subject}. Later levels override earlier ones.
+      </p>
+    </div>
+  );
+}
+
+function Setting({ wins, text }: { wins: boolean; text: string }) {
+  return (
+    <span
+      className={cx(
+        'inline-flex items-center gap-1 rounded-sm px-1.5',
+        wins ? 'bg-accent-tint font-medium text-accent' : 'text-ink-3',
+      )}
+    >
+      {wins && <Check role="img" aria-label="In effect:" className="size-3.5" />}
+      {text}
+    </span>
+  );
+}
+
+/** `disk_warning` is `Warning`, unless the check has several warning thresholds. */
+export function thresholdLabel(name: string, fields: Thresholds['fields']): string {
+  const severity = /_(warning|critical)$/.exec(name)?.[1];
+  const isOnly = fields.filter((field) => field.name.endsWith(`_${severity}`)).length === 1;
+  const words = isOnly && severity !== undefined ? severity : name.replaceAll('_', ' ');
+  return words.charAt(0).toUpperCase() + words.slice(1);
+}

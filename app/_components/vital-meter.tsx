@@ -1,0 +1,39 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { createContext, useContext, useMemo } from 'react';
+import { usePausedAtMs } from '@/app/_lib/live-store';
+import { useTRPC } from '@/app/_lib/trpc';
+import type { VitalState } from '@/common/monitoring/check-view';
+import { Meter } from './ui/meter';
+
+const REFRESH_MS = 5_000;
+const States = createContext<ReadonlyMap<string, VitalState['state']>>(new Map());
+
+/** Loads the threshold states for all vital meters below it. */
+export function VitalStates({ children }: { children: ReactNode }) {
+  const paused = usePausedAtMs() !== null;
+  const { data } = useQuery(
+    useTRPC().checks.vitals.queryOptions(undefined, {
+      refetchInterval: paused ? false : REFRESH_MS,
+    }),
+  );
+  const states = useMemo(
+    () => new Map(data?.map(({ nodeId, vital, state }) => [`${nodeId} ${vital}`, state])),
+    [data],
+  );
+  return <States value={states}>{children}</States>;
+}
+
+interface VitalMeterProps {
+  readonly nodeId: string;
+  readonly vital: VitalState['vital'];
+  readonly percent: number | null;
+  readonly className?: string;
+}
+
+/** A bar coloured by the node's own thresholds. */
+export function VitalMeter({ nodeId, vital, ...meter }: VitalMeterProps) {
+  return <Meter {...meter} state={useContext(States).get(`${nodeId} ${vital}`)} />;
+}

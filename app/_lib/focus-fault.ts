@@ -1,6 +1,0 @@
-/** Leads a person to the first field that is wrong, once the form says what is. */
-export function focusFault(form: HTMLFormElement): void {
-  requestAnimationFrame(() => {
-    form.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
-  });
-}

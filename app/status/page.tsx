@@ -1,0 +1,17 @@
+import { notFound } from 'next/navigation';
+import { runtime } from '@/server/api/services';
+import { StatusView } from './status-view';
+
+export const dynamic = 'force-dynamic';
+
+export async function generateMetadata() {
+  const status = await runtime().services.statusPage.show();
+  return status === null ? {} : { title: { absolute: status.title } };
+}
+
+/** The only page that needs no account. */
+export default async function StatusPage() {
+  const status = await runtime().services.statusPage.show();
+  if (status === null) notFound();
+  return <StatusView status={status} />;
+}

@@ -1,0 +1,34 @@
+import { z } from 'zod';
+
+const line = z.string().min(1).max(200);
+
+/** Something that may happen to an agent of a demonstration; its launcher knows how. */
+const incident = z.strictObject({ name: z.string().regex(/^[a-z]{1,32}$/), title: line });
+
+const happening = z.strictObject({
+  /** The affected node; null for the demo host. */
+  nodeId: z.string().min(1).max(64).nullable(),
+  name: line,
+  /** Description of the event, without the node name. */
+  words: line,
+});
+
+/** A fleet that `npm start -- --demo` plays on one machine, as its launcher tells it. */
+export const demonstration = z.strictObject({
+  agents: z.int().min(1),
+  /** Whether events occur automatically. */
+  isPlaying: z.boolean(),
+  incidents: z.array(incident).max(32),
+  /** Current events, oldest first. */
+  happening: z.array(happening).max(32),
+});
+
+export type Demonstration = z.infer<typeof demonstration>;
+
+/** What a person wants of it: something to happen now, or things to happen by themselves or not. */
+export const demonstrationRequest = z.union([
+  z.strictObject({ cause: incident.shape.name }),
+  z.strictObject({ isPlaying: z.boolean() }),
+]);
+
+export type DemonstrationRequest = z.infer<typeof demonstrationRequest>;

@@ -1,0 +1,37 @@
+import { z } from 'zod';
+import { machineText } from '@/common/base/text';
+import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
+import { SEVERITIES, SUBJECT_KINDS } from './alert';
+
+/** Names as packs give them: one, or all of a pack. */
+const packNames = (example: string, pack: string) =>
+  z
+    .array(
+      z
+        .string()
+        .max(200)
+        .regex(/^[\w-]+\.(\*|[\w.-]+)$/, `expected a ${example}, or ${pack}.*`),
+    )
+    .max(100)
+    .default([]);
+
+/** Which alerts are meant, by routes and by silences alike; what is empty leaves nothing out. */
+export const alertMatcher = z.strictObject({
+  /** A group set expression over the node's groups: `web & !zone::lan`. */
+  group: machineText(GROUP_SET_LIMITS.length).default(''),
+  /** Match only these nodes. */
+  nodeIds: z.array(machineText(64, 1)).max(500).default([]),
+  /** Match nodes with one of these roles: `web.shop`, or `web.*` for a whole pack. */
+  roles: packNames('role such as web.shop', 'web'),
+  /** `linux.memory`, or all of a pack: `linux.*`. */
+  checks: packNames('check such as linux.memory', 'linux'),
+  kinds: z.array(z.enum(SUBJECT_KINDS)).max(SUBJECT_KINDS.length).default([]),
+  severities: z.array(z.enum(SEVERITIES)).max(SEVERITIES.length).default([]),
+});
+
+export type AlertMatcher = z.infer<typeof alertMatcher>;
+
+/** Whether nothing is left out. */
+export function isEverything({ group, ...lists }: AlertMatcher): boolean {
+  return group === '' && Object.values(lists).every(({ length }) => length === 0);
+}

@@ -1,0 +1,85 @@
+import type { Severity, SubjectKind } from './alert';
+
+/**
+ * Why a message goes out. `update`: more, fewer or worse than was told; `reminder`: still so;
+ * `escalation`: nobody has taken it; `recovery`: all that was told is over.
+ */
+export const MESSAGE_KINDS = [
+  'problem',
+  'update',
+  'reminder',
+  'escalation',
+  'recovery',
+  'test',
+] as const;
+export type MessageKind = (typeof MESSAGE_KINDS)[number];
+
+/** What a channel is handed, and templates may use: several incidents that came together are one message. */
+export interface AlertMessage {
+  /** The same for each try to deliver it, so that a receiver can tell a repeat. */
+  readonly id: string;
+  readonly kind: MessageKind;
+  /** The worst that is open; `ok` when nothing of it is. */
+  readonly severity: Severity | 'ok';
+  readonly createdMs: number;
+  /** Who sends it: people run several of these. */
+  readonly source: MessageSource;
+  /** Worst first. */
+  readonly incidents: readonly MessageIncident[];
+  /** Incidents that did not fit. */
+  readonly leftOut: number;
+  /** Of the whole fleet, for "1 of 45 nodes down". */
+  readonly fleet: { readonly nodes: number; readonly nodesDown: number };
+  /** What else the reader should know: that it is late, may come twice, or how many were held back. */
+  readonly notes: readonly string[];
+}
+
+export interface MessageSource {
+  readonly name: string;
+  /** Absolute; null for an agent that speaks while its server is away. */
+  readonly url: string | null;
+}
+
+export interface MessageIncident {
+  /** The incident number. */
+  readonly id: string;
+  /** `linux.disks is critical on db-1`, `12 nodes of lan are down` */
+  readonly title: string;
+  readonly severity: Severity | 'ok';
+  readonly openedMs: number;
+  /** Null while it is open. */
+  readonly closedMs: number | null;
+  readonly url: string | null;
+  /** What is new since the last message through this channel, worst first. */
+  readonly changes: readonly MessageChange[];
+  /** Changes that did not fit. */
+  readonly leftOut: number;
+  /** Number of subjects that are firing. */
+  readonly open: number;
+  readonly subjects: number;
+  /** Who has taken it; empty while nobody has. */
+  readonly ackedBy: string;
+  /** Somebody had, as this channel was told, and nobody has any more. */
+  readonly isReleased?: true;
+  /** What was changed shortly before, in words. */
+  readonly related: readonly string[];
+}
+
+export interface MessageChange {
+  readonly kind: SubjectKind;
+  /** Null if it concerns no enrolled node. */
+  readonly nodeId: string | null;
+  readonly nodeName: string;
+  readonly zone: string;
+  /** Every group that the node is in. */
+  readonly groups: readonly string[];
+  /** Check ID; null for an alert about the node itself. */
+  readonly check: string | null;
+  readonly from: Severity | 'ok';
+  readonly to: Severity | 'ok';
+  readonly sinceMs: number;
+  readonly text: string;
+  /** It comes and goes; nothing more is told of it until that ends. */
+  readonly isFlapping: boolean;
+  readonly url: string | null;
+}

@@ -1,0 +1,88 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { PARAMETER_NAME_FORM } from '@/common/base/parameter';
+import { machineText } from '@/common/base/text';
+import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
+import { SEVERITIES } from './alert';
+
+/** Incidents are numbered by what people call them. */
+export const incidentId = z.string().regex(/^\d{1,15}$/, 'expected an incident ID');
+
+/**
+ * How an open incident stands with people: `needs-you`: nobody sees to it, and nothing holds it
+ * back; `acknowledged`; `held`: silenced, in maintenance, or a consequence of something else.
+ */
+export const INCIDENT_STATUSES = ['needs-you', 'acknowledged', 'held'] as const;
+export type IncidentStatus = (typeof INCIDENT_STATUSES)[number];
+
+const filter = {
+  /** Part of the title, of a node's name, of a check or of an output, in any case. */
+  query: machineText(128).default(''),
+  /** A group set expression; empty for every node. */
+  group: machineText(GROUP_SET_LIMITS.length).default(''),
+  nodeId: machineText(64, 1).optional(),
+  /** `linux.memory` */
+  check: machineText(200, 1).optional(),
+  severities: z.array(z.enum(SEVERITIES)).max(SEVERITIES.length).default([]),
+};
+
+const page = {
+  /** `next` of the page before. */
+  after: machineText(128).optional(),
+  limit: z.number().int().min(1).max(200).default(50),
+};
+
+/** Open incidents: the worst first, then the newest. `standings` does not change the counts. */
+export const incidentQuery = z.strictObject({
+  ...filter,
+  standings: z.array(z.enum(INCIDENT_STATUSES)).max(INCIDENT_STATUSES.length).default([]),
+  ...page,
+});
+export type IncidentQuery = z.infer<typeof incidentQuery>;
+
+/** List resolved incidents, most recently resolved first. */
+export const incidentHistoryQuery = z.strictObject({
+  ...filter,
+  /** Those that were open at some time since then, and before then. */
+  sinceMs: moment.optional(),
+  untilMs: moment.optional(),
+  ...page,
+});
+export type IncidentHistoryQuery = z.infer<typeof incidentHistoryQuery>;
+
+export const acknowledgeRequest = z.strictObject({
+  id: incidentId,
+  comment: z.string().trim().max(512).default(''),
+  /** When it ends by itself; null for as long as the incident is open. */
+  untilMs: moment.nullable().default(null),
+  /** Keep the acknowledgement when the incident worsens or gains subjects. */
+  isSticky: z.boolean().default(false),
+});
+export type AcknowledgeRequest = z.infer<typeof acknowledgeRequest>;
+
+export const noteRequest = z.strictObject({
+  id: incidentId,
+  text: z.string().trim().min(1, 'Enter a note.').max(4_096),
+});
+export type NoteRequest = z.infer<typeof noteRequest>;
+
+export const noiseQuery = z.strictObject({ days: z.number().int().min(1).max(90).default(7) });
+
+/** What would have been a problem of a check, had it other values. */
+export const backtestRequest = z.strictObject({
+  check: machineText(200, 1),
+  nodeId: machineText(64, 1).optional(),
+  /** Only nodes in this group; a zone is written `zone:lyon`. */
+  group: machineText(200, 1).optional(),
+  days: z.number().int().min(1).max(30).default(7),
+  /** Values to try, by the names of the parameters; the others are as they are on each node. */
+  parameters: z
+    .record(
+      z.string().regex(PARAMETER_NAME_FORM),
+      z.union([z.number(), z.boolean(), machineText(256)]),
+    )
+    .default({}),
+  /** How long a problem would have to last until it counts; as its file says unless given. */
+  forMs: z.number().int().min(0).max(86_400_000).optional(),
+});
+export type BacktestRequest = z.infer<typeof backtestRequest>;

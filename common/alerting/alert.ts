@@ -1,0 +1,71 @@
+import type { CheckState } from '@/common/base/check-state';
+import type { NodeState } from '@/common/fleet/node';
+
+/** How bad something is, from the least. */
+export const SEVERITIES = ['unknown', 'warning', 'critical'] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+/** What may be wrong. `external`: what another monitor told us. */
+export const SUBJECT_KINDS = ['node', 'check', 'external'] as const;
+export type SubjectKind = (typeof SUBJECT_KINDS)[number];
+
+/** What an alert is about, with all that routes and silences go by. */
+export interface AlertSubject {
+  /** `node:<id>`, `check:<node id>:linux.memory`, `external:<fingerprint>` */
+  readonly key: string;
+  readonly kind: SubjectKind;
+  /** Null if it concerns no enrolled node. */
+  readonly nodeId: string | null;
+  readonly nodeName: string;
+  readonly zone: string;
+  /** Every group that the node is in. */
+  readonly groups: readonly string[];
+  /** The node's roles, such as `web.shop`. */
+  readonly roles?: readonly string[];
+  /** Check ID; null for an alert about the node itself. */
+  readonly check: string | null;
+}
+
+/** The current state of an alert subject, independent of notifications. */
+export interface Condition extends AlertSubject {
+  readonly severity: Severity | 'ok';
+  /** When the state began, by the observer's clock. */
+  readonly sinceMs: number;
+  /** The check output or the node's problem, in one line. */
+  readonly text: string;
+  readonly isFlapping: boolean;
+  /** HTTP(S) link to the external monitor. */
+  readonly link?: string;
+  /**
+   * Grouping keys, most specific first: `change:agent-started@41`, `role:web.shop`. Read when the
+   * alert starts firing.
+   */
+  readonly causes?: readonly string[];
+  /** Increases with each update, across restarts, so that out-of-order updates are dropped. */
+  readonly order?: number;
+}
+
+/** @returns `ok` for what asks nobody: a check that is well, or has not run yet */
+export function severityOfCheck(state: CheckState): Severity | 'ok' {
+  if (state === 'critical' || state === 'warning') return state;
+  return state === 'unknown' || state === 'stale' ? 'unknown' : 'ok';
+}
+
+/** A node that left by itself, or never came, asks for nobody. */
+export function severityOfNode(state: NodeState): Severity | 'ok' {
+  if (state === 'down' || state === 'stale') return 'critical';
+  return state === 'unreporting' ? 'warning' : 'ok';
+}
+
+export function isWorse(severity: Severity | 'ok', than: Severity | 'ok'): boolean {
+  return rankOf(severity) > rankOf(than);
+}
+
+/** For sorting, worst first. */
+export function byWorst(one: Severity | 'ok', other: Severity | 'ok'): number {
+  return rankOf(other) - rankOf(one);
+}
+
+function rankOf(severity: Severity | 'ok'): number {
+  return severity === 'ok' ? -1 : SEVERITIES.indexOf(severity);
+}

@@ -1,0 +1,126 @@
+import type { Json } from '@/common/base/json';
+import { isWorse } from '../alert';
+import type { AlertMessage } from '../alert-message';
+import type { ChannelValues } from './channel-kind';
+import type { MessageTexts } from './text/message-texts';
+
+/** What must be done so that one message reaches one place. Pure data, but for reading the answer. */
+export type ChannelRequest = HttpRequest | MailRequest | ExecRequest;
+
+export interface HttpRequest {
+  readonly is: 'http';
+  readonly method: 'POST' | 'PUT';
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** JSON. */
+  readonly body: string;
+  /** Signed as Standard Webhooks says, anew for each try. */
+  readonly signing?: { readonly id: string; readonly secret: string };
+  /** What the receiver means by an answer that HTTP calls a success. */
+  readonly judge?: (answer: Json) => ResponseVerdict;
+}
+
+export interface ResponseVerdict {
+  /** Why it did not take the message, in a sentence that says what to mend; absent when it did. */
+  readonly refusal?: string;
+  /** It may take it later. */
+  readonly isBusy?: boolean;
+  /** It takes it once somebody has mended the channel, as the sentence says. */
+  readonly isMendable?: boolean;
+  /** Conversations that further messages go on with; to be kept, and given to the next message. */
+  readonly threads?: Threads;
+}
+
+/** By the id of an incident: what the medium calls the conversation. */
+export type Threads = Readonly<Record<string, string>>;
+
+export interface MailRequest {
+  readonly is: 'mail';
+  readonly server: {
+    readonly host: string;
+    readonly port: number;
+    readonly security: 'starttls' | 'tls' | 'none';
+    readonly user: string;
+    readonly password: string;
+  };
+  readonly from: { readonly name: string; readonly address: string };
+  readonly to: readonly string[];
+  readonly subject: string;
+  readonly text: string;
+  readonly html: string;
+  readonly messageId: string;
+  /** Message ids of the conversations that it belongs to. */
+  readonly references: readonly string[];
+}
+
+export interface ExecRequest {
+  readonly is: 'exec';
+  /** The program and its arguments; no shell reads them. */
+  readonly argv: readonly [program: string, ...rest: string[]];
+  readonly env: Readonly<Record<string, string>>;
+  readonly stdin: string;
+}
+
+/** What a kind writes a message from. */
+export interface Delivery {
+  readonly message: AlertMessage;
+  readonly values: ChannelValues;
+  readonly texts: MessageTexts;
+  readonly threads: Threads;
+}
+
+export function postJson(
+  url: string,
+  body: Json,
+  headers: Readonly<Record<string, string>> = {},
+): HttpRequest {
+  return {
+    is: 'http',
+    method: 'POST',
+    url,
+    headers: { 'content-type': 'application/json; charset=utf-8', ...headers },
+    body: JSON.stringify(body),
+  };
+}
+
+/** The conversation that all incidents of a message belong to; none where they are of several. */
+export function threadOf({ message, threads }: Delivery): string | undefined {
+  const known = new Set(message.incidents.map(({ id }) => ownOf(threads, id)));
+  const [only] = known;
+  return known.size === 1 ? only : undefined;
+}
+
+/** The conversation that a message has begun, for each incident that had none. */
+export function threadsFrom(
+  { message, threads }: Delivery,
+  begun: string | undefined,
+): ResponseVerdict {
+  if (begun === undefined) return {};
+  const fresh = message.incidents.filter(({ id }) => ownOf(threads, id) === undefined);
+  return { threads: Object.fromEntries(fresh.map(({ id }) => [id, begun])) };
+}
+
+function ownOf(threads: Threads, key: string): string | undefined {
+  return Object.hasOwn(threads, key) ? threads[key] : undefined;
+}
+
+/** Whether all should see it, also outside its conversation: all but what is over in part. */
+export function isForAll({ kind, incidents }: AlertMessage): boolean {
+  if (kind !== 'update') return true;
+  return incidents.some(({ changes }) => changes.some(({ from, to }) => isWorse(to, from)));
+}
+
+/** A part of an answer, where it is there and a text. */
+export function textIn(answer: Json, ...path: readonly string[]): string | undefined {
+  const value = path.reduce<Json | undefined>((within, name) => {
+    if (typeof within !== 'object' || within === null) return undefined;
+    return Object.entries(within).find(([key]) => key === name)?.[1];
+  }, answer);
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
+}
+
+/** Where a message leads when somebody taps on it. */
+export function linkOf({ incidents, source }: AlertMessage): string | undefined {
+  const [only, ...others] = incidents;
+  return (others.length === 0 ? only?.url : undefined) ?? source.url ?? undefined;
+}

@@ -1,0 +1,102 @@
+import { AppError } from '@/common/base/errors';
+import type { Json } from '@/common/base/json';
+import type { Severity } from '../../alert';
+import type { ChannelKind } from '../channel-kind';
+import { type Delivery, linkOf, postJson } from '../channel-request';
+import { parameterOf } from '../channel-url';
+import { withHeadline } from '../text/headline';
+import type { Line } from '../text/marked-text';
+import type { Medium } from '../text/message-texts';
+
+const HOSTS = String.raw`[\w.-]+\.(?:environment\.api\.powerplatform\.com|logic\.azure\.(?:com|us|cn))`;
+
+export const teams: ChannelKind = {
+  name: 'teams',
+  label: 'Microsoft Teams',
+  help: 'Posts through a Power Automate workflow. Legacy connectors (before 2026) are retired.',
+  schemes: ['teams', 'workflows', 'workflow'],
+  texts: ['subject', 'long'],
+  pasted: new RegExp(`^https://${HOSTS}[:/]`),
+  fields: [
+    {
+      name: 'webhook',
+      label: 'Workflow',
+      help: 'In the Teams channel, open “Workflows” → “Send webhook alerts to a channel” and copy the URL from the last step.',
+      example: 'https://….environment.api.powerplatform.com/…',
+      isSecret: true,
+      form: /^https:\/\/[^\s/@]+\/\S+[?&]sig=\S+$/,
+      expected: 'the full workflow URL, including sig=',
+    },
+  ],
+  read(url) {
+    const whole = parameterOf(url, 'host');
+    if (whole !== '') return { webhook: whole };
+    const [workflow, signature] = url.path;
+    // `workflows://host/workflow/signature`; all else stands for the address itself.
+    if (url.scheme === 'teams' || url.scheme === 'https') return { webhook: `https:${url.rest}` };
+    if (/^(yes|true|1|on)$/i.test(parameterOf(url, 'pa', 'powerautomate'))) {
+      throw new AppError(
+        'INVALID',
+        'Teams: pa=yes is not supported. Paste the full workflow URL instead.',
+      );
+    }
+    const port = url.port === '' ? '' : `:${url.port}`;
+    const run = `triggers/manual/paths/invoke?api-version=2016-06-01&sp=%2Ftriggers%2Fmanual%2Frun&sv=1.0`;
+    const sig = encodeURIComponent(signature ?? '');
+    return { webhook: `https://${url.host}${port}/workflows/${workflow}/${run}&sig=${sig}` };
+  },
+  write: ({ webhook = '' }) => `teams:${webhook.replace(/^https:/, '')}`,
+  target: ({ webhook = '' }) => /^https:\/\/([^/:?]+)/.exec(webhook)?.[1] ?? 'a workflow',
+  requests,
+};
+
+const STYLES: Readonly<Record<Severity | 'ok', string>> = {
+  critical: 'attention',
+  warning: 'warning',
+  unknown: 'emphasis',
+  ok: 'good',
+};
+
+function requests({ message, values, texts }: Delivery) {
+  const { webhook = '' } = values;
+  const subject = texts.subject(300);
+  const url = linkOf(message);
+  const card = {
+    $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
+    type: 'AdaptiveCard',
+    version: '1.4',
+    msteams: { width: 'Full' },
+    body: texts.long(cardUnder(subject, STYLES[message.severity])),
+    actions: url === undefined ? [] : [{ type: 'Action.OpenUrl', title: 'Open', url }],
+  };
+  const contentType = 'application/vnd.microsoft.card.adaptive';
+  const attachments = [{ contentType, contentUrl: null, content: card }];
+  return [postJson(webhook, { type: 'message', summary: subject, attachments })];
+}
+
+/** Teams takes 28 KB with all that is around. */
+function cardUnder(subject: string, style: string): Medium<Json[]> {
+  return {
+    write(lines) {
+      const [head, ...rest] = withHeadline(lines, subject);
+      const top = { type: 'Container', style, bleed: true, items: [richText(head, 'Medium')] };
+      return [top, ...rest.filter((line) => line.length > 0).map((line) => richText(line))];
+    },
+    fits: (elements) => new TextEncoder().encode(JSON.stringify(elements)).length < 22_000,
+  };
+}
+
+/** Runs of text are shown as they are, unlike the Markdown of a TextBlock. */
+function richText(line: Line, size = 'Default'): Json {
+  return {
+    type: 'RichTextBlock',
+    spacing: line.some(({ isBold }) => isBold) ? 'Medium' : 'None',
+    inlines: line.map(({ text, isBold, url }) => ({
+      type: 'TextRun',
+      text,
+      size,
+      ...(isBold ? { weight: 'Bolder' } : {}),
+      ...(url === '' ? {} : { selectAction: { type: 'Action.OpenUrl', url } }),
+    })),
+  };
+}

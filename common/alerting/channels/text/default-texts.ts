@@ -1,0 +1,87 @@
+/** Each text of a message; what a channel has of its own takes the place of ours. */
+export interface TextTemplates {
+  /** One line: the subject of a mail, the title of a notification. */
+  readonly subject: string;
+  /** For small screens. */
+  readonly short: string;
+  /** For mails and chats. */
+  readonly long: string;
+}
+
+const SUBJECT = `
+{%- if kind == 'escalation' %}Unacknowledged: {% endif %}
+{{- incidents[0].title | default('no problems') }}
+{%- set others = incidents | len - 1 + left_out %}
+{%- if others == 1 %} and 1 more incident{% elif others > 1 %} and {{ others }} more incidents{% endif %}
+`;
+
+const CHANGE = `{% if change.name %}{{ change.name }}: {% endif %}
+{%- if change.from != change.to %}{{ change.from }} → {% endif %}{{ change.to }} since {{ change.since | clock }}
+{%- if change.flapping %}, flapping{% endif %}`;
+
+const SHORT = `
+{%- for note in notes %}{{ note }}
+{% endfor %}
+{% for incident in incidents %}
+{% if incidents | len > 1 %}{{ incident.title }}
+{% endif %}
+{% for change in incident.changes %}
+${CHANGE}{% if change.text %}: {{ change.text }}{% endif %}
+
+{% endfor %}
+{% if incident.left_out %}and {{ incident.left_out }} more
+{% endif %}
+{% if incident.acked_by %}acknowledged by {{ incident.acked_by }}
+{% endif %}
+{% for each in incident.related %}
+shortly before: {{ each }}
+{% endfor %}
+{% endfor %}
+{% if left_out %}and {{ left_out }} more incident{{ 's' if left_out > 1 }}
+{% endif %}
+{{ source.name }}{% if fleet.nodes_down %}: {{ fleet.nodes_down }} of {{ fleet.nodes }} nodes down{% endif %}
+`;
+
+const LONG = `
+{%- for note in notes %}{{ note | capitalize_first }}.
+{% endfor %}
+{% if notes %}
+
+{% endif %}
+{% for incident in incidents %}
+{{ incident.title | capitalize_first | link(incident.url) | bold }}{% if kind != 'test' %} #{{ incident.id }}{% endif %}
+
+{% for change in incident.changes %}
+• ${CHANGE}
+
+{% if change.text %}
+  {{ change.text }}
+{% endif %}
+{% endfor %}
+{% if incident.left_out %}
+• and {{ incident.left_out }} more
+{% endif %}
+{% if 0 < incident.open < incident.subjects %}
+{{ incident.open }} of {{ incident.subjects }} firing, since {{ incident.opened | clock }}.
+{% endif %}
+{% if incident.closed %}
+Resolved after {{ (incident.closed - incident.opened) | duration }}.
+{% elif incident.acked_by %}
+Acknowledged by {{ incident.acked_by }}.
+{% elif kind == 'escalation' %}
+Unacknowledged since {{ incident.opened | clock }}.
+{% endif %}
+{% for each in incident.related %}
+Shortly before: {{ each }}.
+{% endfor %}
+
+{% endfor %}
+{% if left_out %}
+And {{ left_out }} more incident{{ 's' if left_out > 1 }}.
+
+{% endif %}
+{% if fleet.nodes_down %}{{ fleet.nodes_down }} of {{ fleet.nodes }} nodes down. {% endif %}
+{{ source.name | link(source.url) }}
+`;
+
+export const DEFAULT_TEXTS: TextTemplates = { subject: SUBJECT, short: SHORT, long: LONG };

@@ -1,0 +1,112 @@
+import { defineFunction } from '@/common/expression/define-function';
+import { textOf } from '@/common/expression/show';
+
+/**
+ * What templates write before it takes the form of a medium: text in which control characters stand
+ * for bold and links. Nothing that a machine says has any, so nobody can smuggle in markup.
+ */
+const BOLD = '\x02';
+const BOLD_END = '\x03';
+const LINK = '\x0e';
+const LINK_TEXT = '\x0f';
+const LINK_END = '\x10';
+
+/** A stretch of a line that looks the same. */
+export interface Span {
+  readonly text: string;
+  readonly isBold: boolean;
+  /** Where it leads; empty for what is no link. */
+  readonly url: string;
+}
+
+export type Line = readonly Span[];
+
+const text = { name: 'text', kind: 'any', help: 'A string.' } as const;
+
+/** Filters for messages alone. */
+export const MARKS = [
+  defineFunction({
+    name: 'bold',
+    group: 'display',
+    summary: 'Formats text as bold, if the channel supports it.',
+    parameters: [text],
+    returns: 'a string',
+    examples: [],
+    run: (given, { meter }) => `${BOLD}${textOf(given.text, meter)}${BOLD_END}`,
+  }),
+  defineFunction({
+    name: 'link',
+    group: 'display',
+    summary: 'Formats text as a link, or as plain text if the URL is None.',
+    parameters: [text, { name: 'url', kind: 'any', help: 'A URL starting with http.' }],
+    returns: 'a string',
+    examples: [],
+    run({ text: given, url }, { meter }) {
+      const label = textOf(given, meter);
+      const isAddress = typeof url === 'string' && /^https?:\/\/[^\s\p{Cc}]+$/u.test(url);
+      return isAddress ? `${LINK}${url}${LINK_TEXT}${label}${LINK_END}` : label;
+    },
+  }),
+];
+
+const LINK_START = `${LINK}[^${LINK_TEXT}\n]*${LINK_TEXT}`;
+const MARK = new RegExp(`([${BOLD}${BOLD_END}${LINK_END}]|${LINK_START})`);
+
+/** Takes marked text apart. Marks end with their line. */
+export function readMarked(marked: string): Line[] {
+  return marked.split('\n').map((line) => {
+    const spans: Span[] = [];
+    let look: Look = { isBold: false, url: '' };
+    for (const part of line.split(MARK)) {
+      const next = lookAfter(part, look);
+      if (next !== undefined) look = next;
+      else if (part !== '') spans.push({ text: part.replace(UNSEEN, '\ufffd'), ...look });
+    }
+    return spans;
+  });
+}
+
+type Look = Omit<Span, 'text'>;
+
+/** How text looks behind a mark; undefined for what is none. */
+function lookAfter(part: string, look: Look): Look | undefined {
+  if (part === BOLD || part === BOLD_END) return { ...look, isBold: part === BOLD };
+  if (part === LINK_END) return { ...look, url: '' };
+  return part.startsWith(LINK) ? { ...look, url: part.slice(1, -1) } : undefined;
+}
+
+export function isPlain(line: Line): boolean {
+  return line.every(({ isBold, url }) => !isBold && url === '');
+}
+
+/** Without any look; where a line leads stands behind it. */
+function plainText(lines: readonly Line[]): string {
+  return lines
+    .map((line) => {
+      const urls = new Set(line.map(({ url }) => url).filter((url) => url !== ''));
+      return [line.map(({ text }) => text).join(''), ...urls].join(' ');
+    })
+    .join('\n');
+}
+
+/** Plain text for a medium that counts bytes. */
+export function inBytes(bytesMax: number) {
+  return {
+    write: plainText,
+    fits: (written: string) => new TextEncoder().encode(written).length <= bytesMax,
+  };
+}
+
+const ESCAPE = '\x1b';
+/** ECMA-48, 5.4: control sequences. */
+const COLOURS = new RegExp(String.raw`${ESCAPE}\[[\d;?]*[ -/]*[@-~]`, 'g');
+/** Control characters, and what turns the direction of text. */
+const UNSEEN = /[\p{Cc}\p{Surrogate}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
+
+/** Text of a machine on one line: colours are gone, and what acts without being seen is shown. */
+export function cleanText(text: string): string {
+  return text
+    .replace(COLOURS, '')
+    .replace(/[\s\u0085\u2028\u2029]+/g, ' ')
+    .replace(UNSEEN, '\ufffd');
+}

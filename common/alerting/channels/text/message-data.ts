@@ -1,0 +1,105 @@
+import type { Json } from '@/common/base/json';
+import { fromJson } from '@/common/expression/json';
+import type { Value } from '@/common/expression/values';
+import type { AlertMessage, MessageChange, MessageIncident } from '../../alert-message';
+import { cleanText } from './marked-text';
+
+const NODE_WORDS = {
+  ok: 'up',
+  unknown: 'unknown',
+  warning: 'not reporting',
+  critical: 'down',
+} as const;
+
+/** What templates know of a message, by name. Moments are seconds since 1970, as `now()` is. */
+export function messageData(message: AlertMessage): ReadonlyMap<string, Value> {
+  const { source, fleet } = message;
+  const data: Record<string, Json> = {
+    id: message.id,
+    kind: message.kind,
+    severity: message.severity,
+    created: seconds(message.createdMs),
+    source: { name: cleanText(source.name), url: source.url },
+    incidents: message.incidents.map(incidentData),
+    left_out: message.leftOut,
+    fleet: { nodes: fleet.nodes, nodes_down: fleet.nodesDown },
+    notes: message.notes.map(cleanText),
+  };
+  return new Map(Object.entries(data).map(([name, value]) => [name, fromJson(value)]));
+}
+
+function incidentData(incident: MessageIncident): Json {
+  return {
+    id: incident.id,
+    title: cleanText(incident.title),
+    severity: incident.severity,
+    opened: seconds(incident.openedMs),
+    closed: incident.closedMs === null ? null : seconds(incident.closedMs),
+    url: incident.url,
+    changes: incident.changes.map(changeData),
+    left_out: incident.leftOut,
+    open: incident.open,
+    subjects: incident.subjects,
+    acked_by: cleanText(incident.ackedBy),
+    related: incident.related.map(cleanText),
+  };
+}
+
+function changeData(change: MessageChange): Json {
+  const words = (severity: MessageChange['to']) =>
+    change.kind === 'node' ? NODE_WORDS[severity] : severity;
+  return {
+    kind: change.kind,
+    node: cleanText(change.nodeName),
+    zone: cleanText(change.zone),
+    groups: change.groups.map(cleanText),
+    check: change.check,
+    name: cleanText([change.nodeName, change.check ?? ''].filter(Boolean).join(' ')),
+    from: words(change.from),
+    to: words(change.to),
+    since: seconds(change.sinceMs),
+    text: cleanText(change.text).trim(),
+    flapping: change.isFlapping,
+    url: change.url,
+  };
+}
+
+function seconds(atMs: number): number {
+  return Math.floor(atMs / 1_000);
+}
+
+/** How much of a message is told where there is little room, from all of it on. */
+export const SIZES = [
+  { incidents: 20, changes: 40, characters: 1_000 },
+  { incidents: 20, changes: 10, characters: 300 },
+  { incidents: 10, changes: 5, characters: 200 },
+  { incidents: 5, changes: 3, characters: 120 },
+  { incidents: 3, changes: 1, characters: 60 },
+  { incidents: 1, changes: 1, characters: 0 },
+] as const;
+
+/** The same with fewer things in it; what is left out is counted. */
+export function shortened(message: AlertMessage, size: (typeof SIZES)[number]): AlertMessage {
+  return {
+    ...message,
+    leftOut: message.leftOut + Math.max(0, message.incidents.length - size.incidents),
+    incidents: message.incidents.slice(0, size.incidents).map((incident) => ({
+      ...incident,
+      title: clipped(incident.title, 200),
+      related: incident.related.slice(0, 3).map((each) => clipped(each, 200)),
+      leftOut: incident.leftOut + Math.max(0, incident.changes.length - size.changes),
+      changes: incident.changes.slice(0, size.changes).map((change) => ({
+        ...change,
+        nodeName: clipped(change.nodeName, 100),
+        text: clipped(change.text, size.characters),
+      })),
+    })),
+  };
+}
+
+/** Cut to a length in characters that people see, never within one. */
+export function clipped(text: string, lengthMax: number): string {
+  if (text.length <= lengthMax) return text;
+  const kept = text.slice(0, Math.max(0, lengthMax - 1)).replace(/[\ud800-\udbff]$/, '');
+  return lengthMax < 1 ? '' : `${kept.trimEnd()}…`;
+}

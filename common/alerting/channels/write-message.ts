@@ -1,0 +1,54 @@
+import type { AlertMessage } from '../alert-message';
+import type { ChannelPreview } from '../channel';
+import { DETAILED_MAX } from '../engine/detailed';
+import { CHANNEL_KINDS } from './channel-kinds';
+import type { ChannelRequest, Threads } from './channel-request';
+import type { ChannelSettings } from './channel-settings';
+import { inBytes } from './text/marked-text';
+import { messageTexts, textProblems } from './text/message-texts';
+
+export interface WriteOptions {
+  /** What earlier messages of this channel have begun, see `Judgement`. */
+  readonly threads?: Threads;
+  /** IANA name, for the moments in texts; UTC unless given. */
+  readonly timeZone?: string | undefined;
+}
+
+/** A message as this channel takes it. */
+export function writeMessage(
+  { kind, values }: ChannelSettings,
+  message: AlertMessage,
+  { threads = {}, timeZone }: WriteOptions = {},
+): readonly ChannelRequest[] {
+  const told = ofTheWorst(message);
+  const texts = messageTexts(told, { templates: values, timeZone });
+  return CHANNEL_KINDS[kind].requests({ message: told, values, texts, threads });
+}
+
+/** Who must hear of all incidents gets several messages, none of them with so many. */
+function ofTheWorst(message: AlertMessage): AlertMessage {
+  const { incidents, leftOut } = message;
+  if (incidents.length <= DETAILED_MAX) return message;
+  return {
+    ...message,
+    incidents: incidents.slice(0, DETAILED_MAX),
+    leftOut: leftOut + incidents.length - DETAILED_MAX,
+  };
+}
+
+/** What of it people would read there, before anything is sent. */
+export function previewMessage(
+  { kind, values }: ChannelSettings,
+  message: AlertMessage,
+  { timeZone }: WriteOptions = {},
+): ChannelPreview {
+  const options = { templates: values, timeZone };
+  const texts = messageTexts(message, options);
+  const sent = CHANNEL_KINDS[kind].texts;
+  const medium = inBytes(100_000);
+  return {
+    subject: sent.includes('subject') ? texts.subject(300) : '',
+    text: sent.includes('short') ? texts.short(medium) : texts.long(medium),
+    problems: textProblems(message, options),
+  };
+}

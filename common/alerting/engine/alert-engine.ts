@@ -1,0 +1,267 @@
+import { byWorst, type Condition, isWorse } from '../alert';
+import type { Acknowledgement } from '../silence';
+import type { AlertEffects, SavedAlerts } from './alert-effects';
+import type { AlertSettings } from './alert-settings';
+import { Dependencies } from './dependencies';
+import { EffectsDraft } from './effects-draft';
+import { EngineClock } from './engine-clock';
+import { explain, type OpenProblem } from './explanation';
+import { IncidentRegistry } from './incident-registry';
+import { Notifier } from './notifier';
+import type { OpenIncident, Subject } from './open-incident';
+import { Reachability } from './reachability';
+import { endOnceResolved } from './silence-end';
+import { SilenceWatch } from './silence-watch';
+import { SubjectRegistry } from './subject-registry';
+import type { Suppression } from './suppression';
+
+export interface AlertEngineOptions {
+  readonly settings: AlertSettings;
+  /** What an earlier engine left; without it, nobody was told anything yet. */
+  readonly saved?: SavedAlerts;
+  /** Names a new incident; by default numbers go on from what was saved. */
+  readonly newId?: () => string;
+}
+
+/** What is observed within this time is looked at together: each look costs all that its incidents hold. */
+const OBSERVE_MS = 1_000;
+
+/**
+ * Decides who is told of what, and when: compares how subjects stand with what each channel was told.
+ * It is handed the wall clock's time, and does nothing between calls.
+ */
+export class AlertEngine {
+  readonly #clock: EngineClock;
+  readonly #subjects = new SubjectRegistry();
+  readonly #incidents: IncidentRegistry;
+  readonly #teller: Notifier;
+  readonly #reach: Reachability;
+  #needs: Dependencies;
+  #settings: AlertSettings;
+  #silences: SilenceWatch;
+  /** Settings may hold them for long after they ended: agents have those that their server left behind. */
+  readonly #endedSilences: Set<string>;
+  /** Something that concerns all incidents has changed. */
+  #isAllDue = true;
+  #nextMs = 0;
+
+  constructor({ settings, saved, newId }: AlertEngineOptions) {
+    this.#settings = settings;
+    this.#clock = new EngineClock(saved);
+    this.#teller = new Notifier(settings, saved?.channels ?? []);
+    this.#endedSilences = new Set(saved?.endedSilenceIds);
+    this.#silences = this.#watchSilences();
+    this.#reach = new Reachability(settings.fleet.relays);
+    this.#incidents = new IncidentRegistry(saved, newId);
+    for (const incident of this.#incidents.all()) this.#subjects.restore(incident);
+    for (const subject of this.#subjects.all()) {
+      const { kind, nodeId } = subject.condition;
+      if (kind === 'node' && !subject.isGone) this.#reach.nodes.restore(nodeId ?? '', subject);
+    }
+    this.#needs = this.#readNeeds();
+  }
+
+  /** When to advance next; null for not before something is observed. */
+  get nextMs(): number | null {
+    return this.#nextMs === Number.POSITIVE_INFINITY ? null : this.#nextMs;
+  }
+
+  /** How subjects stand now. What is well and was never wrong costs nothing. */
+  observe(conditions: readonly Condition[], wallMs: number): void {
+    const nowMs = this.#read(wallMs);
+    for (const condition of conditions) {
+      const severityBefore = this.#subjects.find(condition.key)?.condition.severity ?? 'ok';
+      const subject = this.#subjects.note(condition, nowMs);
+      if (subject === undefined) continue;
+      this.#nextMs = Math.min(this.#nextMs, nowMs + OBSERVE_MS);
+      const { nodeId } = condition;
+      const isNode = condition.kind === 'node';
+      if (isNode && this.#reach.nodes.note(nodeId ?? '', subject.condition, nowMs)) {
+        this.#isAllDue = true;
+      }
+      if (this.#needs.note(subject.condition, nowMs)) this.#isAllDue = true;
+      subject.incident?.change(subject);
+      if (isWorse(subject.condition.severity, severityBefore)) subject.incident?.worsen();
+    }
+  }
+
+  /** Subjects that are not watched any more: who was told of a problem is told that this ended it. */
+  forget(keys: readonly string[], wallMs: number): void {
+    const nowMs = this.#read(wallMs);
+    for (const key of keys) {
+      const subject = this.#subjects.find(key);
+      if (subject === undefined || subject.condition.severity === 'ok') continue;
+      const { order: _, ...condition } = subject.condition;
+      const ended = { severity: 'ok', isFlapping: false, text: 'no longer monitored' } as const;
+      this.observe([{ ...condition, ...ended, sinceMs: nowMs }], nowMs);
+      subject.isGone = true;
+      if (condition.kind === 'node') this.#reach.nodes.forget(condition.nodeId ?? '');
+      this.#needs.forget(key);
+    }
+  }
+
+  configure(settings: AlertSettings, wallMs: number): void {
+    this.#nextMs = this.#read(wallMs);
+    this.#settings = settings;
+    this.#teller.configure(settings);
+    this.#silences = this.#watchSilences();
+    this.#reach.relays = settings.fleet.relays;
+    this.#needs = this.#readNeeds();
+    this.#isAllDue = true;
+  }
+
+  /**
+   * @param ack null gives it back
+   * @returns false when there is no such incident, or all of it is well
+   */
+  acknowledge(incidentId: string, ack: Acknowledgement | null, wallMs: number): boolean {
+    const nowMs = this.#read(wallMs);
+    const incident = this.#incidents.find(incidentId);
+    if (incident === undefined || incident.closedMs !== null) return false;
+    incident.take(ack);
+    this.#nextMs = nowMs;
+    return true;
+  }
+
+  /** All that is due. */
+  advance(wallMs: number): AlertEffects {
+    const nowMs = this.#read(wallMs);
+    const effects = new EffectsDraft(nowMs, this.#settings.fleet.relays);
+    if (this.#silences.look(nowMs)) this.#isAllDue = true;
+    if (this.#reach.nodes.look(nowMs)) this.#isAllDue = true;
+    if (this.#needs.look(nowMs)) this.#isAllDue = true;
+    this.#teller.look(nowMs);
+    if (this.#isAllDue || this.#subjects.hasNew) this.#join(nowMs);
+    for (const incident of this.#incidents.all()) {
+      if (this.#isAllDue || incident.dueMs <= nowMs) this.#judge(incident, nowMs);
+    }
+    this.#isAllDue = false;
+    this.#teller.tell(this.#holdOf, this.#reach.nodesDown, effects);
+    const silenceMs = this.#endSilences(effects);
+    for (const incident of this.#incidents.all()) effects.write(incident);
+    for (const incident of this.#incidents.settle(nowMs, (one) =>
+      this.#teller.isOwed(one, nowMs),
+    )) {
+      this.#subjects.release(incident);
+      this.#teller.forget(incident);
+      effects.write(incident, true);
+    }
+    this.#nextMs = this.#findNextMs(nowMs, silenceMs);
+    return effects.take();
+  }
+
+  /** All that is wrong, worst first, with the reason where somebody does not know of it. */
+  problems(wallMs: number): readonly OpenProblem[] {
+    const nowMs = this.#read(wallMs);
+    return [...this.#subjects.all()]
+      .filter(({ condition }) => condition.severity !== 'ok')
+      .map((subject) => this.#explain(subject, nowMs))
+      .sort((one, other) => byWorst(one.condition.severity, other.condition.severity));
+  }
+
+  /** @returns undefined for what is well */
+  problem(key: string, wallMs: number): OpenProblem | undefined {
+    const nowMs = this.#read(wallMs);
+    const subject = this.#subjects.find(key);
+    if (subject === undefined || subject.condition.severity === 'ok') return undefined;
+    return this.#explain(subject, nowMs);
+  }
+
+  #read(wallMs: number): number {
+    return this.#clock.read(wallMs, (byMs) => {
+      this.#subjects.shift(byMs);
+      for (const incident of this.#incidents.all()) incident.shift(byMs);
+      this.#teller.shift(byMs);
+      this.#reach.nodes.shift(byMs);
+      this.#needs.shift(byMs);
+      this.#isAllDue = true;
+    });
+  }
+
+  #watchSilences(): SilenceWatch {
+    const { silences } = this.#settings;
+    return new SilenceWatch(silences.filter(({ id }) => !this.#endedSilences.has(id)));
+  }
+
+  /** With what is known to be wrong, or was a moment ago. */
+  #readNeeds(): Dependencies {
+    const needs = new Dependencies(this.#settings.fleet.roles);
+    for (const subject of this.#subjects.all()) {
+      if (!subject.isGone) needs.restore(subject);
+    }
+    return needs;
+  }
+
+  /** A check that nobody can see may be wrong because of its node, and begins no incident yet. */
+  #join(nowMs: number): void {
+    const isHidden = (one: Condition) => one.kind === 'check' && this.#reach.hiding(one) !== null;
+    for (const subject of this.#subjects.takeLoose(isHidden)) {
+      const needed = this.#needs.explaining(subject)?.role ?? null;
+      this.#incidents.join(subject, needed, nowMs);
+    }
+  }
+
+  #judge(incident: OpenIncident, nowMs: number): void {
+    incident.look(nowMs);
+    incident.dueMs = Math.min(
+      this.#teller.judge(incident, this.#holdOf, nowMs),
+      incident.ack?.untilMs ?? Number.POSITIVE_INFINITY,
+    );
+  }
+
+  /** What is well can only be hidden: its end is told through silences and acknowledgements. */
+  readonly #holdOf = (subject: Subject): Suppression | null => {
+    const { condition, incident } = subject;
+    const hidden = this.#reach.hiding(condition);
+    if (hidden !== null || condition.severity === 'ok') return hidden;
+    const explained = this.#needs.explaining(subject);
+    if (explained !== null) return explained;
+    const held = this.#silences.holding(condition);
+    if (held !== undefined) {
+      const { id, kind, createdBy, reason } = held.silence;
+      return { by: 'silence', silenceId: id, kind, who: createdBy, reason, untilMs: held.untilMs };
+    }
+    const ack = incident?.ack ?? null;
+    if (ack === null) return null;
+    return { by: 'acknowledgement', who: ack.by, comment: ack.comment, untilMs: ack.untilMs };
+  };
+
+  #explain(subject: Subject, nowMs: number): OpenProblem {
+    return explain(subject, {
+      routing: this.#teller.routing,
+      holdOf: this.#holdOf,
+      dueMsOf: (channelId, incidentId) => this.#teller.dueMsOf(channelId, incidentId),
+      nowMs,
+    });
+  }
+
+  /** @returns when the next one may end by itself */
+  #endSilences(effects: EffectsDraft): number {
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const silence of this.#silences.endingWhenWell()) {
+      const endMs = endOnceResolved(silence, this.#subjects.all());
+      if (endMs === null) continue;
+      if (endMs > effects.nowMs) {
+        nextMs = Math.min(nextMs, endMs);
+        continue;
+      }
+      this.#silences.end(silence.id);
+      this.#endedSilences.add(silence.id);
+      effects.endSilence(silence.id);
+    }
+    return nextMs;
+  }
+
+  #findNextMs(nowMs: number, silenceMs: number): number {
+    let nextMs = Math.min(
+      silenceMs,
+      this.#silences.nextMs,
+      this.#reach.nodes.nextMs,
+      this.#needs.nextMs,
+      this.#incidents.nextMs(nowMs),
+      this.#teller.nextMs(nowMs),
+    );
+    for (const { dueMs } of this.#incidents.all()) nextMs = Math.min(nextMs, dueMs);
+    return nextMs;
+  }
+}

@@ -1,0 +1,149 @@
+import { type Condition, isWorse } from '../alert';
+import type { FleetRole } from './alert-settings';
+import type { IncidentSubject } from './incident';
+import { type Outage, OutageRegistry } from './outage-registry';
+import type { Suppression } from './suppression';
+import { titleOf } from './title';
+
+type Explained = Extract<Suppression, { by: 'dependency' }>;
+
+/** What goes wrong so much later than something has another cause: it did well while that was there. */
+const EXPLAINS_MS = 3_600_000;
+
+/** What is wrong, and since when the engine knows that. */
+type Wrong = Pick<IncidentSubject, 'condition' | 'changedMs'>;
+
+/** A role, over all nodes that play it. */
+interface Role {
+  readonly needs: Set<string>;
+  /** By the id of the node: the keys of the checks that its health looks at there. */
+  readonly checks: Map<string, readonly string[]>;
+}
+
+/**
+ * Which checks are wrong because of a role that theirs needs. That has a problem for a node when it has
+ * one there, or on all nodes that play it where this one does not. No problem explains a worse one, nor
+ * what went wrong long after it: somebody may have taken it, and would hear of nothing else for weeks.
+ */
+export class Dependencies {
+  readonly #roles = new Map<string, Role>();
+  /** Roles by the keys of their checks. */
+  readonly #rolesOf = new Map<string, string[]>();
+  /** By role: how many others stand one upon another below it. */
+  readonly #heights = new Map<string, number>();
+  readonly #troubles = new OutageRegistry();
+
+  constructor(roles: readonly FleetRole[]) {
+    for (const { id, needs, nodeIds, checks } of roles) {
+      const role = this.#roles.get(id) ?? { needs: new Set(), checks: new Map() };
+      this.#roles.set(id, role);
+      for (const need of needs) role.needs.add(need);
+      for (const nodeId of nodeIds) this.#add(id, role, { nodeId, checks });
+    }
+    for (const id of this.#roles.keys()) this.#measure(id);
+  }
+
+  /** How something stands now. @returns whether that may explain other things than before */
+  note(condition: Condition, changedMs: number): boolean {
+    if (!this.#isCause(condition)) return false;
+    this.#troubles.note(condition.key, condition, changedMs);
+    return true;
+  }
+
+  restore(subject: IncidentSubject): void {
+    const { condition } = subject;
+    if (this.#isCause(condition)) this.#troubles.restore(condition.key, subject);
+  }
+
+  forget(key: string): void {
+    this.#troubles.forget(key);
+  }
+
+  /** @returns whether the grace of any cause has ended */
+  look(nowMs: number): boolean {
+    return this.#troubles.look(nowMs);
+  }
+
+  get nextMs(): number {
+    return this.#troubles.nextMs;
+  }
+
+  shift(byMs: number): void {
+    this.#troubles.shift(byMs);
+  }
+
+  explaining(wrong: Wrong): Explained | null {
+    for (const id of this.#rolesOf.get(wrong.condition.key) ?? []) {
+      for (const need of this.#roles.get(id)?.needs ?? []) {
+        const trouble = this.#troubleOf(need, wrong);
+        if (trouble === undefined) continue;
+        const { condition: cause, untilMs } = trouble;
+        return { by: 'dependency', role: need, cause: causeWords(cause), untilMs };
+      }
+    }
+    return null;
+  }
+
+  #add(id: string, role: Role, { nodeId, checks }: { nodeId: string; checks: readonly string[] }) {
+    const keys = checks.map((check) => `check:${nodeId}:${check}`);
+    role.checks.set(nodeId, keys);
+    for (const key of keys) this.#rolesOf.set(key, [...(this.#rolesOf.get(key) ?? []), id]);
+  }
+
+  /** Of roles that need one another in a circle one counts as the lowest. */
+  #measure(id: string): number {
+    const known = this.#heights.get(id);
+    if (known !== undefined) return known;
+    this.#heights.set(id, 0);
+    const below = [...(this.#roles.get(id)?.needs ?? [])].filter((need) => this.#roles.has(need));
+    const height = below.length === 0 ? 0 : 1 + Math.max(...below.map((one) => this.#measure(one)));
+    this.#heights.set(id, height);
+    return height;
+  }
+
+  /**
+   * A check is as low as the lowest role that looks at it, and a node is below all. What explains must be
+   * lower than what it explains: so each explanation ends at something that people hear of.
+   */
+  #heightOf(key: string): number {
+    const roles = this.#rolesOf.get(key);
+    if (roles === undefined) return -1;
+    return Math.min(...roles.map((id) => this.#heights.get(id) ?? 0));
+  }
+
+  #isCause({ kind, key }: Condition): boolean {
+    return this.#roles.size > 0 && (kind === 'node' || this.#rolesOf.has(key));
+  }
+
+  #troubleOf(need: string, wrong: Wrong): Outage | undefined {
+    const checks = this.#roles.get(need)?.checks ?? new Map<string, readonly string[]>();
+    const nodeId = wrong.condition.nodeId ?? '';
+    const own = checks.get(nodeId);
+    if (own !== undefined) return this.#troubleOn(nodeId, own, wrong);
+    let first: Outage | undefined;
+    for (const [id, keys] of checks) {
+      const trouble = this.#troubleOn(id, keys, wrong);
+      if (trouble === undefined) return undefined;
+      first ??= trouble;
+    }
+    return first;
+  }
+
+  #troubleOn(nodeId: string, checks: readonly string[], wrong: Wrong): Outage | undefined {
+    const height = this.#heightOf(wrong.condition.key);
+    return [`node:${nodeId}`, ...checks]
+      .filter((one) => this.#heightOf(one) < height)
+      .map((one) => this.#troubles.find(one))
+      .find((trouble) => trouble !== undefined && mayExplain(trouble, wrong));
+  }
+}
+
+function mayExplain(cause: Wrong, { condition, changedMs }: Wrong): boolean {
+  const isBadEnough = !isWorse(condition.severity, cause.condition.severity);
+  return isBadEnough && changedMs - cause.changedMs < EXPLAINS_MS;
+}
+
+function causeWords(condition: Condition): string {
+  const { severity, isFlapping } = condition;
+  return severity === 'ok' ? '' : titleOf([{ condition, severity, isFlapping }], 'now');
+}

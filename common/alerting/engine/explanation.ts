@@ -1,0 +1,52 @@
+import type { Condition } from '../alert';
+import type { Subject } from './open-incident';
+import { dueMsOf as dueMsOfSeat, type Routing } from './routing';
+import type { Suppression } from './suppression';
+
+/** One thing that is wrong, and what came of it. */
+export interface OpenProblem {
+  readonly condition: Condition;
+  /** Null for what its node or relay hides: it joins an incident once it can be seen. */
+  readonly incidentId: string | null;
+  /** Channels that know of it. */
+  readonly toldChannelIds: readonly string[];
+  /** Why nobody is told, or nobody more; null when all know who should. */
+  readonly hold: Suppression | null;
+}
+
+interface Reasons {
+  readonly routing: Routing;
+  readonly holdOf: (subject: Subject) => Suppression | null;
+  /** When the channel hears the next news of the incident; undefined when it knows all. */
+  readonly dueMsOf: (channelId: string, incidentId: string) => number | undefined;
+  readonly nowMs: number;
+}
+
+export function explain(subject: Subject, reasons: Reasons): OpenProblem {
+  const { condition, incident } = subject;
+  const told = [...(incident?.ledgers.values() ?? [])].filter((ledger) =>
+    ledger.openOf(condition.key),
+  );
+  return {
+    condition,
+    incidentId: incident?.id ?? null,
+    toldChannelIds: told.map(({ channelId }) => channelId),
+    hold: reasons.holdOf(subject) ?? untoldBecause(subject, reasons),
+  };
+}
+
+function untoldBecause(subject: Subject, { routing, dueMsOf, nowMs }: Reasons): Suppression | null {
+  const { condition, incident } = subject;
+  const seats = routing.seatsOf(condition, condition.severity);
+  if (seats.length === 0) {
+    if (routing.routesOf(condition, condition.severity).length > 0) return { by: 'no-channel' };
+    return { by: routing.hasLater(condition, condition.severity) ? 'other-hours' : 'no-route' };
+  }
+  const dues = seats
+    .filter(({ channelId }) => !incident?.ledgers.get(channelId)?.openOf(condition.key))
+    .map((seat) => {
+      const stepMs = dueMsOfSeat(seat, incident?.waitingMs ?? nowMs);
+      return Math.max(stepMs, dueMsOf(seat.channelId, incident?.id ?? '') ?? 0);
+    });
+  return dues.length === 0 ? null : { by: 'gathering', untilMs: Math.min(...dues) };
+}

@@ -1,0 +1,41 @@
+import type { IncidentLine } from './alert-effects';
+import { currentView, type OpenIncident, worstView } from './open-incident';
+import { titleOf } from './title';
+
+/** What came of all that changed at once, in at most two lines: what is wrong now, and what is over. */
+export function takeHistory(incident: OpenIncident, nowMs: number): readonly IncidentLine[] {
+  const changed = [...incident.changed];
+  incident.changed.clear();
+  const line = (kind: IncidentLine['kind'], text: string): IncidentLine => ({
+    incidentId: incident.id,
+    atMs: nowMs,
+    kind,
+    text,
+    channelId: null,
+  });
+  const wrong = changed.filter(({ condition }) => condition.severity !== 'ok');
+  const ended = changed.filter(({ condition }) => condition.severity === 'ok');
+  const lines: IncidentLine[] = [];
+  if (wrong.length > 0) {
+    lines.push(
+      line(incident.isKnown ? 'changed' : 'opened', titleOf(wrong.map(currentView), 'now')),
+    );
+    incident.isKnown = true;
+  }
+  if (ended.length > 0) {
+    const tense = ended.every(({ isGone }) => isGone) ? 'gone' : 'over';
+    const kind = incident.closedMs === null ? 'changed' : 'closed';
+    lines.push(line(kind, titleOf(ended.map(worstView), tense)));
+  }
+  return [...lines, ...takeAcks(incident, nowMs)];
+}
+
+function takeAcks(incident: OpenIncident, nowMs: number): readonly IncidentLine[] {
+  return incident.acks.splice(0).map((ack) => ({
+    incidentId: incident.id,
+    atMs: nowMs,
+    kind: ack === null ? 'released' : 'acknowledged',
+    text: ack === null ? 'no longer acknowledged' : `${ack.by}: ${ack.comment}`,
+    channelId: null,
+  }));
+}

@@ -1,0 +1,172 @@
+import type { SavedAlerts } from './alert-effects';
+import type { Incident, IncidentSubject } from './incident';
+import type { NotifiedChannel, NotifiedIncident } from './notified';
+
+const HOUR_MS = 3_600_000;
+
+/**
+ * What two know together that told people apart from one another: a server that was away and an agent,
+ * or the halves of a cluster. Of each thing the later word counts, so that neither the order nor a
+ * repetition matters. What both opened an incident for goes on in the older one; the other one's ends,
+ * and says so to whoever was told of it.
+ */
+export function mergeSaved(one: SavedAlerts, other: SavedAlerts): SavedAlerts {
+  const told = joinBy([...one.told, ...other.told], toldKey, joinTold);
+  const incidents = joinBy([...one.incidents, ...other.incidents], ({ id }) => id, joinIncidents);
+  const single = endDoubles([...incidents.values()].sort(byAge));
+  const names = new Map(single.map((incident) => [incident.id, endedSubjects(incident)]));
+  return {
+    lastNumber: Math.max(one.lastNumber, other.lastNumber),
+    incidents: single,
+    told: [...told.values()].map((each) => renamed(each, names.get(each.incidentId))),
+    channels: [
+      ...joinBy([...one.channels, ...other.channels], ({ channelId }) => channelId, joinSent),
+    ].map(([, channel]) => channel),
+    endedSilenceIds: [...new Set([...one.endedSilenceIds, ...other.endedSilenceIds])].sort(),
+  };
+}
+
+function joinBy<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => string,
+  join: (before: Item, after: Item) => Item,
+): Map<string, Item> {
+  const joined = new Map<string, Item>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const before = joined.get(key);
+    joined.set(key, before === undefined ? item : join(before, item));
+  }
+  return joined;
+}
+
+function toldKey({ channelId, incidentId }: NotifiedIncident): string {
+  return `${incidentId} ${channelId}`;
+}
+
+function joinTold(one: NotifiedIncident, other: NotifiedIncident): NotifiedIncident {
+  const [older, newer] = inOrder(one, other, one.lastMs - other.lastMs);
+  return {
+    ...newer,
+    messages: Math.max(one.messages, other.messages),
+    subjects: { ...older.subjects, ...newer.subjects },
+  };
+}
+
+function joinIncidents(one: Incident, other: Incident): Incident {
+  const [older, newer] = inOrder(one, other, changedMs(one) - changedMs(other));
+  const keyOf = ({ condition }: IncidentSubject) => condition.key;
+  const all = joinBy([...one.subjects, ...other.subjects], keyOf, joinSubjects);
+  const subjects = [...all.values()].filter(({ condition, changedMs: atMs }) => {
+    const ended = all.get(endedKey(condition.key, one.id));
+    // An older copy, of before it went on in another incident.
+    return ended === undefined || ended.changedMs < atMs;
+  });
+  const isWell = subjects.every(({ condition }) => condition.severity === 'ok');
+  const closedMs = Math.max(one.closedMs ?? 0, other.closedMs ?? 0);
+  return {
+    ...newer,
+    subjects,
+    openedMs: Math.min(one.openedMs, other.openedMs),
+    closedMs: isWell && closedMs > 0 ? closedMs : null,
+    isSettled: isWell && (older.isSettled || newer.isSettled),
+  };
+}
+
+function joinSubjects(one: IncidentSubject, other: IncidentSubject): IncidentSubject {
+  return inOrder(one, other, one.changedMs - other.changedMs)[1];
+}
+
+function joinSent(one: NotifiedChannel, other: NotifiedChannel): NotifiedChannel {
+  const all = [...new Set([...one.sentMs, ...other.sentMs])].sort((a, b) => a - b);
+  const lastMs = all.at(-1) ?? 0;
+  return { ...one, sentMs: all.filter((sentMs) => sentMs > lastMs - HOUR_MS) };
+}
+
+/** Of two that are equally old the order of their text decides, whoever joins them. */
+function inOrder<Item>(one: Item, other: Item, difference: number): readonly [Item, Item] {
+  const isFirstOlder = difference < 0 || (difference === 0 && textOf(one) < textOf(other));
+  return isFirstOlder ? [one, other] : [other, one];
+}
+
+function textOf(item: unknown): string {
+  return JSON.stringify(item);
+}
+
+function changedMs({ subjects, joinedMs, closedMs, ack }: Incident): number {
+  const times = subjects.map((subject) => subject.changedMs);
+  return Math.max(joinedMs, closedMs ?? 0, ack?.atMs ?? 0, ...times);
+}
+
+function byAge(one: Incident, other: Incident): number {
+  return one.openedMs - other.openedMs || Number(one.id) - Number(other.id);
+}
+
+/** How a subject is called that goes on in an older incident, where it was before. */
+function endedKey(key: string, incidentId: string): string {
+  return `${key} in ${incidentId}`;
+}
+
+/** By the key that they had before, how subjects are called that ended so. */
+function endedSubjects({ id, subjects }: Incident): ReadonlyMap<string, string> {
+  const keys = new Set(subjects.map(({ condition }) => condition.key));
+  const suffix = endedKey('', id);
+  const ended = [...keys].filter((key) => key.endsWith(suffix));
+  const pairs = ended.map((key) => [key.slice(0, -suffix.length), key] as const);
+  return new Map(pairs.filter(([before]) => !keys.has(before)));
+}
+
+/** @param incidents oldest first */
+function endDoubles(incidents: readonly Incident[]): Incident[] {
+  const homes = new Map<string, Incident>();
+  return incidents.map((incident) => {
+    if (incident.isSettled) return incident;
+    const doubles = new Set<string>();
+    for (const { condition } of incident.subjects) {
+      const home = homes.get(condition.key);
+      if (home === undefined || wasOverBefore(home, incident)) homes.set(condition.key, incident);
+      else doubles.add(condition.key);
+    }
+    return doubles.size === 0 ? incident : withoutDoubles(incident, doubles, homes);
+  });
+}
+
+/** One followed the other: that somebody has still to hear of the end of the first makes them no doubles. */
+function wasOverBefore({ closedMs }: Incident, { openedMs }: Incident): boolean {
+  return closedMs !== null && closedMs <= openedMs;
+}
+
+function withoutDoubles(
+  incident: Incident,
+  doubles: ReadonlySet<string>,
+  homes: ReadonlyMap<string, Incident>,
+): Incident {
+  const known = new Set(incident.subjects.map(({ condition }) => condition.key));
+  const subjects = incident.subjects.flatMap((subject): IncidentSubject[] => {
+    const { condition } = subject;
+    if (!doubles.has(condition.key)) return [subject];
+    const key = endedKey(condition.key, incident.id);
+    // It ended so before, and began there anew.
+    if (known.has(key)) return [];
+    const text = `merged into #${homes.get(condition.key)?.id}`;
+    const ended = { ...condition, key, severity: 'ok', isFlapping: false, text } as const;
+    return [{ ...subject, condition: ended, isGone: true }];
+  });
+  const isWell = subjects.every(({ condition }) => condition.severity === 'ok');
+  const lastMs = Math.max(...subjects.map((subject) => subject.changedMs));
+  return { ...incident, subjects, closedMs: isWell ? (incident.closedMs ?? lastMs) : null };
+}
+
+function renamed(
+  told: NotifiedIncident,
+  names: ReadonlyMap<string, string> = new Map(),
+): NotifiedIncident {
+  if (names.size === 0) return told;
+  const subjects = { ...told.subjects };
+  for (const [key, name] of names) {
+    const subject = subjects[key];
+    if (subject !== undefined) subjects[name] ??= subject;
+    delete subjects[key];
+  }
+  return { ...told, subjects };
+}

@@ -1,0 +1,165 @@
+import { digestOf } from '@/common/base/digest';
+import { byWorst, type Condition, isWorse, type Severity } from '../alert';
+import type {
+  AlertMessage,
+  MessageChange,
+  MessageIncident,
+  MessageKind,
+  MessageSource,
+} from '../alert-message';
+import type { AlertSettings } from './alert-settings';
+import { detailed } from './detailed';
+import type { NotificationLog } from './notification-log';
+import { type OpenIncident, worstView } from './open-incident';
+import type { Change, PendingNotification } from './pending-notification';
+import { type Named, titleOf } from './title';
+
+/** More than people read, whose texts are cut to what fits. */
+const CHANGES_MAX = 60;
+
+export interface NotificationDraft {
+  readonly channelId: string;
+  readonly nowMs: number;
+  readonly settings: Pick<AlertSettings, 'source' | 'fleet'>;
+  readonly nodesDown: number;
+  readonly notes: readonly string[];
+}
+
+/** What one channel is told, after its ledgers hold it. */
+export function writeMessage(
+  news: readonly PendingNotification[],
+  telling: NotificationDraft,
+): AlertMessage {
+  const each = Math.max(1, Math.floor(CHANGES_MAX / news.length));
+  const incidents = news
+    .map((one) => writeIncident(one, telling, each))
+    .sort((one, other) => byWorst(one.severity, other.severity) || other.open - one.open);
+  const { source, fleet } = telling.settings;
+  return {
+    id: idOf(news, telling.channelId),
+    kind: kindOf(news),
+    severity: incidents[0]?.severity ?? 'ok',
+    createdMs: telling.nowMs,
+    source,
+    incidents: detailed(incidents),
+    leftOut: 0,
+    fleet: { nodes: Math.max(fleet.nodes, telling.nodesDown), nodesDown: telling.nodesDown },
+    notes: telling.notes,
+  };
+}
+
+/** The most urgent of what comes together names the whole. */
+function kindOf(news: readonly PendingNotification[]): MessageKind {
+  const order = ['problem', 'escalation', 'update', 'recovery', 'reminder'] as const;
+  return order.find((kind) => news.some((one) => one.kind === kind)) ?? 'update';
+}
+
+/** What began so long before its incident may have been told in an earlier one: it was not watched for a while. */
+const OLD_MS = 600_000;
+
+/**
+ * Follows from what is told, so that who tells it again after a crash does so under the same id, and that
+ * no other message ever has it: receivers drop what they have seen.
+ */
+function idOf(news: readonly PendingNotification[], channelId: string): string {
+  const facts = news.map(({ incident, changes }) => {
+    const { id, cause, openedMs, ledgers } = incident;
+    const conditions = changes.map(({ subject }) => subject.condition);
+    const subjects = conditions.map(({ key, severity, isFlapping, sinceMs }) =>
+      [key, severity, isFlapping, sinceMs].join(' '),
+    );
+    // The number alone would not do: whoever begins an incident anew after a crash may give it another one.
+    const isFresh = conditions.some(({ sinceMs }) => sinceMs > openedMs - OLD_MS);
+    const number = isFresh ? [] : [id];
+    return [cause, ledgers.get(channelId)?.messages, ...number, ...subjects.sort()].join('\n');
+  });
+  return digestOf([channelId, ...facts.sort()].join('\n\n'));
+}
+
+function writeIncident(
+  news: PendingNotification,
+  telling: NotificationDraft,
+  changesMax: number,
+): MessageIncident {
+  const { incident, kind } = news;
+  const ledger = incident.ledgerOf(telling.channelId);
+  const open = openOf(incident, ledger);
+  const changes = kind === 'reminder' ? open.map(unchanged) : news.changes.map(changeOf);
+  const { url } = telling.settings.source;
+  const ended = news.changes.map(({ subject }) => subject.changedMs);
+  return {
+    id: incident.id,
+    title: titleFor(news, open, telling),
+    severity: open.reduce<Severity | 'ok'>(
+      (worst, { severity }) => (isWorse(severity, worst) ? severity : worst),
+      'ok',
+    ),
+    openedMs: incident.openedMs,
+    closedMs: open.length > 0 ? null : ended.reduce((last, atMs) => Math.max(last, atMs), 0),
+    url: url === null ? null : `${url}/alerts/${encodeURIComponent(incident.id)}`,
+    changes: changes
+      .sort((one, other) => byWorst(one.to, other.to) || one.name.localeCompare(other.name))
+      .slice(0, changesMax)
+      .map((one) => writeChange(one, url)),
+    leftOut: Math.max(0, changes.length - changesMax),
+    open: open.length,
+    subjects: ledger.subjects.size,
+    ackedBy: incident.ack?.by ?? '',
+    ...(news.isReleased && { isReleased: true }),
+    related: [],
+  };
+}
+
+function titleFor(
+  { kind, changes, incident, isReleased }: PendingNotification,
+  open: readonly Named[],
+  telling: NotificationDraft,
+): string {
+  const { fleet } = telling.settings;
+  const zone = incident.subjects.values().next().value?.condition.zone ?? '';
+  const relays = Object.hasOwn(fleet.relays, zone) ? fleet.relays[zone] : [];
+  if (open.length > 0 && changes.length > 0) return titleOf(open, 'now', relays);
+  if (open.length > 0) {
+    const who = isReleased ? 'no longer acknowledged' : `acknowledged by ${incident.ack?.by}`;
+    const still = titleOf(open, 'still', relays);
+    return kind === 'reminder' ? still : `${still}; ${who}`;
+  }
+  const ended = changes.map(({ subject }) => subject);
+  const tense = ended.every(({ isGone }) => isGone) ? 'gone' : 'over';
+  return titleOf(ended.map(worstView), tense, relays);
+}
+
+/** As the channel knows them, which a silence may keep from how they stand. */
+function openOf({ subjects }: OpenIncident, ledger: NotificationLog): readonly Named[] {
+  const open: Named[] = [];
+  for (const [key, { severity, isFlapping }] of ledger.subjects) {
+    const condition = subjects.get(key)?.condition;
+    if (condition !== undefined && severity !== 'ok')
+      open.push({ condition, severity, isFlapping });
+  }
+  return open;
+}
+
+interface Told {
+  readonly condition: Condition;
+  readonly name: string;
+  readonly from: Severity | 'ok';
+  readonly to: Severity | 'ok';
+}
+
+function changeOf({ subject: { condition }, from }: Change): Told {
+  const name = condition.nodeName;
+  return { condition, name, from: from?.severity ?? 'ok', to: condition.severity };
+}
+
+function unchanged({ condition, severity }: Named): Told {
+  return { condition, name: condition.nodeName, from: severity, to: severity };
+}
+
+function writeChange({ condition, from, to }: Told, url: MessageSource['url']): MessageChange {
+  const { kind, nodeId, nodeName, zone, groups, check, sinceMs, text, isFlapping } = condition;
+  const path = `/nodes/${encodeURIComponent(nodeId ?? '')}${kind === 'check' ? '/checks' : ''}`;
+  const link = url === null || nodeId === null ? null : `${url}${path}`;
+  const place = { kind, nodeId, nodeName, zone, groups, check };
+  return { ...place, from, to, sinceMs, text, isFlapping, url: link };
+}

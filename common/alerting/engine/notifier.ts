@@ -1,0 +1,160 @@
+import { chunked } from '@/common/base/chunked';
+import type { ChannelTerms } from '../alert-route';
+import type { AlertSettings, DeliveryTerms } from './alert-settings';
+import { ChannelQueue } from './channel-queue';
+import type { EffectsDraft } from './effects-draft';
+import { writeMessage } from './message-writer';
+import type { NotifiedChannel } from './notified';
+import type { OpenIncident, Subject } from './open-incident';
+import { compareWithNotified, type PendingNotification } from './pending-notification';
+import { Routing } from './routing';
+import type { Suppression } from './suppression';
+
+/**
+ * As many incidents as a program is told in one message: PagerDuty takes 120 events a minute, and two may be
+ * due for each.
+ */
+export const PART_MAX = 50;
+
+/** As long as messages wait for their channel. */
+const PAUSED_MS_MAX = 7 * 86_400_000;
+
+type HoldOf = (subject: Subject) => Suppression | null;
+
+/** Finds what channels do not know yet, and tells them when it is time. */
+export class Notifier {
+  readonly #queues = new Map<string, ChannelQueue>();
+  #settings: AlertSettings;
+  routing: Routing;
+
+  constructor(settings: AlertSettings, channels: readonly NotifiedChannel[]) {
+    this.#settings = settings;
+    this.routing = new Routing(settings);
+    for (const { channelId, sentMs } of channels) {
+      this.#queues.set(channelId, new ChannelQueue(channelId, sentMs));
+    }
+  }
+
+  configure(settings: AlertSettings): void {
+    this.#settings = settings;
+    this.routing = new Routing(settings);
+  }
+
+  /** Which routes are asked at this hour; whoever was judged before is due when that changes. */
+  look(nowMs: number): void {
+    this.routing.look(nowMs);
+  }
+
+  /** @returns when time alone makes another judgement */
+  judge(incident: OpenIncident, holdOf: HoldOf, nowMs: number): number {
+    const { news, nextMs } = compareWithNotified(incident, {
+      routing: this.routing,
+      holdOf,
+      nowMs,
+    });
+    for (const channelId of news.keys()) {
+      if (!this.#queues.has(channelId)) this.#queues.set(channelId, new ChannelQueue(channelId));
+    }
+    for (const [channelId, queue] of this.#queues) queue.put(incident.id, news.get(channelId));
+    return Math.min(nextMs, this.routing.nextMs);
+  }
+
+  /** Sends what is due, at once for each channel, and judges again what was told. */
+  tell(holdOf: HoldOf, nodesDown: number, effects: EffectsDraft): void {
+    const { nowMs } = effects;
+    const told = new Set<OpenIncident>();
+    for (const [queue, terms] of this.#open()) {
+      const news = queue.take(nowMs, terms);
+      if (news.length === 0) continue;
+      for (const one of news) {
+        record(one, queue.channelId, nowMs);
+        told.add(one.incident);
+      }
+      const notes = notesOf(queue.send(nowMs, news), news.length, terms);
+      const telling = {
+        channelId: queue.channelId,
+        nowMs,
+        settings: this.#settings,
+        nodesDown,
+        notes,
+      };
+      for (const part of terms.hearsAll ? chunked(news, PART_MAX) : [news]) {
+        effects.send(queue.channelId, writeMessage(part, telling));
+      }
+    }
+    for (const queue of this.#queues.values()) effects.writeChannel(queue);
+    for (const incident of told) {
+      incident.dueMs = Math.min(incident.dueMs, this.judge(incident, holdOf, nowMs));
+    }
+  }
+
+  /** Whether a channel holds something of it to be wrong still. One that is switched off is waited for, for a week. */
+  isOwed({ ledgers, closedMs }: OpenIncident, nowMs: number): boolean {
+    const { pausedChannelIds = [] } = this.#settings;
+    const isRecent = closedMs !== null && nowMs - closedMs < PAUSED_MS_MAX;
+    return [...ledgers.values()].some(({ channelId, open }) => {
+      if (open === 0) return false;
+      const isPaused = isRecent && pausedChannelIds.includes(channelId);
+      return isPaused || this.routing.termsOf(channelId) !== undefined;
+    });
+  }
+
+  forget(incident: OpenIncident): void {
+    for (const queue of this.#queues.values()) queue.put(incident.id, undefined);
+  }
+
+  /** When a channel hears the next news of an incident; undefined when it knows all. */
+  dueMsOf(channelId: string, incidentId: string): number | undefined {
+    return this.#queues.get(channelId)?.dueMsOf(incidentId);
+  }
+
+  nextMs(nowMs: number): number {
+    const due = this.#open().map(([queue, terms]) => queue.nextMs(nowMs, terms));
+    return Math.min(Number.POSITIVE_INFINITY, ...due);
+  }
+
+  /** The clock was set back by so much. */
+  shift(byMs: number): void {
+    for (const queue of this.#queues.values()) queue.shift(byMs);
+  }
+
+  #open(): readonly (readonly [ChannelQueue, DeliveryTerms])[] {
+    return [...this.#queues.values()].flatMap((queue) => {
+      const terms = this.routing.termsOf(queue.channelId);
+      return terms === undefined ? [] : [[queue, terms] as const];
+    });
+  }
+}
+
+/** From now on the channel knows. */
+function record(
+  { incident, changes }: PendingNotification,
+  channelId: string,
+  nowMs: number,
+): void {
+  const ledger = incident.ledgerOf(channelId);
+  for (const { subject } of changes) {
+    const { key, severity, isFlapping } = subject.condition;
+    ledger.tell(key, { severity, isFlapping });
+  }
+  ledger.messages += 1;
+  ledger.lastMs = nowMs;
+  ledger.takenBy = ledger.open === 0 ? null : (incident.ack?.by ?? null);
+  ledger.isChanged = true;
+  if (changes.length > 0) incident.pendingMs.delete(channelId);
+}
+
+function notesOf(
+  waited: { readonly all: number; readonly told: number },
+  told: number,
+  { hourlyMax }: ChannelTerms,
+): readonly string[] {
+  if (waited.all === 0) return [];
+  const what = waited.told < told ? 'part of this message' : 'this';
+  const wait = `${what} was delayed by the channel limit of ${hourlyMax} messages per hour`;
+  const over = waited.all - waited.told;
+  if (over === 0) return [wait];
+  const more =
+    over === 1 ? '1 more was suppressed and has' : `${over} more were suppressed and have`;
+  return [`${wait}; ${more} since resolved`];
+}

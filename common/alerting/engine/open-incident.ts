@@ -1,0 +1,182 @@
+import { type Condition, isWorse, type Severity } from '../alert';
+import type { Acknowledgement } from '../silence';
+import type { Incident, IncidentSubject } from './incident';
+import { NotificationLog } from './notification-log';
+import type { NotifiedIncident } from './notified';
+import { type Named, titleOf } from './title';
+
+/** A subject that is wrong, or was so in an incident that is not settled. */
+export interface Subject {
+  condition: Condition;
+  changedMs: number;
+  worst: Severity;
+  isGone: boolean;
+  /** Null while it cannot be seen whether it is a cause by itself. */
+  incident: OpenIncident | null;
+}
+
+/** An incident of which something may come still, with what each channel was told of it. */
+export class OpenIncident {
+  readonly id: string;
+  readonly cause: string;
+  openedMs: number;
+  joinedMs: number;
+  closedMs: number | null = null;
+  waitingMs: number | null = null;
+  ack: Acknowledgement | null = null;
+  readonly subjects = new Map<string, Subject>();
+  readonly ledgers = new Map<string, NotificationLog>();
+  /** Since when each channel has something to hear. */
+  readonly pendingMs = new Map<string, number>();
+  /** Those that changed since the last moment, for its history. */
+  readonly changed = new Set<Subject>();
+  /** Who took it since the last moment, or null for each who gave it back; for its history. */
+  readonly acks: (Acknowledgement | null)[] = [];
+  /** It must be looked at again, at this time at the latest. */
+  dueMs = 0;
+  /** It differs from what was written. */
+  isChanged = false;
+  /** An earlier engine judged it last. */
+  isRestored = false;
+  /** Its history has begun. */
+  isKnown = false;
+
+  constructor(id: string, cause: string, nowMs: number) {
+    this.id = id;
+    this.cause = cause;
+    this.openedMs = nowMs;
+    this.joinedMs = nowMs;
+  }
+
+  static from(saved: Incident): OpenIncident {
+    const incident = new OpenIncident(saved.id, saved.cause, saved.openedMs);
+    incident.joinedMs = saved.joinedMs;
+    incident.closedMs = saved.closedMs;
+    incident.waitingMs = saved.waitingMs;
+    incident.ack = saved.ack;
+    incident.isKnown = true;
+    incident.isRestored = true;
+    for (const subject of saved.subjects) {
+      incident.subjects.set(subject.condition.key, { ...subject, incident });
+    }
+    return incident;
+  }
+
+  restore(told: NotifiedIncident): void {
+    this.ledgers.set(told.channelId, new NotificationLog(told.channelId, told));
+  }
+
+  /** One of its subjects stands otherwise. */
+  change(subject: Subject): void {
+    this.subjects.set(subject.condition.key, subject);
+    this.changed.add(subject);
+    this.isChanged = true;
+    this.dueMs = 0;
+  }
+
+  /** The node of a subject that stands as before may have another name now, or belong to others. */
+  rename(condition: Condition, before: Condition): void {
+    if (condition.nodeName !== before.nodeName) this.isChanged = true;
+    if (!isPlacedAlike(condition, before)) this.dueMs = 0;
+  }
+
+  /** Something of it got worse, or was added: who took it may not know, unless that was to be for good. */
+  worsen(): void {
+    if (this.ack?.isSticky === false) this.take(null);
+  }
+
+  take(ack: Acknowledgement | null): void {
+    this.acks.push(ack);
+    this.ack = ack;
+    this.isChanged = true;
+    this.dueMs = 0;
+  }
+
+  /** What time and its subjects made of it. */
+  look(nowMs: number): void {
+    if (this.ack !== null && this.ack.untilMs !== null && this.ack.untilMs <= nowMs)
+      this.take(null);
+    const isOpen = [...this.subjects.values()].some(({ condition }) => condition.severity !== 'ok');
+    if (isOpen === (this.closedMs === null)) return;
+    this.closedMs = isOpen ? null : nowMs;
+    this.isChanged = true;
+    // Whoever had taken it did so until it was well.
+    if (isOpen && this.ack !== null) this.take(null);
+  }
+
+  ledgerOf(channelId: string): NotificationLog {
+    const known = this.ledgers.get(channelId);
+    if (known !== undefined) return known;
+    const made = new NotificationLog(channelId);
+    this.ledgers.set(channelId, made);
+    return made;
+  }
+
+  /** The clock was set back by so much: what was measured by it goes with it. */
+  shift(byMs: number): void {
+    this.openedMs -= byMs;
+    this.joinedMs -= byMs;
+    this.dueMs = 0;
+    this.isChanged = true;
+    if (this.closedMs !== null) this.closedMs -= byMs;
+    if (this.waitingMs !== null) this.waitingMs -= byMs;
+    for (const subject of this.subjects.values()) subject.changedMs -= byMs;
+    for (const ledger of this.ledgers.values()) ledger.shift(byMs);
+    for (const [channelId, sinceMs] of this.pendingMs)
+      this.pendingMs.set(channelId, sinceMs - byMs);
+  }
+
+  toIncident(isSettled: boolean, relays: readonly string[]): Incident {
+    const subjects = [...this.subjects.values()];
+    const open = subjects.filter(({ condition }) => condition.severity !== 'ok');
+    const title =
+      open.length > 0
+        ? titleOf(open.map(currentView), 'now', relays)
+        : titleOf(subjects.map(worstView), 'was', relays);
+    return {
+      id: this.id,
+      cause: this.cause,
+      title,
+      severity: worstOf(open),
+      openedMs: this.openedMs,
+      closedMs: this.closedMs,
+      isSettled,
+      ack: this.ack,
+      joinedMs: this.joinedMs,
+      waitingMs: this.waitingMs,
+      subjects: subjects.map(toIncidentSubject),
+    };
+  }
+}
+
+function toIncidentSubject({ condition, changedMs, worst, isGone }: Subject): IncidentSubject {
+  return { condition, changedMs, worst, isGone };
+}
+
+function worstOf(subjects: readonly Subject[]): Severity | 'ok' {
+  return subjects.reduce<Severity | 'ok'>(
+    (worst, { condition }) => (isWorse(condition.severity, worst) ? condition.severity : worst),
+    'ok',
+  );
+}
+
+/** One that is wrong. */
+export function currentView({ condition, worst }: Subject): Named {
+  const severity = condition.severity === 'ok' ? worst : condition.severity;
+  return { condition, severity, isFlapping: condition.isFlapping };
+}
+
+export function worstView({ condition, worst }: Subject): Named {
+  return { condition, severity: worst, isFlapping: false };
+}
+
+/** Whether routes and silences see its node as before. */
+function isPlacedAlike(one: Condition, other: Condition): boolean {
+  return isSameList(one.groups, other.groups) && isSameList(one.roles ?? [], other.roles ?? []);
+}
+
+function isSameList(one: readonly string[], other: readonly string[]): boolean {
+  return (
+    one === other || (one.length === other.length && one.every((item, at) => item === other[at]))
+  );
+}

@@ -1,0 +1,273 @@
+import { isWorse } from '../alert';
+import type { MessageKind } from '../alert-message';
+import type { AlertRoute, ChannelTerms } from '../alert-route';
+import type { NotificationLog } from './notification-log';
+import type { NotifiedSubject } from './notified';
+import type { OpenIncident, Subject } from './open-incident';
+import { dueMsOf, type Recipient, type Routing } from './routing';
+import type { Suppression } from './suppression';
+
+/** What a channel does not know yet of one incident; without changes it is reminded of it, or who sees to it. */
+export interface PendingNotification {
+  readonly incident: OpenIncident;
+  readonly kind: Exclude<MessageKind, 'test'>;
+  readonly changes: readonly Change[];
+  /** When it is told at the latest. */
+  readonly dueMs: number;
+  /** From when on it may go along with something else. */
+  readonly earliestMs: number;
+  /** It must not wait until a channel that has its fill takes more. */
+  readonly isUrgent: boolean;
+  /** Somebody had taken it, as the channel knows, and nobody has any more. */
+  readonly isReleased?: boolean;
+}
+
+export interface Change {
+  readonly subject: Subject;
+  /** Undefined for what the channel was not told of, or holds to be over. */
+  readonly from: NotifiedSubject | undefined;
+}
+
+export interface Comparison {
+  readonly news: ReadonlyMap<string, PendingNotification>;
+  /** When time alone makes it another one. */
+  readonly nextMs: number;
+}
+
+export interface ComparisonContext {
+  readonly routing: Routing;
+  /** Why nobody is told of it now; of what is well, why nobody can be sure. */
+  readonly holdOf: (subject: Subject) => Suppression | null;
+  readonly nowMs: number;
+}
+
+/** Of what somebody has taken people are reminded so rarely, but they are: nothing is silent for ever. */
+const TAKEN_REPEAT_MS = 7 * 86_400_000;
+
+/** What gathers for one channel while the subjects are gone through. */
+interface Draft {
+  readonly changes: Change[];
+  gatherMs: number;
+  intervalMs: number;
+  /** Endless when it is not reminded. */
+  repeatMs: number;
+  isEscalated: boolean;
+  added: number;
+  ended: number;
+}
+
+/** Compares how an incident stands with what each channel was told of it. */
+export function compareWithNotified(incident: OpenIncident, court: ComparisonContext): Comparison {
+  const subjects = [...incident.subjects.values()].map((subject) => ({
+    subject,
+    hold: court.holdOf(subject),
+  }));
+  const isWaiting = subjects.some(
+    ({ subject, hold }) => hold === null && subject.condition.severity !== 'ok',
+  );
+  if (isWaiting !== (incident.waitingMs !== null)) {
+    incident.waitingMs = isWaiting ? court.nowMs : null;
+    incident.isChanged = true;
+  }
+
+  const drafts = new Drafts(incident, court);
+  for (const { subject, hold } of subjects) {
+    drafts.compare(subject, hold);
+    if (subject.condition.severity === 'ok') continue;
+    if (hold === null) drafts.seat(subject);
+    else if (hold.by === 'acknowledgement') drafts.remember(subject);
+  }
+  const news = drafts.toNews();
+  incident.isRestored = false;
+  return { news, nextMs: drafts.nextMs };
+}
+
+class Drafts {
+  readonly #incident: OpenIncident;
+  readonly #court: ComparisonContext;
+  readonly #drafts = new Map<string, Draft>();
+  nextMs = Number.POSITIVE_INFINITY;
+
+  constructor(incident: OpenIncident, court: ComparisonContext) {
+    this.#incident = incident;
+    this.#court = court;
+  }
+
+  /** What was told of it and is not so any more. */
+  compare(subject: Subject, hold: Suppression | null): void {
+    const { condition } = subject;
+    for (const ledger of this.#incident.ledgers.values()) {
+      const from = ledger.openOf(condition.key);
+      const terms = this.#court.routing.termsOf(ledger.channelId);
+      if (from === undefined || terms === undefined || !isNews(subject, from, hold)) continue;
+      // Outside its hours it hears of nothing but the end.
+      const { routing } = this.#court;
+      const isWrong = condition.severity !== 'ok';
+      if (isWrong && routing.isOff(ledger.channelId, condition, from.severity)) continue;
+      if (isUnwanted(subject, from, terms)) {
+        ledger.tell(condition.key, {
+          severity: condition.severity,
+          isFlapping: condition.isFlapping,
+        });
+        continue;
+      }
+      const seats = this.#court.routing.seatsOf(condition, from.severity);
+      const draft = this.#draftOf(ledger.channelId);
+      draft.changes.push({ subject, from });
+      if (condition.severity === 'ok') draft.ended += 1;
+      pace(draft, seats.find(({ channelId }) => channelId === ledger.channelId)?.route);
+    }
+  }
+
+  /** Who should know of it, and since when. */
+  seat(subject: Subject): void {
+    const { condition } = subject;
+    const waitingMs = this.#incident.waitingMs ?? this.#court.nowMs;
+    for (const seat of this.#court.routing.seatsOf(condition, condition.severity)) {
+      const dueMs = dueMsOf(seat, waitingMs);
+      if (dueMs > this.#court.nowMs) this.nextMs = Math.min(this.nextMs, dueMs);
+      else this.#take(subject, seat);
+    }
+  }
+
+  /** Somebody has taken it, and may have forgotten. */
+  remember({ condition }: Subject): void {
+    for (const { channelId, route } of this.#court.routing.seatsOf(condition, condition.severity)) {
+      if (route.repeatMs === 0) continue;
+      const draft = this.#draftOf(channelId);
+      draft.repeatMs = Math.min(draft.repeatMs, Math.max(route.repeatMs, TAKEN_REPEAT_MS));
+    }
+  }
+
+  #take(subject: Subject, { channelId, afterMs, route }: Recipient): void {
+    const draft = this.#draftOf(channelId);
+    if (route.repeatMs > 0) draft.repeatMs = Math.min(draft.repeatMs, route.repeatMs);
+    const isTold =
+      this.#incident.ledgers.get(channelId)?.openOf(subject.condition.key) !== undefined;
+    if (isTold) return;
+    draft.changes.push({ subject, from: undefined });
+    draft.added += 1;
+    draft.isEscalated ||= afterMs > 0;
+    pace(draft, route);
+  }
+
+  #draftOf(channelId: string): Draft {
+    const known = this.#drafts.get(channelId);
+    if (known !== undefined) return known;
+    const endless = Number.POSITIVE_INFINITY;
+    const draft: Draft = {
+      changes: [],
+      gatherMs: endless,
+      intervalMs: endless,
+      repeatMs: endless,
+      isEscalated: false,
+      added: 0,
+      ended: 0,
+    };
+    this.#drafts.set(channelId, draft);
+    return draft;
+  }
+
+  toNews(): ReadonlyMap<string, PendingNotification> {
+    const { pendingMs } = this.#incident;
+    for (const channelId of pendingMs.keys()) {
+      if ((this.#drafts.get(channelId)?.changes.length ?? 0) === 0) pendingMs.delete(channelId);
+    }
+    const news = new Map<string, PendingNotification>();
+    for (const [channelId, draft] of this.#drafts) {
+      const one =
+        draft.changes.length > 0 ? this.#tell(channelId, draft) : this.#remind(channelId, draft);
+      if (one !== undefined) news.set(channelId, one);
+    }
+    for (const ledger of this.#incident.ledgers.values()) {
+      const one = this.#handOver(ledger, news.get(ledger.channelId));
+      if (one !== undefined) news.set(ledger.channelId, one);
+    }
+    return news;
+  }
+
+  /** Where incidents are taken as here, that is told at once: others are called there meanwhile. */
+  #handOver(
+    { channelId, open, takenBy }: NotificationLog,
+    other: PendingNotification | undefined,
+  ): PendingNotification | undefined {
+    const { routing, nowMs } = this.#court;
+    const incident = this.#incident;
+    const by = incident.ack?.by ?? null;
+    const isKnown = open === 0 || incident.closedMs !== null || takenBy === by;
+    if (isKnown || !routing.termsOf(channelId)?.hearsAcks) return undefined;
+    const isReleased = by === null;
+    // What else is new of it can say so too.
+    if (isReleased && other !== undefined && other.changes.length > 0) {
+      return { ...other, isReleased };
+    }
+    const times = { dueMs: nowMs, earliestMs: 0, isUrgent: true };
+    return { incident, kind: 'update', changes: [], ...times, isReleased };
+  }
+
+  #tell(channelId: string, draft: Draft): PendingNotification {
+    const incident = this.#incident;
+    const sinceMs = incident.pendingMs.get(channelId) ?? this.#pendingSince(draft);
+    incident.pendingMs.set(channelId, sinceMs);
+    const ledger = incident.ledgers.get(channelId);
+    const openBefore = ledger?.open ?? 0;
+    const isOver = openBefore + draft.added - draft.ended === 0;
+    const isWorst = draft.changes.some(({ subject }) =>
+      isWorse(subject.condition.severity, ledger?.worst ?? 'ok'),
+    );
+    // What is new, over or worse than ever is told soon; everything else keeps a distance.
+    const earliestMs =
+      ledger === undefined || isOver || isWorst ? 0 : ledger.lastMs + draft.intervalMs;
+    const fresh = draft.isEscalated ? 'escalation' : 'problem';
+    return {
+      incident,
+      kind: isOver ? 'recovery' : openBefore === 0 ? fresh : 'update',
+      changes: draft.changes,
+      dueMs: Math.max(sinceMs + draft.gatherMs, earliestMs),
+      earliestMs,
+      isUrgent: draft.changes.some(isNewlyCritical),
+    };
+  }
+
+  /** What had gathered before a restart does not begin to gather again. */
+  #pendingSince({ changes }: Draft): number {
+    const { nowMs } = this.#court;
+    if (!this.#incident.isRestored) return nowMs;
+    return changes.reduce((first, { subject }) => Math.min(first, subject.changedMs), nowMs);
+  }
+
+  #remind(channelId: string, { repeatMs }: Draft): PendingNotification | undefined {
+    const ledger = this.#incident.ledgers.get(channelId);
+    if (ledger === undefined || ledger.open === 0 || repeatMs === Number.POSITIVE_INFINITY) {
+      return undefined;
+    }
+    const dueMs = Math.max(ledger.lastMs, this.#incident.ack?.atMs ?? 0) + repeatMs;
+    const times = { dueMs, earliestMs: dueMs, isUrgent: false };
+    return { incident: this.#incident, kind: 'reminder', changes: [], ...times };
+  }
+}
+
+/** The quickest of its routes; without any left, at the pace that routes have when nobody says otherwise. */
+function pace(draft: Draft, route: AlertRoute | undefined): void {
+  draft.gatherMs = Math.min(draft.gatherMs, route?.gatherMs ?? 30_000);
+  draft.intervalMs = Math.min(draft.intervalMs, route?.intervalMs ?? 300_000);
+}
+
+function isNewlyCritical({ subject: { condition }, from }: Change): boolean {
+  return condition.severity === 'critical' && from?.severity !== 'critical';
+}
+
+/** While it comes and goes, and that was told, nothing else is. */
+function isNews({ condition }: Subject, told: NotifiedSubject, hold: Suppression | null): boolean {
+  if (hold !== null || (told.isFlapping && condition.isFlapping)) return false;
+  return told.severity !== condition.severity || told.isFlapping !== condition.isFlapping;
+}
+
+/** Some want to hear of problems alone. */
+function isUnwanted(
+  { condition }: Subject,
+  told: NotifiedSubject,
+  { tellsRecovery }: ChannelTerms,
+) {
+  return !tellsRecovery && isWorse(told.severity, condition.severity);
+}

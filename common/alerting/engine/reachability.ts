@@ -1,0 +1,43 @@
+import type { Condition } from '../alert';
+import type { AlertFleet } from './alert-settings';
+import { OutageRegistry } from './outage-registry';
+import type { Suppression } from './suppression';
+
+type Hidden = Extract<Suppression, { by: 'node-down' | 'node-returned' | 'relays-down' }>;
+
+const NODE_DOWN: Hidden = { by: 'node-down', untilMs: null };
+const RELAYS_DOWN: Hidden = { by: 'relays-down', untilMs: null };
+
+/** What cannot be seen, because of the node that it is on or the relays that it is heard through. */
+export class Reachability {
+  relays: AlertFleet['relays'];
+  /** By their ids. */
+  readonly nodes = new OutageRegistry();
+
+  constructor(relays: AlertFleet['relays']) {
+    this.relays = relays;
+  }
+
+  hiding({ kind, nodeId, zone }: Condition): Hidden | null {
+    if (nodeId === null || kind === 'external') return null;
+    if (kind === 'check') {
+      const trouble = this.nodes.find(nodeId);
+      if (trouble?.untilMs === null) return NODE_DOWN;
+      if (trouble !== undefined) return { by: 'node-returned', untilMs: trouble.untilMs };
+    }
+    return this.#isCutOff(nodeId, zone) ? RELAYS_DOWN : null;
+  }
+
+  /** No relay of the zone has been up for as long as its nodes may take to find it again. */
+  #isCutOff(nodeId: string, zone: string): boolean {
+    const relays = Object.hasOwn(this.relays, zone) ? (this.relays[zone] ?? []) : [];
+    if (relays.length === 0 || relays.includes(nodeId)) return false;
+    return relays.every((relay) => this.nodes.find(relay) !== undefined);
+  }
+
+  get nodesDown(): number {
+    let count = 0;
+    for (const { severity } of this.nodes.wrong()) if (severity === 'critical') count += 1;
+    return count;
+  }
+}

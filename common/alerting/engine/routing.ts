@@ -1,0 +1,167 @@
+import { type Condition, isWorse, type Severity } from '../alert';
+import type { AlertRoute } from '../alert-route';
+import type { AlertSettings, DeliveryTerms } from './alert-settings';
+import { compileMatcher, type Matches } from './matcher';
+import { type RouteShift, shiftOf } from './route-calendar';
+
+/** A channel that should hear of something, after how long, and at which pace. */
+export interface Recipient {
+  readonly channelId: string;
+  readonly afterMs: number;
+  readonly route: AlertRoute;
+  /** When its turn came, by the hours of its route or of one before it; 0 for always. */
+  readonly sinceMs: number;
+}
+
+interface Watched {
+  readonly route: AlertRoute;
+  readonly matches: Matches;
+  shift: RouteShift;
+}
+
+/** A route that takes something, since when. */
+type Taken = Pick<Recipient, 'route' | 'sinceMs'>;
+
+/** Who should hear of what, as people decided. Until somebody looked at the time, routes with hours are not asked. */
+export class Routing {
+  readonly #routes: readonly Watched[];
+  readonly #channels: AlertSettings['channels'];
+  /** Whatever matches the same routes goes to the same seats. */
+  readonly #seats = new Map<string, readonly Recipient[]>();
+  #lookedMs = Number.POSITIVE_INFINITY;
+  /** When the hours of another route begin or end. */
+  nextMs = Number.POSITIVE_INFINITY;
+
+  constructor({ routes, channels }: Pick<AlertSettings, 'routes' | 'channels'>) {
+    this.#routes = routes.map((route) => {
+      const shift = { ...ALWAYS, isAsked: route.hours === null };
+      return { route, matches: matcherOf(route), shift };
+    });
+    this.#channels = channels;
+  }
+
+  /** Which routes are asked from now on. */
+  look(nowMs: number): void {
+    if (nowMs >= this.#lookedMs && nowMs < this.nextMs) return;
+    this.#lookedMs = nowMs;
+    this.nextMs = Number.POSITIVE_INFINITY;
+    this.#seats.clear();
+    for (const watched of this.#routes) {
+      watched.shift = routeShift(watched.route, nowMs);
+      this.nextMs = Math.min(this.nextMs, watched.shift.untilMs);
+    }
+  }
+
+  /** What the channel takes; undefined for one that is not there. */
+  termsOf(channelId: string): DeliveryTerms | undefined {
+    return Object.hasOwn(this.#channels, channelId) ? this.#channels[channelId] : undefined;
+  }
+
+  /** The routes that it takes: the first that matches, and later ones where that goes on. */
+  routesOf(condition: Condition, severity: Severity | 'ok'): readonly AlertRoute[] {
+    return this.#taken(condition, severity).map(({ route }) => route);
+  }
+
+  /** Whether a route would take it at another hour. */
+  hasLater(condition: Condition, severity: Severity | 'ok'): boolean {
+    return this.#routes.some(
+      ({ shift, matches }) => !shift.isAsked && matches(condition, severity),
+    );
+  }
+
+  /**
+   * Whether the channel was told of it by a route that does not take it at this hour, be it that another
+   * one with hours comes first, and hears it by no other.
+   */
+  isOff(channelId: string, condition: Condition, told: Severity | 'ok'): boolean {
+    let isTaken = false;
+    const isLeading = ({ route, shift, matches }: Watched) => {
+      if (!matches(condition, told)) return false;
+      const isPassedOver = isTaken || !shift.isAsked;
+      isTaken ||= route.hours !== null && shift.isAsked && !route.goesOn;
+      return isPassedOver && route.steps.some(({ channelIds }) => channelIds.includes(channelId));
+    };
+    if (!this.#routes.some(isLeading)) return false;
+    return [told, condition.severity].every(
+      (severity) => !this.seatsOf(condition, severity).some((seat) => seat.channelId === channelId),
+    );
+  }
+
+  /** Each channel once, as early as any route tells it. */
+  seatsOf(condition: Condition, severity: Severity | 'ok'): readonly Recipient[] {
+    const routes = this.#taken(condition, severity);
+    const places = routes.map(({ route, sinceMs }) => `${this.#placeOf(route)}/${sinceMs}`);
+    const key = `${severity} ${places.join(' ')}`;
+    const known = this.#seats.get(key);
+    if (known !== undefined) return known;
+    const seats = this.#takeSeats(routes, severity);
+    this.#seats.set(key, seats);
+    return seats;
+  }
+
+  #taken(condition: Condition, severity: Severity | 'ok'): readonly Taken[] {
+    const taken: Taken[] = [];
+    let sinceMs = 0;
+    for (const { route, matches, shift } of this.#routes) {
+      if (!matches(condition, severity)) continue;
+      if (shift.isAsked) taken.push({ route, sinceMs: Math.max(sinceMs, shift.sinceMs) });
+      if (route.goesOn) continue;
+      if (shift.isAsked) break;
+      // It decided until then.
+      sinceMs = Math.max(sinceMs, shift.sinceMs);
+    }
+    return taken;
+  }
+
+  #placeOf(route: AlertRoute): number {
+    return this.#routes.findIndex((one) => one.route === route);
+  }
+
+  #takeSeats(routes: readonly Taken[], severity: Severity | 'ok'): readonly Recipient[] {
+    const seats = routes
+      .flatMap(({ route, sinceMs }) =>
+        route.steps.flatMap(({ afterMs, channelIds }) =>
+          channelIds.map((channelId) => ({ channelId, afterMs, route, sinceMs })),
+        ),
+      )
+      .filter(({ channelId }) => this.#takes(channelId, severity))
+      .sort((one, other) => one.afterMs - other.afterMs);
+    return seats.filter(
+      ({ channelId }, at) => seats.findIndex((seat) => seat.channelId === channelId) === at,
+    );
+  }
+
+  #takes(channelId: string, severity: Severity | 'ok'): boolean {
+    const terms = this.termsOf(channelId);
+    return terms !== undefined && !isWorse(terms.severity, severity);
+  }
+}
+
+/**
+ * When a channel is to hear of what waits for somebody since then: those whose hours begin later do not
+ * hear of all steps at once.
+ */
+export function dueMsOf({ sinceMs, afterMs }: Recipient, waitingMs: number): number {
+  return Math.max(waitingMs, sinceMs) + afterMs;
+}
+
+/** Better told too much than nothing: a group set that cannot be read leaves nobody out. */
+function matcherOf({ matcher }: AlertRoute): Matches {
+  try {
+    return compileMatcher(matcher);
+  } catch {
+    return compileMatcher({ ...matcher, group: '' });
+  }
+}
+
+const ALWAYS: RouteShift = { isAsked: true, sinceMs: 0, untilMs: Number.POSITIVE_INFINITY };
+
+/** So does a time zone that is not known here. */
+function routeShift({ hours }: AlertRoute, nowMs: number): RouteShift {
+  if (hours === null) return ALWAYS;
+  try {
+    return shiftOf(hours, nowMs);
+  } catch {
+    return ALWAYS;
+  }
+}

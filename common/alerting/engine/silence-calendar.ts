@@ -1,0 +1,68 @@
+import type { SilenceEdit } from '../silence';
+import { readRecurrence } from './read-recurrence';
+import { lastDay, nextDay, type Recurrence } from './recurrence';
+import { momentOf, wallTimeOf } from './zoned-time';
+
+const DAY_MS = 86_400_000;
+
+export interface SilenceSpan {
+  readonly startMs: number;
+  /** End time, exclusive. */
+  readonly endMs: number;
+}
+
+/** When a silence holds. Each time lasts as long as the first, whatever the clocks do meanwhile. */
+export interface SilenceCalendar {
+  /** The span that holds now, else the next one; null when none is left. Spans that touch are one. */
+  next(nowMs: number): SilenceSpan | null;
+}
+
+type Times = Pick<SilenceEdit, 'startsMs' | 'durationMs' | 'recurrence'>;
+
+/** @throws {AppError} INVALID for a rule that cannot be read, or a time zone that is not there */
+export function readCalendar({ startsMs, durationMs, recurrence }: Times): SilenceCalendar {
+  if (recurrence === null) {
+    const span = { startMs: startsMs, endMs: startsMs + durationMs };
+    return { next: (nowMs) => (nowMs < span.endMs ? span : null) };
+  }
+  const starts = startsOf(startsMs, readRecurrence(recurrence.rule), recurrence.timeZone);
+  return {
+    next(nowMs) {
+      const startMs = starts.after(nowMs - durationMs);
+      if (startMs === null) return null;
+      let lastMs = startMs;
+      // A year of them at most: what always overlaps has no end to look for.
+      for (let times = 0; times < 366; times++) {
+        const again = starts.after(lastMs);
+        if (again === null || again > lastMs + durationMs) break;
+        lastMs = again;
+      }
+      return { startMs, endMs: lastMs + durationMs };
+    },
+  };
+}
+
+/** The moments at which something that comes again begins. */
+function startsOf(firstMs: number, rule: Recurrence, timeZone: string) {
+  const firstWallMs = wallTimeOf(firstMs, timeZone);
+  const startDay = Math.floor(firstWallMs / DAY_MS);
+  const timeOfDayMs = firstWallMs - startDay * DAY_MS;
+  const endDay = lastDay(startDay, rule);
+  const isOver = (startMs: number, wallMs: number) =>
+    rule.until !== null && (rule.until.isWallTime ? wallMs : startMs) > rule.until.atMs;
+  return {
+    /** The first one later than this. */
+    after(atMs: number): number | null {
+      // A day earlier, since a moment that the clocks leave out is reckoned from the day before.
+      let day = nextDay(Math.floor(wallTimeOf(atMs, timeZone) / DAY_MS) - 1, startDay, rule);
+      while (day !== null && day <= endDay) {
+        const wallMs = day * DAY_MS + timeOfDayMs;
+        const startMs = momentOf(wallMs, timeZone);
+        if (isOver(startMs, wallMs)) return null;
+        if (startMs > atMs) return startMs;
+        day = nextDay(day + 1, startDay, rule);
+      }
+      return null;
+    },
+  };
+}

@@ -1,0 +1,103 @@
+import { type Condition, isWorse } from '../alert';
+import type { OpenIncident, Subject } from './open-incident';
+
+/** Subjects that are wrong, or were so in an incident that is not settled; what else is well costs nothing. */
+export class SubjectRegistry {
+  readonly #subjects = new Map<string, Subject>();
+  /** Wrong, and in no incident yet. */
+  readonly #loose = new Set<Subject>();
+  /** One of them came since they were looked through. */
+  hasNew = false;
+  readonly #orders = new Map<string, number>();
+
+  /** What is in an incident of which somebody has still to hear the end, and in a later one, is in the later. */
+  restore(incident: OpenIncident): void {
+    for (const [key, subject] of incident.subjects) {
+      const known = this.#subjects.get(key);
+      if (known !== undefined && known.changedMs > subject.changedMs) continue;
+      this.#subjects.set(key, subject);
+      const { order } = subject.condition;
+      if (order !== undefined) this.#orders.set(key, order);
+    }
+  }
+
+  all(): Iterable<Subject> {
+    return this.#subjects.values();
+  }
+
+  find(key: string): Subject | undefined {
+    return this.#subjects.get(key);
+  }
+
+  /** @returns the subject when it stands otherwise than before; undefined when nothing comes of it */
+  note(condition: Condition, nowMs: number): Subject | undefined {
+    if (this.#isOvertaken(condition)) return undefined;
+    const subject = this.#subjects.get(condition.key);
+    if (subject === undefined) return this.#add(condition, nowMs);
+    const before = subject.condition;
+    subject.condition = steadied(condition, before);
+    const { severity, isFlapping } = subject.condition;
+    if (severity === before.severity && isFlapping === before.isFlapping) {
+      subject.incident?.rename(subject.condition, before);
+      return undefined;
+    }
+    subject.changedMs = nowMs;
+    subject.isGone = false;
+    if (isWorse(severity, subject.worst) && severity !== 'ok') subject.worst = severity;
+    if (severity === 'ok' && subject.incident === null) this.#remove(subject);
+    return subject;
+  }
+
+  /** @returns those that may join an incident now, nodes first */
+  takeLoose(isHidden: (condition: Condition) => boolean): readonly Subject[] {
+    this.hasNew = false;
+    const taken = [...this.#loose].filter(({ condition }) => !isHidden(condition));
+    for (const subject of taken) this.#loose.delete(subject);
+    return taken.sort((one, other) => (sortKey(one) < sortKey(other) ? -1 : 1));
+  }
+
+  /** The clock was set back by so much; those in incidents go with them. */
+  shift(byMs: number): void {
+    for (const subject of this.#loose) subject.changedMs -= byMs;
+  }
+
+  /** Nothing more comes of an incident. */
+  release(incident: OpenIncident): void {
+    for (const subject of incident.subjects.values()) {
+      if (subject.incident === incident) this.#remove(subject);
+    }
+  }
+
+  #add(condition: Condition, nowMs: number): Subject | undefined {
+    const { severity } = condition;
+    if (severity === 'ok') return undefined;
+    const subject = { condition, changedMs: nowMs, worst: severity, isGone: false, incident: null };
+    this.#subjects.set(condition.key, subject);
+    this.#loose.add(subject);
+    this.hasNew = true;
+    return subject;
+  }
+
+  #remove(subject: Subject): void {
+    const { key } = subject.condition;
+    if (this.#subjects.get(key) === subject) this.#subjects.delete(key);
+    this.#loose.delete(subject);
+  }
+
+  #isOvertaken({ key, order }: Condition): boolean {
+    if (order === undefined) return false;
+    if (order <= (this.#orders.get(key) ?? Number.NEGATIVE_INFINITY)) return true;
+    this.#orders.set(key, order);
+    return false;
+  }
+}
+
+/** What comes and goes is as bad as it gets, all the while: so that nobody hears of each turn. */
+function steadied(condition: Condition, before: Condition): Condition {
+  if (!condition.isFlapping || !isWorse(before.severity, condition.severity)) return condition;
+  return { ...condition, severity: before.severity };
+}
+
+function sortKey({ condition: { kind, key } }: Subject): string {
+  return `${kind === 'node' ? 0 : 1}${key}`;
+}

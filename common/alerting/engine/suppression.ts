@@ -1,0 +1,77 @@
+/** Why nobody is told of something that is wrong, or not yet. */
+export type Suppression =
+  | {
+      readonly by: 'silence';
+      readonly silenceId: string;
+      readonly kind: 'silence' | 'maintenance';
+      readonly who: string;
+      readonly reason: string;
+      readonly untilMs: number;
+    }
+  | {
+      readonly by: 'acknowledgement';
+      readonly who: string;
+      readonly comment: string;
+      /** Null for as long as the incident is open. */
+      readonly untilMs: number | null;
+    }
+  /** Its node is down, or came back a moment ago; or all relays are down through which it is heard. */
+  | {
+      readonly by: 'node-down' | 'node-returned' | 'relays-down';
+      readonly untilMs: number | null;
+    }
+  /** A role that its own one needs has a problem, or had one until a moment ago. */
+  | {
+      readonly by: 'dependency';
+      readonly role: string;
+      /** `mysql.answers is critical on db-1` */
+      readonly cause: string;
+      readonly untilMs: number | null;
+    }
+  | { readonly by: 'no-route' }
+  /** Its routes are asked at other hours. */
+  | { readonly by: 'other-hours' }
+  /** Routes lead to channels that take nothing so slight, or are not there any more. */
+  | { readonly by: 'no-channel' }
+  /** What comes together is told together, and later steps wait for the first. */
+  | { readonly by: 'gathering'; readonly untilMs: number };
+
+/** It is wanted, or a consequence of something else, that nobody hears of it. */
+export function isIntentional({ by }: Suppression): boolean {
+  return !['no-route', 'no-channel', 'other-hours', 'gathering'].includes(by);
+}
+
+/**
+ * `silenced until 14:00 by ada: upgrade`
+ * @param timeOf writes a moment as the reader's clock shows it
+ */
+export function suppressionText(hold: Suppression, timeOf: (atMs: number) => string): string {
+  switch (hold.by) {
+    case 'silence': {
+      const what = hold.kind === 'maintenance' ? 'in maintenance' : 'silenced';
+      return `${what} until ${timeOf(hold.untilMs)} by ${hold.who}: ${hold.reason}`;
+    }
+    case 'acknowledgement': {
+      const until = hold.untilMs === null ? '' : ` until ${timeOf(hold.untilMs)}`;
+      return `acknowledged${until} by ${hold.who}${hold.comment === '' ? '' : `: ${hold.comment}`}`;
+    }
+    case 'node-down':
+      return 'node is down';
+    case 'node-returned':
+      return `node recovered; alerting resumes at ${timeOf(hold.untilMs ?? 0)}`;
+    case 'relays-down':
+      return 'all relays in its zone are down';
+    case 'dependency':
+      return hold.untilMs === null
+        ? `inhibited by dependency ${hold.role}: ${hold.cause}`
+        : `dependency ${hold.role} recovered; alerting resumes at ${timeOf(hold.untilMs)}`;
+    case 'no-route':
+      return 'no route matches';
+    case 'other-hours':
+      return 'outside the active hours of all matching routes';
+    case 'no-channel':
+      return 'no channel on its routes accepts this alert';
+    case 'gathering':
+      return `notification scheduled for ${timeOf(hold.untilMs)}`;
+  }
+}

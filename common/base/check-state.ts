@@ -1,0 +1,15 @@
+/** What one run of a check may come to; the place in the list is the exit code of a plugin. */
+export const RESULT_STATES = ['ok', 'warning', 'critical', 'unknown'] as const;
+
+/**
+ * How a check stands. `pending`: nothing has been confirmed yet. `stale`: it should have given
+ * results and gave none, so that nobody knows.
+ */
+export const CHECK_STATES = [...RESULT_STATES, 'pending', 'stale'] as const;
+
+export function isProblem(state: (typeof CHECK_STATES)[number]): boolean {
+  return state !== 'ok' && state !== 'pending';
+}
+
+export type ResultState = (typeof RESULT_STATES)[number];
+export type CheckState = (typeof CHECK_STATES)[number];

@@ -1,0 +1,8 @@
+/** A host fact: any JSON value. */
+export type FactValue =
+  | string
+  | number
+  | boolean
+  | null
+  | readonly FactValue[]
+  | { readonly [key: string]: FactValue };

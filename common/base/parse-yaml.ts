@@ -1,0 +1,109 @@
+import {
+  Document,
+  isScalar,
+  Lexer,
+  LineCounter,
+  parseDocument,
+  type SchemaOptions,
+  visit,
+  YAMLParseError,
+} from 'yaml';
+import { AppError, messageOf } from './errors';
+
+const DEPTH_MAX = 200;
+/** The library scans all anchors and aliases to resolve each alias. */
+const ALIASES_MAX = 1_000;
+/** Shorter texts parse quickly however they are nested. */
+const PRESCAN_LENGTH = 16_384;
+
+/** Parses YAML with limits on nesting and aliases. Problems are returned in `errors`. */
+export function parseYaml(
+  text: string,
+  lineCounter: LineCounter,
+  version: '1.1' | '1.2' = '1.2',
+  options: SchemaOptions = {},
+): Document {
+  if (text.length > PRESCAN_LENGTH && isTooDeep(text)) {
+    const empty = new Document();
+    lineCounter.addNewLine(0);
+    addError(empty, `Brackets are nested more than ${DEPTH_MAX} levels deep`);
+    return empty;
+  }
+  const source = text.includes('\n') ? text : text.replaceAll('\r', '\n');
+  // The library's duplicate key check takes quadratic time.
+  const document = parseDocument(source, {
+    ...options,
+    lineCounter,
+    prettyErrors: false,
+    version,
+    uniqueKeys: false,
+  });
+  const [error] = document.errors;
+  if (error !== undefined) {
+    error.message += pasteHint(text);
+    return document;
+  }
+  let aliases = 0;
+  visit(document, {
+    Alias(_, { range }) {
+      if (aliases++ === ALIASES_MAX)
+        addError(document, `More than ${ALIASES_MAX} aliases`, range?.[0]);
+    },
+    Pair(_, { key, value }) {
+      // As a number, 0o620 would be indistinguishable from the mode 400.
+      if (!isScalar(key) || key.value !== 'permissions' || !isScalar(value)) return;
+      if (/^0o?[0-7]{3,4}$/.test(value.source ?? '')) value.value = value.source;
+    },
+    Map(_, { items }) {
+      // In the original pack format, the last duplicate wins.
+      if (version === '1.1') return;
+      const seen = new Set<unknown>();
+      const duplicate = items
+        .map(({ key }) => key)
+        .filter(isScalar)
+        .find(({ value }) => seen.size === seen.add(value).size);
+      if (duplicate !== undefined)
+        addError(document, 'Map keys must be unique', duplicate.range?.[0]);
+    },
+  });
+  return document;
+}
+
+/**
+ * Returns the value of a YAML text, within the limits of `parseYaml`.
+ * @throws {AppError} INVALID with the position
+ */
+export function parseYamlValue(path: string, text: string): unknown {
+  const lines = new LineCounter();
+  const document = parseYaml(text, lines);
+  const invalid = (offset: number, message: string): AppError => {
+    const { line, col } = lines.linePos(offset);
+    return new AppError('INVALID', `${path}:${line}:${col}: invalid YAML: ${message}.`);
+  };
+  const [error] = document.errors;
+  if (error !== undefined) throw invalid(error.pos[0], error.message);
+  try {
+    return document.toJS({ maxAliasCount: 100 });
+  } catch (thrown) {
+    throw invalid(0, messageOf(thrown));
+  }
+}
+
+function pasteHint(text: string): string {
+  if (/^```/m.test(text)) return '; remove the Markdown code fence';
+  return text.includes('\u00a0') ? '; the file contains non-breaking spaces (U+00A0)' : '';
+}
+
+function addError(document: Document, message: string, offset = 0): void {
+  document.errors.push(new YAMLParseError([offset, offset + 1], 'UNEXPECTED_TOKEN', message));
+}
+
+function isTooDeep(text: string): boolean {
+  let depth = 0;
+  for (const token of new Lexer().lex(text)) {
+    if (token === '[' || token === '{') depth += 1;
+    if (token === ']' || token === '}') depth -= 1;
+    if (depth > DEPTH_MAX) return true;
+  }
+  return false;
+}

@@ -1,0 +1,159 @@
+import type { NodeSigns } from '@/common/fleet/node';
+import type { ComplianceState } from './compliance';
+import type { ReportedRule, RulesDescriptor } from './reported-rules';
+import type { WaiverEdit } from './waiver';
+
+/**
+ * How a rule stands on a node, for people, the worst first: as the node says it, unless somebody
+ * answers for it (`waived`) or the node says nothing any more (`no-report`), which is never compliant.
+ */
+export const RULE_STATUSES = [
+  'error',
+  'drifted',
+  'unknown',
+  'no-report',
+  'waived',
+  'fixed',
+  'pending',
+  'compliant',
+  'not-eligible',
+] as const;
+export type RuleStatusName = (typeof RULE_STATUSES)[number];
+
+/** What a waiver can be for. */
+export const WAIVABLE_STATES = ['error', 'drifted', 'unknown'] as const;
+
+export type RuleCounts = Readonly<Record<RuleStatusName, number>>;
+
+export interface Score {
+  readonly kept: number;
+  /** Rules that apply, have run and are not waived. */
+  readonly counted: number;
+}
+
+export interface DayScore extends Score {
+  /** Days since 1970-01-01. */
+  readonly day: number;
+}
+
+export const SCORE_DAYS = 90;
+
+export const NO_RULES: RuleCounts = Object.fromEntries(
+  RULE_STATUSES.map((standing) => [standing, 0]),
+) as RuleCounts;
+
+export function scoreOf(counts: RuleCounts): Score {
+  const kept = counts.compliant + counts.fixed;
+  const { error, drifted, unknown } = counts;
+  return { kept, counted: kept + error + drifted + unknown + counts['no-report'] };
+}
+
+/** The most that is not kept first. */
+export function byNeed(one: Pick<RuleRow, 'counts'>, other: Pick<RuleRow, 'counts'>): number {
+  const open = ({ counts }: Pick<RuleRow, 'counts'>) => {
+    const { kept, counted } = scoreOf(counts);
+    return counted - kept;
+  };
+  return open(other) - open(one);
+}
+
+/** Of several rules taken together. */
+export function sumOfRules(rows: readonly RuleRow[]): RuleCounts {
+  const sum = (standing: (typeof RULE_STATUSES)[number]) =>
+    rows.reduce((total, { counts }) => total + counts[standing], 0);
+  return Object.fromEntries(RULE_STATUSES.map((one) => [one, sum(one)])) as RuleCounts;
+}
+
+/** Never 100 while something is not kept. @returns null where no rule counts */
+export function scorePercent({ kept, counted }: Score): number | null {
+  return counted === 0 ? null : Math.floor((kept / counted) * 100);
+}
+
+export const COMPLIANCE_GROUPINGS = ['pack', 'group', 'zone'] as const;
+export type ComplianceGrouping = (typeof COMPLIANCE_GROUPINGS)[number];
+
+export interface ComplianceGroupRow {
+  readonly key: string;
+  readonly counts: RuleCounts;
+  /** Oldest first; days without a server are left out. */
+  readonly days: readonly DayScore[];
+}
+
+/** A rule over all nodes. */
+export interface RuleRow {
+  readonly rules: string;
+  readonly rule: string;
+  /** Display name, if the rule has one. */
+  readonly title?: string | undefined;
+  readonly counts: RuleCounts;
+}
+
+/** The most common version of a rule file. */
+export interface RulesHead extends Pick<RulesDescriptor, 'id' | 'pack' | 'summary' | 'mode'> {}
+
+export interface ComplianceOverview {
+  readonly counts: RuleCounts;
+  readonly days: readonly DayScore[];
+  /** Least compliant first. */
+  readonly rows: readonly RuleRow[];
+  readonly files: readonly RulesHead[];
+}
+
+/** One column per node and one row per rule. */
+export interface ComplianceMatrix {
+  readonly nodes: readonly { readonly id: string; readonly name: string }[];
+  /** One letter a node, in their order: the place in `RULE_STATUSES`, or `-` for a rule it has not. */
+  readonly rows: readonly {
+    readonly rules: string;
+    readonly rule: string;
+    /** Display name, if the rule has one. */
+    readonly title?: string | undefined;
+    readonly cells: string;
+  }[];
+  /** Number of nodes with rules, including those not shown. */
+  readonly total: number;
+}
+
+export interface RuleMember
+  extends NodeSigns,
+    Omit<ReportedRule, 'name' | 'title' | 'type' | 'why' | 'state'> {
+  readonly nodeId: string;
+  readonly nodeName: string;
+  readonly standing: RuleStatusName;
+  /** The last reported state. */
+  readonly state: ComplianceState;
+}
+
+export interface RulePage {
+  readonly rules: string;
+  readonly rule: string;
+  /** Display name, if the rule has one. */
+  readonly title?: string | undefined;
+  readonly type: string;
+  readonly why: string;
+  readonly file: Omit<RulesDescriptor, 'rules'>;
+  readonly counts: RuleCounts;
+  /** The worst first; at most 500. */
+  readonly members: readonly RuleMember[];
+  readonly waivers: readonly Waiver[];
+}
+
+export interface RuleHistoryRow {
+  readonly id: string;
+  readonly nodeId: string;
+  readonly nodeName: string;
+  readonly rules: string;
+  readonly rule: string;
+  readonly atMs: number;
+  readonly from: ComplianceState;
+  readonly to: ComplianceState;
+  readonly text: string;
+  readonly changes: readonly string[];
+}
+
+export interface Waiver extends WaiverEdit {
+  readonly id: string;
+  readonly nodeName: string;
+  readonly createdBy: string;
+  readonly createdMs: number;
+}

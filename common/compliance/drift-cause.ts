@@ -1,0 +1,37 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
+
+/** At most so many are told of one time, the last ones. */
+export const HOST_EVENTS_MAX = 100;
+
+/** Something that the machine itself wrote down, and that its agent did not see happen. */
+export const hostEvent = z.object({
+  atMs: moment,
+  kind: z.enum(['package', 'login', 'boot']),
+  /** `nginx 1.22.1-9 was installed`, `ada signed in from 192.0.2.7`. */
+  text: machineText(512, 1),
+});
+
+export type HostEvent = z.infer<typeof hostEvent>;
+
+export const hostEvents = z.array(hostEvent).max(HOST_EVENTS_MAX);
+
+/** An event shortly before a rule drifted. */
+export interface DriftCause {
+  readonly atMs: number;
+  readonly kind: HostEvent['kind'] | 'timeline';
+  readonly text: string;
+  /** Who made the change; empty if unknown. */
+  readonly actor: string;
+}
+
+export interface DriftCauses {
+  /** The period in which the drift may have occurred. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Newest first. */
+  readonly causes: readonly DriftCause[];
+  /** Why host logs are unavailable; otherwise empty. */
+  readonly note: string;
+}

@@ -1,0 +1,27 @@
+import type { ComplianceReport } from '../compliance';
+import { complianceCsv } from './compliance-csv';
+import { complianceHtml } from './compliance-html';
+import { complianceJunit } from './compliance-junit';
+import { complianceSarif } from './compliance-sarif';
+
+/** How a machine stands with its rules, to be handed to somebody else. */
+export interface ComplianceExport {
+  readonly host: string;
+  readonly atMs: number;
+  readonly reports: readonly ComplianceReport[];
+}
+
+/** A format is one function. */
+const FORMATS = {
+  junit: complianceJunit,
+  sarif: complianceSarif,
+  csv: complianceCsv,
+  html: complianceHtml,
+} as const satisfies Readonly<Record<string, (of: ComplianceExport) => string>>;
+
+export const EXPORT_FORMATS = ['junit', 'sarif', 'csv', 'html'] as const;
+type ExportFormat = keyof typeof FORMATS;
+
+export function exportCompliance(of: ComplianceExport, format: ExportFormat): string {
+  return FORMATS[format](of);
+}

@@ -1,0 +1,220 @@
+import { z } from 'zod';
+import {
+  type DefinitionProblem,
+  definitionProblem,
+  duration,
+  expression,
+  line,
+  summary,
+} from '@/common/base/definition-schema';
+import { splitArguments } from '@/common/monitoring/plugin-arguments';
+import type { ComplianceMode } from './compliance';
+import { translateSpecification } from './specification-form';
+
+/** A file of rules as it is written; expressions are texts still. */
+export interface ComplianceDefinition {
+  readonly summary: string;
+  /** The rules are for nodes on which this is true; null for all that have the pack. */
+  readonly condition: string | null;
+  readonly mode: ComplianceMode;
+  readonly intervalMs: number;
+  /** In execution order. */
+  readonly rules: readonly RuleDefinition[];
+}
+
+export interface RuleDefinition {
+  /** The key of its waivers and history. */
+  readonly name: string;
+  /** Display name, if the rule has one. */
+  readonly title?: string | undefined;
+  readonly type: string;
+  /** What goes wrong where it is not kept, for whoever shall keep it; may be empty. */
+  readonly why: string;
+  readonly condition: string | null;
+  readonly variables: Readonly<Record<string, string>>;
+  /** The first one whose condition is true says what is wanted; at least one. */
+  readonly environments: readonly RuleEnvironment[];
+  /** Where the rule stands in its file. */
+  readonly keys: readonly PropertyKey[];
+}
+
+export interface RuleEnvironment {
+  readonly name: string;
+  readonly condition: string | null;
+  readonly parameters: Readonly<Record<string, unknown>>;
+  /** Run after a change, in this order: the words of each. */
+  readonly postCommands: readonly (readonly string[])[];
+}
+
+type ReadCompliance = ComplianceDefinition | { readonly problem: DefinitionProblem };
+
+const INTERVAL_MS = 60_000;
+const parameters = z.record(z.string(), z.unknown());
+
+/** What a shell would make something of, and a list of words does not. */
+const SHELL_TEXT = /[*?[~$#\n]/;
+
+/**
+ * The words of a command, never a shell's text; whoever wants a shell names it: `[sh, -c, …]`.
+ * Commands of the original were written for one, and get it where they need it.
+ */
+export function command(isOriginal: boolean) {
+  return z.union([z.array(z.string().min(1)).min(1).max(256), line]).transform((value, context) => {
+    if (typeof value !== 'string') return value;
+    const words = splitArguments(value);
+    const needsShell = typeof words === 'string' || SHELL_TEXT.test(value);
+    if (isOriginal && needsShell) return ['/bin/sh', '-c', value];
+    if (typeof words !== 'string') return words;
+    context.addIssue({ code: 'custom', message: words });
+    return z.NEVER;
+  });
+}
+
+function commands(isOriginal: boolean) {
+  return z.array(command(isOriginal)).max(32);
+}
+
+function ruleForms(isOriginal: boolean) {
+  const environment = z.strictObject({
+    name: line.max(200).optional(),
+    if: expression.optional(),
+    parameters: parameters.default({}),
+    post_commands: commands(isOriginal).optional(),
+  });
+  const words = {
+    name: line.max(200).optional(),
+    title: line.min(1).max(200).optional(),
+    why: line.max(1_000).default(''),
+    if: expression.optional(),
+    variables: z.record(z.string().regex(/^[A-Za-z_]\w{0,63}$/), expression).default({}),
+    environments: z.array(environment).min(1).max(64).optional(),
+    post_commands: commands(isOriginal).default([]),
+  };
+  return {
+    /** `type: file-rights` with its parameters beside it, as the original has it. */
+    typed: z.strictObject({ ...words, type: line.max(64), parameters: parameters.default({}) }),
+    /** `file-rights: {…}`: the type is the key, and the parameters stand below it. */
+    keyed: z.object(words).catchall(parameters),
+  };
+}
+
+const OWN_RULES = ruleForms(false);
+const ORIGINAL_RULES = ruleForms(true);
+
+/** How they stand has to fit into one document for the server. */
+const RULES_MAX = 256;
+const TOO_MANY_RULES = `expected at most ${RULES_MAX} rules: move the rest to another file`;
+
+const head = {
+  mode: z
+    .enum(['audit', 'enforce', 'enforcing'])
+    .default('audit')
+    .transform((mode): ComplianceMode => (mode === 'audit' ? 'audit' : 'enforce')),
+  interval: duration(1_000).default(INTERVAL_MS),
+  rule: z.unknown().optional(),
+  rules: z.array(z.unknown()).min(1).max(RULES_MAX, TOO_MANY_RULES).optional(),
+};
+
+const ownForm = z
+  .strictObject({ summary, if: expression.optional(), ...head })
+  .transform(({ if: condition = null, ...rest }) => ({ ...rest, condition }));
+
+/** Without a condition the original's rules are for nobody until somebody launches them. */
+const originalForm = z
+  .looseObject({ name: summary.optional(), verify_if: expression.default('False'), ...head })
+  .transform(({ name, verify_if: condition, mode, interval, rule, rules }) => {
+    return { summary: name, condition, mode, interval, rule, rules };
+  });
+
+/** What a file of rules holds, as the loader of packs hands it out. */
+interface ComplianceDocument {
+  readonly document: unknown;
+  /** `compliance` or `installor` in the original's form. */
+  readonly root: string | undefined;
+  /** How it is called when it does not say so itself. */
+  readonly name: string;
+}
+
+/** Gives the content of a file of rules its meaning, in this project's form or the original's. */
+export function readCompliance({ document, root, name }: ComplianceDocument): ReadCompliance {
+  const isOriginal = root !== undefined;
+  const source = isOriginal
+    ? translateSpecification(document, root)
+    : { document, isInstaller: false };
+  if ('problem' in source) return source;
+  const read = (isOriginal ? originalForm : ownForm).safeParse(source.document);
+  if (!read.success) return { problem: definitionProblem(read.error, 'a rule file') };
+  const { mode, interval: intervalMs, rule, rules: list, summary = name, condition } = read.data;
+  if ((rule === undefined) === (list === undefined)) {
+    return { problem: { path: ['rule'], message: 'expected either rule or rules' } };
+  }
+  const given = list?.map((each, at) => [each, ['rules', at]] as const) ?? [
+    [rule, source.isInstaller ? [] : ['rule']] as const,
+  ];
+  const rules: RuleDefinition[] = [];
+  for (const [each, keys] of given) {
+    const made = readRule(each, keys, isOriginal ? ORIGINAL_RULES : OWN_RULES);
+    if ('problem' in made) return made;
+    rules.push({ ...made, name: unusedName(made.name, rules) });
+  }
+  return { summary, condition, mode, intervalMs, rules };
+}
+
+type ReadRule = RuleDefinition | { readonly problem: DefinitionProblem };
+type Parameters = RuleEnvironment['parameters'];
+
+function readRule(
+  document: unknown,
+  keys: readonly PropertyKey[],
+  forms: ReturnType<typeof ruleForms>,
+): ReadRule {
+  const isTyped = Object.hasOwn(Object(document), 'type');
+  const read = (isTyped ? forms.typed : forms.keyed).safeParse(document);
+  if (!read.success) return misplaced(definitionProblem(read.error, 'a rule'), keys);
+  const { name, title, why, if: condition = null, variables, environments, ...others } = read.data;
+  const { post_commands, ...rest } = others;
+  const typed = isTyped ? (rest as Typed) : typeIn(rest);
+  if (typeof typed === 'string') return misplaced({ path: [], message: typed }, keys);
+  const { type, parameters } = typed;
+  const only = { name: '', condition: null, parameters, postCommands: post_commands };
+  return {
+    name: name ?? type,
+    title,
+    type,
+    why,
+    condition,
+    variables,
+    keys,
+    environments: environments?.map((each, at) => ({
+      name: each.name ?? String(at + 1),
+      condition: each.if ?? null,
+      parameters: { ...parameters, ...each.parameters },
+      postCommands: each.post_commands ?? post_commands,
+    })) ?? [only],
+  };
+}
+
+interface Typed {
+  readonly type: string;
+  readonly parameters: Parameters;
+}
+
+function typeIn(rest: object): Typed | string {
+  const [first, second] = Object.entries(rest) as [string, Parameters][];
+  if (first === undefined) return 'a rule needs a type, such as file-rights: {…}';
+  if (second !== undefined)
+    return `a rule must have exactly one type, found ${first[0]} and ${second[0]}`;
+  return { type: first[0], parameters: first[1] };
+}
+
+/** `sysctl`, `sysctl 2`: whoever is told of a change wants to find its rule. */
+function unusedName(name: string, rules: readonly RuleDefinition[]): string {
+  const isUsed = (each: string) => rules.some((rule) => rule.name === each);
+  let unused = name;
+  for (let number = 2; isUsed(unused); number++) unused = `${name} ${number}`;
+  return unused;
+}
+
+function misplaced({ path, message }: DefinitionProblem, keys: readonly PropertyKey[]) {
+  return { problem: { path: [...keys, ...path], message } };
+}

@@ -1,0 +1,49 @@
+import { z } from 'zod';
+import { machineText } from '@/common/base/text';
+import { COMPLIANCE_STATES } from './compliance';
+import { REPORTED_TEXT_LENGTH } from './reported-rules';
+
+/** Of a longer diff the beginning is told. */
+export const REPORTED_DIFF_LENGTH = 8_192;
+
+/** A change as it leaves its node. */
+export const reportedChange = z.object({
+  /** `write /etc/motd`. */
+  text: machineText(REPORTED_TEXT_LENGTH),
+  /** Empty for private files and for changes other than file content. */
+  diff: machineText(REPORTED_DIFF_LENGTH),
+  /** The file is not world-readable, so its diff stays on the node. */
+  isPrivate: z.boolean(),
+});
+
+export type ReportedChange = z.infer<typeof reportedChange>;
+
+/** What a file of rules would change on its node, rule by rule, with why it would not. */
+export const reportedPlan = z.array(
+  z.object({
+    name: machineText(200, 1),
+    title: machineText(200, 1).optional(),
+    state: z.enum(COMPLIANCE_STATES),
+    reason: machineText(REPORTED_TEXT_LENGTH),
+    planned: z.array(
+      reportedChange.extend({
+        /** Why the change would be blocked; otherwise empty. */
+        refusal: machineText(REPORTED_TEXT_LENGTH),
+      }),
+    ),
+  }),
+);
+
+export type ReportedPlan = z.infer<typeof reportedPlan>;
+
+/** How the rules of a file stood after it ran because somebody asked for it. */
+export const enforcedRules = z.array(
+  z.object({
+    name: machineText(200, 1),
+    title: machineText(200, 1).optional(),
+    state: z.enum(COMPLIANCE_STATES),
+    reason: machineText(REPORTED_TEXT_LENGTH),
+  }),
+);
+
+export type EnforcedRules = z.infer<typeof enforcedRules>;

@@ -1,0 +1,62 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { PACK_LEVELS } from '@/common/base/pack';
+import { machineText } from '@/common/base/text';
+import { COMPLIANCE_MODES, COMPLIANCE_STATES } from './compliance';
+
+/** What is told of one rule; the rest of its evidence stays on its node. */
+export const REPORTED_DIFFERENCES_MAX = 20;
+export const REPORTED_TEXT_LENGTH = 1_024;
+
+const difference = z.strictObject({
+  what: machineText(REPORTED_TEXT_LENGTH),
+  expected: machineText(REPORTED_TEXT_LENGTH),
+  found: machineText(REPORTED_TEXT_LENGTH),
+});
+
+const ruleTold = z.strictObject({
+  name: machineText(200, 1),
+  /** Display name, if the rule has one. */
+  title: machineText(200, 1).optional(),
+  type: machineText(64, 1),
+  /** Changes with the rule's definition; empty for older agents. */
+  version: machineText(64).default(''),
+  /** The rule's rationale; may be empty. */
+  why: machineText(1_000),
+  state: z.enum(COMPLIANCE_STATES),
+  sinceMs: moment,
+  reason: machineText(REPORTED_TEXT_LENGTH),
+  differences: z.array(difference).max(REPORTED_DIFFERENCES_MAX),
+});
+
+export type ReportedRule = z.infer<typeof ruleTold>;
+
+/** A file of rules of a node, and how the node stands with each of them. */
+export const rulesDescriptor = z.strictObject({
+  /** `linux.passwd`: the pack and the file. */
+  id: machineText(200, 1),
+  pack: machineText(64, 1),
+  level: z.enum(PACK_LEVELS),
+  path: machineText(4_096),
+  summary: machineText(512),
+  mode: z.enum(COMPLIANCE_MODES),
+  intervalMs: z.number().int().min(0),
+  /** In execution order. */
+  rules: z.array(ruleTold).max(512),
+});
+
+export type RulesDescriptor = z.infer<typeof rulesDescriptor>;
+
+/** What happened to a rule of a node. */
+export const reportedRuleEvent = z.strictObject({
+  rules: machineText(200, 1),
+  rule: machineText(200, 1),
+  atMs: moment,
+  from: z.enum(COMPLIANCE_STATES),
+  to: z.enum(COMPLIANCE_STATES),
+  text: machineText(REPORTED_TEXT_LENGTH),
+  /** By which the changes that were made can be taken back on the node. */
+  changes: z.array(machineText(40, 1)).max(64),
+});
+
+export type ReportedRuleEvent = z.infer<typeof reportedRuleEvent>;

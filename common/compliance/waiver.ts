@@ -1,0 +1,25 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
+
+/** Longer than that nobody remembers why. */
+export const WAIVER_MS_MAX = 366 * 86_400_000;
+
+/** For one node, and as many for all nodes and groups: together they fit into one frame to an agent. */
+export const WAIVERS_MAX = 250;
+
+/** Whoever waives a rule says why, who answers for it, and until when. */
+export const waiverEdit = z.strictObject({
+  rules: machineText(200, 1),
+  /** Empty for all rules in the file. */
+  rule: machineText(200).default(''),
+  /** Empty for all nodes. */
+  nodeId: machineText(64).default(''),
+  /** Applies to members of this group; empty for all nodes. */
+  group: machineText(128).default(''),
+  reason: machineText(1_000, 3),
+  owner: machineText(200, 1),
+  expiresMs: moment,
+});
+
+export type WaiverEdit = z.infer<typeof waiverEdit>;

@@ -1,0 +1,152 @@
+import { order } from '../../compare';
+import { defineFunction } from '../../define-function';
+import { hashKey } from '../../hash-key';
+import { numericOf } from '../../numbers';
+import { textOf } from '../../show';
+import { isTrue, type List, Missing, Tuple, type Value } from '../../values';
+import { attribute, items, itemsFor, partOf } from './items';
+
+const caseSensitive = {
+  name: 'case_sensitive',
+  kind: 'any',
+  default: false,
+  help: 'Distinguish upper and lower case.',
+} as const;
+
+export const LIST_FILTERS = [
+  ...(['min', 'max'] as const).map((name) =>
+    defineFunction({
+      name,
+      group: 'basic',
+      summary: `The ${name}imum item, ignoring case.`,
+      parameters: [items, caseSensitive, attribute],
+      returns: 'a value',
+      examples: [[`['a', 'B'] | ${name}`, name === 'min' ? "'a'" : "'B'"]],
+      run(given, { meter }) {
+        const direction = name === 'min' ? 1 : -1;
+        // Release 1 also compared two numbers: `x | max(1)`.
+        const all =
+          numericOf(given.items) === undefined ? given.items : [given.items, given.case_sensitive];
+        return firstOf(
+          itemsFor(all, meter).sort(
+            (a, b) => direction * order(keyOf(a, given), keyOf(b, given), meter),
+          ),
+        );
+      },
+    }),
+  ),
+  defineFunction({
+    name: 'reverse',
+    group: 'basic',
+    summary: 'Reverses a list or a string.',
+    parameters: [items],
+    returns: 'a value',
+    examples: [["'ab' | reverse", "'ba'"]],
+    run(given, { meter }) {
+      const reversed = itemsFor(given.items, meter).reverse();
+      return typeof given.items === 'string' ? reversed.join('') : reversed;
+    },
+  }),
+  defineFunction({
+    name: 'join',
+    group: 'string',
+    summary: 'Joins items into a string with a separator.',
+    parameters: [
+      items,
+      { name: 'd', kind: 'text', default: '', help: 'The separator.' },
+      attribute,
+    ],
+    returns: 'a string',
+    examples: [["['a', 1] | join(', ')", "'a, 1'"]],
+    run(given, { meter }) {
+      const texts = itemsFor(given.items, meter).map((item) =>
+        textOf(partOf(item, given.attribute), meter),
+      );
+      meter.text(texts.reduce((sum, text) => sum + text.length + given.d.length, 0));
+      return texts.join(given.d);
+    },
+  }),
+  defineFunction({
+    name: 'first',
+    group: 'basic',
+    summary: 'The first item; missing in an empty list.',
+    parameters: [items],
+    returns: 'a value',
+    examples: [['[1, 2] | first', '1']],
+    run: (given, { meter }) => firstOf(itemsFor(given.items, meter)),
+  }),
+  defineFunction({
+    name: 'last',
+    group: 'basic',
+    summary: 'The last item; missing in an empty list.',
+    parameters: [items],
+    returns: 'a value',
+    examples: [['[1, 2] | last', '2']],
+    run: (given, { meter }) => firstOf(itemsFor(given.items, meter).slice(-1)),
+  }),
+  defineFunction({
+    name: 'sort',
+    group: 'basic',
+    summary: 'Sorts in ascending order, ignoring case.',
+    parameters: [
+      items,
+      { name: 'reverse', kind: 'boolean', default: false, help: 'Sort in descending order.' },
+      caseSensitive,
+      attribute,
+    ],
+    returns: 'a list',
+    examples: [["['b', 'A'] | sort", "['A', 'b']"]],
+    run({ reverse, ...given }, { meter }) {
+      const direction = reverse ? -1 : 1;
+      return itemsFor(given.items, meter)
+        .map((item) => ({ item, key: keyOf(item, given) }))
+        .sort((a, b) => direction * order(a.key, b.key, meter))
+        .map(({ item }) => item);
+    },
+  }),
+  defineFunction({
+    name: 'unique',
+    group: 'basic',
+    summary: 'Removes duplicates, ignoring case and preserving order.',
+    parameters: [items, caseSensitive, attribute],
+    returns: 'a list',
+    examples: [['[2, 1, 2] | unique', '[2, 1]']],
+    run(given, { meter }) {
+      const seen = new Set<unknown>();
+      return itemsFor(given.items, meter).filter((item) => {
+        const key = hashKey(keyOf(item, given), meter);
+        return !seen.has(key) && seen.add(key);
+      });
+    },
+  }),
+  defineFunction({
+    name: 'dictsort',
+    group: 'basic',
+    summary: 'The key-value pairs of a dict, sorted by key.',
+    parameters: [{ name: 'dict', kind: 'dict', help: 'A dict.' }],
+    returns: 'a list of pairs',
+    examples: [["{'b': 1, 'a': 2} | dictsort", "[('a', 2), ('b', 1)]"]],
+    run({ dict }, { meter }) {
+      meter.list(dict.entries.size);
+      const pairs = [...dict.entries.values()];
+      return pairs
+        .sort(([a], [b]) => order(folded(a), folded(b), meter))
+        .map((pair) => new Tuple(pair));
+    },
+  }),
+];
+
+function folded(value: Value): Value {
+  return typeof value === 'string' ? value.toLowerCase() : value;
+}
+
+function firstOf([first = new Missing('the list is empty')]: List): Value {
+  return first;
+}
+
+function keyOf(item: Value, given: { attribute: string; case_sensitive: Value }): Value {
+  // In release 1 the attribute came at this position.
+  if (typeof given.case_sensitive === 'string') return folded(partOf(item, given.case_sensitive));
+  const part = partOf(item, given.attribute);
+  return isTrue(given.case_sensitive) ? part : folded(part);
+}

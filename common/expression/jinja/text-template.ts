@@ -1,0 +1,86 @@
+import { ExpressionError } from '../errors';
+import { type EvaluationContext, Frame } from '../frame';
+import { Meter } from '../limits';
+import type { Language } from '../parser';
+import { compileTree, type HostQuerier, runToEnd, withLocation } from '../program';
+import { requirePaths } from '../require-paths';
+import type { Node } from '../syntax';
+import { compileStatements } from './compile-statements';
+import { TEMPLATE_LIMITS } from './limits';
+import { jinjaMissing } from './missing-values';
+import { Output } from './output';
+import { parseTemplate } from './parse-template';
+import { Variables } from './variables';
+
+/** A text with `{{ values }}` and `{% tags %}` in it, read once and written often. */
+export interface TextTemplate {
+  readonly source: string;
+  /**
+   * Writes it. What is missing is written as nothing, as Jinja does, and told beside it.
+   * @throws {ExpressionError} where an operation cannot be done, or it grows too large
+   */
+  render(around: EvaluationContext): Rendered;
+  /** As `render`, asking the machine what functions want to know of it. @throws {ExpressionError} */
+  resolve(around: EvaluationContext): Promise<Rendered>;
+}
+
+export interface Rendered {
+  readonly text: string;
+  /** Values that were not there, and where they were wanted: `line 2, column 4: check has no value “nmae”`. */
+  readonly missing: readonly string[];
+}
+
+const NOWHERE: Node = { kind: 'literal', value: null, start: 0, end: 0 };
+
+/**
+ * Reads a template.
+ * @param language with `filters`, see `TEMPLATE_LANGUAGE`
+ * @throws {ExpressionError} with line and column, and what was expected
+ */
+export function createTextTemplate(source: string, language: Language): TextTemplate {
+  const { sourceLength } = TEMPLATE_LIMITS;
+  if (source.length > sourceLength) {
+    const problem = `a template can have at most ${sourceLength} characters, found ${source.length}.`;
+    throw new ExpressionError(source.slice(0, 80), { start: 0, end: 0 }, problem);
+  }
+  const outputs = new WeakMap<Frame, Output>();
+  const watch = jinjaMissing((frame, missing, node) => outputs.get(frame)?.miss(missing, node));
+  const run = compileStatements(parseTemplate(source, language), (node) => {
+    requirePaths(source, node, language);
+    return compileTree(source, node, watch);
+  });
+  const renderOnce = (frame: Frame, variables: Variables): Rendered => {
+    const output = new Output(source);
+    outputs.set(frame, output);
+    run({ frame, variables, output });
+    return output.rendered();
+  };
+  return {
+    source,
+    render(around) {
+      const variables = new Variables(around.scope);
+      const meter = new Meter(TEMPLATE_LIMITS.steps);
+      const frame = new Frame({ ...around, scope: variables, host: undefined }, NOWHERE, { meter });
+      try {
+        return renderOnce(frame, variables);
+      } catch (error) {
+        throw withLocation(source, frame, error);
+      }
+    },
+    resolve(around) {
+      let variables = new Variables(around.scope);
+      const makeFrame: HostQuerier<Rendered>['makeFrame'] = (memory) => {
+        variables = new Variables(around.scope);
+        return new Frame({ ...around, scope: variables }, NOWHERE, memory);
+      };
+      const meter = new Meter(TEMPLATE_LIMITS.steps);
+      const asker = {
+        text: source,
+        meter,
+        makeFrame,
+        run: (frame: Frame) => renderOnce(frame, variables),
+      };
+      return runToEnd(asker, around);
+    },
+  };
+}

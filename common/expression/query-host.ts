@@ -1,0 +1,53 @@
+import type { Clock } from '@/common/base/clock';
+import { formatDuration } from '@/common/base/duration';
+import { messageOf } from '@/common/base/errors';
+import type { HostTools } from './define-function';
+import { OperationError } from './errors';
+import type { EvaluationContext, HostQuery } from './frame';
+import type { HostFacts } from './host-facts';
+import { LIMITS, type Meter } from './limits';
+import { Missing, type Value } from './values';
+
+const TIMEOUT_MS = 5_000;
+
+/**
+ * Puts one question of an expression to the machine. What does not answer in time, or cannot be
+ * told, is missing, with why.
+ * @throws {OperationError} for a question that makes no sense
+ */
+export async function queryHost(
+  { function: called, given }: HostQuery,
+  around: EvaluationContext & { readonly host: HostFacts },
+  meter: Meter,
+): Promise<Value> {
+  const { name, timeoutMs = TIMEOUT_MS, ask } = called;
+  if (ask === undefined) throw new OperationError(`${name} has no host query.`);
+  const wantedMs = typeof timeoutMs === 'function' ? timeoutMs(given) : timeoutMs;
+  const limitMs = Math.min(wantedMs, LIMITS.hostMs);
+  return withinTime(around.clock, limitMs, name, async (signal) => {
+    const { random, regex, clock, host } = around;
+    const tools: HostTools = { meter, random, regex, wallMs: clock.wallMs(), signal };
+    try {
+      return await ask(given, host, tools);
+    } catch (error) {
+      if (error instanceof OperationError) throw error;
+      return new Missing(`${name}: ${messageOf(error)}`);
+    }
+  });
+}
+
+function withinTime(
+  clock: Clock,
+  limitMs: number,
+  name: string,
+  ask: (signal: AbortSignal) => Promise<Value>,
+): Promise<Value> {
+  const control = new AbortController();
+  return new Promise((resolve, reject) => {
+    const cancel = clock.after(limitMs, () => {
+      control.abort();
+      resolve(new Missing(`${name} timed out after ${formatDuration(limitMs)}`));
+    });
+    ask(control.signal).then(resolve, reject).finally(cancel);
+  });
+}

@@ -1,0 +1,80 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
+import { memberId } from './member';
+
+/** What the key-value store of a zone may hold; every agent of the zone has all of it in memory. */
+export const KV_LIMITS = {
+  keyLength: 255,
+  valueBytes: 65_536,
+  /** Of all keys and values, each counted with `entryBytes` besides. */
+  totalBytes: 8 * 1_048_576,
+  entryBytes: 1_024,
+  /** What a list shows, and the characters of each value in it. */
+  listed: 150,
+  shownLength: 200,
+} as const;
+
+/** A word that fits into addresses, commands and logs: `haproxy/web/weight`. */
+export const kvKey = z
+  .string()
+  .regex(/^[!-~]{1,255}$/, 'expected 1 to 255 printable ASCII characters without spaces');
+
+const version = z.string().max(64);
+
+const kvRecord = z.object({
+  key: kvKey,
+  value: z.string().max(KV_LIMITS.valueBytes),
+  /** Increases lexicographically with each write; used by `--cas`. */
+  version,
+  /** The id of the node that wrote it. */
+  writer: memberId,
+  /** The writer's gossip name, or its ID. */
+  writerName: machineText(128),
+  /** By the writer's clock. */
+  writtenMs: moment,
+  /** Null if the value does not expire. */
+  expiresMs: moment.nullable(),
+});
+
+/** What stands under a key, and who wrote it. */
+export type KvRecord = Readonly<z.infer<typeof kvRecord>>;
+
+/** A record, or null where nothing stands under a key. */
+export const kvFound = kvRecord.nullable();
+
+/** Some records as a list shows them: the start of long values alone. */
+export const kvList = z.object({
+  zone: z.string().max(64),
+  records: z.array(kvRecord).max(KV_LIMITS.listed),
+  /** Number of records not listed. */
+  more: z.number().int().min(0),
+});
+
+export type KvList = Readonly<z.infer<typeof kvList>>;
+
+const expected = {
+  key: kvKey,
+  /** Only while this is its version; `none` while there is no value. */
+  version: version.optional(),
+};
+
+/** Of what somebody deletes. */
+export const kvDeletion = z.strictObject(expected);
+
+/** Of what somebody writes. */
+export const kvWrite = z.strictObject({
+  ...expected,
+  value: machineText(KV_LIMITS.valueBytes),
+  /** How long it stands; for good without. */
+  ttlMs: z
+    .number()
+    .min(1_000)
+    .max(10 * 365 * 86_400_000)
+    .optional(),
+  /** It ends when what stands there does; `ttlMs` goes before. */
+  keepTtl: z.boolean().optional(),
+});
+
+export type KvWrite = z.infer<typeof kvWrite>;
+export type KvDeletion = z.infer<typeof kvDeletion>;

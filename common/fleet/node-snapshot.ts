@@ -1,0 +1,97 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
+
+/**
+ * What is remembered of a node, each part as texts by their keys: `disk_warning` is `85 (core)`.
+ * Only what differs from the time before is written down.
+ */
+export const SNAPSHOT_PARTS = [
+  'node',
+  'groups',
+  'checks',
+  'rules',
+  'packs',
+  'parameters',
+  'packages',
+  'files',
+  'facts',
+] as const;
+export type SnapshotPart = (typeof SNAPSHOT_PARTS)[number];
+
+/** A part as it stands at some moment. */
+export type SnapshotEntries = ReadonlyMap<string, string>;
+
+/** Null for what is gone. */
+export type SnapshotChanges = Readonly<Record<string, string | null>>;
+
+/** How long it is known how things were. */
+export const SNAPSHOT_RETENTION_MS = 400 * 86_400_000;
+
+/** A node now, or as it was then. */
+export const nodeMoment = z.strictObject({
+  nodeId: machineText(64, 1),
+  atMs: moment.optional(),
+});
+
+export type NodeMoment = z.infer<typeof nodeMoment>;
+
+/** A key that differs between two snapshots; null where it is absent. */
+export interface Difference {
+  readonly key: string;
+  readonly left: string | null;
+  readonly right: string | null;
+}
+
+export interface PartDifference {
+  readonly part: SnapshotPart;
+  /** Sorted by key and truncated if long. */
+  readonly differences: readonly Difference[];
+  readonly total: number;
+  /** Number of identical keys. */
+  readonly same: number;
+  /** Whether each side has data for this category. */
+  readonly isKnown: readonly [left: boolean, right: boolean];
+}
+
+const DIFFERENCES_MAX = 500;
+
+/** @returns what has to be laid over `before` to have `after` */
+export function changesBetween(before: SnapshotEntries, after: SnapshotEntries): SnapshotChanges {
+  const changes: Record<string, string | null> = Object.create(null);
+  for (const [key, text] of after) if (before.get(key) !== text) changes[key] = text;
+  for (const key of before.keys()) if (!after.has(key)) changes[key] = null;
+  return changes;
+}
+
+/** Changes laid over one another, the oldest first. */
+export function entriesOf(changes: Iterable<SnapshotChanges>): SnapshotEntries {
+  const entries = new Map<string, string>();
+  for (const one of changes) {
+    for (const [key, text] of Object.entries(one)) {
+      if (text === null) entries.delete(key);
+      else entries.set(key, text);
+    }
+  }
+  return entries;
+}
+
+/** What is not the same on both sides, by key. */
+export function differenceOf(
+  part: SnapshotPart,
+  left: SnapshotEntries | undefined,
+  right: SnapshotEntries | undefined,
+): PartDifference {
+  const changes = changesBetween(left ?? new Map(), right ?? new Map());
+  const keys = Object.keys(changes).sort();
+  const ofLeft = keys.filter((key) => left?.has(key)).length;
+  return {
+    part,
+    differences: keys.slice(0, DIFFERENCES_MAX).map((key) => {
+      return { key, left: left?.get(key) ?? null, right: right?.get(key) ?? null };
+    }),
+    total: keys.length,
+    same: (left?.size ?? 0) - ofLeft,
+    isKnown: [left !== undefined, right !== undefined],
+  };
+}

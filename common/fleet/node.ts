@@ -1,0 +1,245 @@
+import type { CheckCounts, CheckProblem } from '@/common/base/check-counts';
+import type { FactValue } from '@/common/base/fact';
+import type { PeerVerdict } from './peer-verdict';
+
+/**
+ * The one rule for "is it up", for every page, alert and command, by the age of the last report and
+ * by what its peers hold: see `nodeState`.
+ */
+const NODE_STATES = ['live', 'down', 'unreporting', 'stale', 'left', 'pending'] as const;
+export type NodeState = (typeof NODE_STATES)[number];
+
+/** An agent reports at least this often, if only to say that it is there. */
+export const REPORT_INTERVAL_MS = 10_000;
+export const STALE_AFTER_MS = 3 * REPORT_INTERVAL_MS;
+
+/** The longest pause of an agent between two tries to reach its server. */
+export const RECONNECT_MS_MAX = 60_000;
+/** After its server was away an agent may be silent for so long: it pauses, connects and reports. */
+export const RETURN_MS_MAX = RECONNECT_MS_MAX + STALE_AFTER_MS;
+
+/** A clock that is further off than this asks for a person. */
+export const CLOCK_SKEW_MS_MAX = 30_000;
+
+/**
+ * `down` and `left`: its peers hold it so, it did not answer the server either, and has not reported
+ * since; known seconds after it happened. `live`: reported within three intervals. After that
+ * `unreporting` while peers that report reach it, else `stale`. `pending`: has never reported.
+ */
+export function nodeState({ lastReportMs, peers }: UpSigns, nowMs: number): NodeState {
+  if (lastReportMs === null) return 'pending';
+  const isGone = (peers?.confirmedMs ?? Number.NEGATIVE_INFINITY) >= lastReportMs;
+  if (isGone && peers?.state === 'dead') return 'down';
+  if (isGone && peers?.state === 'left') return 'left';
+  if (nowMs - lastReportMs <= STALE_AFTER_MS) return 'live';
+  return peers?.state === 'alive' ? 'unreporting' : 'stale';
+}
+
+/** What decides whether a node is up. */
+type UpSigns = Pick<NodeRow, 'lastReportMs' | 'peers'>;
+
+/** A node's key metrics. Null means unknown. */
+export interface NodeVitals {
+  readonly cpuPercent: number | null;
+  readonly memoryPercent: number | null;
+  readonly memoryTotalBytes: number | null;
+  /** The fullest file system. */
+  readonly diskPercent: number | null;
+  readonly diskTotalBytes: number | null;
+  readonly diskUsedBytes: number | null;
+  readonly diskMount: string | null;
+  readonly load1: number | null;
+  readonly cpuCount: number | null;
+  readonly uptimeSeconds: number | null;
+}
+
+/**
+ * Whether a node is let in: `pending` until somebody approves, `quarantined` while its identity is
+ * in use twice, `revoked` when it was shut out.
+ */
+export const ADMISSIONS = ['active', 'pending', 'quarantined', 'revoked'] as const;
+export type Admission = (typeof ADMISSIONS)[number];
+
+/**
+ * What a node is counted and shown as: whether it is let in comes first, since of one that is not
+ * nothing is expected. `waiting` is a node that nobody has approved yet.
+ */
+export const NODE_STATUSES = [...NODE_STATES, 'waiting', 'quarantined', 'revoked'] as const;
+export type NodeStatusName = (typeof NODE_STATUSES)[number];
+
+/** The fields that determine a node's status. */
+export type NodeSigns = Pick<NodeRow, 'admission' | 'lastReportMs' | 'peers'>;
+
+export function nodeStatus(signs: NodeSigns, nowMs: number): NodeStatusName {
+  const { admission } = signs;
+  if (admission === 'active') return nodeState(signs, nowMs);
+  return admission === 'pending' ? 'waiting' : admission;
+}
+
+/** Groups of a node in the order in which people know them: those that they gave come first. */
+export function groupsInOrder({
+  groups,
+  memberOf,
+}: Pick<NodeRow, 'groups' | 'memberOf'>): readonly string[] {
+  return [...groups, ...memberOf.filter((group) => !groups.includes(group))];
+}
+
+export type NodeCounts = Readonly<Record<NodeStatusName, number>>;
+
+/** Planned maintenance: alerts are suppressed and availability is not affected. */
+export interface NodeMaintenance {
+  /** End of the last active maintenance silence. */
+  readonly untilMs: number;
+  readonly by: string;
+  readonly reason: string;
+}
+
+/** Summary of a node. */
+export interface NodeRow {
+  readonly id: string;
+  readonly admission: Admission;
+  /** Null unless in maintenance, which ends at `untilMs`. */
+  readonly maintenance: NodeMaintenance | null;
+  /** The display name, else the configured name, else the host name. */
+  readonly name: string;
+  readonly hostname: string;
+  /** Groups assigned on the server. */
+  readonly groups: readonly string[];
+  /** All groups: assigned, configured and detected. */
+  readonly memberOf: readonly string[];
+  readonly lastReportMs: number | null;
+  /** Its state according to peers; null if it reports and is not suspected. */
+  readonly peers: PeerVerdict | null;
+  readonly vitals: NodeVitals;
+  /** Such as `Debian GNU/Linux 12`; null until reported. */
+  readonly os: string | null;
+  readonly agentVersion: string;
+  /** Collectors in error or missing their configuration. */
+  readonly collectorsFailing: number;
+  /** Applicable checks by last reported state. */
+  readonly checks: CheckCounts;
+  /** Agent's clock minus server's, at the last session; null before the first. */
+  readonly clockSkewMs: number | null;
+}
+
+export interface NodeDetail extends NodeRow {
+  readonly displayName: string;
+  readonly kernel: string | null;
+  readonly architecture: string | null;
+  readonly addresses: readonly string[];
+  readonly enrolledMs: number;
+  readonly collectorIntervalsMs: Readonly<Record<string, number>>;
+  readonly desiredRevision: number;
+  readonly appliedRevision: number;
+  /** Why the node is not admitted; otherwise empty. */
+  readonly admissionReason: string;
+  readonly zone: string;
+  readonly lastAddress: string;
+  /** The relay through which it reports; null if connected directly. */
+  readonly through: { readonly nodeId: string; readonly name: string } | null;
+  readonly machineId: string;
+  readonly bootId: string;
+  /** Hosts that claim its identity, during a conflict. */
+  readonly claimants: readonly NodeClaimant[];
+  /** Note of the join token; empty for the server's local agent. */
+  readonly enrolledBy: string;
+  readonly keyRotation: 'none' | 'asked';
+}
+
+/** A host in an identity conflict. */
+export interface NodeClaimant {
+  readonly id: string;
+  readonly address: string;
+  readonly hostname: string;
+  readonly machineId: string;
+  readonly bootId: string;
+  readonly sinceMs: number;
+  readonly lastSeenMs: number;
+  /** Another host was chosen. */
+  readonly isRejected: boolean;
+}
+
+/** A node's collector with its latest data. */
+export interface CollectorView {
+  readonly collector: string;
+  readonly pack: string;
+  readonly summary: string;
+  readonly state: 'pending' | 'ok' | 'error' | 'not-eligible' | 'missing-configuration';
+  readonly reason: string;
+  readonly fix: string;
+  readonly sinceMs: number;
+  readonly intervalMs: number;
+  readonly lastRunMs: number | null;
+  readonly durationMs: number;
+  readonly durationMsMean: number;
+  readonly runs: number;
+  readonly failures: number;
+  readonly seriesCount: number;
+  readonly facts: FactValue;
+}
+
+export const NODE_SORTS = [
+  'name',
+  'state',
+  'checks',
+  'cpu',
+  'memory',
+  'disk',
+  'load',
+  'version',
+  'age',
+] as const;
+
+export interface NodePage {
+  readonly rows: readonly NodeRow[];
+  /** Nodes that match, over all pages. */
+  readonly total: number;
+  /** Fleet-wide counts, ignoring the filter. */
+  readonly counts: NodeCounts;
+}
+
+/** The fleet overview. */
+export interface Overview {
+  /** Sorted by name. Above 500 nodes, only the 200 with the most severe status. */
+  readonly nodes: readonly NodeRow[];
+  /** Number of nodes not listed. */
+  readonly leftOut: number;
+  /** Fleet-wide counts. */
+  readonly counts: NodeCounts;
+  readonly collectorsFailing: number;
+  /** Up to 50 failing checks of reporting nodes, most severe first. */
+  readonly problems: readonly CheckProblem[];
+  /** Stale nodes, failing checks and failing collectors, most severe first. */
+  readonly attention: readonly Attention[];
+}
+
+export interface Attention {
+  readonly kind:
+    | 'node-quarantined'
+    | 'node-pending'
+    | 'node-down'
+    | 'node-stale'
+    | 'node-unreporting'
+    | 'check-critical'
+    | 'check-warning'
+    | 'check-unknown'
+    | 'clock-skew'
+    | 'collectors-failing';
+  /** One affected node. */
+  readonly nodeId: string;
+  readonly nodeName: string;
+  /** One sentence, without the node's name. */
+  readonly text: string;
+  readonly sinceMs: number | null;
+  /** Check ID; null for other problems. */
+  readonly check: string | null;
+  /** Number of affected nodes. */
+  readonly nodes: number;
+}
+
+export interface NodeEdit {
+  readonly nodeId: string;
+  readonly displayName: string;
+  readonly groups: readonly string[];
+  readonly collectorIntervalsMs: Readonly<Record<string, number>>;
+}

@@ -1,0 +1,36 @@
+import type { MemberState } from './member';
+
+/** A node's state as derived from its peers' reports. */
+export interface PeerVerdict {
+  readonly state: MemberState;
+  /**
+   * When the server also failed to reach a dead or left node; otherwise null. A later report from
+   * the node invalidates it.
+   */
+  readonly confirmedMs: number | null;
+}
+
+/** What one member that reports holds of another. */
+export interface PeerOpinion {
+  readonly state: MemberState;
+  /** Of the same zone: only there members are probed. */
+  readonly isOfZone: boolean;
+}
+
+/**
+ * What peers together hold of a node: those of its zone if any of them speaks, else whoever knows
+ * it, and more of them than hold the contrary. So one that is cut off itself, and holds all others
+ * for dead, is outvoted; of the two halves of a cut cluster the larger one counts.
+ * @param opinions of others, none of its own; only of those that report
+ * @returns `undefined` where nobody says anything
+ */
+export function peerConsensus(opinions: readonly PeerOpinion[]): MemberState | undefined {
+  const ofZone = opinions.filter(({ isOfZone }) => isOfZone);
+  const counted = ofZone.length > 0 ? ofZone : opinions;
+  const holders = (state: MemberState) => counted.filter((one) => one.state === state).length;
+  const [alive, suspect] = [holders('alive'), holders('suspect')];
+  const [dead, left] = [holders('dead'), holders('left')];
+  if (counted.length === 0) return undefined;
+  if (dead + left > alive + suspect) return left > dead ? 'left' : 'dead';
+  return suspect > alive ? 'suspect' : 'alive';
+}

@@ -1,0 +1,50 @@
+import type { SuspicionReport } from './member';
+
+/** What a member is called; of one that nobody knows, a part of its id. */
+export type NameOf = (id: string) => string;
+
+type Told = Pick<SuspicionReport, 'accuser' | 'failure' | 'helpers'>;
+
+const NAMES_SHOWN = 4;
+
+/**
+ * `web-1 and web-3 did not reach it, nor did db-1 when asked`; empty where nobody is accused by anybody.
+ * @param namesMax how many are called by name where one sentence tells of many
+ */
+export function suspicionText(
+  accusations: readonly Told[],
+  nameOf: NameOf,
+  namesMax = NAMES_SHOWN,
+): string {
+  const told = FAILURE_ORDER.flatMap((failure) => {
+    const accusers = accusations.filter((one) => one.failure === failure);
+    if (accusers.length === 0) return [];
+    const names = accusers.map(({ accuser }) => nameOf(accuser));
+    return [`${listed(names, namesMax)} ${FAILURES[failure]}`];
+  });
+  const accusers = new Set(accusations.map(({ accuser }) => accuser));
+  const helpers = accusations.flatMap((one) => (one.failure === 'no-answer' ? one.helpers : []));
+  const others = [...new Set(helpers)].filter((id) => !accusers.has(id)).map(nameOf);
+  const asked =
+    others.length === 0 ? '' : `, and indirect probes via ${listed(others, namesMax)} failed`;
+  return `${told.join('; ')}${asked}`;
+}
+
+/** What others did comes last, behind those who asked them. */
+const FAILURE_ORDER = ['told', 'judged', 'refused', 'no-answer'] as const;
+
+const FAILURES: Readonly<Record<SuspicionReport['failure'], string>> = {
+  'no-answer': 'could not reach it',
+  refused: 'found the host up but the agent not running',
+  told: 'learned it through gossip',
+  judged: 'reported it for its zone',
+};
+
+/** `a, b and c`, `a, b, c, d and 3 more`. */
+function listed(names: readonly string[], namesMax: number): string {
+  const more = names.length - namesMax;
+  // One more is as short by its name.
+  const shown = more > 1 ? [...names.slice(0, namesMax), `${more} more`] : names;
+  const last = shown.at(-1) ?? '';
+  return shown.length < 2 ? last : `${shown.slice(0, -1).join(', ')} and ${last}`;
+}

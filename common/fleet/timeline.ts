@@ -1,0 +1,153 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
+import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
+import { zoneName } from './member';
+
+/** What an agent tells of itself; the server adds what it sees and what people do. */
+const AGENT_EVENT_KINDS = [
+  'agent-started',
+  'agent-stopped',
+  'collector-state',
+  'desired-state-applied',
+  'samples-lost',
+  'clock-jumped',
+  'execution',
+] as const;
+
+export const TIMELINE_KINDS = [
+  ...AGENT_EVENT_KINDS,
+  'check-state',
+  'rule-state',
+  'rule-fixed',
+  'fleet-paused',
+  'fleet-resumed',
+  'generator-state',
+  'generator-wrote',
+  'incident-opened',
+  'incident-closed',
+  'incident-taken',
+  'silence-started',
+  'silence-ended',
+  'group-added',
+  'group-removed',
+  'member-joined',
+  'member-died',
+  'member-returned',
+  'member-left',
+  'member-twice',
+  'member-changed',
+  'node-enrolled',
+  'node-pending',
+  'node-approved',
+  'node-refused',
+  'node-quarantined',
+  'node-settled',
+  'node-revoked',
+  'node-removed',
+  'node-key-rotated',
+  'server-key-rotated',
+  'node-returned',
+  'node-silent',
+  'node-edited',
+  'node-clock',
+  'configuration-pushed',
+  'user-created',
+  'user-signed-in',
+  'user-edited',
+  'token-created',
+  'token-revoked',
+  'server-started',
+  'server-restored',
+] as const;
+
+export type TimelineKind = (typeof TIMELINE_KINDS)[number];
+
+/** What sorts of things happen, and by which kinds they are told; each kind stands in one of them. */
+const KINDS_OF = {
+  state: [
+    'check-state',
+    'node-silent',
+    'node-returned',
+    'node-clock',
+    'agent-started',
+    'agent-stopped',
+    'collector-state',
+    'samples-lost',
+    'clock-jumped',
+    'server-started',
+    'server-restored',
+  ],
+  alert: ['incident-opened', 'incident-closed', 'incident-taken'],
+  silence: ['silence-started', 'silence-ended'],
+  membership: [
+    'member-joined',
+    'member-died',
+    'member-returned',
+    'member-left',
+    'member-twice',
+    'member-changed',
+    'node-enrolled',
+    'node-pending',
+    'node-approved',
+    'node-refused',
+    'node-quarantined',
+    'node-settled',
+    'node-revoked',
+    'node-removed',
+    'node-key-rotated',
+    'server-key-rotated',
+  ],
+  group: ['group-added', 'group-removed'],
+  push: ['configuration-pushed', 'desired-state-applied', 'node-edited'],
+  rule: ['rule-state', 'rule-fixed', 'fleet-paused', 'fleet-resumed'],
+  generator: ['generator-state', 'generator-wrote'],
+  execution: ['execution'],
+  login: ['user-signed-in', 'user-created', 'user-edited', 'token-created', 'token-revoked'],
+} as const satisfies Readonly<Record<string, readonly TimelineKind[]>>;
+
+export type TimelineTopic = keyof typeof KINDS_OF;
+
+export const TIMELINE_TOPICS = Object.keys(KINDS_OF) as readonly TimelineTopic[];
+
+/** @returns the kinds of all of these topics */
+export function kindsOf(topics: readonly TimelineTopic[]): readonly TimelineKind[] {
+  return topics.flatMap((topic): readonly TimelineKind[] => KINDS_OF[topic]);
+}
+
+/** Which of all that happened; what is not given narrows nothing. */
+export const timelineFilter = z.strictObject({
+  nodeId: machineText(64, 1).optional(),
+  /** What happened in the cluster alone: joins, deaths, leaves. */
+  about: z.literal('cluster').optional(),
+  topics: z.array(z.enum(TIMELINE_TOPICS)).max(TIMELINE_TOPICS.length).optional(),
+  /** On nodes that are in these groups now: `debian & !db`. */
+  group: machineText(GROUP_SET_LIMITS.length, 1).optional(),
+  /** On nodes that are in this zone now. */
+  zone: zoneName.optional(),
+  fromMs: moment.optional(),
+  untilMs: moment.optional(),
+});
+
+export type TimelineFilter = z.infer<typeof timelineFilter>;
+
+export const agentEvent = z.strictObject({
+  kind: z.enum(AGENT_EVENT_KINDS),
+  atMs: moment,
+  /** What follows the node's name on the timeline: lower-case, no full stop. */
+  text: machineText(1_024, 1),
+});
+
+export type AgentEvent = z.infer<typeof agentEvent>;
+
+/** A timeline event. */
+export interface TimelineEntry {
+  readonly id: string;
+  readonly atMs: number;
+  readonly kind: TimelineKind;
+  readonly nodeId: string | null;
+  readonly nodeName: string | null;
+  /** A user name, `agent` or `server`. */
+  readonly actor: string;
+  readonly text: string;
+}

@@ -1,0 +1,16 @@
+import { defineFunction } from '../define-function';
+import { QueryError } from '../query-error';
+
+export const specialFunctions = [
+  defineFunction({
+    name: 'seriesByTag',
+    group: 'Special',
+    description:
+      'Selects metrics by label: seriesByTag("name=cpustats_user", "node=~web", "cpu!=cpu_all").',
+    parameters: [{ name: 'tagExpressions', type: 'string', multiple: true }],
+    // The evaluation takes it for a pattern: it finds metrics instead of changing some.
+    apply() {
+      throw new QueryError('seriesByTag requires strings such as "name=cpustats_user"');
+    },
+  }),
+];

@@ -1,0 +1,47 @@
+import { RE2JS } from 're2js';
+import { messageOf } from '@/common/base/errors';
+import { QueryError } from './query-error';
+
+const PATTERN_LENGTH_MAX = 512;
+
+/**
+ * A regular expression over names. RE2 takes time that grows with the name alone, whatever somebody
+ * thought up; it has no look-around and no references back within a pattern.
+ * @throws {QueryError}
+ */
+export class NameSearch {
+  readonly #pattern: RE2JS;
+
+  constructor(pattern: string) {
+    if (pattern.length > PATTERN_LENGTH_MAX) {
+      throw new QueryError(`A pattern can have at most ${PATTERN_LENGTH_MAX} characters`);
+    }
+    try {
+      this.#pattern = RE2JS.compile(pattern);
+    } catch (error) {
+      throw new QueryError(`Invalid pattern: ${messageOf(error)}`);
+    }
+  }
+
+  test(name: string): boolean {
+    return this.#pattern.matcher(name).find();
+  }
+
+  /** @param replacement with `\1` or `\g<1>` for what the first group found, as Python writes it */
+  replace(name: string, replacement: string): string {
+    const matcher = this.#pattern.matcher(name);
+    let replaced = '';
+    let end = 0;
+    while (matcher.find()) {
+      replaced += name.slice(end, matcher.start());
+      replaced += replacement.replaceAll(/\\(?:(\d{1,2})|g<(\d{1,2})>|(\\))/g, (_, a, b, slash) => {
+        if (slash !== undefined) return slash;
+        const group = Number(a ?? b);
+        if (group <= matcher.groupCount()) return matcher.group(group) ?? '';
+        throw new QueryError(`The pattern has no group ${group}`);
+      });
+      end = matcher.end();
+    }
+    return replaced + name.slice(end);
+  }
+}

@@ -1,0 +1,38 @@
+import type { Labels } from '@/common/base/metric';
+import type { DashboardPanel } from './dashboard';
+
+type PanelSeries = DashboardPanel['series'][number];
+
+/** What tells a series from the others of its node. */
+interface Identified {
+  readonly metric: string;
+  readonly labels: Labels;
+  readonly path: string;
+}
+
+/** The series that a panel names, in its order, with what each is called: in pages and terminals alike. */
+export function panelRows<Row extends Identified>(
+  { series }: Pick<DashboardPanel, 'series'>,
+  rows: readonly Row[],
+): readonly { readonly row: Row; readonly label: string }[] {
+  return series.flatMap((wanted) => {
+    const found = rows.filter((row) => isMeant(wanted, row));
+    return found.map((row) => ({ row, label: labelOf(wanted, row, found.length > 1) }));
+  });
+}
+
+function isMeant(wanted: PanelSeries, { metric, labels, path }: Identified): boolean {
+  if ('path' in wanted) return path === wanted.path;
+  return (
+    metric === wanted.metric &&
+    Object.entries(wanted.labels).every(([name, value]) => labels[name] === value)
+  );
+}
+
+function labelOf(wanted: PanelSeries, { labels, metric }: Identified, isOneOfMany: boolean) {
+  const fixed = 'labels' in wanted ? wanted.labels : {};
+  const said = Object.entries(labels).filter(([name]) => !(name in fixed));
+  const told = said.map(([, value]) => value).join(' ');
+  if (isOneOfMany && told !== '') return wanted.name === '' ? told : `${told} ${wanted.name}`;
+  return wanted.name || told || metric.slice(metric.indexOf('.') + 1);
+}

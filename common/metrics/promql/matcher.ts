@@ -1,0 +1,51 @@
+import { RE2JS } from 're2js';
+import { BoundedCache } from '@/common/base/bounded-cache';
+import { messageOf } from '@/common/base/errors';
+import { QueryError } from '../graphite/query-error';
+import type { Matcher } from './syntax';
+import { type Labels, labelValue } from './vector';
+
+const PATTERN_LENGTH_MAX = 1_024;
+
+/** A dashboard tries the same patterns on the same labels every few seconds, which costs more than its samples. */
+const PATTERNS = new BoundedCache<string, (text: string) => boolean>(32);
+const TEXTS_MAX = 10_000;
+
+/**
+ * A label that is not there is empty; regular expressions (RE2, as Prometheus has them) must match
+ * the whole of it.
+ * @throws {QueryError}
+ */
+export function matcherOf({ label, operator, value }: Matcher): (labels: Labels) => boolean {
+  const isWanted = !operator.startsWith('!');
+  const test = operator.endsWith('~') ? patternOf(value) : (text: string) => text === value;
+  return (labels) => test(labelValue(labels, label)) === isWanted;
+}
+
+function patternOf(value: string): (text: string) => boolean {
+  return PATTERNS.get(value) ?? PATTERNS.put(value, compiled(value));
+}
+
+function compiled(value: string): (text: string) => boolean {
+  const pattern = compilePattern(value);
+  const tried = new Map<string, boolean>();
+  return (text) => {
+    const known = tried.get(text);
+    if (known !== undefined) return known;
+    const isMatch = pattern.matches(text);
+    if (tried.size < TEXTS_MAX) tried.set(text, isMatch);
+    return isMatch;
+  };
+}
+
+/** @throws {QueryError} */
+export function compilePattern(value: string): RE2JS {
+  if (value.length > PATTERN_LENGTH_MAX) {
+    throw new QueryError(`A pattern can have at most ${PATTERN_LENGTH_MAX} characters`);
+  }
+  try {
+    return RE2JS.compile(value, RE2JS.DOTALL);
+  } catch (error) {
+    throw new QueryError(`Invalid pattern: ${messageOf(error)}`);
+  }
+}

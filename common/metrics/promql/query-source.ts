@@ -1,0 +1,160 @@
+import { AppError } from '@/common/base/errors';
+import type { Unit } from '@/common/base/metric';
+import { QueryError } from '../graphite/query-error';
+import type { Samples } from '../series/samples';
+import {
+  type InstantOutcome,
+  type LabelledSamples,
+  QueryEvaluation,
+  type Select,
+  type Steps,
+} from './evaluate-query';
+import { parseQuery } from './parse-query';
+import type { Matcher } from './syntax';
+import type { Labels, Outcome } from './vector';
+
+const HOUR_MS = 3_600_000;
+
+/** Chunks of samples that one query may have read. */
+const CHUNKS_MAX = 20_000;
+
+export interface LabelledSeries {
+  readonly id: number;
+  readonly labels: Labels;
+  /** Only grows until a restart. */
+  readonly isCounter: boolean;
+  readonly unit: Unit;
+}
+
+export interface MetricDescription {
+  /** `gauge` or `counter` */
+  readonly type: string;
+  readonly help: string;
+  readonly unit: string;
+}
+
+/** Where series are found by their labels: those that had samples since a moment, and perhaps some that are over. */
+export interface SeriesIndex {
+  /** In the order of their labels. @throws {AppError} INVALID for too many */
+  find(matchers: readonly Matcher[], sinceMs: number): Promise<readonly LabelledSeries[]>;
+  /** Labels that any series has. */
+  labels(sinceMs: number): Promise<readonly string[]>;
+  /** Values that a label has in any series. */
+  values(label: string, sinceMs: number): Promise<readonly string[]>;
+  /** What is known of each metric. */
+  describe(): Promise<Record<string, MetricDescription[]>>;
+}
+
+export interface SampleSource {
+  /**
+   * Samples with `fromMs <= time < toMs`, and perhaps some around them, of one series after the other, in
+   * the order of the ids. Each holds until the next is taken, so that all may use the same memory.
+   */
+  each(seriesIds: readonly number[], fromMs: number, toMs: number): Promise<Iterable<Samples>>;
+}
+
+/** Series that any of the selectors names, or all, that had samples since then. */
+interface Selection {
+  readonly selectors: readonly string[];
+  readonly sinceMs: number;
+}
+
+export type PrometheusSource = ReturnType<typeof createPrometheusSource>;
+
+/** The samples as Prometheus would give them. */
+export function createPrometheusSource(index: SeriesIndex, store: SampleSource) {
+  return {
+    /** Evaluates a query at each step. @throws {AppError} INVALID for what is not supported */
+    async query(text: string, steps: Steps): Promise<Outcome> {
+      const evaluation = new QueryEvaluation(selecting(index, store), steps);
+      return withPosition(() => evaluation.evaluate(parseQuery(text)));
+    },
+
+    /** Evaluates an instant query, which may also yield a string or a range vector. */
+    async instant(text: string, timeMs: number): Promise<InstantOutcome> {
+      const steps = { startMs: timeMs, stepMs: 0, count: 1 };
+      const evaluation = new QueryEvaluation(selecting(index, store), steps);
+      return withPosition(() => evaluation.evaluateInstant(parseQuery(text)));
+    },
+
+    describe: (): Promise<Record<string, MetricDescription[]>> => index.describe(),
+
+    series,
+
+    /** Names of labels of all series, or of those that any selector names. */
+    async labels({ selectors, sinceMs }: Selection): Promise<readonly string[]> {
+      return selectors.length === 0
+        ? index.labels(sinceMs)
+        : (await series({ selectors, sinceMs })).flatMap((labels) => Object.keys(labels));
+    },
+
+    /** Values that a label has in them. */
+    async values(label: string, { selectors, sinceMs }: Selection): Promise<readonly string[]> {
+      return selectors.length === 0
+        ? index.values(label, sinceMs)
+        : (await series({ selectors, sinceMs })).flatMap((labels) => labels[label] ?? []);
+    },
+  };
+
+  /** Labels of the series that any selector, such as `load{node="web"}`, names. */
+  async function series({ selectors, sinceMs }: Selection): Promise<Labels[]> {
+    if (selectors.length === 0) throw new AppError('INVALID', 'Expected match[]=<selector>.');
+    const found = new Map<number, Labels>();
+    for (const selector of selectors) {
+      for (const { id, labels } of await withPosition(() =>
+        index.find(matchersOf(selector), sinceMs),
+      )) {
+        found.set(id, labels);
+      }
+    }
+    return [...found.values()];
+  }
+}
+
+function matchersOf(selector: string): readonly Matcher[] {
+  const expression = parseQuery(selector);
+  if (expression.kind === 'selector' && expression.rangeMs === undefined) {
+    return expression.matchers;
+  }
+  throw new QueryError('Expected a selector such as load{node="web"}', expression.at);
+}
+
+function selecting(index: SeriesIndex, store: SampleSource): Select {
+  let chunks = 0;
+  return async (matchers, sinceMs, toMs) => {
+    if (toMs < 0) return [];
+    const fromMs = Math.max(0, sinceMs);
+    const series = await index.find(matchers, fromMs);
+    const hours = Math.ceil((toMs - fromMs) / HOUR_MS) + 1;
+    chunks += series.length * hours;
+    if (chunks > CHUNKS_MAX) {
+      throw new QueryError(
+        'The query exceeds the read limit: add label filters or use a shorter time range',
+      );
+    }
+    const ids = series.map(({ id }) => id);
+    return labelled(series, await store.each(ids, fromMs, toMs + 1));
+  };
+}
+
+function* labelled(
+  series: readonly LabelledSeries[],
+  found: Iterable<Samples>,
+): Generator<LabelledSamples> {
+  let place = 0;
+  for (const samples of found) {
+    yield { labels: series[place]?.labels ?? {}, samples };
+    place += 1;
+  }
+}
+
+/** Adds the position in the query to its error. */
+async function withPosition<Result>(work: () => Promise<Result>): Promise<Result> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof QueryError)) throw error;
+    const place = error.at === undefined ? '' : `Character ${error.at + 1}: `;
+    throw new AppError('INVALID', `${place}${error.message}.`);
+  }
+}

@@ -1,0 +1,135 @@
+import { QueryError } from '../graphite/query-error';
+import type { Grouping } from './syntax';
+
+export type Labels = Readonly<Record<string, string>>;
+
+/** One value a step; undefined where there is none, which is not the same as NaN. */
+export type Column = readonly (number | undefined)[];
+
+export interface VectorSeries {
+  readonly labels: Labels;
+  readonly values: Column;
+  /**
+   * The metric name is removed from the result, but not before: `sum(rate({job="a"}[5m]))` still
+   * distinguishes its input series by name.
+   */
+  readonly dropsName?: boolean | undefined;
+}
+
+/** Counts work against the limit of a query. @throws {QueryError} beyond it */
+export type Spend = (values: number) => void;
+
+/** What an expression comes to at all steps. */
+export type Outcome =
+  | { readonly kind: 'scalar'; readonly values: readonly number[] }
+  | { readonly kind: 'vector'; readonly series: readonly VectorSeries[] };
+
+/** The labels that a grouping keeps; the metric's name only where it is asked for. */
+export function pick(labels: Labels, { isOnly, labels: names }: Grouping): Labels {
+  const kept = Object.entries(labels).filter(([name]) =>
+    isOnly ? names.includes(name) : name !== '__name__' && !names.includes(name),
+  );
+  return Object.fromEntries(kept);
+}
+
+export function withoutName(labels: Labels): Labels {
+  return remembered(NAMELESS, labels, () => pick(labels, { isOnly: false, labels: [] }));
+}
+
+/** Two sets of labels have one key when they are the same. */
+export function keyOf(labels: Labels): string {
+  return remembered(KEYS, labels, () =>
+    JSON.stringify(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1))),
+  );
+}
+
+/** Series are asked for again and again with the same labels, whose texts cost more than their samples. */
+const KEYS = new WeakMap<Labels, string>();
+const NAMELESS = new WeakMap<Labels, Labels>();
+
+function remembered<Made>(known: WeakMap<Labels, Made>, labels: Labels, make: () => Made): Made {
+  const before = known.get(labels);
+  if (before !== undefined) return before;
+  const made = make();
+  known.set(labels, made);
+  return made;
+}
+
+/** A vector of the series that have any value. */
+export function vectorOf(series: readonly VectorSeries[]): Outcome {
+  return { kind: 'vector', series: series.filter(hasValues) };
+}
+
+function hasValues({ values }: VectorSeries): boolean {
+  return values.some((value) => value !== undefined);
+}
+
+/** Applies pending name removals. */
+export function withFinalLabels(series: readonly VectorSeries[]): VectorSeries[] {
+  return distinct(
+    series.map((one) =>
+      one.dropsName ? { labels: withoutName(one.labels), values: one.values } : one,
+    ),
+  );
+}
+
+/**
+ * Joins series with the same labels.
+ * @throws {QueryError} if two of them have a value at the same step
+ */
+export function distinct(series: readonly VectorSeries[]): VectorSeries[] {
+  const found = new Map<string, VectorSeries>();
+  for (const one of series) {
+    const key = one.dropsName ? `-${keyOf(one.labels)}` : keyOf(one.labels);
+    const known = found.get(key);
+    found.set(key, known ? { ...known, values: joined(known.values, one.values) } : one);
+  }
+  return [...found.values()];
+}
+
+function joined(first: Column, second: Column): Column {
+  return first.map((value, step) => {
+    if (value === undefined || second[step] === undefined) return value ?? second[step];
+    throw new QueryError(
+      'The result has multiple series with the same labels: keep a distinguishing label',
+    );
+  });
+}
+
+/** Sets a label, or removes it if the value is empty. */
+export function withLabel(labels: Labels, name: string, value: string): Labels {
+  const others = Object.entries(labels).filter(([label]) => label !== name);
+  return Object.fromEntries(value === '' ? others : [...others, [name, value]]);
+}
+
+/** A missing label is empty. */
+export function labelValue(labels: Labels, name: string): string {
+  return Object.hasOwn(labels, name) ? (labels[name] as string) : '';
+}
+
+/** @throws {QueryError} for an empty name, or one decoded from invalid UTF-8 */
+export function assertLabelName(name: string): void {
+  if (name !== '' && !name.includes('\uFFFD')) return;
+  throw new QueryError(`Invalid label name ${JSON.stringify(name)}`);
+}
+
+export function emptyColumn(steps: number): (number | undefined)[] {
+  return Array<number | undefined>(steps).fill(undefined);
+}
+
+/** Series with the same labels, of those that a grouping keeps, by their key. */
+export function groupBy(
+  series: readonly VectorSeries[],
+  grouping: Grouping,
+): Map<string, VectorSeries[]> {
+  const groups = new Map<string, VectorSeries[]>();
+  // All of them, as in sum(…): no need to ask each for its labels.
+  const only = grouping.isOnly && grouping.labels.length === 0 ? keyOf({}) : undefined;
+  for (const one of series) {
+    const key = only ?? keyOf(pick(one.labels, grouping));
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [one]);
+    else group.push(one);
+  }
+  return groups;
+}

@@ -1,0 +1,263 @@
+/** Thrown for bytes that are not a whole chunk: cut, damaged, or of an unknown version. */
+export class ChunkError extends Error {
+  constructor(problem: string) {
+    super(`Corrupt sample chunk: ${problem}`);
+    this.name = 'ChunkError';
+  }
+}
+
+/** Bits held between calls stay below this, so that a write fits in 32-bit arithmetic. */
+const PIECE_BITS = 24;
+const PIECE = 2 ** PIECE_BITS;
+
+/** In Golomb-Rice codes a quotient of this many zeros announces a plain number. */
+export const RICE_ESCAPE = 20;
+export const PLAIN_BITS = 53;
+
+/** Truncated binary: of `size` numbers, the first `short` take `bits` bits, the others one more. */
+export interface Truncated {
+  readonly size: number;
+  readonly bits: number;
+  readonly short: number;
+}
+
+/** Places of an array: from `start` to before `end`. */
+export interface Places {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Bits, most significant first, into bytes that grow. */
+export class BitWriter {
+  #bytes: Uint8Array;
+  #length = 0;
+  #held = 0;
+  #heldBits = 0;
+
+  constructor(capacityBytes = 512) {
+    this.#bytes = new Uint8Array(capacityBytes);
+  }
+
+  /** The low `bits` bits of a whole number in [0, 2^53); `bits` up to 53. */
+  write(value: number, bits: number): void {
+    if (bits <= PIECE_BITS) {
+      this.#put(value, bits);
+      return;
+    }
+    const high = Math.floor(value / PIECE);
+    this.write(high, bits - PIECE_BITS);
+    this.#put(value - high * PIECE, PIECE_BITS);
+  }
+
+  /** `count` zeros and a one. */
+  writeUnary(count: number): void {
+    let left = count;
+    for (; left >= PIECE_BITS; left -= PIECE_BITS) this.#put(0, PIECE_BITS);
+    this.#put(1, left + 1);
+  }
+
+  /** A whole number in [0, 2^53), seven bits at a time, low ones first. */
+  writeVarint(value: number): void {
+    let rest = value;
+    while (rest >= 0x80) {
+      this.#put((rest % 0x80) | 0x80, 8);
+      rest = Math.floor(rest / 0x80);
+    }
+    this.#put(rest, 8);
+  }
+
+  /** Golomb-Rice codes of whole numbers in [0, 2^53). */
+  writeRice(codes: Float64Array, parameter: number): void {
+    const scale = 2 ** parameter;
+    const shrink = 1 / scale;
+    for (let index = 0; index < codes.length; index++) {
+      const code = codes[index] as number;
+      const quotient = Math.floor(code * shrink);
+      const rest = code - quotient * scale;
+      if (quotient + parameter < PIECE_BITS && quotient < RICE_ESCAPE) {
+        // The one behind the zeros, and the rest, in one go.
+        this.#put(scale + rest, quotient + 1 + parameter);
+      } else {
+        this.writeUnary(Math.min(quotient, RICE_ESCAPE));
+        if (quotient < RICE_ESCAPE) this.write(rest, parameter);
+        else this.write(code, PLAIN_BITS);
+      }
+    }
+  }
+
+  /** Everything written so far, the last byte filled up with zeros. */
+  finish(): Uint8Array {
+    if (this.#heldBits > 0) this.#put(0, 8 - this.#heldBits);
+    return this.#bytes.slice(0, this.#length);
+  }
+
+  #put(value: number, bits: number): void {
+    let held = (this.#held << bits) | value;
+    let heldBits = this.#heldBits + bits;
+    if (this.#length + 4 > this.#bytes.length) this.#grow();
+    while (heldBits >= 8) {
+      heldBits -= 8;
+      this.#bytes[this.#length++] = held >>> heldBits;
+      held &= (1 << heldBits) - 1;
+    }
+    this.#held = held;
+    this.#heldBits = heldBits;
+  }
+
+  #grow(): void {
+    const bytes = new Uint8Array(this.#bytes.length * 2 + 4);
+    bytes.set(this.#bytes);
+    this.#bytes = bytes;
+  }
+}
+
+/**
+ * Reads what a BitWriter wrote. Whole blocks of numbers keep their place in local variables: nearly all
+ * time that a query spends on sealed samples is spent there.
+ * @throws {ChunkError} instead of reading past the end
+ */
+export class BitReader {
+  readonly #bytes: Uint8Array;
+  #position = 0;
+  #held = 0;
+  #heldBits = 0;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes;
+  }
+
+  /** A whole number of `bits` bits; `bits` up to 53. */
+  read(bits: number): number {
+    if (bits <= PIECE_BITS) return this.#take(bits);
+    const high = this.read(bits - PIECE_BITS);
+    return high * PIECE + this.#take(PIECE_BITS);
+  }
+
+  /** The number of zeros before the next one. @throws {ChunkError} beyond `most`. */
+  readUnary(most: number): number {
+    let zeros = 0;
+    for (;;) {
+      if (this.#heldBits === 0) this.#load();
+      const leading = Math.clz32(this.#held << (32 - this.#heldBits));
+      if (leading < this.#heldBits) {
+        this.#heldBits -= leading + 1;
+        this.#held &= (1 << this.#heldBits) - 1;
+        zeros += leading;
+        if (zeros > most) throw new ChunkError('a run of zeros is too long');
+        return zeros;
+      }
+      zeros += this.#heldBits;
+      this.#heldBits = 0;
+      if (zeros > most) throw new ChunkError('a run of zeros is too long');
+    }
+  }
+
+  readVarint(): number {
+    let value = 0;
+    for (let scale = 1; scale < 2 ** 53; scale *= 0x80) {
+      const byte = this.#take(8);
+      value += (byte & 0x7f) * scale;
+      if (byte < 0x80) {
+        if (value > Number.MAX_SAFE_INTEGER) break;
+        return value;
+      }
+    }
+    throw new ChunkError('a number is too large');
+  }
+
+  /** Numbers in truncated binary into some places. */
+  readTruncated(target: Float64Array, places: Places, { bits, short }: Truncated): void {
+    if (bits >= PIECE_BITS) {
+      this.#readLong(target, places, { bits, short });
+      return;
+    }
+    const bytes = this.#bytes;
+    const shortMax = (short - 1) | 0;
+    let position = this.#position;
+    let held = this.#held;
+    let heldBits = this.#heldBits;
+    for (let index = places.start; index < places.end; index++) {
+      // One bit more than most of them need. Zeros stand for what is not there.
+      while (heldBits <= bits) {
+        held = (held << 8) | (bytes[position++] ?? 0);
+        heldBits += 8;
+      }
+      // 1 where it needs that bit, without a branch: no processor can foresee which do.
+      const longer = (shortMax - (held >>> (heldBits - bits))) >>> 31;
+      heldBits -= bits + longer;
+      target[index] = (held >>> heldBits) - (short & -longer);
+      held &= (1 << heldBits) - 1;
+    }
+    this.#position = position;
+    this.#held = held;
+    this.#heldBits = heldBits;
+    this.#giveBack();
+    if (this.#position > bytes.length) throw new ChunkError('unexpected end of data');
+  }
+
+  /** Golomb-Rice codes into some places. */
+  readRice(target: Float64Array, places: Places, parameter: number): void {
+    const scale = 2 ** parameter;
+    for (let index = places.start; index < places.end; index++) {
+      this.#fill();
+      const heldBits = this.#heldBits;
+      const quotient = heldBits === 0 ? 0 : Math.clz32(this.#held << (32 - heldBits));
+      const left = heldBits - quotient - 1 - parameter;
+      if (left >= 0 && quotient < RICE_ESCAPE) {
+        target[index] = quotient * scale + ((this.#held >>> left) & (scale - 1));
+        this.#held &= (1 << left) - 1;
+        this.#heldBits = left;
+      } else {
+        const zeros = this.readUnary(RICE_ESCAPE);
+        target[index] =
+          zeros === RICE_ESCAPE ? this.read(PLAIN_BITS) : zeros * scale + this.read(parameter);
+      }
+    }
+    this.#giveBack();
+  }
+
+  /** @throws {ChunkError} when bytes are left over. */
+  end(): void {
+    if (this.#position < this.#bytes.length) throw new ChunkError('trailing bytes');
+  }
+
+  #readLong(
+    target: Float64Array,
+    { start, end }: Places,
+    { bits, short }: Pick<Truncated, 'bits' | 'short'>,
+  ): void {
+    for (let index = start; index < end; index++) {
+      const value = this.read(bits);
+      target[index] = value < short ? value : value * 2 + this.read(1) - short;
+    }
+  }
+
+  #take(bits: number): number {
+    while (this.#heldBits < bits) this.#load();
+    this.#heldBits -= bits;
+    const value = this.#held >>> this.#heldBits;
+    this.#held &= (1 << this.#heldBits) - 1;
+    return value;
+  }
+
+  #load(): void {
+    const byte = this.#bytes[this.#position];
+    if (byte === undefined) throw new ChunkError('unexpected end of data');
+    this.#position += 1;
+    this.#held = (this.#held << 8) | byte;
+    this.#heldBits += 8;
+  }
+
+  /** Holds as many bits as there may be. */
+  #fill(): void {
+    while (this.#heldBits < PIECE_BITS && this.#position < this.#bytes.length) this.#load();
+  }
+
+  /** Whole bytes that were not needed. */
+  #giveBack(): void {
+    const bytes = this.#heldBits >>> 3;
+    this.#position -= bytes;
+    this.#heldBits &= 7;
+    this.#held >>>= bytes * 8;
+  }
+}

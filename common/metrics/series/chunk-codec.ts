@@ -1,0 +1,95 @@
+import { BitReader, BitWriter, ChunkError } from './bit-stream';
+import { decodeFloats, encodeFloats } from './float-column';
+import { decodeIntegers, encodeIntegers, isEncodable } from './integer-column';
+import type { Samples } from './samples';
+
+/**
+ * A sealed chunk: a stretch of one series, compressed without loss.
+ *
+ *     version      1 byte
+ *     count        varint
+ *     times        whole numbers, see integer-column.ts
+ *     values       doubles, see float-column.ts
+ *     padding      to the next byte
+ *     checksum     4 bytes, FNV-1a of everything before
+ */
+
+const VERSION = 1;
+const CHECKSUM_BYTES = 4;
+
+/** More is never written, and a chunk that claims more is not read. */
+export const CHUNK_SAMPLES_MAX = 65_536;
+
+/**
+ * @param samples 1 to CHUNK_SAMPLES_MAX, ascending in time, times in whole milliseconds.
+ * @throws {RangeError} for anything else.
+ */
+export function encodeChunk(samples: Samples): Uint8Array {
+  const { times, values } = samples;
+  if (times.length === 0 || times.length > CHUNK_SAMPLES_MAX || times.length !== values.length) {
+    throw new RangeError(
+      `A chunk holds 1 to ${CHUNK_SAMPLES_MAX} samples, not ${times.length} times and ${values.length} values`,
+    );
+  }
+  if (!isEncodable(times)) throw new RangeError('A chunk holds times in whole milliseconds');
+  const writer = new BitWriter(16 + times.length * 2);
+  writer.write(VERSION, 8);
+  writer.writeVarint(times.length);
+  encodeIntegers(writer, times);
+  encodeFloats(writer, values);
+  return sealed(writer.finish());
+}
+
+/** With its checksum behind it. */
+export function sealed(body: Uint8Array): Uint8Array {
+  const bytes = new Uint8Array(body.length + CHECKSUM_BYTES);
+  bytes.set(body);
+  viewOf(bytes).setUint32(body.length, checksumOf(body));
+  return bytes;
+}
+
+/** What a checksum stands behind. @throws {ChunkError} for bytes that are cut or damaged */
+export function unsealed(bytes: Uint8Array): Uint8Array {
+  if (bytes.length < CHECKSUM_BYTES) throw new ChunkError(`it has only ${bytes.length} bytes`);
+  const body = bytes.subarray(0, bytes.length - CHECKSUM_BYTES);
+  if (viewOf(bytes).getUint32(body.length) !== checksumOf(body)) {
+    throw new ChunkError('checksum mismatch');
+  }
+  return body;
+}
+
+/**
+ * The samples of a chunk, bit for bit as they were.
+ * @param roomFor gives two columns of that length
+ * @throws {ChunkError} for bytes that are cut, damaged, or of another version.
+ */
+export function decodeChunk(bytes: Uint8Array, roomFor = newColumns): Samples {
+  const reader = new BitReader(unsealed(bytes));
+  const version = reader.read(8);
+  if (version !== VERSION)
+    throw new ChunkError(`unsupported version ${version}, expected ${VERSION}`);
+  const count = reader.readVarint();
+  if (count === 0 || count > CHUNK_SAMPLES_MAX)
+    throw new ChunkError(`invalid sample count ${count}`);
+  const samples = roomFor(count);
+  decodeIntegers(reader, samples.times);
+  decodeFloats(reader, samples.values);
+  reader.end();
+  return samples;
+}
+
+export function newColumns(count: number): Samples {
+  return { times: new Float64Array(count), values: new Float64Array(count) };
+}
+
+function viewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
+function checksumOf(bytes: Uint8Array): number {
+  let hash = 0x811c9dc5;
+  for (let index = 0; index < bytes.length; index++) {
+    hash = Math.imul(hash ^ (bytes[index] as number), 0x01000193);
+  }
+  return hash >>> 0;
+}

@@ -1,0 +1,138 @@
+import { BitReader, BitWriter, ChunkError } from './bit-stream';
+import { sealed, unsealed } from './chunk-codec';
+import { decodeFloats, encodeFloats } from './float-column';
+import { decodeIntegers, encodeIntegers } from './integer-column';
+import { byHour, type HourRollUp, type RollUp, rollUp } from './roll-up';
+import type { Samples } from './samples';
+
+/** Hours that are kept together: a year of a series is 53 times as many. */
+export const WEEK_HOURS = 168;
+
+const VERSION = 1;
+const COLUMNS = ['min', 'max', 'sum', 'count', 'last'] as const satisfies (keyof RollUp)[];
+
+/** Rolled-up hours of one series, a column for each number. */
+export interface RollUps extends Readonly<Record<keyof RollUp, Float64Array>> {
+  /** Since the epoch, ascending. */
+  readonly hours: Float64Array;
+}
+
+/** Some of one series. */
+export interface SeriesRollUps {
+  readonly seriesId: number;
+  readonly rollUps: RollUps;
+}
+
+const NOTHING = new Float64Array(0);
+
+export const NO_ROLL_UPS: RollUps = {
+  ...{ hours: NOTHING, min: NOTHING, max: NOTHING },
+  ...{ sum: NOTHING, count: NOTHING, last: NOTHING },
+};
+
+/** Both since the epoch. */
+export function weekOf(hour: number): number {
+  return Math.floor(hour / WEEK_HOURS);
+}
+
+export function firstHourOf(week: number): number {
+  return week * WEEK_HOURS;
+}
+
+/** Of tidy samples. */
+export function rollUpSamples(samples: Samples): RollUps {
+  return rollUpColumns(
+    Array.from(byHour(samples), ([hour, values]) => ({ hour, ...rollUp(values) })),
+  );
+}
+
+/** @param some oldest first */
+export function rollUpColumns(some: readonly HourRollUp[]): RollUps {
+  return columnsOf((name) =>
+    Float64Array.from(some, (one) => (name === 'hours' ? one.hour : one[name])),
+  );
+}
+
+/** Those from hour `first` to before `end`; shares their memory. */
+export function rollUpsWithin(rollUps: RollUps, first: number, end: number): RollUps {
+  const { hours } = rollUps;
+  let from = 0;
+  let to = hours.length;
+  while (from < to && (hours[from] as number) < first) from += 1;
+  while (to > from && (hours[to - 1] as number) >= end) to -= 1;
+  return from === 0 && to === hours.length
+    ? rollUps
+    : columnsOf((name) => rollUps[name].subarray(from, to));
+}
+
+function columnsOf(make: (name: keyof RollUps) => Float64Array): RollUps {
+  return {
+    ...{ hours: make('hours'), min: make('min'), max: make('max') },
+    ...{ sum: make('sum'), count: make('count'), last: make('last') },
+  };
+}
+
+/** With that hour, in place of what there was of it. */
+export function withRollUp(rollUps: RollUps, hour: number, rollUp: RollUp): RollUps {
+  const { hours } = rollUps;
+  let place = hours.length;
+  while (place > 0 && (hours[place - 1] as number) >= hour) place -= 1;
+  const rest = hours[place] === hour ? place + 1 : place;
+  const put = (column: Float64Array, value: number) => {
+    const changed = new Float64Array(place + 1 + column.length - rest);
+    changed.set(column.subarray(0, place));
+    changed[place] = value;
+    changed.set(column.subarray(rest), place + 1);
+    return changed;
+  };
+  return {
+    hours: put(hours, hour),
+    min: put(rollUps.min, rollUp.min),
+    max: put(rollUps.max, rollUp.max),
+    sum: put(rollUps.sum, rollUp.sum),
+    count: put(rollUps.count, rollUp.count),
+    last: put(rollUps.last, rollUp.last),
+  };
+}
+
+/** @param rollUps one to a week of them */
+export function packRollUps(rollUps: RollUps): Uint8Array {
+  const writer = new BitWriter();
+  writer.write(VERSION, 8);
+  writer.writeVarint(rollUps.hours.length);
+  encodeIntegers(writer, rollUps.hours);
+  for (const name of COLUMNS) encodeFloats(writer, rollUps[name]);
+  return sealed(writer.finish());
+}
+
+/**
+ * Memory for one week after another, each of which holds until the next is asked for: to make six arrays for each
+ * takes as long as to unpack it.
+ */
+export function weekRoom(): (length: number) => RollUps {
+  const whole = newRollUps(WEEK_HOURS);
+  return (length) =>
+    length === WEEK_HOURS ? whole : columnsOf((name) => whole[name].subarray(0, length));
+}
+
+function newRollUps(length: number): RollUps {
+  return columnsOf(() => new Float64Array(length));
+}
+
+/**
+ * @param roomFor gives columns of that length
+ * @throws {ChunkError}
+ */
+export function unpackRollUps(bytes: Uint8Array, roomFor = newRollUps): RollUps {
+  const reader = new BitReader(unsealed(bytes));
+  const version = reader.read(8);
+  if (version !== VERSION) throw new ChunkError(`unsupported roll-up version ${version}`);
+  const length = reader.readVarint();
+  if (length === 0 || length > WEEK_HOURS)
+    throw new ChunkError(`invalid hour count ${length} for a week`);
+  const rollUps = roomFor(length);
+  decodeIntegers(reader, rollUps.hours);
+  for (const name of COLUMNS) decodeFloats(reader, rollUps[name]);
+  reader.end();
+  return rollUps;
+}

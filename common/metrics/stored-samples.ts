@@ -1,0 +1,27 @@
+import { z } from 'zod';
+import { labels } from '@/common/base/metric';
+import { machineText } from '@/common/base/text';
+import { seriesSelector } from './range';
+
+/** Which samples of a node, with `fromMs <= time < toMs`. */
+export const storedQuery = z.strictObject({
+  select: z.array(seriesSelector).min(1).max(8),
+  fromMs: z.number().min(0),
+  toMs: z.number().min(0),
+});
+
+export type StoredQuery = z.infer<typeof storedQuery>;
+
+/** What an agent tells of each series that has any: a chunk, see common/metrics/series/chunk-codec.ts. */
+export const reportedChunks = z.array(
+  z.object({ metric: machineText(256, 1), labels, chunk: z.base64() }),
+);
+
+export type ReportedChunks = z.infer<typeof reportedChunks>;
+
+/** The samples of a series as they were measured, oldest first. */
+export interface StoredSamples {
+  readonly metric: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly samples: readonly (readonly [atMs: number, value: number])[];
+}

@@ -1,0 +1,143 @@
+import type { CheckState } from '@/common/base/check-state';
+import type { NodeStatusName } from '@/common/fleet/node';
+
+const DAY_MS = 86_400_000;
+
+/** Over which times availability is told. */
+export const AVAILABILITY_DAYS = [1, 7, 30, 90] as const;
+
+/** `unknown`: nobody could see, or nothing was to be seen. */
+type Use = 'up' | 'down' | 'unknown';
+
+/** Milliseconds in each state. The four values add up to the period. */
+export interface Availability {
+  readonly days: (typeof AVAILABILITY_DAYS)[number];
+  readonly upMs: number;
+  readonly downMs: number;
+  /** Time in maintenance, regardless of state. */
+  readonly maintenanceMs: number;
+  readonly unknownMs: number;
+}
+
+/** A state from a moment on, until the next one. */
+export interface StateSince<State extends string> {
+  readonly fromMs: number;
+  readonly state: State;
+}
+
+/** As alerts see a node: down is what is critical, and of one that left nothing is expected. */
+const NODE_USES: Readonly<Record<NodeStatusName | 'unwatched', Use>> = {
+  live: 'up',
+  unreporting: 'up',
+  down: 'down',
+  stale: 'down',
+  left: 'unknown',
+  pending: 'unknown',
+  waiting: 'unknown',
+  quarantined: 'unknown',
+  revoked: 'unknown',
+  unwatched: 'unknown',
+};
+
+/** A warning is something to look at: what is checked still does its work. */
+const CHECK_USES: Readonly<Record<CheckState, Use>> = {
+  ok: 'up',
+  warning: 'up',
+  critical: 'down',
+  unknown: 'unknown',
+  pending: 'unknown',
+  stale: 'unknown',
+};
+
+interface Past {
+  readonly node: readonly StateSince<NodeStatusName | 'unwatched'>[];
+  /** Of a check on that node; without it the node itself is meant. */
+  readonly check?: readonly StateSince<CheckState>[];
+  /** They may overlap. */
+  readonly maintenance: readonly { readonly startMs: number; readonly endMs: number }[];
+}
+
+/**
+ * How long a node was up, or a check on it well, for each of the times that end now. While its node was
+ * not up nothing is known of a check: that it was down is told of the node.
+ */
+export function availabilityOf(past: Past, nowMs: number): readonly Availability[] {
+  const uses = usesOf(past, nowMs);
+  return AVAILABILITY_DAYS.map((days) => {
+    const spent = { up: 0, down: 0, unknown: 0, maintenance: 0 };
+    const sinceMs = nowMs - days * DAY_MS;
+    for (const { fromMs, untilMs, use } of uses) {
+      spent[use] += Math.max(0, untilMs - Math.max(fromMs, sinceMs));
+    }
+    const { up: upMs, down: downMs, maintenance: maintenanceMs } = spent;
+    const unknownMs = days * DAY_MS - upMs - downMs - maintenanceMs;
+    return { days, upMs, downMs, maintenanceMs, unknownMs };
+  });
+}
+
+interface Change {
+  readonly atMs: number;
+  readonly node?: Use;
+  readonly check?: Use;
+  /** One more maintenance holds, or one less. */
+  readonly maintenance?: 1 | -1;
+}
+
+/** One use after the other, up to now; before the first nothing is known. */
+function usesOf({ node, check, maintenance }: Past, nowMs: number) {
+  const changes: Change[] = [
+    ...node.map(({ fromMs, state }) => ({ atMs: fromMs, node: NODE_USES[state] })),
+    ...(check ?? []).map(({ fromMs, state }) => ({ atMs: fromMs, check: CHECK_USES[state] })),
+    ...maintenance.flatMap(({ startMs, endMs }): Change[] => [
+      { atMs: startMs, maintenance: 1 },
+      { atMs: endMs, maintenance: -1 },
+    ]),
+  ];
+  changes.sort((one, other) => one.atMs - other.atMs);
+  let stands: { node: Use; check: Use } = {
+    node: 'unknown',
+    check: check === undefined ? 'up' : 'unknown',
+  };
+  let works = 0;
+  return changes.map(({ atMs, maintenance: more = 0, ...change }, index) => {
+    stands = { ...stands, ...change };
+    works += more;
+    const untilMs = Math.min(nowMs, changes[index + 1]?.atMs ?? nowMs);
+    return { fromMs: atMs, untilMs, use: works > 0 ? ('maintenance' as const) : countsAs(stands) };
+  });
+
+  function countsAs(now: typeof stands): Use {
+    if (check === undefined) return now.node;
+    return now.node === 'up' ? now.check : 'unknown';
+  }
+}
+
+/** In percent of the time that counts; null where none does. */
+export function availablePercent({
+  upMs,
+  downMs,
+}: Pick<Availability, 'upMs' | 'downMs'>): number | null {
+  return upMs + downMs === 0 ? null : (100 * upMs) / (upMs + downMs);
+}
+
+/** `99.987 %`: never rounded up, so that 100 % means always. */
+export function percentText(percent: number): string {
+  return `${Math.floor(percent * 1_000) / 1_000} %`;
+}
+
+/** Of several nodes taken together. */
+export function sumOfAvailability(
+  all: readonly (readonly Availability[])[],
+): readonly Availability[] {
+  return AVAILABILITY_DAYS.map((days, index) => {
+    const sumOf = (part: Exclude<keyof Availability, 'days'>) =>
+      all.reduce((sum, one) => sum + (one[index]?.[part] ?? 0), 0);
+    return {
+      days,
+      upMs: sumOf('upMs'),
+      downMs: sumOf('downMs'),
+      maintenanceMs: sumOf('maintenanceMs'),
+      unknownMs: sumOf('unknownMs'),
+    };
+  });
+}

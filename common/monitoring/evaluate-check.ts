@@ -1,0 +1,180 @@
+import type { ResultState } from '@/common/base/check-state';
+import { ExpressionError } from '@/common/expression/errors';
+import type { EvaluationContext } from '@/common/expression/frame';
+import { Meter } from '@/common/expression/limits';
+import { type Path, pathText } from '@/common/expression/path';
+import { pathsOf } from '@/common/expression/paths-of';
+import type { Program } from '@/common/expression/program';
+import { findIn, type RootScope } from '@/common/expression/scope';
+import { reprOf } from '@/common/expression/show';
+import { isTrue, Missing, type Value, WholeFloat } from '@/common/expression/values';
+import type { CheckDefinition } from './check-definition';
+
+/** What of a check is evaluated, compiled. */
+export interface CheckPrograms {
+  readonly definition: Pick<CheckDefinition, 'summary' | 'way'>;
+  readonly variables: readonly (readonly [name: string, value: Program])[];
+  readonly criticalIf: Program | null;
+  readonly warningIf: Program | null;
+  readonly recoverIf: Program | null;
+  readonly outputs: Readonly<Record<'ok' | 'warning' | 'critical', CheckOutput | null>>;
+}
+
+/** A text of a check with values in it. */
+export interface CheckOutput {
+  /** @returns `undefined` when something in it is missing or fails: a state never depends on it */
+  fill(around: EvaluationContext): string | undefined;
+}
+
+/** What an evaluation says, before it is a result with its duration. */
+export interface CheckEvaluation {
+  readonly state: ResultState;
+  readonly output: string;
+  /** The condition of recovery does not hold. */
+  readonly holds: boolean;
+}
+
+/** Makes the surroundings of a check from the variables that it has. */
+export type ContextOf = (variables: RootScope) => EvaluationContext;
+
+/** The values of a check's variables, in the order of their coming; each sees those before. */
+class Variables implements RootScope {
+  readonly values = new Map<string, Value>();
+
+  lookup({ segments: [name = '', ...rest] }: Path): Value {
+    const value = this.values.get(name);
+    if (value === undefined) return new Missing(`this check has no variable ${name.slice(0, 60)}`);
+    return rest.length === 0 || value instanceof Missing
+      ? value
+      : findIn(value, rest, `variables.${name}`);
+  }
+
+  origin({ segments: [name = ''] }: Path) {
+    return this.values.has(name) ? { source: 'check variable' } : undefined;
+  }
+}
+
+/** Without asking the machine; for a check that needs not. */
+export function evaluateCheck(check: CheckPrograms, surroundings: ContextOf): CheckEvaluation {
+  return judged(() => {
+    const variables = new Variables();
+    const around = surroundings(variables);
+    for (const [name, program] of check.variables) {
+      variables.values.set(name, evaluatedOrMissing(name, program, around));
+    }
+    const found = conditionsOf(check).map((each) => each?.evaluate(around) ?? null);
+    return judge(check, found, around);
+  });
+}
+
+/** As `evaluateCheck`, asking the machine without holding anybody up. */
+export async function resolveCheck(
+  check: CheckPrograms,
+  surroundings: ContextOf,
+): Promise<CheckEvaluation> {
+  try {
+    const around = await contextOfCheck(check, surroundings);
+    const found: (Value | null)[] = [];
+    for (const each of conditionsOf(check)) found.push((await each?.resolve(around)) ?? null);
+    return judge(check, found, around);
+  } catch (error) {
+    return failed(error);
+  }
+}
+
+/**
+ * The surroundings with all variables of the check in them; one that fails is missing, and says so
+ * to whatever uses it.
+ */
+export async function contextOfCheck(
+  check: Pick<CheckPrograms, 'variables'>,
+  surroundings: ContextOf,
+): Promise<EvaluationContext> {
+  const variables = new Variables();
+  const around = surroundings(variables);
+  for (const [name, program] of check.variables) {
+    variables.values.set(name, await resolvedOrMissing(name, program, around));
+  }
+  return around;
+}
+
+async function resolvedOrMissing(
+  name: string,
+  program: Program,
+  around: EvaluationContext,
+): Promise<Value> {
+  try {
+    return await program.resolve(around);
+  } catch (error) {
+    return failedVariable(name, error);
+  }
+}
+
+function evaluatedOrMissing(name: string, program: Program, around: EvaluationContext): Value {
+  try {
+    return program.evaluate(around);
+  } catch (error) {
+    return failedVariable(name, error);
+  }
+}
+
+function failedVariable(name: string, error: unknown): Missing {
+  if (!(error instanceof ExpressionError)) throw error;
+  return new Missing(`variable ${name} failed: ${error.sentence}`);
+}
+
+function conditionsOf({ criticalIf, warningIf, recoverIf }: CheckPrograms) {
+  return [criticalIf, warningIf, recoverIf];
+}
+
+const VALUES_MAX = 3;
+
+/** For a check without words of its own: the condition, and the measured numbers in it. */
+function trueText({ text, tree }: Program, { scope }: EvaluationContext): string {
+  const values = new Map<string, string>();
+  for (const path of pathsOf(tree)) {
+    const value = scope.lookup(path);
+    const isNumber = typeof value === 'number' || value instanceof WholeFloat;
+    if (isNumber) values.set(pathText(path), reprOf(value, new Meter()));
+  }
+  const told = [...values].slice(0, VALUES_MAX).map(([name, value]) => `${name} is ${value}`);
+  return told.length === 0 ? `${text} is true` : `${text} is true: ${told.join(', ')}`;
+}
+
+function judge(
+  check: CheckPrograms,
+  [critical = null, warning = null, recover = null]: readonly (Value | null)[],
+  around: EvaluationContext,
+): CheckEvaluation {
+  const holds = recover !== null && !(recover instanceof Missing) && !isTrue(recover);
+  const say = (state: 'ok' | 'warning' | 'critical', program: Program | null): CheckEvaluation => {
+    const otherwise = program === null ? check.definition.summary : trueText(program, around);
+    return { state, holds, output: check.outputs[state]?.fill(around) ?? otherwise };
+  };
+  if (isMet(critical)) return say('critical', check.criticalIf);
+  if (isMet(warning)) return say('warning', check.warningIf);
+  const { way } = check.definition;
+  const missing = [critical, warning, recover].find((value) => value instanceof Missing);
+  if (missing !== undefined && way.is === 'evaluated' && way.unknownIfMissing) {
+    return { state: 'unknown', output: missing.reason, holds: false };
+  }
+  return say('ok', null);
+}
+
+function isMet(value: Value | null): boolean {
+  return value !== null && !(value instanceof Missing) && isTrue(value);
+}
+
+function judged(run: () => CheckEvaluation): CheckEvaluation {
+  try {
+    return run();
+  } catch (error) {
+    return failed(error);
+  }
+}
+
+/** An expression that fails says nothing of the machine. */
+function failed(error: unknown): CheckEvaluation {
+  if (!(error instanceof ExpressionError)) throw error;
+  return { state: 'unknown', output: error.sentence, holds: false };
+}

@@ -1,0 +1,73 @@
+import { z } from 'zod';
+import {
+  type DefinitionProblem,
+  definitionProblem,
+  expression,
+  line,
+  summary,
+} from '@/common/base/definition-schema';
+import { createPath, pathText } from '@/common/expression/path';
+import { ROLE_NEEDS_MAX } from './role';
+
+/** A role as its file says it; expressions are texts still. */
+export interface RoleDefinition {
+  readonly summary: string;
+  /** Who plays it, by a group set expression; null for every node that has its pack. */
+  readonly group: string | null;
+  /** An expression over `{{checks.<pack>.<name>.state}}`. */
+  readonly healthyIf: string;
+  /** Roles without which it cannot do well: `db.main`. */
+  readonly needs: readonly string[];
+}
+
+export type ReadRole = RoleDefinition | { readonly problem: DefinitionProblem };
+
+/** What a pack file holds, as the loader of packs hands it out. */
+export interface RoleDocument {
+  readonly document: unknown;
+  /** `service` for a check of the original with a role that follows it. */
+  readonly root: string | undefined;
+  readonly pack: string;
+  readonly name: string;
+}
+
+const ROLE_ID = /^[a-z][a-z0-9-]*\.[a-z0-9][\w/.-]*$/;
+const roleId = z.string().max(200).regex(ROLE_ID, 'expected a role with its pack, such as db.main');
+
+const ownRole = z.strictObject({
+  summary,
+  group: line.max(1_024).optional(),
+  healthy_if: expression,
+  /** One may stand without a list. */
+  needs: z.preprocess(
+    (value = []) => (typeof value === 'string' ? [value] : value),
+    z.array(roleId).max(ROLE_NEEDS_MAX),
+  ),
+});
+
+const group = z.object({ if_group: line.max(1_024).optional(), display_name: line.optional() });
+const originalService = group.extend({ check: group.optional() });
+
+/** Gives the content of a file of roles its meaning, or that of a service of the original. */
+export function readRole(file: RoleDocument): ReadRole {
+  if (file.root === 'service') return fromService(file);
+  const read = ownRole.safeParse(file.document);
+  if (!read.success) return { problem: definitionProblem(read.error, 'a role') };
+  const { group = '*', healthy_if: healthyIf, ...rest } = read.data;
+  return { ...rest, healthyIf, group: group === '*' ? null : group };
+}
+
+/** It is as well as the check inside of it. */
+function fromService({ document, pack, name }: RoleDocument): ReadRole {
+  const read = originalService.safeParse(document);
+  if (!read.success) return { problem: definitionProblem(read.error, 'a service') };
+  const { check = {}, ...service } = read.data;
+  const members = check.if_group ?? service.if_group ?? '*';
+  const state = pathText(createPath('checks', [pack, name, 'state']));
+  return {
+    summary: check.display_name ?? service.display_name ?? name,
+    group: members === '*' ? null : members,
+    healthyIf: `{{${state}}} == 'ok'`,
+    needs: [],
+  };
+}

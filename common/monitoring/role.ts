@@ -1,0 +1,42 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { PACK_LEVELS } from '@/common/base/pack';
+import { machineText } from '@/common/base/text';
+import type { Explanation } from '@/common/expression/explain';
+
+/** `unknown`: what its health depends on cannot be told. */
+export const ROLE_HEALTHS = ['passing', 'failing', 'unknown'] as const;
+export type RoleHealth = (typeof ROLE_HEALTHS)[number];
+
+export const ROLE_NEEDS_MAX = 50;
+export const ROLE_CHECKS_MAX = 200;
+
+/** A role (the original's service) that a node plays, and how it does. */
+export const roleDescriptor = z.strictObject({
+  /** `web.shop`: the pack and the file. */
+  id: machineText(200, 1),
+  pack: machineText(64, 1),
+  level: z.enum(PACK_LEVELS),
+  path: machineText(4_096),
+  summary: machineText(512),
+  /** Group set expression that selects its nodes; empty for all. */
+  group: machineText(1_024),
+  /** An expression over `{{checks.<pack>.<name>.state}}`. */
+  healthyIf: machineText(16_000),
+  /** Roles that it depends on, on any node. */
+  needs: z.array(machineText(200, 1)).max(ROLE_NEEDS_MAX).default([]),
+  /** Checks that its condition reads. */
+  checks: z.array(machineText(200, 1)).max(ROLE_CHECKS_MAX).default([]),
+  health: z.enum(ROLE_HEALTHS),
+  /** Why it fails; empty if healthy. */
+  reason: machineText(1_024),
+  sinceMs: moment,
+});
+
+export type RoleDescriptor = z.infer<typeof roleDescriptor>;
+
+/** Why a role is as it is: its condition, evaluated now. */
+export interface RoleExplanation {
+  readonly card: RoleDescriptor;
+  readonly healthyIf: Explanation;
+}

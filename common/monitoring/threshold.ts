@@ -1,0 +1,63 @@
+import { z } from 'zod';
+import { PARAMETER_NAME_FORM } from '@/common/base/parameter';
+import { machineText } from '@/common/base/text';
+import { isGroupName } from '@/common/expression/group-set/group-set';
+
+/** Where a setting applies. Empty fields match everything. */
+const thresholdScope = z.strictObject({
+  zone: z
+    .string()
+    .regex(/^[a-z0-9_.:-]{0,64}$/)
+    .default(''),
+  group: z
+    .string()
+    .refine((name) => name === '' || isGroupName(name), 'expected one group name')
+    .default(''),
+  nodeId: z
+    .string()
+    .regex(/^[\w-]{0,64}$/)
+    .default(''),
+  mount: z
+    .string()
+    .regex(/^(?:\/[^'\p{Cc}]{0,500})?$/u, 'expected a mount point such as /var')
+    .default(''),
+});
+
+export type ThresholdScope = z.output<typeof thresholdScope>;
+
+/** Replaces a check's settings at one scope. Without values and `enabled`, it removes them. */
+export const thresholdEdit = z.strictObject({
+  check: machineText(200, 1),
+  scope: thresholdScope,
+  values: z.record(z.string().regex(PARAMETER_NAME_FORM), z.number()).default({}),
+  /** Null to inherit. */
+  enabled: z.boolean().nullable().default(null),
+});
+
+export type ThresholdEdit = z.output<typeof thresholdEdit>;
+
+export interface ThresholdField {
+  readonly name: string;
+  readonly help: string;
+  readonly unit: string;
+}
+
+export interface ThresholdLevel {
+  /** Such as `Default`, `All nodes` or `Group db`. */
+  readonly label: string;
+  /** Null for defaults and host files, which the form cannot edit. */
+  readonly scope: ThresholdScope | null;
+  readonly values: Readonly<Record<string, number>>;
+  readonly enabled: boolean | null;
+  /** Whether it applies to the requested node, or to all nodes if none was requested. */
+  readonly applies: boolean;
+}
+
+export interface Thresholds {
+  readonly fields: readonly ThresholdField[];
+  /** Whether the check can be set per mount. */
+  readonly hasMounts: boolean;
+  /** In ascending priority. */
+  readonly levels: readonly ThresholdLevel[];
+  readonly zones: readonly string[];
+}

@@ -1,0 +1,50 @@
+import type { AlertMessage } from '@/common/alerting/alert-message';
+import type { ChannelKindName } from '@/common/alerting/channels/channel-kind';
+import type { Threads } from '@/common/alerting/channels/channel-request';
+import type { ChannelSettings } from '@/common/alerting/channels/channel-settings';
+import { DEFAULT_TEXTS } from '@/common/alerting/channels/text/default-texts';
+import { type DeliveryTools, deliver } from './deliver';
+import { type DeliveryOutcome, misconfigured } from './delivery-outcome';
+
+/** A channel with all that is needed to reach it. */
+export interface OpenChannel {
+  readonly id: string;
+  readonly settings: ChannelSettings;
+  /** Conversations that earlier messages of it have begun. */
+  readonly threads?: Threads;
+}
+
+/** Takes a message to where a channel leads, within some seconds. Whatever goes wrong is an outcome. */
+export type ChannelSender = (
+  channel: OpenChannel,
+  message: AlertMessage,
+) => Promise<DeliveryOutcome>;
+
+export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): ChannelSender {
+  return async ({ settings, threads = {} }, message) => {
+    const outcome = await deliver(settings, message, { ...tools, threads });
+    if (outcome.is !== 'refused') return outcome;
+    // Somebody may have closed or deleted the conversation: that must not cost a message.
+    const again =
+      Object.keys(threads).length === 0 ? outcome : await deliver(settings, message, tools);
+    if (again.is !== 'refused' || OWN_JUDGES.includes(settings.kind)) return again;
+    return inOneLine(settings, message, again);
+  };
+
+  /** Tells a message that is too much for a channel from a channel that takes none. */
+  async function inOneLine(
+    { kind, values }: ChannelSettings,
+    message: AlertMessage,
+    refused: DeliveryOutcome,
+  ): Promise<DeliveryOutcome> {
+    const { subject } = DEFAULT_TEXTS;
+    const short = { kind, values: { ...values, subject, short: subject, long: subject } };
+    const outcome = await deliver(short, message, tools);
+    if (outcome.is === 'refused') return misconfigured(refused.response);
+    if (outcome.is === 'failed') return outcome;
+    return { ...outcome, response: `Delivered as a one-line summary. ${refused.response}` };
+  }
+}
+
+/** Programs, which may have a reason to refuse one message and to take the next. */
+const OWN_JUDGES: readonly ChannelKindName[] = ['webhook', 'exec'];

@@ -1,0 +1,56 @@
+import { isMap, parse, parseDocument, stringify } from 'yaml';
+import { AppError } from '@/common/base/errors';
+import { parameterDefinition } from '@/common/base/parameter';
+
+export const PARAMETERS_FILE = 'parameters.yaml';
+
+/**
+ * The parameters of one level with those of another written into them; where one is defined, the value
+ * becomes its default. All else stays, comments too.
+ * @throws {AppError} CONFLICT for a text that is no YAML
+ */
+export function withParameters(text: string, values: string): string {
+  const document = parseDocument(text);
+  const given: unknown = parse(values) ?? {};
+  if (document.errors.length > 0 || typeof given !== 'object' || given === null) {
+    throw new AppError('CONFLICT', `${PARAMETERS_FILE} is invalid: fix it first.`);
+  }
+  for (const [name, value] of Object.entries(given)) {
+    const isValue = typeof value !== 'object' || Array.isArray(value);
+    document.setIn(isValue && isMap(document.get(name)) ? [name, 'default'] : [name], value);
+  }
+  return String(document);
+}
+
+export interface CommentedParameter {
+  readonly name: string;
+  readonly help: string;
+  readonly unit?: string | undefined;
+  /** Empty for a secret. */
+  readonly value: unknown;
+}
+
+/** A file that names every parameter, none of them set until somebody takes its # away. */
+export function parametersAsComments(
+  title: string,
+  parameters: readonly CommentedParameter[],
+): string {
+  const lines = [`# ${title}; uncomment a line to set its value.`];
+  for (const { name, help, unit, value } of parameters) {
+    const written = stringify({ [name]: value }).trimEnd();
+    lines.push('', `# ${help}${unit === undefined ? '' : ` (${unit})`}`);
+    lines.push(...written.split('\n').map((line) => `#${line}`));
+  }
+  return `${lines.join('\n')}\n`;
+}
+
+/** What a pack's own `parameters.yaml` defines. */
+export function parametersDefined(definitions: string): readonly CommentedParameter[] {
+  const defined: unknown = parse(definitions) ?? {};
+  return Object.entries(Object(defined)).flatMap(([name, definition]) => {
+    const read = parameterDefinition.safeParse(definition).data;
+    if (read === undefined) return [];
+    const { help, unit, secret } = read;
+    return [{ name, help, unit, value: secret === true ? '' : read.default }];
+  });
+}

@@ -1,0 +1,82 @@
+import { parse } from 'yaml';
+import {
+  coerceParameter,
+  type ParameterDefinition,
+  type ParameterValue,
+  parameterDefinition,
+} from '@/common/base/parameter';
+import { PARAMETERS_FILE } from './level-parameters';
+import type { PackLevels, PackTexts } from './pack-edit';
+
+/** What the definition says of them, if anything. */
+interface ParameterBounds {
+  readonly unit?: string;
+  readonly min?: number;
+  readonly max?: number;
+  readonly choices?: readonly (string | number)[];
+}
+
+/** A parameter form field. */
+export interface ParameterField
+  extends Pick<ParameterDefinition, 'type' | 'help'>,
+    ParameterBounds {
+  readonly name: string;
+  readonly isSecret: boolean;
+  /** It is set at the level that is edited. */
+  readonly isSet: boolean;
+  /** The value at that level; null if unset or secret. */
+  readonly own: ParameterValue | null;
+  /** The inherited value; null for a secret. */
+  readonly inherited: ParameterValue | null;
+}
+
+type Levels = Pick<PackLevels, 'present' | 'below'>;
+
+/** What may be set at a level; which programs run is the business of each machine. */
+export function parameterFields(pack: string, { present, below }: Levels): ParameterField[] {
+  const own = parametersAt(pack, present);
+  const weaker = below.map((level) => parametersAt(pack, level));
+  return [...definitionsOf([...weaker, own])]
+    .filter(([, { program }]) => program !== true)
+    .map(([name, definition]) => {
+      const { type, help, secret: isSecret = false } = definition;
+      const said = weaker.findLast((level) => level.has(name))?.get(name);
+      return {
+        ...{ name, type, help, isSecret, isSet: own.has(name), ...boundsOf(definition) },
+        own: isSecret ? null : saidValue(coerceParameter(definition, own.get(name))),
+        inherited: isSecret ? null : saidValue(coerceParameter(definition, said)),
+      };
+    });
+}
+
+function boundsOf({ unit, min, max, choices }: ParameterDefinition): ParameterBounds {
+  return {
+    ...(unit === undefined ? {} : { unit }),
+    ...(min === undefined ? {} : { min }),
+    ...(max === undefined ? {} : { max }),
+    ...(choices === undefined ? {} : { choices }),
+  };
+}
+
+type Said = ReadonlyMap<string, unknown>;
+
+function parametersAt(pack: string, texts: PackTexts): Said {
+  const said: unknown = parse(texts.get(`${pack}/${PARAMETERS_FILE}`) ?? '');
+  return new Map(Object.entries(Object(said)));
+}
+
+function definitionsOf(levels: readonly Said[]): ReadonlyMap<string, ParameterDefinition> {
+  const found = levels.flatMap((level) =>
+    [...level].flatMap(([name, said]) => {
+      const definition = parameterDefinition.safeParse(said).data;
+      return definition === undefined ? [] : [[name, definition] as const];
+    }),
+  );
+  return new Map(found);
+}
+
+/** A level says a value, or defines the parameter with one. */
+function saidValue(said: unknown): ParameterValue | null {
+  if (said === undefined) return null;
+  return parameterDefinition.safeParse(said).data?.default ?? (said as ParameterValue);
+}

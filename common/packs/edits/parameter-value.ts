@@ -1,0 +1,50 @@
+import { parse } from 'yaml';
+import { AppError } from '@/common/base/errors';
+import {
+  type ParameterDefinition,
+  type ParameterValue,
+  parameterMismatch,
+} from '@/common/base/parameter';
+import { redactCredentials } from '@/common/base/redact';
+import { splitTarget, unknownOption } from '@/common/base/target-line';
+
+/**
+ * What somebody wrote on a command line, as a value of the parameter.
+ * @throws {AppError} INVALID with what was expected; the text of a secret is not told
+ */
+export function parameterValueOf(
+  name: string,
+  text: string,
+  definition: ParameterDefinition,
+): ParameterValue {
+  const value = readValue(text, definition);
+  const misfit = parameterMismatch(definition, value);
+  if (misfit === undefined) {
+    validateOptions(name, value, definition);
+    return value as ParameterValue;
+  }
+  const found =
+    definition.secret === true ? 'something else' : JSON.stringify(redactCredentials(text));
+  throw new AppError('INVALID', `${name}: expected ${misfit}, found ${found}.`);
+}
+
+function validateOptions(name: string, value: unknown, { options }: ParameterDefinition): void {
+  if (options === undefined || !Array.isArray(value)) return;
+  for (const [index, line] of value.entries()) {
+    const problem = unknownOption(splitTarget(line).slice(1), options);
+    if (problem !== undefined)
+      throw new AppError('INVALID', `${name}, entry ${index + 1}: ${problem}.`);
+  }
+}
+
+function readValue(text: string, { type }: ParameterDefinition): unknown {
+  if (type === 'string') return text;
+  if (type === 'strings' && !text.trimStart().startsWith('[')) {
+    return text.split(',').flatMap((word) => (word.trim() === '' ? [] : [word.trim()]));
+  }
+  try {
+    return parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,71 @@
+import { isMap, parse, parseDocument, stringify } from 'yaml';
+import { AppError } from '@/common/base/errors';
+import { nearest } from '@/common/base/nearest';
+import { type ParameterDefinition, parameterDefinition } from '@/common/base/parameter';
+import { withParameters } from './level-parameters';
+import { parameterValueOf } from './parameter-value';
+
+/**
+ * The parameters of a level with other values.
+ * @param present the level's own file, or nothing
+ * @param texts all that is said of the pack's parameters, the strongest last
+ * @param words `memory_warning=95`
+ * @throws {AppError} NOT_FOUND for a parameter that nobody defines; INVALID for a value that does not fit;
+ * FORBIDDEN for what names programs
+ */
+export function withValues(
+  present: string,
+  texts: readonly string[],
+  words: readonly string[],
+): string {
+  const definitions = new Map(texts.flatMap(definitionsIn));
+  const values = words.map((word) => {
+    const at = word.indexOf('=');
+    const name = word.slice(0, at);
+    const definition = definitions.get(name);
+    if (definition === undefined) throw unknownParameter(name, [...definitions.keys()]);
+    if (definition.program === true) throw ofMachine(name);
+    return [name, parameterValueOf(name, word.slice(at + 1), definition)] as const;
+  });
+  return withParameters(present, stringify(Object.fromEntries(values)));
+}
+
+/**
+ * The parameters of a level without these.
+ * @returns null where nothing is left
+ * @throws {AppError} CONFLICT for one that the level itself defines
+ */
+export function withoutValues(text: string, names: readonly string[]): string | null {
+  if (names.length === 0) return text;
+  const document = parseDocument(text);
+  for (const name of names) {
+    if (isMap(document.get(name))) {
+      throw new AppError(
+        'CONFLICT',
+        `${name} is defined at this level and cannot be unset: set another value instead.`,
+      );
+    }
+    if (document.has(name)) document.delete(name);
+  }
+  const isEmpty = isMap(document.contents) && document.contents.items.length === 0;
+  return isEmpty ? null : String(document);
+}
+
+function ofMachine(name: string): AppError {
+  const message = `${name} specifies programs to run, so it must be set on each host with opsbro packs parameters set.`;
+  return new AppError('FORBIDDEN', message);
+}
+
+function definitionsIn(text: string): readonly (readonly [string, ParameterDefinition])[] {
+  const said: unknown = parse(text);
+  return Object.entries(Object(said)).flatMap(([name, definition]) => {
+    const read = parameterDefinition.safeParse(definition).data;
+    return read === undefined ? [] : [[name, read] as const];
+  });
+}
+
+function unknownParameter(name: string, names: readonly string[]): AppError {
+  const near = nearest(name.slice(0, 100), names);
+  const hint = near === undefined ? '' : `; did you mean ${near}`;
+  return new AppError('NOT_FOUND', `Unknown parameter ${name}${hint}.`);
+}

@@ -1,0 +1,239 @@
+import { z } from 'zod';
+import type { PackLevel } from '@/common/base/pack';
+import { machineText } from '@/common/base/text';
+import type { PackEdited } from './edits/pack-edit';
+import { rolloutPlan } from './rollout';
+
+/** Of one revision; an agent takes no more. */
+const REVISION_FILES_MAX = 1_500;
+const REVISION_BYTES_MAX = 4 * 1_048_576;
+const PACK_FILE_BYTES_MAX = 262_144;
+/** Of a revision as somebody sends it: in JSON, quotes and ends of lines take two. */
+export const PUSH_BYTES_MAX = 2 * REVISION_BYTES_MAX;
+const PATH_LENGTH_MAX = 200;
+
+/**
+ * Whose packs: of all nodes (`global`), or of those in a zone (`zone:lyon`). The server has one line
+ * of revisions for each.
+ */
+export const packScope = z
+  .string()
+  .regex(
+    /^(?:global|zone:[a-z0-9][a-z0-9_.:-]{0,63})$/,
+    'expected global, or a zone such as zone:lyon',
+  );
+
+export const GLOBAL_SCOPE = 'global';
+
+export function scopeOfZone(zone: string): string {
+  return `zone:${zone}`;
+}
+
+/** Levels that the server owns. */
+export type PushedLevel = Extract<PackLevel, 'global' | 'zone'>;
+
+export function levelOfScope(scope: string): PushedLevel {
+  return scope === GLOBAL_SCOPE ? 'global' : 'zone';
+}
+
+/** A folder for the pack, then folders and a file that hold definitions; no code, no hidden files. */
+const FILE_PATH =
+  /^[a-z][a-z0-9-]{0,63}\/(?!(?:collectors|functions|handlers)\/)(?:\w[\w.-]*\/){0,4}\w[\w.-]*\.(?:ya?ml|tpl|md)$/;
+
+/** Where a file of a revision lies: `linux/checks/memory.yaml`. */
+export const packFilePath = z
+  .string()
+  .max(PATH_LENGTH_MAX)
+  .regex(
+    FILE_PATH,
+    'expected a .yaml, .tpl or .md file in a pack, such as linux/checks/memory.yaml; code cannot be deployed',
+  );
+
+/** What a text is known by: its SHA-256 as 64 hexadecimal digits. */
+export const textHash = z.string().regex(/^[0-9a-f]{64}$/, 'expected a SHA-256 in hexadecimal');
+
+const revisionFile = z.strictObject({
+  path: packFilePath,
+  sha256: textHash,
+  bytes: z.number().int().min(0).max(PACK_FILE_BYTES_MAX),
+});
+
+export type RevisionFile = z.infer<typeof revisionFile>;
+
+/** Everything that a level consists of from one revision on, by path. */
+export const revisionFiles = z
+  .array(revisionFile)
+  .max(REVISION_FILES_MAX, `expected at most ${REVISION_FILES_MAX} files`)
+  .superRefine((files, context) => {
+    const problem = filesProblem(files);
+    if (problem !== undefined) context.addIssue({ code: 'custom', message: problem });
+  });
+
+function filesProblem(files: readonly RevisionFile[]): string | undefined {
+  const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
+  if (bytes > REVISION_BYTES_MAX) {
+    return `expected at most ${REVISION_BYTES_MAX} bytes in total, found ${bytes}`;
+  }
+  const paths = new Set(files.map(({ path }) => path));
+  if (paths.size < files.length) return 'duplicate path';
+  const inTheWay = files.find(({ path }) => foldersOf(path).some((folder) => paths.has(folder)));
+  return inTheWay && `a parent directory of ${inTheWay.path} is also a file`;
+}
+
+function foldersOf(path: string): string[] {
+  const parts = path.split('/');
+  return parts.slice(1).map((_, index) => parts.slice(0, index + 1).join('/'));
+}
+
+const reason = z.string().trim().min(1, 'Enter a reason for the revision history.').max(500);
+
+/** One file as it shall be from now on; `null` takes it away. */
+const packFileChange = z.strictObject({
+  path: packFilePath,
+  text: z
+    .string()
+    .max(PACK_FILE_BYTES_MAX)
+    .regex(/^[^\0]*$/, 'text must not contain NUL characters')
+    .nullable(),
+});
+
+export type PackFileChange = z.infer<typeof packFileChange>;
+
+/** What somebody means to push. */
+export const packDraft = z.strictObject({
+  scope: packScope,
+  /** The revision that was looked at; another one that came meanwhile is a conflict, never lost. */
+  base: z.number().int().min(0),
+  changes: z.array(packFileChange).min(1, 'no changes').max(REVISION_FILES_MAX),
+});
+
+export type PackDraft = z.infer<typeof packDraft>;
+
+/** Validation result of a draft. */
+export interface PackDraftCheck {
+  /** The validating node; null if none responded and only syntax was checked. */
+  readonly by: string | null;
+  readonly faults: readonly string[];
+}
+
+export const packPush = packDraft.extend({
+  reason,
+  /** Files that now hold all that the shipped ones of today say, see `packs.edit`. */
+  follows: z.array(packFilePath).max(REVISION_FILES_MAX).default([]),
+  /**
+   * The folder that holds all of it, as people call it: `a1b2c3d4e5f6 of our-packs`. What is edited here
+   * after that is told apart from it.
+   */
+  source: machineText(200, 1).optional(),
+  /** Goes out wave by wave; without it to all at once. */
+  rollout: rolloutPlan.optional(),
+});
+
+export type PackPush = z.infer<typeof packPush>;
+
+/** A computed edit, ready to review and deploy. */
+export interface PackEditDraft extends PackEdited {
+  readonly scope: string;
+  readonly base: number;
+  /** Whether the changes can modify hosts, and so should be deployed in waves. */
+  readonly modifiesHosts: boolean;
+  /** The current file contents, by path. */
+  readonly before: Readonly<Record<string, string>>;
+}
+
+/** A pack as the catalogue lists it. */
+export interface CatalogueRow {
+  readonly name: string;
+  readonly summary: string;
+  /** The built-in version; empty for a custom pack. */
+  readonly version: string;
+  /** Number of nodes on which it is active. */
+  readonly nodes: number;
+  /** The server's override levels, lowest first. */
+  readonly levels: readonly CatalogueLevel[];
+}
+
+export interface CatalogueLevel {
+  readonly scope: string;
+  readonly files: readonly CatalogueFile[];
+}
+
+export interface CatalogueFile {
+  readonly path: string;
+  /** `own`: not built in. `behind`: the built-in file has changed. `unknown`: not recorded. */
+  readonly lineage: 'own' | 'current' | 'behind' | 'unknown';
+}
+
+export const packRestore = z.strictObject({
+  scope: packScope,
+  /** The revision whose files are to be in force again. */
+  revision: z.number().int().min(0),
+  base: z.number().int().min(0),
+  reason,
+  rollout: rolloutPlan.optional(),
+});
+
+export type PackRestore = z.infer<typeof packRestore>;
+
+/** A revision as the history lists it. */
+export interface RevisionRow {
+  readonly scope: string;
+  readonly number: number;
+  readonly author: string;
+  readonly reason: string;
+  readonly createdMs: number;
+  readonly files: number;
+  readonly changed: readonly FileDifference[];
+}
+
+export interface FileDifference {
+  readonly path: string;
+  readonly change: 'added' | 'changed' | 'removed';
+  /** Hash of the built-in file that it is based on. */
+  readonly origin?: string;
+}
+
+/** A file and its content. */
+export interface PackFileText {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** A file in two revisions; null where it is absent. */
+export interface TextDifference extends FileDifference {
+  readonly before: string | null;
+  readonly after: string | null;
+}
+
+/** A node's applied and desired revisions. */
+export interface PackNodeRow {
+  readonly nodeId: string;
+  readonly name: string;
+  /** 0 for none. */
+  readonly revision: number;
+  /** The revision that it rejected; 0 for none. */
+  readonly refused: number;
+  readonly reason: string;
+  readonly atMs: number | null;
+}
+
+export function differencesOf(
+  before: readonly RevisionFile[],
+  after: readonly RevisionFile[],
+): FileDifference[] {
+  const was = new Map(before.map(({ path, sha256 }) => [path, sha256]));
+  const is = new Map(after.map(({ path, sha256 }) => [path, sha256]));
+  const paths = [...new Set([...was.keys(), ...is.keys()])].sort();
+  return paths.flatMap((path): FileDifference[] => {
+    if (was.get(path) === is.get(path)) return [];
+    if (!was.has(path)) return [{ path, change: 'added' }];
+    return [{ path, change: is.has(path) ? 'changed' : 'removed' }];
+  });
+}
+
+/** The result of saving a form that writes pack files. */
+export interface SavedRevision {
+  readonly revision: number;
+  /** Why the change is not active yet, such as a required approval; otherwise empty. */
+  readonly pending: string;
+}

@@ -1,0 +1,222 @@
+import type { RolloutNodeState, RolloutPlan, RolloutState } from './rollout';
+import { type Candidate, readWave } from './wave';
+
+/** Something that is wrong on a node, or may be. */
+export interface HealthSignal {
+  /** `check:linux.memory`, `rule:linux.passwd.owner`. */
+  readonly key: string;
+  /** How bad it is: less is worse. */
+  readonly rank: number;
+  /** Otherwise it is not decided yet: a result to be confirmed, a check without one. */
+  readonly isSure: boolean;
+  /** For people: `linux.memory is critical: 97 % used`. */
+  readonly text: string;
+  /** A rule is about to change the node: what comes of it can only be seen after that. */
+  readonly isAhead?: boolean;
+}
+
+/** A node as the server knows it at this moment. */
+export interface ObservedNode {
+  readonly nodeId: string;
+  readonly name: string;
+  /** `unsure`: not heard of, and not for long enough to say that it is gone. */
+  readonly presence: 'here' | 'gone' | 'unsure';
+  /** What it runs of these packs; 0 for nothing. */
+  readonly revision: number;
+  /** What it did not take last; 0 for none. */
+  readonly refused: number;
+  /** Why, or what keeps it from taking one that it tries again. */
+  readonly refusal: string;
+  readonly groups: ReadonlySet<string>;
+  readonly signs: readonly HealthSignal[];
+}
+
+export interface RolloutNode {
+  readonly nodeId: string;
+  readonly wave: number;
+  readonly state: RolloutNodeState;
+  readonly sinceMs: number;
+  readonly reason: string;
+  /** What was wrong before it was handed the revision, which is not the revision's fault: key and rank. */
+  readonly known: Readonly<Record<string, number>>;
+  /** The earlier number of this rollout that the node keeps until the rollout ends. */
+  readonly pinned?: number | null;
+}
+
+/** All that a roll-out needs to go on, wherever it was cut off. */
+export interface Rollout {
+  readonly revision: number;
+  readonly plan: RolloutPlan;
+  readonly state: RolloutState;
+  readonly reason: string;
+  /** Number of waves deployed. */
+  readonly wave: number;
+  readonly heldMs: number;
+  /** When it was looked at last, by the wall clock. */
+  readonly lookedMs: number;
+  readonly nodes: readonly RolloutNode[];
+}
+
+/** A node that is there has taken a revision within seconds, or its agent does not know of packs. */
+const TAKE_MS_MAX = 5 * 60_000;
+const NOT_TAKEN = 'revision not applied yet';
+/** A check without any result so far, such as one that others tell of, is waited for no longer. */
+const FIRST_RESULT_MS_MAX = 10 * 60_000;
+/**
+ * Time in which nobody looked, since no server was there or a clock jumped, proves nothing: neither that
+ * all is well nor that a node is late.
+ */
+const LOOK_MS_MAX = 15_000;
+
+/**
+ * Looks at the nodes that have the revision: one that is worse since then undoes all of it.
+ * @param observed those whose turn has come; who is missing was removed
+ */
+export function evaluateRollout(
+  rollout: Rollout,
+  observed: ReadonlyMap<string, ObservedNode>,
+  nowMs: number,
+): Rollout {
+  if (rollout.state !== 'running' && rollout.state !== 'paused') return rollout;
+  const passedMs = Math.min(Math.max(0, nowMs - rollout.lookedMs), LOOK_MS_MAX);
+  const unseenMs = nowMs - rollout.lookedMs - passedMs;
+  const nodes = rollout.nodes.flatMap((node) => {
+    const seen = observed.get(node.nodeId);
+    const known = unseenMs === 0 ? node : { ...node, sinceMs: node.sinceMs + unseenMs };
+    return seen === undefined ? [] : [judgeNode(known, seen, rollout, nowMs)];
+  });
+  const judged = { ...rollout, nodes, lookedMs: nowMs };
+  const failed = nodes.find(({ state }) => state === 'failed');
+  if (failed !== undefined) {
+    const name = observed.get(failed.nodeId)?.name ?? failed.nodeId;
+    return { ...judged, state: 'undone', reason: `${name}: ${failed.reason}` };
+  }
+  if (rollout.state === 'paused') return judged;
+  const doubtful = nodes.find(({ reason }) => reason !== '');
+  const name = observed.get(doubtful?.nodeId ?? '')?.name;
+  const reason = doubtful === undefined ? '' : `${name}: ${doubtful.reason}`;
+  // Whoever has just got it, or has yet to change by it, is watched for the whole time.
+  const isBegun = ({ nodeId, state }: RolloutNode) =>
+    state === 'handed' ||
+    (state === 'taken' && observed.get(nodeId)?.signs.some(({ isAhead }) => isAhead === true));
+  if (nodes.some(isBegun)) return { ...judged, heldMs: 0, reason };
+  // Somewhere in a large fleet a check is always in doubt: it holds the next wave, and not the time.
+  const heldMsMax = doubtful === undefined ? rollout.plan.holdMs : rollout.plan.holdMs - 1;
+  return { ...judged, heldMs: Math.min(rollout.heldMs + passedMs, heldMsMax), reason };
+}
+
+function judgeNode(
+  node: RolloutNode,
+  seen: ObservedNode,
+  rollout: Rollout,
+  nowMs: number,
+): RolloutNode {
+  switch (node.state) {
+    case 'queued':
+      if (seen.presence === 'here' && rollout.state === 'running') return handed(node, seen, nowMs);
+      if (nowMs - node.sinceMs < rollout.plan.awayMs) return node;
+      return become(node, ['expired', ''], nowMs);
+    case 'handed':
+      return become(node, takes(node, seen, node.pinned ?? rollout.revision, nowMs), nowMs);
+    case 'taken':
+      return become(node, standing(node, seen, nowMs), nowMs);
+    default:
+      return node;
+  }
+}
+
+type Standing = readonly [state: RolloutNodeState, reason: string];
+
+function become(node: RolloutNode, [state, reason]: Standing, nowMs: number): RolloutNode {
+  return { ...node, state, reason, sinceMs: state === node.state ? node.sinceMs : nowMs };
+}
+
+/** What a node makes of it that was told of the revision. */
+function takes(
+  { sinceMs }: RolloutNode,
+  { refused, refusal, presence, ...seen }: ObservedNode,
+  revision: number,
+  nowMs: number,
+): Standing {
+  if (refused === revision) return ['failed', `revision rejected: ${refusal}`];
+  if (seen.revision === revision) return ['taken', 'revision just applied'];
+  if (presence === 'gone') return ['queued', ''];
+  const isLate = presence === 'here' && nowMs - sinceMs >= TAKE_MS_MAX;
+  // Of another revision it may have refused what it likes.
+  const trouble = refused === 0 && refusal !== '' ? `: ${refusal}` : '';
+  if (!isLate) return ['handed', `${NOT_TAKEN}${trouble}`];
+  return ['failed', `online, but did not apply the revision within five minutes${trouble}`];
+}
+
+/** How a node does with the revision. */
+function standing(
+  { known, sinceMs }: RolloutNode,
+  { presence, signs }: ObservedNode,
+  nowMs: number,
+): Standing {
+  if (presence === 'gone') return ['failed', 'stopped reporting after applying the revision'];
+  if (presence === 'unsure') return ['taken', 'no recent reports'];
+  const fresh = signs.filter(({ key, rank }) => rank < (known[key] ?? Number.POSITIVE_INFINITY));
+  const worse = fresh.find(({ isSure }) => isSure);
+  if (worse !== undefined) return ['failed', worse.text];
+  const isWaitedFor = nowMs - sinceMs < FIRST_RESULT_MS_MAX;
+  const doubt =
+    signs.find(({ isAhead }) => isAhead) ??
+    fresh.find(({ rank }) => rank < RANK_OF_NO_RESULT || isWaitedFor);
+  return ['taken', doubt?.text ?? ''];
+}
+
+/** Of a check that has had no result yet: nothing is less bad and still a sign. */
+export const RANK_OF_NO_RESULT = 4;
+
+/** Whether the next wave is due, or the end. */
+export function isDue({ state, wave, heldMs, plan }: Rollout): boolean {
+  return state === 'running' && (wave === 0 || heldMs >= plan.holdMs);
+}
+
+/**
+ * Hands the revision to the next wave; waves without anybody are passed over. After the last one it
+ * is done, once nobody is waited for.
+ * @param fleet every node that the packs are for
+ */
+export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs: number): Rollout {
+  const touched = new Set(rollout.nodes.map(({ nodeId }) => nodeId));
+  const rest = fleet.filter(({ nodeId }) => !touched.has(nodeId));
+  const unsure = rest.find(({ presence }) => presence === 'unsure');
+  if (unsure !== undefined) {
+    const reason = `${unsure.name}: connection status not known yet`;
+    return { ...rollout, reason };
+  }
+  const candidates = rest.map(
+    ({ nodeId, groups, presence }): Candidate => ({ nodeId, groups, isHere: presence === 'here' }),
+  );
+  // Whoever is in none of the waves comes last.
+  const waves = [...rollout.plan.waves, 'all'];
+  for (let wave = rollout.wave; wave < waves.length && rest.length > 0; wave++) {
+    const chosen = readWave(waves[wave] ?? 'all')(candidates, fleet.length);
+    if (chosen.length === 0) continue;
+    const ids = new Set(chosen.map(({ nodeId }) => nodeId));
+    const next = rest.filter(({ nodeId }) => ids.has(nodeId));
+    const nodes = next.map((seen) => enter(seen, wave + 1, nowMs));
+    return {
+      ...rollout,
+      ...{ wave: wave + 1, heldMs: 0, lookedMs: nowMs, reason: '' },
+      nodes: [...rollout.nodes, ...nodes],
+    };
+  }
+  const away = rollout.nodes.filter(({ state }) => state === 'queued').length;
+  if (away === 0) return { ...rollout, state: 'done', reason: '' };
+  return { ...rollout, reason: `applied on all online nodes; waiting for ${away} offline` };
+}
+
+function enter(seen: ObservedNode, wave: number, nowMs: number): RolloutNode {
+  const node = { nodeId: seen.nodeId, wave, sinceMs: nowMs, reason: '', known: {} };
+  if (seen.presence === 'here') return handed({ ...node, state: 'handed' }, seen, nowMs);
+  return { ...node, state: 'queued' };
+}
+
+function handed(node: RolloutNode, { signs }: ObservedNode, nowMs: number): RolloutNode {
+  const known: Record<string, number> = {};
+  for (const { key, rank } of signs) known[key] = Math.min(rank, known[key] ?? rank);
+  return { ...node, state: 'handed', sinceMs: nowMs, reason: NOT_TAKEN, known };
+}

@@ -1,0 +1,33 @@
+import { compileGroupSet } from '@/common/expression/group-set/group-set';
+import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+
+/** A node that a revision has not been handed to. */
+export interface Candidate {
+  readonly nodeId: string;
+  /** With its zone as `zone:lyon`. */
+  readonly groups: ReadonlySet<string>;
+  readonly isHere: boolean;
+}
+
+/** Who is next. @param fleet how many nodes there are in all */
+export type Wave = (candidates: readonly Candidate[], fleet: number) => readonly Candidate[];
+
+/**
+ * `3`: so many nodes. `10%`: so much of the whole fleet. `all`: the rest. Anything else is a group
+ * set, in which a zone stands as `zone:lyon`. Numbers mean nodes that are there: whom nobody hears
+ * of cannot show whether a revision is good.
+ * @throws {ExpressionError} for what is none of these
+ */
+export function readWave(text: string): Wave {
+  const [, digits, percent] = /^(\d{1,6})\s*(%?)$/.exec(text.trim()) ?? [];
+  if (digits !== undefined) {
+    const amount = Number(digits);
+    return (candidates, fleet) => {
+      const wanted = percent === '' ? amount : Math.ceil((fleet * Math.min(amount, 100)) / 100);
+      return candidates.filter(({ isHere }) => isHere).slice(0, wanted);
+    };
+  }
+  if (text.trim() === 'all') return (candidates) => candidates;
+  const isMeant = compileGroupSet(readGroupSet(text));
+  return (candidates) => candidates.filter(({ groups }) => isMeant(groups));
+}

@@ -1,0 +1,45 @@
+import { z } from 'zod';
+import { fleetPause } from '@/common/compliance/fleet-pause';
+import { waiverEdit } from '@/common/compliance/waiver';
+
+/** A position of the kill switch. It never expires: a pause must not end because nobody is heard. */
+export const switchPosition = z.strictObject({
+  /** Grows with every change. */
+  serial: z.number().int().min(1),
+  pause: fleetPause.nullable(),
+});
+
+export type SwitchPosition = z.infer<typeof switchPosition>;
+
+/** Plain JSON, the same in a session, in a letter and on the disk. */
+export const signedSwitch = z.strictObject({
+  /** A `SwitchPosition` as JSON. */
+  text: z.string().max(10_000),
+  /** Of the server, raw Ed25519. */
+  publicKey: z.base64().max(44),
+  signature: z.base64().max(88),
+});
+
+export type SignedSwitch = z.infer<typeof signedSwitch>;
+
+/** What an agent holds, as it stores it and tells other agents; `null` before the first order. */
+export const storedSwitch = z.strictObject({ held: signedSwitch.nullable() });
+
+/** What a node needs of a waiver. It knows its own groups best, also without a server. */
+export const nodeWaiver = waiverEdit.pick({
+  rules: true,
+  rule: true,
+  group: true,
+  expiresMs: true,
+});
+
+export type NodeWaiver = z.infer<typeof nodeWaiver>;
+
+/** What a server tells an agent not to change. */
+export const enforcementConfig = z.strictObject({
+  /** `null` where nobody ever paused. */
+  switch: signedSwitch.nullable(),
+  waivers: z.array(nodeWaiver),
+});
+
+export type EnforcementConfig = z.infer<typeof enforcementConfig>;

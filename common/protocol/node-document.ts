@@ -1,0 +1,85 @@
+import { z } from 'zod';
+import { parseJson } from '@/common/base/json';
+import { packDescriptor, reportedPackErrors } from '@/common/base/pack-descriptor';
+import { machineText } from '@/common/base/text';
+import { rulesDescriptor } from '@/common/compliance/reported-rules';
+import { reportedMembership, reportedRoundTrips } from '@/common/fleet/reported-membership';
+import { dashboardDescriptor } from '@/common/metrics/dashboard';
+import { checkDescriptor } from '@/common/monitoring/check-status';
+import { detectorDescriptor, nodeGroups } from '@/common/monitoring/detection';
+import { roleDescriptor } from '@/common/monitoring/role';
+
+/**
+ * What a node tells of its set-up, each document whole whenever it changed. `check`, `detector`,
+ * `role`, `rules`, `dashboard` and `pack` have one for each of theirs, by id; `groups`, `pack-faults`,
+ * `membership` and `round-trips` are single, with an empty key.
+ */
+export const DOCUMENT_SCHEMAS = {
+  check: checkDescriptor,
+  detector: detectorDescriptor,
+  role: roleDescriptor,
+  rules: rulesDescriptor,
+  dashboard: dashboardDescriptor,
+  pack: packDescriptor,
+  groups: nodeGroups,
+  'pack-faults': reportedPackErrors,
+  membership: reportedMembership,
+  'round-trips': reportedRoundTrips,
+} as const;
+
+export const DOCUMENT_KINDS = [
+  'check',
+  'detector',
+  'role',
+  'rules',
+  'dashboard',
+  'pack',
+  'groups',
+  'pack-faults',
+  'membership',
+  'round-trips',
+] as const;
+
+/** Kinds of which a node has one document, with an empty key. */
+export const SINGLE_KINDS = ['groups', 'pack-faults', 'membership', 'round-trips'] as const;
+export type SingleKind = (typeof SINGLE_KINDS)[number];
+
+export type DocumentKind = keyof typeof DOCUMENT_SCHEMAS;
+export type DocumentOf<Kind extends DocumentKind> = z.output<(typeof DOCUMENT_SCHEMAS)[Kind]>;
+
+/** In place of a key: the document is the list of all keys of its kind, and there are no others. */
+export const ALL_KEYS = '*';
+export const allKeys = z.array(machineText(200, 1)).max(10_000);
+
+/** Characters of one document; what is longer is cut by whoever makes it, and says so. */
+export const DOCUMENT_LENGTH_MAX = 65_536;
+
+export const nodeDocument = z.strictObject({
+  kind: z.enum(DOCUMENT_KINDS),
+  key: machineText(200),
+  json: machineText(DOCUMENT_LENGTH_MAX, 1),
+});
+
+/** A document on its way from the agent, or in the database. */
+export type NodeDocument = z.infer<typeof nodeDocument>;
+
+/** @returns what is in it; `undefined` for what is not of its kind's form, such as of another version */
+export function readDocument<Kind extends DocumentKind>(
+  kind: Kind,
+  json: string,
+): DocumentOf<Kind> | undefined {
+  const form: z.ZodType = DOCUMENT_SCHEMAS[kind];
+  const read = form.safeParse(parseJson(json));
+  return read.success ? (read.data as DocumentOf<Kind>) : undefined;
+}
+
+const RULE_TITLES_PROTOCOL = 9;
+
+/** Removes the fields that a server with an older protocol would reject. */
+export function documentForProtocol(protocol: number, document: NodeDocument): NodeDocument {
+  if (protocol >= RULE_TITLES_PROTOCOL || document.kind !== 'rules') return document;
+  const content = readDocument('rules', document.json);
+  if (content === undefined) return document;
+  const rules = content.rules.map(({ title: _title, ...rule }) => rule);
+  return { ...document, json: JSON.stringify({ ...content, rules }) };
+}

@@ -1,0 +1,22 @@
+import { z } from 'zod';
+import { packsWanted } from './pack-deployments';
+import { gossipSelf } from './zone-config';
+
+/**
+ * What an agent follows, by topic. All of it is one subscription: tRPC holds 6.5 kB for each, for as
+ * long as the session lasts, and a server has thousands of sessions.
+ */
+export const configTopics = z.strictObject({
+  enforcement: z.literal(true).optional(),
+  desired: z.literal(true).optional(),
+  questions: z.literal(true).optional(),
+  zones: gossipSelf.optional(),
+  alerts: z.literal(true).optional(),
+  packs: packsWanted.optional(),
+});
+
+export type ConfigTopics = z.infer<typeof configTopics>;
+export type ConfigTopic = keyof ConfigTopics;
+
+/** What is said on a topic is checked by whoever follows it. */
+export type ConfigUpdate = readonly [topic: ConfigTopic, said: unknown];

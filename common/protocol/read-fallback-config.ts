@@ -1,0 +1,108 @@
+import { z } from 'zod';
+import { type AlertRoute, alertRoute } from '@/common/alerting/alert-route';
+import {
+  type FallbackConfig,
+  fallbackConfig,
+  pushedChannel,
+  pushedSilence,
+} from './fallback-config';
+
+/** What an agent makes of its orders. */
+interface ReadOrders {
+  /** Undefined when nothing can be made of them. */
+  readonly orders: FallbackConfig | undefined;
+  /** Where they say what this version does not know: `routes.2.matcher.tags`. Never what stands there: it may be secret. */
+  readonly unknown: readonly string[];
+}
+
+const parts = z.looseObject({
+  routes: z.array(z.unknown()),
+  silences: z.array(z.unknown()),
+  channels: z.array(z.unknown()),
+});
+
+/**
+ * Reads orders of a server that may be of a later version. Whatever they say that is not known here, people
+ * rather hear too much than nothing: such a route takes more and lets later ones be asked as well, such a
+ * silence holds nothing back, and such a channel is left out. What is unknown and empty asks for nothing.
+ */
+export function readFallbackConfig(said: unknown): ReadOrders {
+  const read = parts.safeParse(said);
+  if (!read.success) return { orders: undefined, unknown: placesOf(read.error) };
+  const { routes, silences, channels, ...rest } = read.data;
+  const found = {
+    routes: routes.map((one) => readPart(alertRoute, one)),
+    silences: silences.map((one) => readPart(pushedSilence, one)),
+    channels: channels.map((one) => readPart(pushedChannel, one)),
+  };
+  const orders = fallbackConfig.safeParse({
+    ...rest,
+    routes: found.routes.flatMap(widened),
+    silences: found.silences.flatMap(understood),
+    channels: found.channels.flatMap(understood),
+  });
+  const unknown = Object.entries(found).flatMap(([name, list]) =>
+    list.flatMap((one, at) => one.unknown.map((place) => `${name}.${at}.${place}`)),
+  );
+  return orders.success
+    ? { orders: orders.data, unknown }
+    : { orders: undefined, unknown: [...unknown, ...placesOf(orders.error)] };
+}
+
+interface ReadPart<Part> {
+  /** Without what is not known; undefined where too little is left. */
+  readonly part: Part | undefined;
+  readonly unknown: readonly string[];
+}
+
+function readPart<Part>(schema: z.ZodType<Part>, said: unknown): ReadPart<Part> {
+  const read = schema.safeParse(said);
+  if (read.success) return { part: read.data, unknown: [] };
+  const rest = structuredClone(said);
+  const unknown = read.error.issues.flatMap((issue) => {
+    if (issue.code === 'unrecognized_keys') {
+      const places = issue.keys.map((key) => [...issue.path, key]);
+      return places.filter((place) => !isEmpty(takeOut(rest, place)));
+    }
+    // The whole field, or all that a matcher asks for in it: a part of that would mean something else.
+    const place = issue.path.slice(0, issue.path[0] === 'matcher' ? 2 : 1);
+    takeOut(rest, place);
+    return [place];
+  });
+  return {
+    part: schema.safeParse(rest).data,
+    unknown: [...new Set(unknown.map((place) => place.join('.')))],
+  };
+}
+
+function widened({ part, unknown }: ReadPart<AlertRoute>): readonly AlertRoute[] {
+  if (part === undefined) return [];
+  return [unknown.length === 0 ? part : { ...part, goesOn: true }];
+}
+
+function understood<Part>({ part, unknown }: ReadPart<Part>): readonly Part[] {
+  return part === undefined || unknown.length > 0 ? [] : [part];
+}
+
+/** @returns what stood there */
+function takeOut(from: unknown, place: readonly PropertyKey[]): unknown {
+  const [name, ...rest] = place;
+  if (typeof from !== 'object' || from === null || name === undefined) return from;
+  const value: unknown = Reflect.get(from, name);
+  if (rest.length > 0) return takeOut(value, rest);
+  Reflect.deleteProperty(from, name);
+  return value;
+}
+
+function isEmpty(value: unknown): boolean {
+  return (
+    value === null ||
+    value === '' ||
+    value === false ||
+    (Array.isArray(value) && value.length === 0)
+  );
+}
+
+function placesOf({ issues }: z.ZodError): readonly string[] {
+  return issues.map(({ path }) => path.join('.'));
+}

@@ -1,0 +1,8 @@
+summary: Clock synchronization
+if: "not is_missing({{collector.clock_sync.synchronized}})"
+interval: 60s
+warning_if: "not {{collector.clock_sync.synchronized}}"
+ok_output: "the clock is synchronized"
+warning_output: "the clock is not synchronized; check the NTP client"
+# Allow time to synchronize after boot.
+for: 30m

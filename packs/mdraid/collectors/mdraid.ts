@@ -1,0 +1,34 @@
+import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { fact, gauge } from '@/agent/collectors/shape';
+
+/** Source: `/proc/mdstat`, see md(4). */
+export default defineCollector({
+  name: 'mdraid',
+  summary: 'Status of Linux software RAID arrays.',
+  intervalMs: 60_000,
+  shape: {
+    count: gauge('count', 'Arrays, excluding metadata containers.'),
+    degraded: fact<string[]>('Arrays that are inactive, broken or missing a disk.'),
+    failed: fact<string[]>('Disks marked as faulty.'),
+  },
+  async collect({ host }) {
+    const arrays = (host.tryText('/proc/mdstat') ?? '')
+      .split(/^(?=md\S* : )/m)
+      // An IMSM or DDF container is always inactive.
+      .filter((block) => block.startsWith('md') && !/super external:(?:imsm|ddf)/.test(block))
+      .map(parseArray);
+    if (arrays.length === 0) return notEligible('no arrays found in /proc/mdstat');
+    const degraded = arrays.flatMap(({ problems }) => problems);
+    const failed = arrays.flatMap((array) => array.failed);
+    return { kind: 'data', data: { count: arrays.length, degraded, failed } };
+  },
+});
+
+function parseArray(block: string): { problems: string[]; failed: string[] } {
+  const [name, , state = 'unknown'] = block.split(/\s+/);
+  const [, wanted, active] = /\[(\d+)\/(\d+)\]/.exec(block) ?? [];
+  const faulty = [...block.matchAll(/([^\s[]+)\[\d+\](?:\([A-Z]\))*\(F\)/g)];
+  const problems = state === 'active' ? [] : [`${name} is ${state}`];
+  if (Number(active) < Number(wanted)) problems.push(`${name} has ${active} of ${wanted} disks`);
+  return { problems, failed: faulty.map(([, disk]) => `${disk} in ${name}`) };
+}

@@ -1,0 +1,43 @@
+import {
+  type CollectContext,
+  missingConfiguration,
+  type Outcome,
+} from '@/agent/collectors/define-collector';
+import { queryService, type Unavailable } from '@/agent/collectors/service/query-service';
+import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
+import { addressOf, queryRows, Refusal, roleOf, watch } from './session';
+
+type Row = Readonly<Record<string, unknown>>;
+
+/** Asks the server of this machine one statement. */
+export function queryPostgresql<Data>(
+  { host, parameters, signal }: Pick<CollectContext, 'host' | 'parameters' | 'signal'>,
+  statement: string,
+  dataOf: (rows: readonly Row[], latencyMs: number) => Data,
+): Promise<Outcome<Data | Unavailable>> {
+  const address = addressOf(host, parameters);
+  const role = roleOf(host, parameters);
+  const make = `sudo -u postgres createuser --role=pg_monitor ${role}`;
+  return queryService(
+    { host, parameters, signal },
+    {
+      watch,
+      address,
+      permissionFix: 'Give the agent user access to the socket.',
+      async ask(limit) {
+        const begunMs = host.nowMs();
+        try {
+          const rows = await queryRows({ host, parameters, signal: limit }, statement);
+          return { kind: 'data', data: dataOf(rows, host.nowMs() - begunMs) };
+        } catch (error) {
+          if (!(error instanceof Refusal)) throw error;
+          const password = `If the role exists and requires a password: ${setSecretFix('postgresql', 'password')}`;
+          return missingConfiguration(
+            `PostgreSQL denied access: ${error.message.slice(0, 300)}`,
+            `Create the role with: ${make}. ${password}`,
+          );
+        }
+      },
+    },
+  );
+}

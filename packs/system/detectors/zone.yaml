@@ -1,0 +1,4 @@
+summary: The zone of the node, such as zone::lan
+if: "{{configuration.zone}} != ''"
+groups: ["zone::{{configuration.zone}}"]
+interval: 10s

@@ -1,0 +1,7 @@
+-- CreateTable
+CREATE TABLE "RuleGroup" (
+    "key" TEXT NOT NULL,
+    "status" TEXT NOT NULL,
+
+    CONSTRAINT "RuleGroup_pkey" PRIMARY KEY ("key")
+);

@@ -1,0 +1,134 @@
+// Uses only Node built-ins, because it runs before any package is installed.
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { agentPublicKey, keepAgent, stopProcess } from './agent-process.mjs';
+import { Demo } from './demo/demo.mjs';
+import { launchOptions, USAGE } from './launch-options.mjs';
+import { startServerProcess } from './server-process.mjs';
+import { checkNode, isCheckout, projectVersion, root, setUp } from './set-up.mjs';
+import { quietStages, run, stage } from './stages.mjs';
+
+/**
+ * Implements `npm start` and `opsbro start`: runs the server and a local agent until interrupted.
+ * @param {readonly string[]} args
+ */
+export function launch(args) {
+  run(() => start(args));
+}
+
+/** @param {readonly string[]} args */
+async function start(args) {
+  checkNode();
+  const options = launchOptions(args);
+  if (options.help) return void process.stdout.write(USAGE);
+  process.stdout.write(`\nOpsBro ${projectVersion()}\n\n`);
+  if (isCheckout) await setUp();
+
+  const agentDirectory = join(options.data, 'agent');
+  const flags = JSON.parse(readFileSync(join(root, 'agent/v8-flags.json'), 'utf8'));
+  let step = 'starting';
+  const server = startServerProcess(options, (next) => {
+    step = next;
+  });
+  /** @type {ReturnType<typeof keepAgent> | undefined} */
+  let agent;
+  const demo = new Demo();
+  stopOnSignal(async () => {
+    await Promise.all([agent?.stop(), demo.stop()]);
+    await stopProcess(server.child);
+  });
+
+  const url = await stage('listening', async (show) => {
+    const address = await server.listening;
+    show(address);
+    return address;
+  });
+  const publicKey = agentPublicKey(agentDirectory);
+  publicKey.catch(() => {});
+  const { setUpLink, agentUrl, serverKey, ownCertificate } = await stage(
+    'database',
+    async (show) => {
+      const shown = setInterval(() => show(step), 100);
+      const ready = await server.ready.finally(() => clearInterval(shown));
+      show('');
+      return ready;
+    },
+  );
+  await stage('agent', async (show) => {
+    await server.enrol(await publicKey, hostname());
+    agent = keepAgent({
+      directory: agentDirectory,
+      name: options.name,
+      server: agentUrl,
+      serverKey,
+      flags,
+      onEnd: (reason) => process.stderr.write(`\nThe agent exited: ${reason}.\n`),
+    });
+    show(options.name || hostname());
+  });
+  printAddresses({ url, setUpLink, ownCertificate });
+  process.stdout.write('  Stop        Ctrl-C\n\n');
+  if (options.open) openBrowser(setUpLink ?? url);
+
+  server.child.on('exit', (code, signal) => {
+    if (stopping) return;
+    const log = join(options.data, 'server/log/server.log');
+    const how = signal === null ? `with code ${code}` : `on signal ${signal}`;
+    const restart = isCheckout ? 'npm start' : 'opsbro start';
+    process.stderr.write(
+      `\nThe server exited ${how}. Check ${log}, then run "${restart}" again.\n`,
+    );
+    void Promise.all([agent?.stop(), demo.stop()]).then(() => process.exit(1));
+  });
+
+  if (options.demo > 0) await demo.start({ ...options, server, agentUrl, serverKey, flags });
+}
+
+/** @param {{ url: string, setUpLink: string | undefined, ownCertificate: string | undefined }} place */
+function printAddresses({ url, setUpLink, ownCertificate }) {
+  process.stdout.write(`\n  Dashboard   ${url}\n`);
+  if (setUpLink !== undefined) {
+    process.stdout.write(
+      `  First visit ${setUpLink}\n              Creates the admin account. Single use; expires in 1 hour.\n`,
+    );
+  }
+  if (ownCertificate !== undefined) {
+    process.stdout.write(
+      `  Certificate Self-signed, so browsers show a warning. SHA-256 fingerprint:\n              ${ownCertificate}\n`,
+    );
+  }
+}
+
+let stopping = false;
+
+/**
+ * Ctrl-C and SIGTERM stop everything in order; a second one does not wait.
+ * @param {() => Promise<void>} stop
+ */
+function stopOnSignal(stop) {
+  for (const signal of ['SIGINT', 'SIGTERM']) {
+    process.on(signal, () => {
+      if (stopping) process.exit(1);
+      stopping = true;
+      quietStages();
+      const startedMs = performance.now();
+      void stop().then(() => {
+        const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1);
+        process.stdout.write(`\n  Stopped cleanly in ${seconds} s.\n`);
+        process.exit(0);
+      });
+    });
+  }
+}
+
+/** @param {string} url */
+function openBrowser(url) {
+  const program = process.platform === 'darwin' ? 'open' : 'xdg-open';
+  const child = spawn(program, [url], { stdio: 'ignore', detached: true });
+  child.on('error', () =>
+    process.stderr.write(`Cannot run ${program}. Open the dashboard URL manually.\n`),
+  );
+  child.unref();
+}

@@ -1,0 +1,81 @@
+import { AppError } from '@/common/base/errors';
+import type { Database } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import { bearerOf } from '../tokens/token-format';
+import type { TokenLookup } from '../tokens/token-lookup';
+import type { Auth } from './auth';
+import type { AuthenticatedSession } from './session-lookup';
+import { findValidCredentials, SESSION_IDLE_MS_MAX } from './session-store';
+
+interface DoorkeeperDeps {
+  readonly auth: Pick<Auth, 'recognise'>;
+  readonly tokens: TokenLookup;
+  readonly recentTokens: TokenLookup;
+}
+
+/** Tells who asks, by token or by cookie. A token that does not count is never overlooked. */
+export function createAuthenticator({ auth, tokens, recentTokens }: DoorkeeperDeps) {
+  return {
+    /**
+     * By the `Authorization` header, else by the session cookie.
+     * @throws {AppError} UNAUTHENTICATED for a token that does not count
+     */
+    async recognise(headers: Headers, address: string): Promise<AuthenticatedSession | undefined> {
+      const given = headers.get('authorization');
+      return given === null ? auth.recognise(headers, address) : byToken(given, address);
+    },
+
+    byToken,
+
+    /** For what changes nothing; see `createRecentTokens`. */
+    byRecentToken: (given: Authorization, address: string) => recentTokens(tokenIn(given), address),
+  };
+
+  function byToken(given: Authorization, address: string): Promise<AuthenticatedSession> {
+    return tokens(tokenIn(given), address);
+  }
+}
+
+/** As the header says it: `Bearer opsk_…` */
+type Authorization = string | null | undefined;
+
+function tokenIn(given: Authorization): string {
+  const token = bearerOf(given);
+  if (token !== undefined) return token;
+  throw new AppError('UNAUTHENTICATED', 'Expected "Authorization: Bearer opsk_…".');
+}
+
+/**
+ * Of those who came in before, the ones who could still come in. Whose rights have changed is not
+ * among them: they come back with the new ones.
+ */
+export async function stillAllowed(
+  database: Database,
+  actors: readonly Actor[],
+  nowMs: number,
+): Promise<ReadonlySet<Actor>> {
+  const doors = actors.map(({ door }) => door);
+  const sessionIds = doors.flatMap((door) => (door.kind === 'browser' ? [door.sessionId] : []));
+  const tokenIds = doors.flatMap((door) => (door.kind === 'token' ? [door.tokenId] : []));
+  const rows = await findValidCredentials(database, {
+    sessionIds,
+    tokenIds,
+    now: new Date(nowMs),
+    idleSince: new Date(nowMs - SESSION_IDLE_MS_MAX),
+  });
+  const known = new Map(rows.map(({ id, ...rights }) => [id, rights]));
+  return new Set(actors.filter((actor) => hasSameRights(actor, known)));
+}
+
+function hasSameRights(
+  { user, door }: Actor,
+  known: ReadonlyMap<string, { readonly role: string; readonly grants: readonly string[] }>,
+): boolean {
+  if (door.kind === 'console') return true;
+  const rights = known.get(door.kind === 'browser' ? door.sessionId : door.tokenId);
+  if (rights === undefined || rights.role !== user.role) return false;
+  return (
+    rights.grants.length === user.grants.length &&
+    user.grants.every((grant) => rights.grants.includes(grant))
+  );
+}

@@ -1,0 +1,33 @@
+import type { Database, Sql, SqlValue } from '@/server/db/database';
+
+export async function clearAddressAttempts(sql: Sql): Promise<void> {
+  await sql.query(`DELETE FROM "LoginTry" WHERE key LIKE 'address:%' OR key LIKE 'token:%'`);
+}
+
+/** What the limiter asks for of a PostgreSQL client, with our statements under it. */
+export function storeOptions(database: Database) {
+  const storeClient = {
+    async query({ text, values }: { text: string; values: readonly SqlValue[] }) {
+      const { rows, affected } = await database.query<{ points: number; expire: bigint }>(
+        text,
+        values,
+      );
+      const plain = rows.map(({ points, expire }) => ({ points, expire: Number(expire) }));
+      // As node-postgres counts: of a SELECT, the rows that it gives.
+      return { rows: plain, rowCount: Math.max(rows.length, affected) };
+    },
+  };
+  return {
+    storeClient,
+    storeType: 'client',
+    tableName: 'LoginTry',
+    tableCreated: true,
+    clearExpiredByTimeout: false,
+  };
+}
+
+export async function forgetExpired(database: Database): Promise<void> {
+  await database.query(
+    'DELETE FROM "LoginTry" WHERE expire < (extract(epoch FROM now()) * 1000)::int8',
+  );
+}

@@ -1,0 +1,99 @@
+import { genericOAuth } from 'better-auth/plugins';
+import { z } from 'zod';
+import { OIDC_PROVIDER } from './auth-paths';
+
+/** A sign-in service of the company's own, by OpenID Connect. */
+export interface OidcConfig {
+  /** `https://id.example.org/realms/ops`; its discovery document is found below it. */
+  readonly issuer: string;
+  readonly clientId: string;
+  readonly clientSecret: string;
+  /** What its button says. */
+  readonly name: string;
+  /**
+   * Its own session does not count: whoever signs in here proves it there each time, and it says
+   * when (`auth_time`). Some services cannot; with them whoever holds the browser is believed.
+   */
+  readonly askAgain: boolean;
+}
+
+export interface OidcFlow {
+  /** How the client secret is sent to the token endpoint. */
+  readonly authentication: 'basic' | 'post';
+  /** The address of the user who recently authenticated in the browser of the current request. */
+  signedInEmail(): string | undefined;
+}
+
+const DISCOVERY_TIMEOUT_MS = 10_000;
+
+const discovery = z.object({
+  token_endpoint_auth_methods_supported: z.array(z.string()).default([]),
+});
+
+function discoveryUrl(issuer: string): string {
+  return `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
+}
+
+/**
+ * Selects a client authentication method that the provider offers. The standard's default is Basic.
+ * @returns undefined if the discovery document cannot be read
+ */
+export async function discoverAuthentication({
+  issuer,
+}: OidcConfig): Promise<OidcFlow['authentication'] | undefined> {
+  try {
+    const signal = AbortSignal.timeout(DISCOVERY_TIMEOUT_MS);
+    const response = await fetch(discoveryUrl(issuer), { signal });
+    if (!response.ok) return undefined;
+    const methods = discovery.parse(await response.json()).token_endpoint_auth_methods_supported;
+    return methods.includes('client_secret_post') ? 'post' : 'basic';
+  } catch {
+    return undefined;
+  }
+}
+
+const isTrue = (claim: unknown): boolean => [true, 'true', 1, '1'].includes(claim as string);
+
+/**
+ * An identity is linked to an account only if the provider verified its address (`xms_edov` in
+ * Microsoft Entra), or if the account's owner is signed in and therefore confirms the link.
+ */
+function identityOf(claims: Readonly<Record<string, unknown>>, signedInEmail: string | undefined) {
+  const { email, preferred_username: username, email_verified, xms_edov } = claims;
+  // Entra omits the address of a user without a mailbox. A user name is never verified.
+  const address = [email, username].find((claim) => typeof claim === 'string' && claim !== '');
+  if (typeof address !== 'string') return {};
+  const isVerified = address === email && (isTrue(email_verified) || isTrue(xms_edov));
+  const isConfirmed = address.toLowerCase() === signedInEmail?.toLowerCase();
+  return { email: address, emailVerified: isVerified || isConfirmed };
+}
+
+/**
+ * The authorisation code flow with PKCE, state and nonce. The ID token's signature, issuer and
+ * audience are checked against the discovery document. It never creates an account.
+ */
+export function oidcPlugin(
+  { issuer, clientId, clientSecret, name, askAgain }: OidcConfig,
+  { authentication, signedInEmail }: OidcFlow,
+) {
+  return genericOAuth({
+    config: [
+      {
+        providerId: OIDC_PROVIDER,
+        name,
+        discoveryUrl: discoveryUrl(issuer),
+        clientId,
+        clientSecret,
+        authentication,
+        scopes: ['openid', 'email', 'profile'],
+        pkce: true,
+        ...(askAgain && { prompt: 'login' as const, authorizationUrlParams: { max_age: '0' } }),
+        requireIdTokenVerification: true,
+        mapProfileToUser: (claims) => identityOf(claims, signedInEmail()),
+        disableSignUp: true,
+        disableImplicitSignUp: true,
+        overrideUserInfo: false,
+      },
+    ],
+  });
+}

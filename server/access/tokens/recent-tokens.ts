@@ -1,0 +1,41 @@
+import type { Clock } from '@/common/base/clock';
+import type { AuthenticatedSession } from '../auth/session-lookup';
+import type { TokenLookup } from './token-lookup';
+
+/** As long as an open socket may outlive its token, where the news of that is lost. */
+const KEPT_MS = 1_000;
+
+export interface RecentTokensDeps {
+  readonly clock: Clock;
+  readonly tokens: TokenLookup;
+  /** Moves on with every change of anybody's rights. */
+  readonly connections: { readonly changes: number };
+}
+
+/**
+ * Recognises a token once a second, and anew when anybody's rights have changed. For reading metrics alone:
+ * the panels of a dashboard ask together and are answered from memory, but each would wait for the database.
+ */
+export function createRecentTokens(deps: RecentTokensDeps): TokenLookup {
+  const { clock, tokens, connections } = deps;
+  const begin = () => ({
+    sinceMs: clock.nowMs(),
+    changes: connections.changes,
+    recognised: new Map<string, AuthenticatedSession>(),
+  });
+  let recent = begin();
+
+  return async (text, address) => {
+    if (clock.nowMs() - recent.sinceMs >= KEPT_MS || connections.changes !== recent.changes) {
+      recent = begin();
+    }
+    // Taken before it is read: what a change overtakes goes where nobody looks any more.
+    const { recognised } = recent;
+    const key = `${address} ${text}`;
+    const known = recognised.get(key);
+    if (known !== undefined && known.untilMs > clock.wallMs()) return known;
+    const found = await tokens(text, address);
+    recognised.set(key, found);
+    return found;
+  };
+}

@@ -1,0 +1,52 @@
+import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
+import { AppError } from '@/common/base/errors';
+import { openSecretFile } from '@/server/access/identity/secret-file';
+
+const CIPHER = 'aes-256-gcm';
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
+const NO_SALT = new Uint8Array();
+
+/**
+ * Keeps passwords and tokens of channels unreadable in the database and its backups: the key lies in
+ * a file. Each text is bound to its place, so that one cannot be put where another belongs.
+ */
+export interface AlertCipher {
+  /** Before there is anything that it seals: servers with a copy of the folder are to have it too. */
+  makeKey(): void;
+  seal(place: string, value: unknown): Uint8Array<ArrayBuffer>;
+  /** @throws {AppError} CONFLICT where the key is missing or another one */
+  open(place: string, sealed: Uint8Array): unknown;
+}
+
+/** @param directory the server's part of the data directory */
+export function openAlertCipher(directory: string): AlertCipher {
+  const purpose = 'which encrypts channel settings';
+  const file = openSecretFile({ directory, name: 'alerts.secret', purpose });
+  const key = () => Buffer.from(hkdfSync('sha256', file.read(), NO_SALT, 'opsbro alerts v1', 32));
+  return {
+    makeKey: () => file.makeIfMissing(),
+    seal(place, value) {
+      const nonce = randomBytes(NONCE_BYTES);
+      const cipher = createCipheriv(CIPHER, key(), nonce).setAAD(Buffer.from(place));
+      const text = cipher.update(JSON.stringify(value), 'utf8');
+      return new Uint8Array(Buffer.concat([nonce, text, cipher.final(), cipher.getAuthTag()]));
+    },
+    open(place, sealed) {
+      const bytes = Buffer.from(sealed);
+      const decipher = createDecipheriv(CIPHER, key(), bytes.subarray(0, NONCE_BYTES), {
+        authTagLength: TAG_BYTES,
+      });
+      decipher.setAAD(Buffer.from(place)).setAuthTag(bytes.subarray(-TAG_BYTES));
+      try {
+        const text = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
+        return JSON.parse(Buffer.concat([text, decipher.final()]).toString('utf8'));
+      } catch {
+        throw new AppError(
+          'CONFLICT',
+          'The settings were encrypted with another key. Copy "server/keys/alerts.secret" from the original server, or enter them again.',
+        );
+      }
+    },
+  };
+}

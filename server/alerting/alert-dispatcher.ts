@@ -1,0 +1,135 @@
+import type { MessageSource } from '@/common/alerting/alert-message';
+import type { AlertEffects } from '@/common/alerting/engine/alert-effects';
+import { AlertEngine } from '@/common/alerting/engine/alert-engine';
+import type { Clock } from '@/common/base/clock';
+import type { Database } from '@/server/db/database';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { readAlertSettings } from './alert-settings-store';
+import { type Changed, ConditionFeed, type Listening } from './condition-feed';
+import { EffectsWriter } from './effects-writer';
+import { mergeFallbackLog } from './fallback/merge-fallback-log';
+import { type AckRequest, findAckRequests } from './incidents/ack-store';
+import type { Suppressions } from './incidents/incident-record';
+import { dropStrayMembers, readSavedAlerts } from './incidents/incident-store';
+
+export interface AlertDispatcherDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly claim: Claim;
+  readonly source: MessageSource;
+}
+
+/** What may have changed since the last look. */
+export interface DispatchInput extends Changed {
+  /** Routes, channels, silences, or the fleet. */
+  readonly isSettings: boolean;
+}
+
+/** Of the time that passes, at most this part goes into finding out why nobody is told. */
+const HOLDS_SHARE = 20;
+
+/**
+ * Alerting, while this server does it: how everything stands goes into the engine, and what comes of
+ * that into the database. After a failure another one goes on from there.
+ */
+export class AlertDispatcher {
+  readonly #deps: AlertDispatcherDeps;
+  readonly #engine: AlertEngine;
+  readonly #feed: ConditionFeed;
+  readonly #writer: EffectsWriter;
+  #settings = '';
+  #holds: Suppressions = new Map();
+  #holdsDueMs = 0;
+
+  private constructor(
+    deps: AlertDispatcherDeps,
+    parts: { engine: AlertEngine; feed: ConditionFeed; writer: EffectsWriter },
+  ) {
+    this.#deps = deps;
+    this.#engine = parts.engine;
+    this.#feed = parts.feed;
+    this.#writer = parts.writer;
+  }
+
+  /** @param listening of the desk before, where this server has heard reports all the time */
+  static async open(deps: AlertDispatcherDeps, listening?: Listening): Promise<AlertDispatcher> {
+    const { database, clock, source } = deps;
+    await mergeFallbackLog(deps);
+    await dropStrayMembers(database);
+    const saved = await readSavedAlerts(database);
+    const settings = await readAlertSettings(database, source, clock.wallMs());
+    const known = saved.incidents
+      .flatMap(({ subjects }) => subjects.map(({ condition }) => condition))
+      .filter(({ severity, isFlapping }) => severity !== 'ok' || isFlapping);
+    return new AlertDispatcher(deps, {
+      engine: new AlertEngine({ settings, saved }),
+      feed: new ConditionFeed({ ...deps, known, listening }),
+      writer: new EffectsWriter(deps, saved.incidents),
+    });
+  }
+
+  /** When to look again, by the wall clock, if nothing changes before. */
+  get nextMs(): number | null {
+    return this.#engine.nextMs;
+  }
+
+  get listening(): Listening {
+    return this.#feed.listening;
+  }
+
+  /** Nothing could be heard for a while: nobody is silent because of that. */
+  listenAnew(): void {
+    this.#feed.listenAnew();
+  }
+
+  everything(): Promise<Changed> {
+    return this.#feed.everything();
+  }
+
+  /** @returns whether there is something to send */
+  async look(news: DispatchInput): Promise<boolean> {
+    const { database, clock } = this.#deps;
+    if (news.isSettings) await this.#configure();
+    for await (const { conditions, gone } of this.#feed.look(news)) {
+      this.#engine.observe(conditions, clock.wallMs());
+      this.#engine.forget(gone, clock.wallMs());
+    }
+    const acks = await findAckRequests(database);
+    for (const { incidentId, ack } of acks) {
+      this.#engine.acknowledge(incidentId, ack, clock.wallMs());
+    }
+    return this.#advance(acks);
+  }
+
+  async #advance(acks: readonly AckRequest[]): Promise<boolean> {
+    const effects: AlertEffects = this.#engine.advance(this.#deps.clock.wallMs());
+    this.#explain(effects.incidents.length > 0);
+    await this.#writer.write(effects, { acks, holds: this.#holds });
+    return effects.messages.length > 0;
+  }
+
+  async #configure(): Promise<void> {
+    const { database, clock, source } = this.#deps;
+    const settings = await readAlertSettings(database, source, clock.wallMs());
+    const written = JSON.stringify(settings);
+    if (written === this.#settings) return;
+    this.#settings = written;
+    this.#engine.configure(settings, clock.wallMs());
+  }
+
+  /** Thousands of problems take a while to explain, and a moment later it is the same. */
+  #explain(isChanged: boolean): void {
+    const { clock } = this.#deps;
+    const startMs = clock.nowMs();
+    if (startMs < this.#holdsDueMs) return;
+    const problems = this.#engine.problems(clock.wallMs());
+    if (problems.length === 0 && this.#holds.size === 0 && !isChanged) return;
+    this.#holds = new Map(problems.map(({ condition, hold }) => [condition.key, hold]));
+    const endMs = clock.nowMs();
+    this.#holdsDueMs = endMs + (endMs - startMs) * HOLDS_SHARE;
+  }
+}

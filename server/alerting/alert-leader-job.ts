@@ -1,0 +1,114 @@
+import type { Cancel } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { AlertDispatcher, type AlertDispatcherDeps } from './alert-dispatcher';
+import type { Listening } from './condition-feed';
+import { NotifierReturn } from './fallback/notifier-return';
+import { PendingEvents, WATCHED_EVENTS } from './pending-events';
+
+export interface AlertLeaderJobDeps extends AlertDispatcherDeps {
+  readonly log: Log;
+  /** There is something to send. */
+  readonly onMessages: () => void;
+}
+
+/** Nodes fall silent without telling. */
+const ROUND_MS = 2_000;
+/** What changes together is looked at together. */
+const GATHER_MS = 50;
+/** Without a look for so long, reports may not have been heard either. */
+const DEAF_MS = 15_000;
+
+/** Has alerting done by the one server that holds the claim: from the first report to the queue. */
+export class AlertLeaderJob {
+  readonly #deps: AlertLeaderJobDeps;
+  readonly #stop = new AbortController();
+  #desk: AlertDispatcher | undefined;
+  readonly #news = new PendingEvents();
+  readonly #tellers: NotifierReturn;
+  /** Since when reports come in, while it waits for those who told people. */
+  #listening: Listening | undefined;
+  #lookedMs: number;
+  #looking: Promise<void> = Promise.resolve();
+  #cancel: Cancel = () => undefined;
+  #dueMs = Number.POSITIVE_INFINITY;
+  /** By the last look: as much time passes until the next. */
+  #spentMs = 0;
+
+  constructor(deps: AlertLeaderJobDeps) {
+    this.#deps = deps;
+    this.#lookedMs = deps.clock.nowMs();
+    this.#tellers = new NotifierReturn(deps.database, deps.clock);
+  }
+
+  /** Null while another server does it, or none can. */
+  get lookedMs(): number | null {
+    return this.#desk === undefined ? null : this.#lookedMs;
+  }
+
+  start(): void {
+    void this.#follow();
+    this.#arm(0);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    this.#cancel();
+    await this.#looking;
+  }
+
+  async #follow(): Promise<void> {
+    for await (const events of this.#deps.bus.follow(WATCHED_EVENTS, this.#stop.signal)) {
+      const reasons = events.filter((event) => this.#news.hear(event));
+      if (reasons.length > 0) this.#arm(Math.max(GATHER_MS, this.#spentMs));
+    }
+  }
+
+  #arm(delayMs: number): void {
+    const { clock } = this.#deps;
+    const dueMs = clock.nowMs() + delayMs;
+    if (this.#stop.signal.aborted || this.#dueMs <= dueMs) return;
+    this.#cancel();
+    this.#dueMs = dueMs;
+    this.#cancel = clock.after(delayMs, () => {
+      this.#looking = this.#looking.then(() => this.#look());
+    });
+  }
+
+  async #look(): Promise<void> {
+    const { clock, log } = this.#deps;
+    this.#dueMs = Number.POSITIVE_INFINITY;
+    const startMs = clock.nowMs();
+    try {
+      if (this.#deps.claim.isHeld) await this.#round(startMs);
+      else this.#desk = undefined;
+    } catch (error) {
+      // What it holds is not what the database has: the next one goes on from there.
+      this.#desk = undefined;
+      log.warn('failed to evaluate alerts', { reason: messageOf(error) });
+    }
+    this.#spentMs = clock.nowMs() - startMs;
+    const nextMs = this.#desk?.nextMs ?? Number.POSITIVE_INFINITY;
+    const restMs = Math.min(ROUND_MS, nextMs - clock.wallMs());
+    this.#arm(Math.max(GATHER_MS, this.#spentMs, restMs));
+  }
+
+  async #round(nowMs: number): Promise<void> {
+    if (this.#desk === undefined && !(await this.#tellers.isOver())) {
+      this.#listening ??= { nowMs, wallMs: this.#deps.clock.wallMs() };
+      return;
+    }
+    const before = this.#news.takeTold() ? undefined : this.#desk;
+    const isNew = before === undefined;
+    const desk =
+      before ?? (await AlertDispatcher.open(this.#deps, this.#desk?.listening ?? this.#listening));
+    this.#desk = desk;
+    this.#listening = undefined;
+    if (!isNew && nowMs - this.#lookedMs > DEAF_MS) desk.listenAnew();
+    const isAll = isNew || this.#news.isAll;
+    const news = this.#news.take(nowMs);
+    const found = isAll ? { ...news, ...(await desk.everything()) } : news;
+    if (await desk.look(found)) this.#deps.onMessages();
+    this.#lookedMs = this.#deps.clock.nowMs();
+  }
+}

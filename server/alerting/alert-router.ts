@@ -1,0 +1,56 @@
+import { z } from 'zod';
+import {
+  acknowledgeRequest,
+  backtestRequest,
+  incidentHistoryQuery,
+  incidentId,
+  incidentQuery,
+  noiseQuery,
+  noteRequest,
+} from '@/common/alerting/alert-query';
+import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+
+const numbered = z.strictObject({ id: incidentId });
+
+export const alertRouter = router({
+  /** List open incidents, most severe first, then newest. */
+  list: viewerProcedure
+    .input(incidentQuery)
+    .query(({ ctx, input }) => ctx.services.alerts.list(input)),
+
+  /** Get an incident with its subjects, events, notifications and related changes. */
+  one: viewerProcedure.input(numbered).query(({ ctx, input }) => ctx.services.alerts.one(input.id)),
+
+  /** List resolved incidents, most recently resolved first. */
+  history: viewerProcedure
+    .input(incidentHistoryQuery)
+    .query(({ ctx, input }) => ctx.services.alerts.history(input)),
+
+  /** List the noisiest alerts, with suggestions. */
+  noise: viewerProcedure
+    .input(noiseQuery)
+    .query(({ ctx, input }) => ctx.services.alerts.noise(input.days)),
+
+  /** Compare a check's recent problems with those under other parameter values. */
+  backtest: viewerProcedure
+    .input(backtestRequest)
+    .query(({ ctx, input }) => ctx.services.alerts.backtest(input)),
+
+  /** Acknowledge an incident. Escalation stops and reminders are sent at most weekly. */
+  acknowledge: operatorProcedure
+    .input(acknowledgeRequest)
+    .mutation(({ ctx, input }) => ctx.services.alerts.acknowledge(input, ctx.actor)),
+
+  /** Remove an acknowledgement. */
+  unacknowledge: operatorProcedure
+    .input(numbered)
+    .mutation(({ ctx, input }) => ctx.services.alerts.unacknowledge(input.id, ctx.actor)),
+
+  /** Add a note to an open or resolved incident. */
+  note: operatorProcedure
+    .input(noteRequest)
+    .mutation(({ ctx, input }) => ctx.services.alerts.note(input, ctx.actor)),
+
+  /** Signal changes to incidents, silences or channels, at most twice a second. */
+  watch: viewerProcedure.subscription(({ ctx, signal }) => ctx.services.alerts.watch(signal)),
+});

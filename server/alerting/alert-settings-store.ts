@@ -1,0 +1,103 @@
+import type { MessageSource } from '@/common/alerting/alert-message';
+import { type AlertRoute, alertRoute } from '@/common/alerting/alert-route';
+import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
+import type { AlertFleet, AlertSettings, FleetRole } from '@/common/alerting/engine/alert-settings';
+import { ALL_KEYS } from '@/common/protocol/node-document';
+import type { Sql } from '@/server/db/database';
+import { listChannels, type StoredChannel } from './channels/channel-store';
+import { channelCheck } from './external-condition-queries';
+import { listRoutes, type StoredRoute } from './route-store';
+import { findSilences } from './silences/silence-store';
+
+/**
+ * All that people decided, and what the engine must know of the fleet.
+ * @param revised the routes as somebody thinks of having them
+ */
+export async function readAlertSettings(
+  sql: Sql,
+  source: MessageSource,
+  nowMs: number,
+  revised = (routes: readonly StoredRoute[]) => routes,
+): Promise<AlertSettings> {
+  const [routes, all, silences, fleet] = [
+    revised(await listRoutes(sql)),
+    await listChannels(sql),
+    await findSilences(sql, nowMs),
+    await readFleet(sql),
+  ];
+  const channels = all.filter(({ isOn }) => isOn);
+  return {
+    routes: [...routesOfTrouble(channels), ...routes.map(({ route }) => route)],
+    channels: Object.fromEntries(
+      channels.map(({ id, kind, terms }) => [id, deliveryTerms(kind, terms)]),
+    ),
+    pausedChannelIds: all.flatMap(({ id, isOn }) => (isOn ? [] : [id])),
+    silences,
+    source,
+    fleet,
+  };
+}
+
+/** That a channel fails is told through the others, and never through itself, whatever routes there are. */
+function routesOfTrouble(channels: readonly StoredChannel[]): readonly AlertRoute[] {
+  return channels.flatMap((failing) => {
+    const others = channels.filter(({ id, trouble }) => id !== failing.id && trouble === null);
+    if (failing.trouble === null) return [];
+    const name = `channel ${failing.name} is failing`.slice(0, 64);
+    const matcher = { kinds: ['external'], checks: [channelCheck(failing.name)] };
+    const channelIds = others.map(({ id }) => id).slice(0, 20);
+    const steps = channelIds.length === 0 ? [] : [{ afterMs: 0, channelIds }];
+    const route = alertRoute.safeParse({ name, matcher, steps });
+    return route.success ? [route.data] : [];
+  });
+}
+
+/** A zone is heard through relays alone when whoever of it reports by himself is one of them. */
+async function readFleet(sql: Sql): Promise<AlertFleet> {
+  const { rows } = await sql.query<{ nodes: number; zone: string | null; relays: string[] }>(
+    `WITH node AS (
+       SELECT id, COALESCE(NULLIF(zone, ''), 'default') AS zone, through
+       FROM "Node" WHERE admission = 'active'
+     ), relayed AS (
+       SELECT zone, array_agg(DISTINCT through) AS relays FROM node WHERE through <> '' GROUP BY zone
+     )
+     SELECT (SELECT count(*)::int4 FROM node) AS nodes, relayed.zone, relayed.relays
+     FROM (SELECT 1) AS one LEFT JOIN relayed ON NOT EXISTS (
+       SELECT 1 FROM node direct
+       WHERE direct.zone = relayed.zone AND direct.through = '' AND direct.id <> ALL (relayed.relays)
+     )`,
+  );
+  const relays = rows.flatMap(({ zone, relays }) => (zone === null ? [] : [[zone, relays]]));
+  const roles = await findFleetRoles(sql);
+  return { nodes: rows[0]?.nodes ?? 0, relays: Object.fromEntries(relays), roles };
+}
+
+export async function deleteSetting(sql: Sql, name: string): Promise<void> {
+  await sql.query('DELETE FROM "AlertSetting" WHERE name = $1', [name]);
+}
+
+export async function saveSetting(sql: Sql, name: string, encrypted: Uint8Array): Promise<void> {
+  await sql.query(
+    `INSERT INTO "AlertSetting" (name, sealed) VALUES ($1, $2)
+     ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed`,
+    [name, encrypted],
+  );
+}
+
+/** Roles that need others, and those that are needed, with the nodes that play them. */
+export async function findFleetRoles(sql: Sql): Promise<readonly FleetRole[]> {
+  const { rows } = await sql.query<FleetRole>(
+    `WITH card AS (
+       SELECT doc.key AS id, doc."nodeId", coalesce(doc.json->'needs', '[]') AS needs,
+         coalesce(doc.json->'checks', '[]') AS checks
+       FROM "NodeDocument" doc JOIN "Node" node ON node.id = doc."nodeId"
+       WHERE doc.kind = 'role' AND doc.key <> '${ALL_KEYS}' AND node.admission = 'active'
+     ), needed AS (
+       SELECT DISTINCT jsonb_array_elements_text(needs) AS id FROM card WHERE needs <> '[]'
+     )
+     SELECT id, needs, checks, array_agg("nodeId" ORDER BY "nodeId") AS "nodeIds" FROM card
+     WHERE needs <> '[]' OR id IN (SELECT id FROM needed)
+     GROUP BY id, needs, checks ORDER BY id, needs, checks`,
+  );
+  return rows.map(({ id, needs, checks, nodeIds }) => ({ id, needs, checks, nodeIds }));
+}

@@ -1,0 +1,84 @@
+import { hostname } from 'node:os';
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import { createChannelSender } from '@/common/node/delivery/channel-sender';
+import type { Database } from '@/server/db/database';
+import type { SampleStore } from '@/server/metrics/storage/sample-store';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Claims } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { openAlertCipher } from './alert-cipher';
+import { AlertLeaderJob } from './alert-leader-job';
+import { createAlertService } from './alert-service';
+import { createAlertmanagerService } from './alertmanager-service';
+import { createChannelService } from './channels/channel-service';
+import { listChannels } from './channels/channel-store';
+import { DeliveryWorker } from './channels/delivery-worker';
+import { createAgentAlerts } from './fallback/agent-alerts';
+import { HeartbeatSender } from './heartbeat';
+import { createRouteService } from './route-service';
+import { createSilenceService } from './silences/silence-service';
+
+export interface AlertingModuleDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly samples: SampleStore;
+  readonly audit: AuditService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly claims: Claims;
+  /** The server's part of the data directory. */
+  readonly directory: string;
+  /** Where people reach this server. */
+  readonly origin: string;
+  /** Programs that channels may run here; none by default. */
+  readonly alertPrograms?: readonly string[] | undefined;
+}
+
+export type AlertingServices = Awaited<ReturnType<typeof openAlertingModule>>['services'];
+
+/** Without a look for so long, alerting does not work. */
+const WORKING_MS = 60_000;
+
+/** Alerts: from how everything stands, over incidents, to messages; and what people do about them. */
+export async function openAlertingModule(deps: AlertingModuleDeps) {
+  const { database, clock, claims, directory, origin, alertPrograms = [] } = deps;
+  const courier = createChannelSender({ clock, programs: alertPrograms });
+  const claim = claims.claim('alerts');
+  const seal = openAlertCipher(directory);
+  if ((await listChannels(database)).length === 0) seal.makeKey();
+  const source = { name: hostname(), url: origin };
+  const worker = new DeliveryWorker({ ...deps, courier, claim, seal });
+  const keeper = new AlertLeaderJob({ ...deps, claim, source, onMessages: () => worker.wake() });
+
+  /** Of several channels one is enough. */
+  async function isWorking(): Promise<boolean> {
+    const { lookedMs } = keeper;
+    if (lookedMs === null || clock.nowMs() - lookedMs > WORKING_MS) return false;
+    const channels = (await listChannels(database)).filter(({ isOn }) => isOn);
+    return channels.length === 0 || channels.some(({ trouble }) => trouble === null);
+  }
+
+  const heartbeat = new HeartbeatSender({ ...deps, seal, isWorking });
+  keeper.start();
+  worker.start();
+  heartbeat.start();
+  const silences = createSilenceService(deps);
+  return {
+    agents: createAgentAlerts({ ...deps, silences, seal, sourceName: source.name }),
+    services: {
+      alerts: createAlertService(deps),
+      alertmanager: createAlertmanagerService(deps),
+      channels: createChannelService({ ...deps, courier, seal, source, heartbeat }),
+      routes: createRouteService(deps),
+      silences,
+    },
+    async stop(): Promise<void> {
+      await heartbeat.stop();
+      await keeper.stop();
+      await worker.stop();
+    },
+  };
+}

@@ -1,0 +1,121 @@
+import type { BacktestRequest } from '@/common/alerting/alert-query';
+import { AppError } from '@/common/base/errors';
+import { type Json, parseJson } from '@/common/base/json';
+import type { PackDescriptor } from '@/common/base/pack-descriptor';
+import { parameterMismatch } from '@/common/base/parameter';
+import { ExpressionError } from '@/common/expression/errors';
+import { FUNCTIONS, functionTable } from '@/common/expression/function-table';
+import { fromJson } from '@/common/expression/json';
+import type { Path } from '@/common/expression/path';
+import { pathsOf } from '@/common/expression/paths-of';
+import { createProgram, type Program } from '@/common/expression/program';
+import { ROOTS, type RootScope, treeScope } from '@/common/expression/scope';
+import type { CheckType } from '@/common/monitoring/check-definition';
+import type { CheckDescriptor } from '@/common/monitoring/check-status';
+import type { CheckPrograms } from '@/common/monitoring/evaluate-check';
+
+/** A check that can be evaluated on what is stored. */
+export interface CandidateCheck {
+  readonly programs: CheckPrograms;
+  readonly parameters: RootScope;
+  /** What it reads from collectors: `memory.phys_used`. */
+  readonly reads: readonly Path[];
+}
+
+/** Why the past does not say what a check would have come to. */
+export interface Unavailable {
+  readonly problem: string;
+}
+
+const LANGUAGE = { functions: functionTable(FUNCTIONS), roots: ROOTS };
+
+/**
+ * A check as its node defines it, with other values.
+ * @param pack with the values in force there
+ * @throws {AppError} INVALID for a value that its parameter cannot have
+ */
+export function candidateCheck(
+  card: CheckDescriptor,
+  pack: PackDescriptor,
+  changes: BacktestRequest['parameters'],
+): CandidateCheck | Unavailable {
+  const parameters = treeScope(fromJson(valuesOf(pack, changes)));
+  if (card.way !== 'evaluated') {
+    return { problem: 'only the state of plugin and passive checks is stored' };
+  }
+  try {
+    const programs = compile(card);
+    const written = [programs.criticalIf, programs.warningIf, programs.recoverIf];
+    const all = [...programs.variables.map(([, program]) => program), ...written].filter(
+      (program) => program !== null,
+    );
+    const asking = all.find(({ needsHost }) => needsHost);
+    if (asking !== undefined) {
+      return { problem: `“${asking.text}” queries the host, and the results are not stored` };
+    }
+    const paths = all.flatMap(({ tree }) => pathsOf(tree));
+    const [strange] = paths.filter(({ root }) => root === 'configuration');
+    if (strange !== undefined) {
+      return { problem: `configuration.${strange.below} is not stored` };
+    }
+    return { programs, parameters, reads: paths.filter(({ root }) => root === 'collector') };
+  } catch (error) {
+    if (!(error instanceof ExpressionError)) throw error;
+    return { problem: `failed to parse its expressions: ${error.sentence}` };
+  }
+}
+
+/** Its conditions with the variables that they need: what it says, and whom it is for, is not asked. */
+function compile({ expressions, summary }: CheckDescriptor): CheckPrograms {
+  const texts = new Map(expressions.map(({ key, text }) => [key, text]));
+  const optional = (key: string) => {
+    const text = texts.get(key);
+    return text === undefined ? null : createProgram(text, LANGUAGE);
+  };
+  const criticalIf = optional('critical_if');
+  const warningIf = optional('warning_if');
+  const recoverIf = optional('recover_if');
+  const variables: (readonly [name: string, value: Program])[] = [];
+  const wanted = new Set([criticalIf, warningIf, recoverIf].flatMap(variablesOf));
+  // Each may use those before it alone.
+  for (const [key, text] of [...texts].reverse()) {
+    const name = key.startsWith('variables.') ? key.slice('variables.'.length) : '';
+    if (!wanted.has(name)) continue;
+    const program = createProgram(text, LANGUAGE);
+    for (const used of variablesOf(program)) wanted.add(used);
+    variables.unshift([name, program]);
+  }
+  const outputs = { ok: null, warning: null, critical: null };
+  const way: CheckType = {
+    is: 'evaluated',
+    ...{ criticalIf: null, warningIf: null, recoverIf: null, unknownIfMissing: true },
+    outputs: { ...outputs, areExpressions: false },
+  };
+  return { definition: { summary, way }, variables, criticalIf, warningIf, recoverIf, outputs };
+}
+
+function variablesOf(program: Program | null): readonly string[] {
+  if (program === null) return [];
+  const named = pathsOf(program.tree).filter(({ root }) => root === 'variables');
+  return named.map(({ segments: [name = ''] }) => name);
+}
+
+function valuesOf(pack: PackDescriptor, changes: BacktestRequest['parameters']): Json {
+  const strange = Object.keys(changes).find((name) =>
+    pack.parameters.every((parameter) => parameter.name !== name),
+  );
+  if (strange !== undefined) {
+    throw new AppError('INVALID', `The pack ${pack.name} has no parameter ${strange}.`);
+  }
+  const values = pack.parameters
+    .filter(({ isSecret }) => !isSecret)
+    .map(({ name, type, value }): [string, Json] => {
+      const wanted = changes[name];
+      if (wanted === undefined)
+        return [name, type === 'string' ? value : (parseJson(value) as Json)];
+      const expected = parameterMismatch({ type }, wanted);
+      if (expected === undefined) return [name, wanted];
+      throw new AppError('INVALID', `${name}: expected ${expected}.`);
+    });
+  return Object.fromEntries(values);
+}

@@ -1,0 +1,178 @@
+import { setImmediate as othersFirst } from 'node:timers/promises';
+import type { BacktestRun } from '@/common/alerting/engine/backtest-check';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { seededRandom } from '@/common/base/random';
+import { CollectedTree } from '@/common/expression/collected-tree';
+import type { EvaluationContext } from '@/common/expression/frame';
+import type { Path } from '@/common/expression/path';
+import { createRegex } from '@/common/expression/re2-regex';
+import { type RootScope, scopeOf } from '@/common/expression/scope';
+import type { Value } from '@/common/expression/values';
+import { type CheckEvaluation, evaluateCheck } from '@/common/monitoring/evaluate-check';
+import type { CandidateCheck } from './candidate-check';
+import type { HistoricalSeries, HistoricalValues } from './historical-values';
+
+/** As an agent has it: after so many intervals without data, and no sooner than this, they say nothing. */
+const STALE_INTERVALS = 5;
+const STALE_MS_MIN = 60_000;
+/** A run goes on over a result or two that are missing. */
+const GAP_INTERVALS = 3;
+/** Evaluations until somebody else has a turn. */
+const AT_ONCE = 1_000;
+
+const REGEX = createRegex();
+
+/**
+ * What a check would have come to at each of its turns, on stored values. Where something is missing
+ * there is no result.
+ */
+export async function findHistoricalRuns(
+  check: CandidateCheck,
+  { series, coversMs }: HistoricalValues,
+  intervalMs: number,
+): Promise<readonly BacktestRun[]> {
+  const past = new PastEvaluation(check, series, coversMs);
+  const [leader] = [...series].sort((one, other) => other.times.length - one.times.length);
+  const runs: BacktestRun[] = [];
+  let dueMs = Number.NEGATIVE_INFINITY;
+  let turns = 0;
+  for (const atMs of leader?.times ?? []) {
+    // Collectors keep no exact time, and a check runs right after them.
+    if (atMs < dueMs) continue;
+    dueMs = atMs + intervalMs * 0.9;
+    turns += 1;
+    if (turns % AT_ONCE === 0) await othersFirst();
+    const { state, holds } = past.judge(atMs);
+    if (state === 'unknown') continue;
+    const lastMs = Math.max(atMs, atMs + coversMs - intervalMs);
+    join(runs, { state, holds, firstMs: atMs, lastMs }, GAP_INTERVALS * intervalMs);
+  }
+  return runs;
+}
+
+/** Results that are alike go on as one. */
+function join(runs: BacktestRun[], run: BacktestRun, gapMs: number): void {
+  const before = runs.at(-1);
+  const goesOn =
+    before?.state === run.state &&
+    before.holds === run.holds &&
+    run.firstMs - before.lastMs <= gapMs;
+  if (goesOn) runs[runs.length - 1] = { ...before, lastMs: run.lastMs };
+  else runs.push(run);
+}
+
+/** A check on the values of one moment after another. */
+class PastEvaluation {
+  readonly #check: CandidateCheck;
+  readonly #values: PastCollectors;
+  readonly #clock = new PastClock();
+  readonly #random = seededRandom(1);
+  #last: CheckEvaluation | undefined;
+
+  constructor(check: CandidateCheck, series: readonly HistoricalSeries[], coversMs: number) {
+    this.#check = check;
+    this.#values = new PastCollectors(series.map((one) => new Cursor(one, coversMs)));
+  }
+
+  judge(atMs: number): CheckEvaluation {
+    const isChanged = this.#values.moveTo(atMs);
+    if (this.#last !== undefined && !isChanged && !this.#clock.isRead) return this.#last;
+    this.#clock.atMs = atMs;
+    this.#last = evaluateCheck(this.#check.programs, this.#surroundings);
+    return this.#last;
+  }
+
+  readonly #surroundings = (variables: RootScope): EvaluationContext => {
+    const { parameters } = this.#check;
+    const scope = scopeOf({ parameters, variables, collector: this.#values });
+    return { clock: this.#clock, random: this.#random, regex: REGEX, scope };
+  };
+}
+
+/** `{{collector.NAME.…}}` as it was at a moment. */
+class PastCollectors implements RootScope {
+  readonly #cursors: ReadonlyMap<string, Cursor>;
+  readonly #trees = new Map<string, CollectedTree>();
+
+  constructor(cursors: readonly Cursor[]) {
+    this.#cursors = new Map(cursors.map((cursor) => [cursor.series.path, cursor]));
+  }
+
+  /** @returns whether any value is another one */
+  moveTo(atMs: number): boolean {
+    let isChanged = false;
+    for (const cursor of this.#cursors.values()) isChanged = cursor.moveTo(atMs) || isChanged;
+    if (isChanged) this.#trees.clear();
+    return isChanged;
+  }
+
+  lookup(path: Path): Value {
+    const number = this.#cursors.get(path.below)?.value;
+    if (number !== undefined) return number;
+    const [name = ''] = path.segments;
+    const tree = this.#trees.get(name) ?? this.#treeOf(name);
+    this.#trees.set(name, tree);
+    return tree.lookup(path);
+  }
+
+  origin(): undefined {
+    return undefined;
+  }
+
+  #treeOf(name: string): CollectedTree {
+    const samples = [...this.#cursors.values()].flatMap(({ series, value }) =>
+      value !== undefined && series.path.startsWith(`${name}.`) ? [{ series, value }] : [],
+    );
+    return new CollectedTree(name, { samples, facts: null });
+  }
+}
+
+/** Knows whether anybody asked for the time: then the same values may come to something else. */
+class PastClock implements Clock {
+  atMs = 0;
+  isRead = false;
+
+  nowMs(): number {
+    return this.wallMs();
+  }
+
+  wallMs(): number {
+    this.isRead = true;
+    return this.atMs;
+  }
+
+  after(): Cancel {
+    return () => undefined;
+  }
+}
+
+/** Walks along a series: the last value that an agent would still have gone by. */
+class Cursor {
+  readonly series: HistoricalSeries;
+  readonly #staleMs: number;
+  #at = -1;
+  value: number | undefined;
+
+  constructor(series: HistoricalSeries, coversMs: number) {
+    this.series = series;
+    const gapMs = Math.max(coversMs, usualGap(series.times));
+    this.#staleMs = Math.max(STALE_MS_MIN, STALE_INTERVALS * gapMs);
+  }
+
+  /** @returns whether the value is another one */
+  moveTo(atMs: number): boolean {
+    const { times, values } = this.series;
+    while ((times[this.#at + 1] ?? Number.POSITIVE_INFINITY) <= atMs) this.#at += 1;
+    const ageMs = atMs - (times[this.#at] ?? Number.NEGATIVE_INFINITY);
+    const value = ageMs > this.#staleMs ? undefined : values[this.#at];
+    const isChanged = value !== this.value;
+    this.value = value;
+    return isChanged;
+  }
+}
+
+/** Between two samples, in the middle of those of some first ones. */
+function usualGap(times: Float64Array): number {
+  const gaps = times.slice(1, 100).map((atMs, index) => atMs - (times[index] ?? atMs));
+  return gaps.sort()[gaps.length >> 1] ?? 0;
+}

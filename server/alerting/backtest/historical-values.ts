@@ -1,0 +1,104 @@
+import type { Labels } from '@/common/base/metric';
+import { segmentsOf } from '@/common/expression/collected-tree';
+import type { Path } from '@/common/expression/path';
+import type { Samples } from '@/common/metrics/series/samples';
+import type { Sql } from '@/server/db/database';
+import type { SampleStore } from '@/server/metrics/storage/sample-store';
+import { findSeriesOfCollectors, type StoredSeries } from '@/server/metrics/storage/series-queries';
+
+const HOUR_MS = 3_600_000;
+
+/** A series of one node with what is stored of it. */
+export interface HistoricalSeries extends Samples {
+  readonly path: string;
+  readonly labels: Labels;
+}
+
+/** Values of one resolution. */
+export interface HistoricalValues {
+  readonly series: readonly HistoricalSeries[];
+  /** For how long each value stands: an hour, or until the next one. */
+  readonly coversMs: number;
+}
+
+export interface ValueQuery {
+  readonly nodeId: string;
+  /** What a check reads from collectors. */
+  readonly reads: readonly Path[];
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/**
+ * What is stored of the values that a check reads, the older ones first: one an hour, its mean.
+ * @returns the first that is not stored as numbers, by its name, where there is one
+ */
+export async function findHistoricalValues(
+  sql: Sql,
+  samples: Pick<SampleStore, 'samples' | 'range' | 'beginMs'>,
+  { nodeId, reads, fromMs, untilMs }: ValueQuery,
+): Promise<readonly HistoricalValues[] | { readonly missing: string }> {
+  const rows = await findSeriesOfCollectors(
+    sql,
+    nodeId,
+    reads.map(({ segments: [name = ''] }) => name),
+  );
+  const placed = rows.map((row) => ({ row, segments: segmentsOf(row) }));
+  const unstored = reads.find((read) => !placed.some(({ segments }) => names(read, segments)));
+  if (unstored !== undefined) return { missing: `collector.${unstored.below}` };
+  const found = placed.filter(({ segments }) => reads.some((read) => names(read, segments)));
+  const series = found.map(({ row }) => row);
+
+  const fineMs = Math.max(fromMs, samples.beginMs());
+  const fine = await samples.samples(
+    series.map(({ id }) => id),
+    fineMs,
+    untilMs,
+  );
+  const values = series.flatMap(({ id, path, labels }) => {
+    const stored = fine.get(id);
+    return stored === undefined ? [] : [{ path, labels, ...stored }];
+  });
+  const recent = { series: values, coversMs: 0 };
+  if (fineMs <= fromMs) return [recent];
+  return [await hourly(samples, series, { nodeId, fromMs, untilMs: fineMs }), recent];
+}
+
+/** Whether a path names just this series: above it are facts too, which are not stored. */
+function names({ segments }: Path, series: readonly string[]): boolean {
+  return (
+    segments.length === series.length &&
+    segments.every((segment, at) => segment === '*' || segment === series[at])
+  );
+}
+
+async function hourly(
+  samples: Pick<SampleStore, 'range'>,
+  wanted: readonly StoredSeries[],
+  { nodeId, fromMs, untilMs }: Omit<ValueQuery, 'reads'>,
+): Promise<HistoricalValues> {
+  const metrics = new Set(wanted.map(({ metric }) => metric));
+  const { firstMs, stepMs, series } = await samples.range({
+    nodeId,
+    select: [...metrics].map((metric) => ({ metric, labels: {} })),
+    fromMs,
+    toMs: untilMs,
+    points: Math.ceil((untilMs - fromMs) / HOUR_MS) + 2,
+  });
+  const ids = new Set(wanted.map(({ id }) => id));
+  return {
+    coversMs: stepMs,
+    series: series
+      .filter(({ seriesId }) => ids.has(seriesId))
+      .map(({ path, labels, mean }) => {
+        const known = mean.flatMap((value, at) =>
+          value === null ? [] : [[firstMs + at * stepMs, value] as const],
+        );
+        return {
+          ...{ path, labels },
+          times: Float64Array.from(known, ([atMs]) => atMs),
+          values: Float64Array.from(known, ([, value]) => value),
+        };
+      }),
+  };
+}

@@ -1,0 +1,87 @@
+import type { BacktestRequest } from '@/common/alerting/alert-query';
+import { type BacktestRun, delayed, replay } from '@/common/alerting/engine/backtest-check';
+import { FLAP_BOUNDS } from '@/common/monitoring/check-flapping';
+import type { CheckDescriptor } from '@/common/monitoring/check-status';
+import { createDocumentStore } from '@/server/fleet/nodes/document-store';
+import type { BacktestDeps } from './backtest';
+import { type CandidateCheck, candidateCheck, type Unavailable } from './candidate-check';
+import type { BacktestSubject } from './historical-condition-queries';
+import { findHistoricalRuns } from './historical-runs';
+import { findHistoricalValues, type HistoricalValues } from './historical-values';
+
+/** Without a result for so many of its intervals a bad one begins to count anew. */
+const GAP_INTERVALS = 3;
+
+export interface Replay {
+  /** The same check on the same node with the values that are tried. */
+  (past: BacktestSubject): Promise<BacktestSubject | Unavailable>;
+  /** How exact what was found is, in sentences. */
+  notes(): readonly string[];
+}
+
+export function createReplay(
+  { database, samples }: Omit<BacktestDeps, 'clock'>,
+  { parameters, forMs }: BacktestRequest,
+  { sinceMs, untilMs }: { readonly sinceMs: number; readonly untilMs: number },
+): Replay {
+  const documents = createDocumentStore(database);
+  let isHourly = false;
+
+  async function evaluated(
+    past: BacktestSubject,
+    card: CheckDescriptor,
+  ): Promise<BacktestSubject | Unavailable> {
+    const { subject } = past;
+    const nodeId = subject.nodeId ?? '';
+    const pack = await documents.find(nodeId, 'pack', card.pack);
+    if (pack === undefined) return { problem: `the node has not reported pack ${card.pack}` };
+    const check = candidateCheck(card, pack, parameters);
+    if ('problem' in check) return check;
+    const query = { nodeId, reads: check.reads, fromMs: sinceMs, untilMs };
+    const values = await findHistoricalValues(database, samples, query);
+    if ('missing' in values) return { problem: `${values.missing} is not stored as a number` };
+    const runs = await runsOf(check, values, card.intervalMs);
+    if (runs.length === 0) return { problem: 'no samples in this time range' };
+    return { subject, conditions: replay(runs, { subject, ...waysOf(card) }) };
+  }
+
+  async function runsOf(
+    check: CandidateCheck,
+    values: readonly HistoricalValues[],
+    intervalMs: number,
+  ) {
+    const runs: BacktestRun[] = [];
+    for (const part of values) {
+      const found = await findHistoricalRuns(check, part, intervalMs);
+      isHourly ||= part.coversMs > 0 && found.length > 0;
+      runs.push(...found);
+    }
+    return runs;
+  }
+
+  function waysOf({ intervalMs, attempts, ...card }: CheckDescriptor) {
+    const staleAfterMs = GAP_INTERVALS * intervalMs;
+    // Who tries how long a problem must last tries it in place of a delay.
+    const delay = forMs === undefined ? card.delay : null;
+    const policy = { attempts, forMs: forMs ?? card.forMs, delay, staleAfterMs, ...FLAP_BOUNDS };
+    return { policy, intervalMs };
+  }
+
+  async function one(past: BacktestSubject): Promise<BacktestSubject | Unavailable> {
+    const { subject, conditions } = past;
+    const card = await documents.find(subject.nodeId ?? '', 'check', subject.check ?? '');
+    if (card === undefined) return { problem: 'the node has not reported the check definition' };
+    const againMs = card.retryMs ?? card.intervalMs;
+    const waitedMs = Math.max(card.forMs, card.delay?.upMs ?? 0, (card.attempts - 1) * againMs);
+    const isLonger = forMs !== undefined && forMs >= waitedMs;
+    // How long problems lasted is known better than any value.
+    if (isLonger && Object.keys(parameters).length === 0) {
+      return { subject, conditions: delayed(conditions, forMs - waitedMs, untilMs) };
+    }
+    return evaluated(past, card);
+  }
+
+  const notes = () =>
+    isHourly ? ['Data older than 7 days is stored as hourly means, which hide short problems'] : [];
+  return Object.assign(one, { notes });
+}

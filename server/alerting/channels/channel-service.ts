@@ -1,0 +1,174 @@
+import { randomUUID } from 'node:crypto';
+import { mayActAs } from '@/common/admin/user';
+import type { MessageSource } from '@/common/alerting/alert-message';
+import type { ChannelEdit, ChannelRow } from '@/common/alerting/channel';
+import { CHANNEL_KIND_NAMES } from '@/common/alerting/channels/channel-kind';
+import { describeChannel, withoutSecrets } from '@/common/alerting/channels/channel-settings';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { ChannelSender } from '@/common/node/delivery/channel-sender';
+import type { Database } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import type { AlertCipher } from '../alert-cipher';
+import type { HeartbeatSender } from '../heartbeat';
+import { listRoutes, lockRoutes, type StoredRoute } from '../route-store';
+import {
+  findChannel,
+  listChannels,
+  removeChannel,
+  type StoredChannel,
+  saveChannel,
+} from './channel-store';
+import { channelTests } from './channel-test';
+import { editedChannel, encryptChannel, missingChannel, tryDecryptChannel } from './channel-values';
+import { countWaiting, deliveriesOfChannel, dropWaiting, retryWaitingNow } from './delivery-store';
+import { dropThreads } from './thread-store';
+
+export interface ChannelServiceDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly audit: AuditService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly seal: AlertCipher;
+  readonly courier: ChannelSender;
+  readonly source: MessageSource;
+  readonly heartbeat: HeartbeatSender;
+}
+
+const CHANNELS_MAX = 200;
+
+/** Where messages go. What is secret of it goes in and is never shown again. */
+export function createChannelService(deps: ChannelServiceDeps) {
+  const { database, seal } = deps;
+  return {
+    /** Addresses and arguments may let in whoever knows them: only who may change them sees those. */
+    async list(by: Actor): Promise<readonly ChannelRow[]> {
+      const mayChange = mayActAs(by.user, 'admin');
+      const [channels, waiting, routes] = await Promise.all([
+        listChannels(database),
+        countWaiting(database),
+        listRoutes(database),
+      ]);
+      return channels.map((channel) => ({
+        ...channelRow(seal, channel),
+        ...(mayChange ? {} : { values: {} }),
+        waiting: waiting.get(channel.id) ?? 0,
+        routes: routesTo(routes, channel.id),
+      }));
+    },
+
+    deliveries: (id: string) => deliveriesOfChannel(database, id),
+
+    heartbeat: () => deps.heartbeat.show(),
+
+    ...channelChanges(deps),
+    ...channelTests(deps),
+  };
+}
+
+function channelChanges(deps: ChannelServiceDeps) {
+  const { database, audit, bus, clock, seal, heartbeat } = deps;
+  const changed = (id: string) => bus.publish({ kind: 'alerts', what: 'settings', id });
+
+  return {
+    /** @throws {AppError} INVALID with what is wrong; NOT_FOUND; CONFLICT for a name that is taken */
+    async save(edit: ChannelEdit, by: Actor): Promise<{ readonly id: string }> {
+      const id = edit.id ?? randomUUID();
+      const { name, kind, terms, isOn } = edit;
+      const nowMs = clock.wallMs();
+      await database.transaction(async (sql) => {
+        await lockRoutes(sql);
+        const others = (await listChannels(sql)).filter((one) => one.id !== id);
+        checkName(name, others);
+        const { before, settings } = await editedChannel(sql, seal, edit);
+        const sealed = encryptChannel(seal, id, settings);
+        await saveChannel(sql, { id, name, kind, sealed, terms, isOn }, nowMs);
+        const former = before && tryDecryptChannel(seal, before);
+        const isElsewhere =
+          former === undefined || describeChannel(former) !== describeChannel(settings);
+        if (isElsewhere) await dropThreads(sql, id);
+        await retryWaitingNow(sql, id, nowMs);
+        await audit.record(sql, {
+          ...{ by, action: 'channel.save', target: `channel:${id}`, targetName: name },
+          before: before === undefined ? undefined : shown(seal, before),
+          after: { name, terms, isOn, ...withoutSecrets(settings) },
+        });
+      });
+      changed(id);
+      return { id };
+    },
+
+    /** @throws {AppError} NOT_FOUND; CONFLICT while a route names it */
+    async remove(id: string, by: Actor): Promise<void> {
+      await database.transaction(async (sql) => {
+        await lockRoutes(sql);
+        const channel = await findChannel(sql, id);
+        if (channel === undefined) throw missingChannel(id);
+        const [route] = routesTo(await listRoutes(sql), id);
+        if (route !== undefined) {
+          throw new AppError(
+            'CONFLICT',
+            `Route “${route}” uses this channel. Change the route first.`,
+          );
+        }
+        await removeChannel(sql, id);
+        await dropThreads(sql, id);
+        const reason = 'the channel was removed';
+        await dropWaiting(sql, id, { reason, nowMs: clock.wallMs() });
+        const target = { target: `channel:${id}`, targetName: channel.name };
+        const before = shown(seal, channel);
+        await audit.record(sql, { by, action: 'channel.remove', ...target, before });
+      });
+      changed(id);
+    },
+
+    /** @param url empty for none */
+    async setHeartbeat(url: string, by: Actor): Promise<void> {
+      await database.transaction(async (sql) => {
+        await heartbeat.save(sql, url);
+        const after = { host: url === '' ? null : new URL(url).host };
+        await audit.record(sql, {
+          by,
+          action: 'heartbeat.save',
+          target: 'alerts:heartbeat',
+          after,
+        });
+      });
+    },
+  };
+}
+
+function channelRow(seal: AlertCipher, channel: StoredChannel) {
+  const { id, name, terms, isOn, trouble, deliveredMs } = channel;
+  const settings = tryDecryptChannel(seal, channel);
+  const kind = CHANNEL_KIND_NAMES.find((one) => one === channel.kind) ?? 'webhook';
+  const own =
+    settings === undefined
+      ? { kind, target: '', values: {}, secrets: [] }
+      : { ...withoutSecrets(settings), target: describeChannel(settings) };
+  return { id, name, terms, isOn, trouble, deliveredMs, ...own };
+}
+
+/** For the audit log. */
+function shown(seal: AlertCipher, channel: StoredChannel) {
+  const { name, terms, isOn, kind, values, secrets } = channelRow(seal, channel);
+  return { name, terms, isOn, kind, values, secrets };
+}
+
+function routesTo(routes: readonly StoredRoute[], channelId: string): readonly string[] {
+  return routes
+    .filter(({ route }) => route.steps.some(({ channelIds }) => channelIds.includes(channelId)))
+    .map(({ route }) => route.name);
+}
+
+function checkName(name: string, others: readonly StoredChannel[]): void {
+  if (others.length >= CHANNELS_MAX) {
+    throw new AppError('CONFLICT', `Limit of ${CHANNELS_MAX} channels reached.`);
+  }
+  if (others.every((one) => one.name !== name)) return;
+  throw new AppError('CONFLICT', `Channel “${name}” already exists.`);
+}

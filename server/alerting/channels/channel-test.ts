@@ -1,0 +1,79 @@
+import type { AlertMessage, MessageSource } from '@/common/alerting/alert-message';
+import type { ChannelPreview, ChannelTest, ChannelTrial } from '@/common/alerting/channel';
+import { withoutSecrets } from '@/common/alerting/channels/channel-settings';
+import { previewMessage } from '@/common/alerting/channels/write-message';
+import { fullNotification } from '@/common/alerting/engine/full-notification';
+import type { Clock } from '@/common/base/clock';
+import type { ChannelSender } from '@/common/node/delivery/channel-sender';
+import { ownTimeZone } from '@/common/node/delivery/deliver';
+import type { Database } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import type { AlertCipher } from '../alert-cipher';
+import { readAlertSettings } from '../alert-settings-store';
+import { findHistoricalIncident } from '../incidents/historical-incident-queries';
+import { withRelated } from '../incidents/related-changes';
+import { noteDelivered } from './channel-store';
+import { editedChannel } from './channel-values';
+import { retryWaitingNow } from './delivery-store';
+import { asTest, testMessage } from './test-message';
+
+export interface ChannelTestDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly audit: AuditService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly seal: AlertCipher;
+  readonly courier: ChannelSender;
+  readonly source: MessageSource;
+}
+
+/** What somebody may try before he saves a channel. */
+export function channelTests(deps: ChannelTestDeps) {
+  const { database, audit, bus, clock, seal, courier } = deps;
+  return {
+    /**
+     * Sends a test through what somebody is entering, whether it is saved or not.
+     * @throws {AppError} NOT_FOUND for an unknown channel or alert; INVALID with what is wrong
+     */
+    async test({ incidentId, ...edit }: ChannelTest, by: Actor): Promise<ChannelTrial> {
+      const { settings, before } = await editedChannel(database, seal, edit);
+      const message = await triedMessage(deps, incidentId, by);
+      const target = { target: `channel:${edit.id ?? 'new'}`, targetName: edit.name };
+      const after = withoutSecrets(settings);
+      await audit.recordAlone({ by, action: 'channel.test', ...target, after });
+      const startMs = clock.nowMs();
+      const outcome = await courier({ id: edit.id ?? 'new', settings }, message);
+      const isDelivered = outcome.is === 'delivered';
+      if (isDelivered && before !== undefined && before.trouble !== null) {
+        await noteDelivered(database, before.id, clock.wallMs());
+        await retryWaitingNow(database, before.id, clock.wallMs());
+        bus.publish({ kind: 'alerts', what: 'settings', id: before.id });
+      }
+      return { isDelivered, response: outcome.response, durationMs: clock.nowMs() - startMs };
+    },
+
+    /** The same message as this channel's templates write it. @throws what `test` throws */
+    async preview({ incidentId, ...edit }: ChannelTest, by: Actor): Promise<ChannelPreview> {
+      const { settings } = await editedChannel(database, seal, edit);
+      const message = await triedMessage(deps, incidentId, by);
+      return previewMessage(settings, message, { timeZone: ownTimeZone() });
+    },
+  };
+}
+
+/** @param incidentId a real alert; undefined for an invented one */
+async function triedMessage(
+  { database, entries, clock, source }: ChannelTestDeps,
+  incidentId: string | undefined,
+  by: Actor,
+): Promise<AlertMessage> {
+  const nowMs = clock.wallMs();
+  if (incidentId === undefined) return testMessage(source, by.user.name, nowMs);
+  const incident = await findHistoricalIncident(database, incidentId);
+  const told = fullNotification(incident, await readAlertSettings(database, source, nowMs), nowMs);
+  return asTest(await withRelated(told, entries, () => incident), by.user.name);
+}

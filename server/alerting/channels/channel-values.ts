@@ -1,0 +1,90 @@
+import type { ChannelEdit } from '@/common/alerting/channel';
+import type { ChannelValues } from '@/common/alerting/channels/channel-kind';
+import {
+  type ChannelSettings,
+  channelSettings,
+  withoutSecrets,
+} from '@/common/alerting/channels/channel-settings';
+import { AppError } from '@/common/base/errors';
+import type { Sql } from '@/server/db/database';
+import type { AlertCipher } from '../alert-cipher';
+import { findChannel, type StoredChannel } from './channel-store';
+
+/** Fields that say to whom a secret is shown. */
+const PLACES = ['address', 'host', 'port', 'security', 'server'];
+
+/** @throws {AppError} CONFLICT where this server lacks the key */
+export function decryptChannel(
+  seal: AlertCipher,
+  { id, sealed }: Pick<StoredChannel, 'id' | 'sealed'>,
+): ChannelSettings {
+  const read = channelSettings.safeParse(seal.open(placeOf(id), sealed));
+  if (read.success) return read.data;
+  throw new AppError(
+    'CONFLICT',
+    'The channel settings are incompatible with this version. Enter them again.',
+  );
+}
+
+export function encryptChannel(seal: AlertCipher, id: string, settings: ChannelSettings) {
+  return seal.seal(placeOf(id), settings);
+}
+
+function placeOf(id: string): string {
+  return `channel ${id}`;
+}
+
+/**
+ * What somebody entered, with the secrets that he left out as they were.
+ * @throws {AppError} INVALID with what is wrong; also for a secret that would go to another place than
+ * the one that it was entered for
+ */
+function settingsOf(edit: ChannelEdit, before: ChannelSettings | undefined): ChannelSettings {
+  const kept = before?.kind === edit.kind ? keptSecrets(edit.values, before) : {};
+  const read = channelSettings.safeParse({ kind: edit.kind, values: { ...kept, ...edit.values } });
+  if (!read.success) {
+    throw new AppError('INVALID', read.error.issues.map(({ message }) => message).join(' '));
+  }
+  return read.data;
+}
+
+function keptSecrets(values: ChannelValues, before: ChannelSettings): ChannelValues {
+  const left = withoutSecrets(before).secrets.filter((name) => !Object.hasOwn(values, name));
+  const moved = PLACES.some((name) => (values[name] ?? '') !== (before.values[name] ?? ''));
+  if (moved && left.length > 0) {
+    throw new AppError(
+      'INVALID',
+      `The destination changed. Enter the secrets again (${left.join(', ')}).`,
+    );
+  }
+  return Object.fromEntries(left.map((name) => [name, before.values[name] ?? '']));
+}
+
+/**
+ * A channel as it would be after an edit.
+ * @throws {AppError} what `settingsOf` throws; NOT_FOUND for a channel that is not there
+ */
+export async function editedChannel(sql: Sql, seal: AlertCipher, edit: ChannelEdit) {
+  const before = edit.id === undefined ? undefined : await findChannel(sql, edit.id);
+  if (edit.id !== undefined && before === undefined) throw missingChannel(edit.id);
+  // What cannot be opened any more can still be entered anew.
+  const old = before === undefined ? undefined : tryDecryptChannel(seal, before);
+  return { before, settings: settingsOf(edit, old) };
+}
+
+/** @returns undefined where this server lacks the key */
+export function tryDecryptChannel(
+  seal: AlertCipher,
+  channel: StoredChannel,
+): ChannelSettings | undefined {
+  try {
+    return decryptChannel(seal, channel);
+  } catch (error) {
+    if (AppError.is(error)) return undefined;
+    throw error;
+  }
+}
+
+export function missingChannel(id: string): AppError {
+  return new AppError('NOT_FOUND', `Channel ${id} not found.`);
+}

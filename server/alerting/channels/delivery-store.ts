@@ -1,0 +1,198 @@
+import type { AlertMessage, MessageKind } from '@/common/alerting/alert-message';
+import type { OutgoingMessage } from '@/common/alerting/engine/alert-effects';
+import type { DeliveryRow, DeliveryState } from '@/common/alerting/incident';
+import type { Sql } from '@/server/db/database';
+
+/** A message that waits for its channel. */
+export interface Waiting {
+  readonly id: bigint;
+  readonly message: AlertMessage;
+  readonly createdMs: number;
+  readonly attempts: number;
+  /** Not before. */
+  readonly dueMs: number;
+}
+
+/** Of one channel at once: more than wait there after a day without network. */
+const WAITING_MAX = 500;
+
+/** Puts messages into the queue; one that is there already stays as it is. */
+export async function addDeliveries(
+  sql: Sql,
+  messages: readonly OutgoingMessage[],
+  names: ReadonlyMap<string, string>,
+): Promise<void> {
+  for (const { channelId, message } of messages) {
+    const at = new Date(message.createdMs);
+    await sql.query(
+      `INSERT INTO "AlertDelivery" ("messageId", "channelId", "channelName", kind, title,
+         "incidentIds", message, "createdAt", state, at)
+       VALUES ($1, $2, $3, $4, $5, $6::int8[], $7::jsonb, $8, 'waiting', $8)
+       ON CONFLICT ("messageId", "channelId") DO NOTHING`,
+      [
+        message.id,
+        channelId,
+        names.get(channelId) ?? channelId,
+        message.kind,
+        titleOf(message),
+        message.incidents.flatMap(({ id }) => (/^\d+$/.test(id) ? [BigInt(id)] : [])),
+        JSON.stringify(message),
+        at,
+      ],
+    );
+  }
+}
+
+/** What a list calls it: `linux.disks is critical on db-1, and 2 more`. */
+function titleOf({ incidents, leftOut }: AlertMessage): string {
+  const [first] = incidents;
+  const more = incidents.length - 1 + leftOut;
+  return `${first?.title ?? 'a test'}${more > 0 ? `, and ${more} more` : ''}`;
+}
+
+/** How many wait for each channel. */
+export async function countWaiting(sql: Sql): Promise<ReadonlyMap<string, number>> {
+  const { rows } = await sql.query<{ channelId: string; waiting: number }>(
+    `SELECT "channelId", count(*)::int4 AS waiting FROM "AlertDelivery"
+     WHERE state = 'waiting' GROUP BY 1`,
+  );
+  return new Map(rows.map(({ channelId, waiting }) => [channelId, waiting]));
+}
+
+/** In the order in which they came to be. */
+export async function findWaiting(sql: Sql, channelId: string): Promise<readonly Waiting[]> {
+  const { rows } = await sql.query<{
+    id: bigint;
+    message: AlertMessage;
+    createdAt: Date;
+    attempts: number;
+    at: Date;
+  }>(
+    `SELECT id, message, "createdAt", attempts, at FROM "AlertDelivery"
+     WHERE state = 'waiting' AND "channelId" = $1 ORDER BY id LIMIT ${WAITING_MAX}`,
+    [channelId],
+  );
+  return rows.map(({ createdAt, at, message, ...row }) => {
+    const times = { createdMs: createdAt.getTime(), dueMs: at.getTime() };
+    return { ...row, message: asNow(message), ...times };
+  });
+}
+
+/** What an earlier version wrote, and could not deliver yet, said less of its nodes. */
+function asNow(message: AlertMessage): AlertMessage {
+  const unsaid = { nodeId: null, zone: '', groups: [] };
+  const incidents = message.incidents.map((incident) => {
+    return { ...incident, changes: incident.changes.map((one) => ({ ...unsaid, ...one })) };
+  });
+  return { ...message, incidents };
+}
+
+/** Something is tried now. @returns false when it does not wait any more */
+export async function beginAttempt(sql: Sql, id: bigint): Promise<boolean> {
+  const { affected } = await sql.query(
+    `UPDATE "AlertDelivery" SET attempts = attempts + 1 WHERE id = $1 AND state = 'waiting'`,
+    [id],
+  );
+  return affected === 1;
+}
+
+/** What came of an attempt. @param atMs when it is tried again, or when that was over */
+export async function endAttempt(
+  sql: Sql,
+  id: bigint,
+  { state, response, atMs }: { state: DeliveryState; response: string; atMs: number },
+): Promise<void> {
+  await sql.query(
+    `UPDATE "AlertDelivery" SET state = $2, response = $3, at = $4 WHERE id = $1 AND state = 'waiting'`,
+    [id, state, response, new Date(atMs)],
+  );
+}
+
+/** One message says from now on what several would have said. */
+export async function mergeWaiting(
+  sql: Sql,
+  merged: { readonly ids: readonly bigint[]; readonly into: bigint; readonly nowMs: number },
+  message: AlertMessage,
+): Promise<void> {
+  await sql.query(
+    `UPDATE "AlertDelivery" SET state = 'merged', at = $3, response = 'told with a later message'
+     WHERE id = ANY($1::int8[]) AND id <> $2`,
+    [merged.ids, merged.into, new Date(merged.nowMs)],
+  );
+  await sql.query(
+    `UPDATE "AlertDelivery" SET message = $2::jsonb, title = $3, kind = $4,
+       attempts = (SELECT max(attempts) FROM "AlertDelivery" WHERE id = ANY($5::int8[]))
+     WHERE id = $1`,
+    [merged.into, JSON.stringify(message), titleOf(message), message.kind, merged.ids],
+  );
+}
+
+interface Dropped {
+  readonly reason: string;
+  readonly nowMs: number;
+  /** Only what has waited since before then; all unless given. */
+  readonly beforeMs?: number;
+}
+
+/** What waits for a channel that will not take it. */
+export async function dropWaiting(
+  sql: Sql,
+  channelId: string,
+  { reason, nowMs, beforeMs = nowMs }: Dropped,
+): Promise<void> {
+  await sql.query(
+    `UPDATE "AlertDelivery" SET state = 'refused', at = $2, response = $3
+     WHERE "channelId" = $1 AND state = 'waiting' AND "createdAt" <= $4`,
+    [channelId, new Date(nowMs), reason, new Date(beforeMs)],
+  );
+}
+
+/** A channel was mended: what waits for it is tried at once. */
+export async function retryWaitingNow(sql: Sql, channelId: string, nowMs: number): Promise<void> {
+  await sql.query(
+    `UPDATE "AlertDelivery" SET at = $2 WHERE "channelId" = $1 AND state = 'waiting'`,
+    [channelId, new Date(nowMs)],
+  );
+}
+
+const OF_INCIDENT_MAX = 200;
+const OF_CHANNEL_MAX = 50;
+
+interface StoredDelivery {
+  readonly id: bigint;
+  readonly channelId: string;
+  readonly channelName: string;
+  readonly kind: MessageKind;
+  readonly title: string;
+  readonly createdAt: Date;
+  readonly state: DeliveryState;
+  readonly attempts: number;
+  readonly at: Date;
+  readonly response: string;
+}
+
+/** Who was told of it, newest first. */
+export function deliveriesOfIncident(sql: Sql, id: bigint): Promise<readonly DeliveryRow[]> {
+  return findDeliveries(sql, `"incidentIds" @> ARRAY[$1::int8]`, id, OF_INCIDENT_MAX);
+}
+
+/** What went through it lately, newest first. */
+export function deliveriesOfChannel(sql: Sql, channelId: string): Promise<readonly DeliveryRow[]> {
+  return findDeliveries(sql, '"channelId" = $1', channelId, OF_CHANNEL_MAX);
+}
+
+async function findDeliveries(
+  sql: Sql,
+  condition: string,
+  value: bigint | string,
+  limit: number,
+): Promise<readonly DeliveryRow[]> {
+  const { rows } = await sql.query<StoredDelivery>(
+    `SELECT id, "channelId", "channelName", kind, title, "createdAt", state, attempts, at, response
+     FROM "AlertDelivery" WHERE ${condition} ORDER BY id DESC LIMIT ${limit}`,
+    [value],
+  );
+  return rows.map(({ id, createdAt, at, ...row }) => {
+    return { ...row, id: String(id), createdMs: createdAt.getTime(), atMs: at.getTime() };
+  });
+}

@@ -1,0 +1,266 @@
+import type { AlertMessage } from '@/common/alerting/alert-message';
+import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
+import { PART_MAX } from '@/common/alerting/engine/notifier';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { ChannelSender } from '@/common/node/delivery/channel-sender';
+import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
+import type { Database, Sql } from '@/server/db/database';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { AlertCipher } from '../alert-cipher';
+import { findEnded } from '../incidents/incident-store';
+import {
+  findChannel,
+  noteDelivered,
+  recordDeliveryFailure,
+  type StoredChannel,
+} from './channel-store';
+import { decryptChannel } from './channel-values';
+import {
+  beginAttempt,
+  countWaiting,
+  dropWaiting,
+  endAttempt,
+  findWaiting,
+  mergeWaiting,
+  type Waiting,
+} from './delivery-store';
+import { endMeanwhile, isLate, markLate, mergeMessages } from './late-message';
+import { findThreads, saveThreads } from './thread-store';
+
+export interface DeliveryWorkerDeps {
+  readonly database: Database;
+  readonly seal: AlertCipher;
+  readonly courier: ChannelSender;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Only the server that holds it sends. */
+  readonly claim: Claim;
+}
+
+/**
+ * How long a message is tried that tells of the past alone. What is wrong still is never given up: alerting
+ * holds it to be told, so that people would hear of nothing but its end.
+ */
+const PATIENCE_MS = 7 * 24 * 3_600_000;
+const PAUSES_MS = [5, 15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds * 1_000);
+/** Another server may have died with its messages. */
+const LOOK_MS = 10_000;
+
+/**
+ * Takes messages to their channels, out of the database: those of one channel one after the other, in
+ * their order, and nothing of another waits for them. Whoever goes on after a crash sends what was
+ * under way again, under the same id.
+ */
+export class DeliveryWorker {
+  readonly #deps: DeliveryWorkerDeps;
+  readonly #lanes = new Map<string, Promise<void>>();
+  /** Something may have come for them while they were closing. */
+  readonly #again = new Set<string>();
+  #cancel: Cancel = () => undefined;
+  #dueMs = Number.POSITIVE_INFINITY;
+  #isStopped = false;
+  #looking: Promise<void> = Promise.resolve();
+
+  constructor(deps: DeliveryWorkerDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    this.#arm(0);
+  }
+
+  /** Something was put into the queue, or a channel was mended. */
+  wake(): void {
+    this.#arm(0);
+  }
+
+  /** Waits for what is being sent. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#cancel();
+    await this.#looking;
+    await Promise.all(this.#lanes.values());
+  }
+
+  /** Resolves when nothing is being sent. */
+  async idle(): Promise<void> {
+    await this.#looking;
+    while (this.#lanes.size > 0) await Promise.all(this.#lanes.values());
+  }
+
+  #arm(delayMs: number): void {
+    const { clock } = this.#deps;
+    const dueMs = clock.nowMs() + delayMs;
+    if (this.#isStopped || this.#dueMs <= dueMs) return;
+    this.#cancel();
+    this.#dueMs = dueMs;
+    this.#cancel = clock.after(delayMs, () => {
+      this.#dueMs = Number.POSITIVE_INFINITY;
+      this.#looking = this.#looking.then(() => this.#look());
+    });
+  }
+
+  async #look(): Promise<void> {
+    this.#arm(LOOK_MS);
+    const { claim, database, log } = this.#deps;
+    if (!claim.isHeld) return;
+    try {
+      const waiting = await countWaiting(database);
+      for (const channelId of waiting.keys()) this.#open(channelId);
+    } catch (error) {
+      log.warn('failed to load deliveries', { reason: messageOf(error) });
+    }
+  }
+
+  #open(channelId: string): void {
+    if (this.#isStopped) return;
+    if (this.#lanes.has(channelId)) {
+      this.#again.add(channelId);
+      return;
+    }
+    const lane = this.#empty(channelId)
+      .catch((error: unknown) => {
+        this.#deps.log.warn('delivery failed', { channel: channelId, reason: messageOf(error) });
+      })
+      .then(() => {
+        this.#lanes.delete(channelId);
+        if (this.#again.delete(channelId)) this.#open(channelId);
+      });
+    this.#lanes.set(channelId, lane);
+  }
+
+  /** Sends all that is due, until something has to be tried again later. */
+  async #empty(channelId: string): Promise<void> {
+    const { database, clock } = this.#deps;
+    while (!this.#isStopped) {
+      const waiting = await findWaiting(database, channelId);
+      const [first] = waiting;
+      if (first === undefined) return;
+      const restMs = first.dueMs - clock.wallMs();
+      if (restMs > 0) {
+        this.#arm(Math.min(restMs, LOOK_MS));
+        return;
+      }
+      const channel = await findChannel(database, channelId);
+      const nowMs = clock.wallMs();
+      if (channel === undefined) {
+        return dropWaiting(database, channelId, { reason: 'the channel was removed', nowMs });
+      }
+      // Somebody may mend it meanwhile.
+      if (!channel.isOn) {
+        const beforeMs = nowMs - PATIENCE_MS;
+        return dropWaiting(database, channelId, {
+          reason: 'the channel is disabled',
+          nowMs,
+          beforeMs,
+        });
+      }
+      await this.#deliver(channel, await this.#gathered(channel, waiting, first));
+    }
+  }
+
+  /** What is late by now is told at once, or in as few messages as the channel takes. */
+  async #gathered(
+    { kind, terms }: StoredChannel,
+    waiting: readonly Waiting[],
+    first: Waiting,
+  ): Promise<Waiting> {
+    const nowMs = this.#deps.clock.wallMs();
+    const last = waiting.at(-1);
+    if (last === undefined || last === first || !isLate(first.message, nowMs)) return first;
+    const { hearsAll } = deliveryTerms(kind, terms);
+    const messages = waiting.map((one) => one.message);
+    const parts = mergeMessages(messages, hearsAll ? PART_MAX : undefined);
+    // The last ones stay, one for each part, and the first of them is sent now.
+    const next = waiting.at(-parts.length);
+    const [message] = parts;
+    if (next === undefined || message === undefined) return first;
+    await this.#written(async (sql) => {
+      for (const [at, part] of parts.entries()) {
+        const place = waiting.length - parts.length + at;
+        const ids = waiting.slice(at === 0 ? 0 : place, place + 1).map(({ id }) => id);
+        await mergeWaiting(sql, { ids, into: ids.at(-1) ?? next.id, nowMs }, part);
+      }
+    });
+    return { ...next, message, attempts: first.attempts };
+  }
+
+  async #deliver(channel: StoredChannel, { id, attempts, createdMs, ...waiting }: Waiting) {
+    const { clock } = this.#deps;
+    const isWaiting = await this.#written((sql) => beginAttempt(sql, id));
+    if (!isWaiting) return;
+    const message = await this.#current(channel, waiting.message);
+    const outcome = await this.#send(channel, markLate(message, clock.wallMs()));
+    const nowMs = clock.wallMs();
+    const isOver = message.incidents.every(({ closedMs }) => closedMs !== null);
+    const end = endOf(outcome, { attempts, nowMs, createdMs, isOver });
+    const { response, threads = {} } = outcome;
+    await this.#deps.database.transaction(async (sql) => {
+      await endAttempt(sql, id, { ...end, response });
+      await saveThreads(sql, channel.id, { threads, nowMs });
+      if (outcome.is === 'delivered') await noteDelivered(sql, channel.id, nowMs);
+      else await recordDeliveryFailure(sql, channel.id, { reason: response, nowMs });
+    });
+    this.#tell(channel, outcome, end.state);
+  }
+
+  /** A channel that hears of no end, or was off when it came, would be told late that what is over goes on. */
+  async #current({ terms }: StoredChannel, message: AlertMessage): Promise<AlertMessage> {
+    const { database, clock } = this.#deps;
+    if (!isLate(message, clock.wallMs())) return message;
+    const ids = message.incidents.flatMap(({ id, closedMs }) => (closedMs === null ? [id] : []));
+    return endMeanwhile(message, await findEnded(database, ids, terms.tellsRecovery));
+  }
+
+  async #send(channel: StoredChannel, message: AlertMessage): Promise<DeliveryOutcome> {
+    const { database, seal, courier } = this.#deps;
+    const { id } = channel;
+    try {
+      const settings = decryptChannel(seal, channel);
+      const incidentIds = message.incidents.map((incident) => incident.id);
+      const threads = await findThreads(database, id, incidentIds);
+      return await courier({ id, settings, threads }, message);
+    } catch (error) {
+      // Its key may come back; and a message must not be lost to a mistake of ours.
+      return { is: 'failed', response: AppError.is(error) ? error.message : 'Internal error' };
+    }
+  }
+
+  #tell(channel: StoredChannel, { is, response }: DeliveryOutcome, state: string): void {
+    const { bus, log } = this.#deps;
+    const hadTrouble = channel.trouble !== null;
+    if (is !== 'delivered') log.warn('delivery failed', { channel: channel.name, response, state });
+    const what = hadTrouble === (is === 'delivered') ? 'settings' : 'delivery';
+    bus.publish({ kind: 'alerts', what, id: channel.id });
+  }
+
+  /** Unless another server has taken over. */
+  #written<Result>(work: (sql: Sql) => Promise<Result>): Promise<Result> {
+    const { database, claim } = this.#deps;
+    return database.transaction(async (sql) => {
+      await claim.assertHeld(sql);
+      return work(sql);
+    });
+  }
+}
+
+interface Attempt {
+  readonly attempts: number;
+  readonly nowMs: number;
+  readonly createdMs: number;
+  /** Nothing of what it tells is wrong any more. */
+  readonly isOver: boolean;
+}
+
+function endOf(outcome: DeliveryOutcome, { attempts, nowMs, createdMs, isOver }: Attempt) {
+  if (outcome.is !== 'failed') return { state: outcome.is, atMs: nowMs };
+  const pauseMs = PAUSES_MS[Math.min(attempts, PAUSES_MS.length - 1)] ?? 0;
+  const atMs = nowMs + Math.max(pauseMs, outcome.retryAfterMs ?? 0);
+  return isOver && atMs - createdMs > PATIENCE_MS
+    ? ({ state: 'expired', atMs: nowMs } as const)
+    : ({ state: 'waiting', atMs } as const);
+}

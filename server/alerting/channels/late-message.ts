@@ -1,0 +1,124 @@
+import { byWorst, isWorse, type Severity } from '@/common/alerting/alert';
+import type { AlertMessage, MessageChange, MessageIncident } from '@/common/alerting/alert-message';
+import { detailed } from '@/common/alerting/engine/detailed';
+import { chunked } from '@/common/base/chunked';
+import { utcText } from '@/server/platform/utc-text';
+
+/** What is told within this time is told in time. */
+const LATE_MS = 300_000;
+
+const CHANGES_MAX = 10;
+const SPANS_MAX = 5;
+
+/**
+ * What several messages that could not be delivered would have said: how everything stands by now, and when
+ * what is over was wrong.
+ * @param messages at least one, oldest first
+ * @param incidentsMax of one message; for channels that are told of the worst, there is none
+ * @returns the worst first, in as few messages as that takes; they have the ids of the last of those
+ */
+export function mergeMessages(
+  messages: readonly AlertMessage[],
+  incidentsMax = Number.POSITIVE_INFINITY,
+): readonly AlertMessage[] {
+  const all = joined(messages.flatMap(({ incidents }) => incidents));
+  // Never more messages than there were.
+  const lengthMax = Math.max(incidentsMax, Math.ceil(all.length / messages.length));
+  const parts = chunked(all, Math.min(lengthMax, Math.max(1, all.length)));
+  const leftOut = Math.max(...messages.map((one) => one.leftOut));
+  const createdMs = Math.min(...messages.map((one) => one.createdMs));
+  const notes = [...new Set(messages.flatMap((one) => one.notes))];
+  return messages.slice(-parts.length).map((message, at) => {
+    const incidents = detailed(parts[at] ?? []);
+    const severity = incidents[0]?.severity ?? 'ok';
+    const kind = severity === 'ok' ? 'recovery' : 'problem';
+    return { ...message, createdMs, kind, severity, incidents, leftOut, notes };
+  });
+}
+
+/** Each incident once, as the last word has it. */
+function joined(told: readonly MessageIncident[]): readonly MessageIncident[] {
+  const incidents = new Map<string, MessageIncident>();
+  for (const incident of told) {
+    const before = incidents.get(incident.id);
+    incidents.set(incident.id, before === undefined ? incident : merged(before, incident));
+  }
+  return [...incidents.values()].sort((one, other) => byWorst(one.severity, other.severity));
+}
+
+function merged(before: MessageIncident, after: MessageIncident): MessageIncident {
+  const changes = new Map<string, MessageChange>();
+  for (const change of [...before.changes, ...after.changes]) {
+    const key = JSON.stringify([change.kind, change.nodeName, change.check]);
+    const earlier = changes.get(key);
+    changes.set(key, earlier === undefined ? change : { ...change, from: worstOf(earlier) });
+  }
+  const all = [...changes.values()].sort((one, other) => (isWorse(one.to, other.to) ? -1 : 1));
+  const { isReleased: _, ...last } = after;
+  const isReleased = after.ackedBy === '' && (before.isReleased || after.isReleased);
+  return {
+    ...last,
+    ...(isReleased && { isReleased }),
+    openedMs: Math.min(before.openedMs, after.openedMs),
+    changes: all.slice(0, CHANGES_MAX),
+    leftOut: Math.max(before.leftOut, after.leftOut) + Math.max(0, all.length - CHANGES_MAX),
+    related: [...new Set([...before.related, ...after.related])],
+  };
+}
+
+/** Nobody has heard of it in between. */
+function worstOf({ from, to }: MessageChange): Severity | 'ok' {
+  return isWorse(to, from) ? to : from;
+}
+
+/** An incident that is over. */
+export interface EndedIncident {
+  /** What was wrong. */
+  readonly title: string;
+  readonly closedMs: number;
+}
+
+/** The same message, with what has ended since it was written. */
+export function endMeanwhile(
+  message: AlertMessage,
+  ended: ReadonlyMap<string, EndedIncident>,
+): AlertMessage {
+  if (ended.size === 0) return message;
+  const incidents = message.incidents.map((incident): MessageIncident => {
+    const end = ended.get(incident.id);
+    if (end === undefined) return incident;
+    const changes = incident.changes.map((change): MessageChange => {
+      return { ...change, from: worstOf(change), to: 'ok' };
+    });
+    return { ...incident, ...end, severity: 'ok', open: 0, changes };
+  });
+  return mergeMessages([{ ...message, incidents }])[0] ?? message;
+}
+
+export function isLate({ createdMs }: AlertMessage, nowMs: number): boolean {
+  return nowMs - createdMs > LATE_MS;
+}
+
+/** The same message, saying that it is late, and when what is over was wrong. */
+export function markLate(message: AlertMessage, nowMs: number): AlertMessage {
+  if (!isLate(message, nowMs)) return message;
+  const spans = message.incidents
+    .flatMap(({ id, changes, openedMs, closedMs }) => {
+      if (closedMs === null) return [];
+      const severity = changes.reduce<Severity | 'ok'>(
+        (worst, { from }) => (isWorse(from, worst) ? from : worst),
+        'ok',
+      );
+      return [`#${id} was ${severity} ${spanText(openedMs, closedMs)}`];
+    })
+    .slice(0, SPANS_MAX);
+  const late = `delayed: originally due at ${utcText(message.createdMs)}`;
+  return { ...message, notes: [late, ...spans, ...message.notes] };
+}
+
+/** `2026-01-31 02:10–02:31 UTC`; with both dates where it is not one day. */
+function spanText(startMs: number, endMs: number): string {
+  const [start, end] = [utcText(startMs), utcText(endMs)];
+  const isOneDay = start.slice(0, 10) === end.slice(0, 10);
+  return `${start.replace(' UTC', '')}–${isOneDay ? end.slice(11) : end}`;
+}

@@ -1,0 +1,38 @@
+import type { Threads } from '@/common/alerting/channels/channel-request';
+import type { Sql } from '@/server/db/database';
+
+/** Conversations that earlier messages of a channel have begun about these incidents. */
+export async function findThreads(
+  sql: Sql,
+  channelId: string,
+  incidentIds: readonly string[],
+): Promise<Threads> {
+  const { rows } = await sql.query<{ id: string; thread: string }>(
+    `SELECT "incidentId" AS id, thread FROM "AlertThread"
+     WHERE "channelId" = $1 AND "incidentId" = ANY($2::text[])`,
+    [channelId, incidentIds],
+  );
+  return Object.fromEntries(rows.map(({ id, thread }) => [id, thread]));
+}
+
+/** Further messages about these incidents go on there. */
+export async function saveThreads(
+  sql: Sql,
+  channelId: string,
+  { threads, nowMs }: { readonly threads: Threads; readonly nowMs: number },
+): Promise<void> {
+  const incidentIds = Object.keys(threads);
+  if (incidentIds.length === 0) return;
+  await sql.query(
+    `INSERT INTO "AlertThread" ("channelId", "incidentId", thread, at)
+     SELECT $1, begun.id, to_jsonb(begun.thread), $4
+     FROM unnest($2::text[], $3::text[]) AS begun(id, thread)
+     ON CONFLICT ("channelId", "incidentId") DO UPDATE SET thread = excluded.thread, at = excluded.at`,
+    [channelId, incidentIds, Object.values(threads), new Date(nowMs)],
+  );
+}
+
+/** The channel leads elsewhere by now, or is gone. */
+export async function dropThreads(sql: Sql, channelId: string): Promise<void> {
+  await sql.query('DELETE FROM "AlertThread" WHERE "channelId" = $1', [channelId]);
+}

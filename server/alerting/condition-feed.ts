@@ -1,0 +1,188 @@
+import type { Condition } from '@/common/alerting/alert';
+import type { Clock } from '@/common/base/clock';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
+import type { Database } from '@/server/db/database';
+import { findInactiveNodes } from '@/server/fleet/nodes/admission-store';
+import { findCheckConditions, findFailingNodes } from './check-condition-queries';
+import { findExternalConditions } from './external-condition-queries';
+import { findMonitorConditions } from './monitors/monitor-conditions';
+import {
+  findNodes,
+  findStaleNodes,
+  nodeCondition,
+  nodeKey,
+  type WatchedNode,
+} from './node-condition-queries';
+import { withCauses } from './shared-cause-queries';
+
+/** What is to be looked at again. */
+export interface Changed {
+  /** Whose checks or groups changed. */
+  readonly nodeIds: Iterable<string>;
+  /** What other monitors say, and how channels are. */
+  readonly isOutside: boolean;
+}
+
+export interface ObservedConditions {
+  readonly conditions: readonly Condition[];
+  /** Keys of what was wrong and is not watched any more. */
+  readonly gone: readonly string[];
+}
+
+/** Since when reports come in; before that silence says nothing. */
+export interface Listening {
+  readonly nowMs: number;
+  readonly wallMs: number;
+}
+
+export interface ConditionFeedDeps {
+  readonly database: Database;
+  readonly clock: Clock;
+  /** What an earlier one knew to be wrong. */
+  readonly known: readonly Condition[];
+  /** From now on, by default. */
+  readonly listening?: Listening | undefined;
+}
+
+/** Others have their turn at the database and the event loop in between. */
+const NODES_AT_ONCE = 100;
+
+/**
+ * How everything stands, read from where ingest has written it: so that what was back-filled, or came
+ * twice, is no news. Knows what was wrong, and so sees its end.
+ */
+export class ConditionFeed {
+  readonly #deps: ConditionFeedDeps;
+  /** By node, then by key; what is about no node is under ''. */
+  readonly #wrong = new Map<string, Map<string, Condition>>();
+  #listening: Listening;
+
+  constructor(deps: ConditionFeedDeps) {
+    this.#deps = deps;
+    this.#listening = deps.listening ?? fromNowOn(deps.clock);
+    for (const condition of deps.known) this.#keep(condition);
+  }
+
+  /** Nothing could be heard until now: nobody is silent because of that. */
+  listenAnew(): void {
+    this.#listening = fromNowOn(this.#deps.clock);
+  }
+
+  get listening(): Listening {
+    return this.#listening;
+  }
+
+  /** Everything that has to do with a problem, now or before. */
+  async everything(): Promise<Changed> {
+    const troubled = await findFailingNodes(this.#deps.database);
+    const known = [...this.#wrong.keys()].filter((nodeId) => nodeId !== '');
+    return { nodeIds: new Set([...troubled, ...known]), isOutside: true };
+  }
+
+  /** A part after the other, so that many changes hold up nobody. */
+  async *look({ nodeIds, isOutside }: Changed): AsyncGenerator<ObservedConditions> {
+    const { database } = this.#deps;
+    yield await this.#lookAtSilence();
+    // After the silent ones: whoever is removed while down must not show its checks for a moment.
+    const ids = [...new Set([...nodeIds, ...(await this.#shutOut())])];
+    for (let from = 0; from < ids.length; from += NODES_AT_ONCE) {
+      yield await this.#lookAtChecks(ids.slice(from, from + NODES_AT_ONCE));
+    }
+    if (isOutside) {
+      const found = [
+        ...(await findExternalConditions(database, this.#deps.clock.wallMs())),
+        ...(await findMonitorConditions(database)),
+      ];
+      yield this.#compared(found, [...(this.#wrong.get('')?.values() ?? [])]);
+    }
+  }
+
+  /** Nodes with something wrong that were removed, revoked or quarantined: nothing of them is watched. */
+  async #shutOut(): Promise<readonly string[]> {
+    const known = [...this.#wrong.keys()].filter((nodeId) => nodeId !== '');
+    if (known.length === 0) return [];
+    const rows = await findInactiveNodes(this.#deps.database, known);
+    return rows.map(({ id }) => id);
+  }
+
+  async #lookAtSilence(): Promise<ObservedConditions> {
+    const { database, clock } = this.#deps;
+    const nowMs = clock.wallMs();
+    const silent = await findStaleNodes(database, nowMs);
+    const ids = new Set(silent.map(({ id }) => id));
+    const before = [...this.#wrong.entries()].flatMap(
+      ([id, found]) => found.get(nodeKey(id)) ?? [],
+    );
+    const back = before.flatMap(({ nodeId }) =>
+      nodeId === null || ids.has(nodeId) ? [] : [nodeId],
+    );
+    const returned = back.length === 0 ? [] : await findNodes(database, back);
+    const found = [...silent, ...returned]
+      .filter((node) => node.admission === 'active')
+      .filter((node) => this.#isBelieved(node))
+      .map((node) => nodeCondition(node, nowMs));
+    return this.#compared(found, before);
+  }
+
+  /** Whether its silence is its own: not that of a server which was away, or of a full disk. */
+  #isBelieved({ id, peers }: WatchedNode): boolean {
+    if (this.#wrong.get(id)?.has(nodeKey(id))) return true;
+    const { clock, database } = this.#deps;
+    if (database.health().full) return false;
+    if (clock.nowMs() - this.#listening.nowMs >= RETURN_MS_MAX) return true;
+    return (peers?.confirmedMs ?? 0) > this.#listening.wallMs;
+  }
+
+  async #lookAtChecks(nodeIds: readonly string[]): Promise<ObservedConditions> {
+    const { database } = this.#deps;
+    const active = (await findNodes(database, nodeIds)).filter((one) => one.admission === 'active');
+    const nodes = new Map(active.map((node) => [node.id, node]));
+    const before = nodeIds.flatMap((id) =>
+      [...(this.#wrong.get(id)?.values() ?? [])].filter(({ kind }) => kind === 'check'),
+    );
+    const found = await findCheckConditions(database, nodes, before);
+    const known = new Map(before.map((one) => [one.key, one]));
+    const fresh = found.filter(({ key, severity }) => severity !== 'ok' && !known.has(key));
+    const told = found.flatMap((one) => {
+      const { causes } = known.get(one.key) ?? {};
+      if (fresh.includes(one)) return [];
+      return [causes === undefined ? one : { ...one, causes }];
+    });
+    return this.#compared([...told, ...(await withCauses(database, fresh))], before);
+  }
+
+  /** @param before of the same subjects, those that were wrong */
+  #compared(conditions: readonly Condition[], before: readonly Condition[]): ObservedConditions {
+    const found = new Set(conditions.map(({ key }) => key));
+    const gone = before.filter(({ key }) => !found.has(key));
+    for (const one of gone) this.#drop(placeOf(one), one.key);
+    for (const condition of conditions) this.#keep(condition);
+    return { conditions, gone: gone.map(({ key }) => key) };
+  }
+
+  #keep(condition: Condition): void {
+    const { key, severity, isFlapping } = condition;
+    const place = placeOf(condition);
+    if (severity === 'ok' && !isFlapping) {
+      this.#drop(place, key);
+      return;
+    }
+    const found = this.#wrong.get(place) ?? new Map<string, Condition>();
+    this.#wrong.set(place, found.set(key, condition));
+  }
+
+  #drop(place: string, key: string): void {
+    const found = this.#wrong.get(place);
+    found?.delete(key);
+    if (found?.size === 0) this.#wrong.delete(place);
+  }
+}
+
+/** What others tell is compared as a whole, whichever nodes it is about. */
+function placeOf({ kind, nodeId }: Condition): string {
+  return kind === 'external' ? '' : (nodeId ?? '');
+}
+
+function fromNowOn(clock: Clock): Listening {
+  return { nowMs: clock.nowMs(), wallMs: clock.wallMs() };
+}

@@ -1,0 +1,148 @@
+import type {
+  AlertEffects,
+  IncidentLine,
+  OutgoingMessage,
+} from '@/common/alerting/engine/alert-effects';
+import type { Incident } from '@/common/alerting/engine/incident';
+import type { Clock } from '@/common/base/clock';
+import type { Database, Sql } from '@/server/db/database';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { NewEntry, TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { listChannels } from './channels/channel-store';
+import { addDeliveries } from './channels/delivery-store';
+import { type AckRequest, completeAcks } from './incidents/ack-store';
+import { addEvents } from './incidents/event-store';
+import {
+  type IncidentColumns,
+  IncidentRecord,
+  type Suppressions,
+} from './incidents/incident-record';
+import { writeIncidents, writeMembers, writeNotified } from './incidents/incident-store';
+import { withRelated } from './incidents/related-changes';
+import { endSilences } from './silences/silence-store';
+
+export interface EffectsWriterDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  /** Only the server that holds it writes. */
+  readonly claim: Claim;
+}
+
+/** What else is known of the moment. */
+interface Moment {
+  /** Those that the engine has heard of. */
+  readonly acks: readonly AckRequest[];
+  readonly holds: Suppressions;
+}
+
+/** Of one statement: others wait for the connection meanwhile. */
+const MEMBERS_AT_ONCE = 500;
+
+/** Writes what came of a moment: what was told, and the messages that tell it, stand or fall together. */
+export class EffectsWriter {
+  readonly #deps: EffectsWriterDeps;
+  readonly #record: IncidentRecord;
+
+  constructor(deps: EffectsWriterDeps, saved: readonly Incident[]) {
+    this.#deps = deps;
+    this.#record = new IncidentRecord(saved);
+  }
+
+  async write(effects: AlertEffects, { acks, holds }: Moment): Promise<void> {
+    const { database, claim, entries, bus } = this.#deps;
+    const find = (id: string) =>
+      effects.incidents.find((one) => one.id === id) ?? this.#record.find(id);
+    const messages: OutgoingMessage[] = [];
+    for (const { channelId, message } of effects.messages) {
+      messages.push({ channelId, message: await withRelated(message, entries, find) });
+    }
+    const told = timelineOf(effects.history, find);
+    const { members, incidents } = this.#record.changes(effects.incidents, holds);
+    if (isNothing(effects) && acks.length === 0 && incidents.length === 0) return;
+    // Ahead of the rest: whoever goes on after a crash looks at how they stand anyway.
+    for (let from = 0; from < members.length; from += MEMBERS_AT_ONCE) {
+      await database.transaction(async (sql) => {
+        await claim.assertHeld(sql);
+        await writeMembers(sql, members.slice(from, from + MEMBERS_AT_ONCE));
+      });
+    }
+    const names = await this.#channelNames(effects.history);
+    const added = await database.transaction(async (sql) => {
+      await claim.assertHeld(sql);
+      await completeAcks(sql, acks);
+      await writeIncidents(sql, incidents);
+      await writeNotified(sql, effects);
+      await addDeliveries(sql, messages, names);
+      await this.#writeHistory(sql, withoutDone(effects, acks), names);
+      return entries.add(sql, told);
+    });
+    for (const entry of added) bus.publish({ kind: 'timeline', entry });
+    this.#publish(incidents, effects);
+  }
+
+  async #writeHistory(
+    sql: Sql,
+    { history, endedSilenceIds }: AlertEffects,
+    names: ReadonlyMap<string, string>,
+  ): Promise<void> {
+    await endSilences(sql, endedSilenceIds, this.#deps.clock.wallMs());
+    await addEvents(
+      sql,
+      history.map(({ channelId, text, ...line }) => {
+        const channel = channelId === null ? undefined : (names.get(channelId) ?? channelId);
+        const words = channel === undefined ? text : `notifying ${channel}: ${text}`;
+        return { ...line, actor: 'server', text: words };
+      }),
+    );
+  }
+
+  async #channelNames(history: readonly IncidentLine[]): Promise<ReadonlyMap<string, string>> {
+    if (history.every(({ channelId }) => channelId === null)) return new Map();
+    const channels = await listChannels(this.#deps.database);
+    return new Map(channels.map(({ id, name }) => [id, name]));
+  }
+
+  #publish(incidents: readonly IncidentColumns[], { endedSilenceIds }: AlertEffects): void {
+    const { bus } = this.#deps;
+    for (const { id } of incidents) bus.publish({ kind: 'alerts', what: 'incident', id });
+    for (const id of endedSilenceIds) bus.publish({ kind: 'alerts', what: 'settings', id });
+  }
+}
+
+/** What people do is written down where they do it. */
+function withoutDone(effects: AlertEffects, acks: readonly AckRequest[]): AlertEffects {
+  const givenBack = new Set(acks.filter(({ ack }) => ack === null).map((one) => one.incidentId));
+  const history = effects.history.filter(
+    ({ kind, incidentId }) =>
+      kind !== 'acknowledged' && !(kind === 'released' && givenBack.has(incidentId)),
+  );
+  return { ...effects, history };
+}
+
+function isNothing({ messages, incidents, told, history, endedSilenceIds }: AlertEffects): boolean {
+  return [messages, incidents, told, history, endedSilenceIds].every(({ length }) => length === 0);
+}
+
+const WORDS = { opened: 'began', closed: 'resolved' } as const;
+const KINDS = { opened: 'incident-opened', closed: 'incident-closed' } as const;
+
+/** What of an incident is worth a line among all that happened. */
+function timelineOf(
+  history: readonly IncidentLine[],
+  find: (id: string) => Incident | undefined,
+): NewEntry[] {
+  return history.flatMap(({ incidentId, kind, atMs }) => {
+    const incident = find(incidentId);
+    if ((kind !== 'opened' && kind !== 'closed') || incident === undefined) return [];
+    // A node that was removed has no line any more.
+    const nodeIds = new Set(
+      incident.subjects.map(({ condition, isGone }) => (isGone ? null : condition.nodeId)),
+    );
+    const [nodeId = null] = nodeIds.size === 1 ? nodeIds : [];
+    const text = `incident ${incidentId} ${WORDS[kind]}: ${incident.title}`;
+    return [{ atMs, kind: KINDS[kind], nodeId, actor: 'server', text }];
+  });
+}

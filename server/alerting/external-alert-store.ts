@@ -1,0 +1,39 @@
+import type { Sql } from '@/server/db/database';
+
+export async function deleteExternalAlerts(
+  sql: Sql,
+  fingerprints: readonly string[],
+): Promise<number> {
+  const { affected } = await sql.query(
+    'DELETE FROM "AlertExternal" WHERE fingerprint = ANY($1::text[])',
+    [fingerprints],
+  );
+  return affected;
+}
+
+export async function saveExternalAlerts(sql: Sql, rowsJson: string) {
+  const { rows } = await sql.query<{ isNew: boolean }>(
+    `INSERT INTO "AlertExternal"
+     SELECT * FROM jsonb_populate_recordset(NULL::"AlertExternal", $1::jsonb)
+     ON CONFLICT (fingerprint) DO UPDATE SET name = excluded.name,
+       severity = excluded.severity, since = excluded.since, text = excluded.text,
+       labels = excluded.labels, link = excluded.link, "saidAt" = excluded."saidAt",
+       "expiresAt" = excluded."expiresAt", "group" = excluded."group"
+     RETURNING xmax = 0 AS "isNew"`,
+    [rowsJson],
+  );
+  return rows;
+}
+
+/** Deletes the alerts of an Alertmanager group that are not in `listed`. */
+export async function deleteUnlistedAlerts(
+  sql: Sql,
+  group: string,
+  listed: readonly string[],
+): Promise<number> {
+  const { affected } = await sql.query(
+    'DELETE FROM "AlertExternal" WHERE "group" = $1 AND fingerprint <> ALL($2::text[])',
+    [group, listed],
+  );
+  return affected;
+}

@@ -1,0 +1,129 @@
+import { type Condition, SEVERITIES } from '@/common/alerting/alert';
+import type { Sql } from '@/server/db/database';
+import { findRollbacks } from '@/server/packs/rollouts/rollout-store';
+import { findNodesNamed, placeOf, type WatchedNode } from './node-condition-queries';
+
+/** Another monitor says again what lasts; of what it has not said for so long nothing is known. */
+export const EXTERNAL_ALERT_TTL_MS = 3 * 86_400_000;
+/** Distinguishes the alerts of our rule files from those of Alertmanager. */
+export const RULE_FINGERPRINT_PREFIX = 'rule:';
+/** A channel has so long to come back before others hear of it. */
+const TROUBLE_MS = 300_000;
+/** A rollback is an event, so its alert resolves by itself. */
+const ROLLBACK_ALERT_MS = 3_600_000;
+
+/** What is about no node of ours: told by other monitors, and channels through which nothing gets. */
+export async function findExternalConditions(
+  sql: Sql,
+  nowMs: number,
+): Promise<readonly Condition[]> {
+  const [told, failing] = await Promise.all([findTold(sql, nowMs), findFailing(sql, nowMs)]);
+  return [...told, ...failing, ...(await findRollbackConditions(sql, nowMs))];
+}
+
+async function findRollbackConditions(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
+  const rollbacks = await findRollbacks(sql, nowMs - ROLLBACK_ALERT_MS);
+  return rollbacks.map(({ scope, revision, reason, at }) => ({
+    ...aboutNoNode(`external:rollback-${scope}-${revision}`, 'packs.rollback'),
+    severity: 'warning',
+    sinceMs: at.getTime(),
+    text: `revision ${revision} of ${scope} was rolled back: ${reason}`,
+  }));
+}
+
+interface StoredExternal {
+  readonly fingerprint: string;
+  readonly name: string;
+  readonly severity: string;
+  readonly since: Date;
+  readonly text: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly link: string;
+}
+
+async function findTold(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
+  const { rows } = await sql.query<StoredExternal>(
+    `SELECT fingerprint, name, severity, since, text, labels, link FROM "AlertExternal"
+     WHERE "saidAt" >= $1 AND ("expiresAt" IS NULL OR "expiresAt" > $2)
+     ORDER BY fingerprint LIMIT 10000`,
+    [new Date(nowMs - EXTERNAL_ALERT_TTL_MS), new Date(nowMs)],
+  );
+  const nodes = await findHosts(sql, rows);
+  return rows.map(({ fingerprint, name, severity, since, text, labels, link }) => ({
+    ...aboutNoNode(
+      `external:${fingerprint}`,
+      `${isOfRule(fingerprint) ? 'rules' : 'alertmanager'}.${wordOf(name)}`,
+    ),
+    ...(nodes.get(hostOf({ fingerprint, labels })) ?? { nodeName: instanceOf(labels) }),
+    severity: SEVERITIES.find((one) => one === severity) ?? 'warning',
+    sinceMs: since.getTime(),
+    text,
+    ...(link !== '' && { link }),
+  }));
+}
+
+/** Those that are nodes of ours: routes, silences and maintenance of a node go for what others say of it. */
+async function findHosts(sql: Sql, told: readonly StoredExternal[]) {
+  const names = [...new Set(told.map(hostOf))].filter(Boolean);
+  const nodes = names.length === 0 ? [] : await findNodesNamed(sql, names);
+  return new Map(
+    names.flatMap((name) => {
+      const [node, ...others] = nodes.filter((one) => isNamed(one, name));
+      // Of several that are called so, nobody knows which is meant.
+      return node === undefined || others.length > 0 ? [] : [[name, placeOf(node)] as const];
+    }),
+  );
+}
+
+function isNamed({ name, hostname }: WatchedNode, wanted: string): boolean {
+  return name.toLowerCase() === wanted || hostname.toLowerCase() === wanted;
+}
+
+/** `web-1` of `web-1:9100` */
+function hostOf({ fingerprint, labels }: Pick<StoredExternal, 'fingerprint' | 'labels'>): string {
+  // For remote write data, `node` is the name of the token, so `instance` comes first.
+  if (isOfRule(fingerprint) && instanceOf(labels) === '') return (labels.node ?? '').toLowerCase();
+  return instanceOf(labels).replace(/:\d+$/, '').toLowerCase();
+}
+
+function isOfRule(fingerprint: string): boolean {
+  return fingerprint.startsWith(RULE_FINGERPRINT_PREFIX);
+}
+
+function instanceOf({ instance, host }: StoredExternal['labels']): string {
+  return instance ?? host ?? '';
+}
+
+/** What the alert of a failing channel is called, for the route that tells the others of it. */
+export function channelCheck(name: string): string {
+  return `channels.${wordOf(name)}`;
+}
+
+async function findFailing(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
+  const { rows } = await sql.query<{ id: string; name: string; trouble: string; at: Date }>(
+    `SELECT id, name, trouble, "troubleAt" AS at FROM "AlertChannel"
+     WHERE "isOn" AND "troubleAt" < $1 ORDER BY id`,
+    [new Date(nowMs - TROUBLE_MS)],
+  );
+  return rows.map(({ id, name, trouble, at }) => ({
+    ...aboutNoNode(`external:channel-${id}`, channelCheck(name)),
+    severity: 'critical',
+    sinceMs: at.getTime(),
+    text: `delivery to channel “${name}” is failing: ${trouble}`,
+  }));
+}
+
+export function aboutNoNode(key: string, check: string) {
+  const place = { nodeId: null, nodeName: '', zone: '', groups: [] };
+  return { key, kind: 'external', ...place, check, isFlapping: false } as const;
+}
+
+/** As the name of a check can be, which routes and silences go by. */
+function wordOf(name: string): string {
+  return (
+    name
+      .trim()
+      .replace(/[^\w.-]+/g, '-')
+      .slice(0, 100) || 'unnamed'
+  );
+}

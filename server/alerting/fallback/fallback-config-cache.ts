@@ -1,0 +1,152 @@
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import {
+  FALLBACK_CONFIG_MAX,
+  type FallbackConfig,
+  type PushedChannel,
+} from '@/common/protocol/fallback-config';
+import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
+import type { Database } from '@/server/db/database';
+import { SharedRead } from '@/server/db/shared-read';
+import type { Bus } from '@/server/platform/live/bus';
+import type { AlertCipher } from '../alert-cipher';
+import { findFleetRoles } from '../alert-settings-store';
+import { listChannels } from '../channels/channel-store';
+import { decryptChannel } from '../channels/channel-values';
+import { readSavedAlerts } from '../incidents/incident-store';
+import { listRoutes } from '../route-store';
+import { findSilences } from '../silences/silence-store';
+import { bytesOf, savedOf } from './notification-state';
+import { findNotifiers } from './notifier-store';
+
+export interface FallbackConfigCacheDeps {
+  readonly database: Database;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly seal: AlertCipher;
+  /** As messages call this server. */
+  readonly sourceName: string;
+}
+
+type Plan = Omit<FallbackConfig, 'told'>;
+
+interface WrittenOrders {
+  readonly orders: FallbackConfig;
+  /** Equal for equal orders. */
+  readonly text: string;
+}
+
+/** Nothing for a node that is not to tell anybody: tokens of channels go to no more machines than needed. */
+export type FallbackConfigOf = (nodeId: string) => WrittenOrders;
+
+interface Edition {
+  /** The zone of each node that may tell people. */
+  readonly tellers: ReadonlyMap<string, string>;
+  readonly plan: Plan;
+  readonly saved: SavedAlerts;
+  /** As far as they were asked for; under `undefined` for nodes that tell nobody. */
+  readonly byZone: Map<string | undefined, WrittenOrders>;
+  /** Until the next is read. */
+  readonly restMs: number;
+}
+
+/**
+ * An edition goes through all nodes, and each node that connects asks for a new one: of a large fleet those
+ * that come within a while share one. Fewer than a hundred never wait.
+ */
+const REST_MS_PER_HUNDRED_NODES = 50;
+
+/** An agent takes frames of a megabyte; what it does not know to be told it may tell once more. */
+const PART_BYTES_MAX = {
+  channels: 200_000,
+  routes: 100_000,
+  silences: 150_000,
+  roles: 150_000,
+  told: 300_000,
+} as const;
+
+/** What agents need to tell people while no server does; read once for all of them. */
+export class FallbackConfigCache {
+  readonly #deps: FallbackConfigCacheDeps;
+  readonly #editions: SharedRead<Edition>;
+
+  constructor(deps: FallbackConfigCacheDeps) {
+    this.#deps = deps;
+    this.#editions = new SharedRead({
+      clock: deps.clock,
+      read: () => this.#compose(),
+      restMsAfter: ({ restMs }) => restMs,
+    });
+  }
+
+  /** @param sinceMs nothing that was read until then will do */
+  async read(sinceMs: number): Promise<FallbackConfigOf> {
+    const edition = await this.#editions.since(sinceMs);
+    return (nodeId) => {
+      const zone = edition.tellers.get(nodeId);
+      const known = edition.byZone.get(zone);
+      if (known !== undefined) return known;
+      const orders = ordersIn(edition, zone);
+      const written = { orders, text: JSON.stringify(orders) };
+      edition.byZone.set(zone, written);
+      return written;
+    };
+  }
+
+  async #compose(): Promise<Edition> {
+    const { database, clock, sourceName } = this.#deps;
+    const routes = (await listRoutes(database)).map(({ route }) => route);
+    const silences = await findSilences(database, clock.wallMs());
+    const own = silences.map(({ createdById: _, formerly: __, ...silence }) => silence);
+    const roles = await findFleetRoles(database);
+    const fittingRoles = fitting(roles, 'roles');
+    return {
+      tellers: await findNotifiers(database),
+      plan: {
+        sourceName,
+        routes: fitting(routes, 'routes'),
+        silences: fitting(own, 'silences'),
+        channels: fitting(await this.#channels(), 'channels'),
+        // A role without some of its nodes would explain too much.
+        roles: fittingRoles.length === roles.length ? fittingRoles : [],
+      },
+      saved: await readSavedAlerts(database),
+      byZone: new Map(),
+      restMs: Math.floor((await database.prisma.node.count()) / 100) * REST_MS_PER_HUNDRED_NODES,
+    };
+  }
+
+  async #channels(): Promise<readonly PushedChannel[]> {
+    const { database, seal, log } = this.#deps;
+    const channels = (await listChannels(database)).filter(({ isOn }) => isOn);
+    return channels.flatMap((channel) => {
+      const { id, name, terms } = channel;
+      try {
+        return [{ id, name, terms, ...decryptChannel(seal, channel) }];
+      } catch (error) {
+        log.warn('agents cannot use a channel', { channel: name, reason: messageOf(error) });
+        return [];
+      }
+    });
+  }
+}
+
+function ordersIn({ plan, saved }: Edition, zone: string | undefined): FallbackConfig {
+  if (zone !== undefined) {
+    return { ...plan, told: savedOf(saved, (one) => one.zone === zone, PART_BYTES_MAX.told) };
+  }
+  const { sourceName } = plan;
+  return { sourceName, routes: [], silences: [], channels: [], roles: [], told: NOTHING_SAVED };
+}
+
+/** The first of them, as many as an agent takes. */
+function fitting<Item>(items: readonly Item[], part: keyof typeof FALLBACK_CONFIG_MAX): Item[] {
+  let bytes = 0;
+  return items.slice(0, FALLBACK_CONFIG_MAX[part]).filter((item) => {
+    bytes += bytesOf(item);
+    return bytes <= PART_BYTES_MAX[part];
+  });
+}

@@ -1,0 +1,87 @@
+import { messageOf } from '@/common/base/errors';
+import type { FallbackConfig } from '@/common/protocol/fallback-config';
+import { Mailbox } from '@/server/platform/live/mailbox';
+import {
+  FallbackConfigCache,
+  type FallbackConfigCacheDeps,
+  type FallbackConfigOf,
+} from './fallback-config-cache';
+
+/** What changes together is told together. */
+const GATHER_MS = 2_000;
+
+interface Follower {
+  readonly nodeId: string;
+  /** Of the orders that it has; none before its first. */
+  text?: string;
+  readonly tell: (orders: FallbackConfig) => void;
+}
+
+/**
+ * Hands agents their orders. One listens for all, and wakes those whose orders differ: alerts change
+ * all the time, and of thousands of nodes five have anything to do with them.
+ */
+export class FallbackConfigFeed {
+  readonly #deps: FallbackConfigCacheDeps;
+  readonly #book: FallbackConfigCache;
+  readonly #followers = new Set<Follower>();
+  #listening: AbortController | undefined;
+
+  constructor(deps: FallbackConfigCacheDeps) {
+    this.#deps = deps;
+    this.#book = new FallbackConfigCache(deps);
+  }
+
+  /** The orders of this node, now and whenever they change, until `signal` ends. */
+  async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<FallbackConfig> {
+    using mailbox = new Mailbox<FallbackConfig>(signal);
+    const follower: Follower = { nodeId, tell: (orders) => mailbox.put('', orders) };
+    using _ = this.#enlist(follower);
+    hand(follower, await this.#book.read(this.#deps.clock.nowMs()));
+    for await (const orders of mailbox) yield* orders;
+  }
+
+  #enlist(follower: Follower): Disposable {
+    if (this.#followers.size === 0) {
+      this.#listening = new AbortController();
+      void this.#listen(this.#listening.signal);
+    }
+    this.#followers.add(follower);
+    return {
+      [Symbol.dispose]: () => {
+        this.#followers.delete(follower);
+        if (this.#followers.size === 0) this.#listening?.abort();
+      },
+    };
+  }
+
+  async #listen(signal: AbortSignal): Promise<void> {
+    const { bus, clock } = this.#deps;
+    for await (const _ of bus.follow(['alerts', 'zones', 'resync'], signal)) {
+      const changedMs = clock.nowMs();
+      do await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
+      while (!signal.aborted && !(await this.#renew(changedMs)));
+    }
+  }
+
+  /** @returns false when it is to be tried again */
+  async #renew(changedMs: number): Promise<boolean> {
+    try {
+      const ordersOf = await this.#book.read(changedMs);
+      // Whoever waits for its first orders gets these or later ones.
+      for (const one of this.#followers) if (one.text !== undefined) hand(one, ordersOf);
+      return true;
+    } catch (error) {
+      this.#deps.log.warn('failed to read the fallback configuration', {
+        reason: messageOf(error),
+      });
+      return false;
+    }
+  }
+}
+
+function hand(follower: Follower, ordersOf: FallbackConfigOf): void {
+  const { orders, text } = ordersOf(follower.nodeId);
+  if (text !== follower.text) follower.tell(orders);
+  follower.text = text;
+}

@@ -1,0 +1,93 @@
+import type { Incident } from '@/common/alerting/engine/incident';
+import { mergeSaved } from '@/common/alerting/engine/merge-saved';
+import type { NotifiedIncident } from '@/common/alerting/engine/notified';
+import type { Clock } from '@/common/base/clock';
+import type { Database, Sql } from '@/server/db/database';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import { listChannels } from '../channels/channel-store';
+import { addEvents, type NewEvent } from '../incidents/event-store';
+import { IncidentRecord } from '../incidents/incident-record';
+import {
+  readSavedAlerts,
+  replaceMembers,
+  writeIncidents,
+  writeNotified,
+} from '../incidents/incident-store';
+import { endSilencesOf } from '../silences/silence-store';
+import { deleteFallbackLogs, type FallbackLog, findFallbackLogs } from './fallback-log-store';
+import { trustedEntries } from './trusted-entries';
+
+export interface MergeFallbackLogDeps {
+  readonly database: Database;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  /** Only the server that holds it writes. */
+  readonly claim: Claim;
+}
+
+/**
+ * Joins what agents told people while no server did into what this one knows, so that nothing is told
+ * twice and no end is forgotten. For before an engine begins.
+ */
+export async function mergeFallbackLog({
+  database,
+  bus,
+  clock,
+  claim,
+}: MergeFallbackLogDeps): Promise<void> {
+  for (const heard of await findFallbackLogs(database)) {
+    const changed = await database.transaction(async (sql) => {
+      await claim.assertHeld(sql);
+      await deleteFallbackLogs(sql, heard);
+      return join(sql, heard, clock.wallMs());
+    });
+    for (const { id } of changed) bus.publish({ kind: 'alerts', what: 'incident', id });
+  }
+}
+
+async function join(sql: Sql, heard: FallbackLog, nowMs: number): Promise<readonly Incident[]> {
+  const ids = heard.told.incidents.map(({ id }) => id);
+  const saved = await readSavedAlerts(sql, ids);
+  const joined = mergeSaved(saved, trustedEntries(heard, saved, nowMs));
+  const incidents = changedOf(saved.incidents, joined.incidents, ({ id }) => id);
+  const told = changedOf(saved.told, joined.told, toldKey);
+  const channels = changedOf(saved.channels, joined.channels, ({ channelId }) => channelId);
+  const rows = new IncidentRecord([]).changes(incidents, new Map());
+  await replaceMembers(sql, incidents, rows.members);
+  await writeIncidents(sql, rows.incidents);
+  await writeNotified(sql, { told, channels });
+  await addEvents(sql, await linesOf(sql, heard, told));
+  const { nodeIds, told: said } = heard;
+  await endSilencesOf(sql, said.endedSilenceIds, { nodeIds: [...nodeIds], nowMs });
+  return incidents;
+}
+
+function toldKey({ incidentId, channelId }: NotifiedIncident): string {
+  return `${incidentId} ${channelId}`;
+}
+
+function changedOf<Item>(
+  before: readonly Item[],
+  after: readonly Item[],
+  keyOf: (item: Item) => string,
+): readonly Item[] {
+  const known = new Map(before.map((item) => [keyOf(item), JSON.stringify(item)]));
+  return after.filter((item) => known.get(keyOf(item)) !== JSON.stringify(item));
+}
+
+/** For the page of an incident: who was told, and by whom. */
+async function linesOf(
+  sql: Sql,
+  { nodeName, told: said }: FallbackLog,
+  changed: readonly NotifiedIncident[],
+): Promise<readonly NewEvent[]> {
+  const names = new Map((await listChannels(sql)).map(({ id, name }) => [id, name]));
+  const spoken = new Set(said.told.map((one) => `${toldKey(one)} ${one.lastMs}`));
+  return changed
+    .filter((one) => spoken.has(`${toldKey(one)} ${one.lastMs}`))
+    .map(({ incidentId, channelId, lastMs }) => ({
+      ...{ incidentId, atMs: lastMs, kind: 'told', actor: nodeName },
+      text: `${names.get(channelId) ?? channelId} was notified by ${nodeName} while the server was unreachable`,
+    }));
+}

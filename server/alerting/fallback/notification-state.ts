@@ -1,0 +1,51 @@
+import type { Condition } from '@/common/alerting/alert';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { NotifiedIncident } from '@/common/alerting/engine/notified';
+import { grouped } from '@/common/base/grouped';
+
+const TEXT_CHARACTERS_MAX = 200;
+
+/**
+ * What people were told of some subjects.
+ * @param bytesMax as much of it as fits, the newest incidents first
+ */
+export function savedOf(
+  saved: SavedAlerts,
+  isMeant: (condition: Condition) => boolean,
+  bytesMax = Number.POSITIVE_INFINITY,
+): SavedAlerts {
+  const told = grouped(saved.told, ({ incidentId }) => incidentId);
+  let bytes = bytesOf(saved.channels);
+  const parts = saved.incidents.toReversed().flatMap((incident) => {
+    const subjects = incident.subjects
+      .filter(({ condition }) => isMeant(condition))
+      .map((subject) => ({ ...subject, condition: brief(subject.condition) }));
+    const keys = new Set(subjects.map(({ condition }) => condition.key));
+    const known = (told.get(incident.id) ?? []).flatMap((one) => toldOf(one, keys));
+    const part = { incident: { ...incident, subjects }, told: known };
+    const size = subjects.length === 0 ? 0 : bytesOf(part);
+    if (size === 0 || bytes + size > bytesMax) return [];
+    bytes += size;
+    return [part];
+  });
+  return {
+    ...saved,
+    incidents: parts.map(({ incident }) => incident),
+    told: parts.flatMap((part) => part.told),
+  };
+}
+
+/** Of these subjects alone. */
+function toldOf(told: NotifiedIncident, keys: ReadonlySet<string>): readonly NotifiedIncident[] {
+  const subjects = Object.entries(told.subjects).filter(([key]) => keys.has(key));
+  return subjects.length === 0 ? [] : [{ ...told, subjects: Object.fromEntries(subjects) }];
+}
+
+/** As a frame takes it. */
+export function bytesOf(part: unknown): number {
+  return Buffer.byteLength(JSON.stringify(part));
+}
+
+function brief(condition: Condition): Condition {
+  return { ...condition, text: condition.text.slice(0, TEXT_CHARACTERS_MAX) };
+}

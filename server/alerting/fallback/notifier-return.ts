@@ -1,0 +1,59 @@
+import type { Clock } from '@/common/base/clock';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
+import type { Sql } from '@/server/db/database';
+import { findLastSeenTogether, findNotifiers, findNotSeenSince } from './notifier-store';
+
+/** No agent takes its server for gone earlier. */
+const AWAY_MS_MIN = 5_000;
+/** Who was silent for longer before that was gone already. */
+const TOGETHER_MS = 60_000;
+
+/** What they told people, and what nodes silenced meanwhile, may come just behind the first report. */
+const WORD_MS = 4_000;
+
+/**
+ * Whether all are back who may have told people while this server was away. What one of them told may
+ * be about any node of its zone: until it has said so, the server would tell it again.
+ */
+export class NotifierReturn {
+  readonly #sql: Sql;
+  readonly #clock: Clock;
+  /** Those who are not back, as far as is known. */
+  #awaited: readonly string[] | undefined;
+  #overMs = 0;
+  #beganAt = new Date(0);
+
+  constructor(sql: Sql, clock: Clock) {
+    this.#sql = sql;
+    this.#clock = clock;
+  }
+
+  async isOver(): Promise<boolean> {
+    const nowMs = this.#clock.nowMs();
+    if (this.#awaited === undefined) {
+      this.#beganAt = new Date(this.#clock.wallMs());
+      this.#awaited = await this.#findAwaited();
+      this.#overMs = this.#awaited.length === 0 ? nowMs : nowMs + RETURN_MS_MAX;
+    }
+    if (this.#awaited.length > 0) {
+      this.#awaited = await this.#findSilent(this.#awaited);
+      if (this.#awaited.length === 0) this.#overMs = Math.min(this.#overMs, nowMs + WORD_MS);
+    }
+    return nowMs >= this.#overMs;
+  }
+
+  async #findAwaited(): Promise<readonly string[]> {
+    const rows = await findLastSeenTogether(
+      this.#sql,
+      [...(await findNotifiers(this.#sql)).keys()],
+      new Date(this.#beganAt.getTime() - AWAY_MS_MIN),
+      TOGETHER_MS / 1_000,
+    );
+    return rows.map(({ id }) => id);
+  }
+
+  async #findSilent(ids: readonly string[]): Promise<readonly string[]> {
+    const rows = await findNotSeenSince(this.#sql, ids, this.#beganAt);
+    return rows.map(({ id }) => id);
+  }
+}

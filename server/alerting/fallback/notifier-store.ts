@@ -1,0 +1,74 @@
+import { STALE_AFTER_MS } from '@/common/fleet/node';
+import type { Sql } from '@/server/db/database';
+import { ZONE_OF_NODE } from '@/server/db/node-sql';
+import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+
+/** Of a zone that gossips, so many: one of them tells, the others go on when it is gone. */
+const TELLERS_MAX = 5;
+/** Who reported so much earlier than the last of its zone is passed over. */
+const BEHIND_SECONDS = 600;
+
+/**
+ * Who tells people of alerts while no server does: of each zone some, the same ones as long as they report.
+ * Those that may speak for it come first, then those that gossip with nobody and tell of themselves alone.
+ * An agent says itself what it is, and whoever is here learns the secrets of all channels: hence the limit.
+ * @returns the zone of each
+ */
+export async function findNotifiers(sql: Sql): Promise<ReadonlyMap<string, string>> {
+  const { rows } = await sql.query<{ id: string; zone: string }>(
+    `WITH able AS (
+       SELECT id, ${ZONE_OF_NODE} AS zone, "mayRelay", "lastReportAt" FROM "Node"
+       WHERE admission = 'active' AND ("mayRelay" OR "isLone")
+     ), judged AS (
+       SELECT id, zone, "mayRelay", "lastReportAt" IS NULL OR "lastReportAt" < max("lastReportAt")
+         OVER (PARTITION BY zone) - interval '${BEHIND_SECONDS} seconds' AS "isBehind" FROM able
+     ), ranked AS (
+       SELECT id, zone, row_number() OVER (
+         PARTITION BY zone ORDER BY "isBehind", "mayRelay" DESC, md5(zone || id)
+       ) AS turn FROM judged
+     )
+     SELECT id, zone FROM ranked WHERE turn <= ${TELLERS_MAX}
+       OR NOT EXISTS (SELECT 1 FROM "Zone" WHERE name = zone AND "hasGossip")`,
+  );
+  return new Map(rows.map(({ id, zone }) => [id, zone]));
+}
+
+/** Whether the first may say what the other can not say itself now: as what it told people, that counts for its zone. */
+export async function maySpeakFor(
+  sql: Sql,
+  nodeId: string,
+  otherId: string,
+  nowMs: number,
+): Promise<boolean> {
+  const { rows } = await sql.query(
+    `SELECT 1 FROM "Node" JOIN "Node" other ON COALESCE(NULLIF(other.zone, ''), 'default') = ${ZONE_OF_NODE}
+     WHERE "Node".id = $1 AND "Node"."mayRelay" AND other.id = $2 AND other.admission = 'active'
+       AND NOT ${isLiveSql({ node: 'other', staleBefore: '$3' })}`,
+    [nodeId, otherId, new Date(nowMs - STALE_AFTER_MS)],
+  );
+  return rows.length > 0;
+}
+
+export async function findLastSeenTogether(
+  sql: Sql,
+  ids: readonly string[],
+  before: Date,
+  windowSeconds: number,
+) {
+  const { rows } = await sql.query<{ id: string }>(
+    `SELECT id FROM (
+       SELECT id, "lastReportAt" AS at, max("lastReportAt") OVER () AS last FROM "Node"
+       WHERE id = ANY($1::text[])
+     ) teller WHERE last < $2 AND at > last - make_interval(secs => $3)`,
+    [ids, before, windowSeconds],
+  );
+  return rows;
+}
+
+export async function findNotSeenSince(sql: Sql, ids: readonly string[], since: Date) {
+  const { rows } = await sql.query<{ id: string }>(
+    'SELECT id FROM "Node" WHERE id = ANY($1::text[]) AND "lastReportAt" < $2',
+    [ids, since],
+  );
+  return rows;
+}

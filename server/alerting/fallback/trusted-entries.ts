@@ -1,0 +1,70 @@
+import type { Condition } from '@/common/alerting/alert';
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { Incident } from '@/common/alerting/engine/incident';
+import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
+import type { FallbackLog } from './fallback-log-store';
+import { savedOf } from './notification-state';
+
+/**
+ * What of an agent's word counts. It may say what people were told of its own nodes, through channels
+ * that there are, and that somebody at a node sees to it; nothing else that people decided, and nothing
+ * that lies ahead.
+ * @param saved what this server knows of the same incidents
+ */
+export function trustedEntries(
+  { told, nodeIds }: Pick<FallbackLog, 'told' | 'nodeIds'>,
+  saved: SavedAlerts,
+  nowMs: number,
+): SavedAlerts {
+  const past = (ms: number) => Math.min(ms, nowMs);
+  const pastOrNull = (ms: number | null) => (ms === null ? null : past(ms));
+  const known = new Map(saved.incidents.map((incident) => [incident.id, incident]));
+  const channelIds = new Set(saved.channels.map(({ channelId }) => channelId));
+  const own = savedOf(told, (condition) => isOf(condition, nodeIds));
+  const numberMax = AGENT_NUMBERS.first + AGENT_NUMBERS.count;
+  return {
+    lastNumber: 0,
+    incidents: own.incidents
+      .filter(({ id }) => known.has(id) || Number(id) < numberMax)
+      .map((incident) => ({
+        ...incident,
+        ack: ackOf(incident, known.get(incident.id), nowMs),
+        cause: known.get(incident.id)?.cause ?? incident.cause,
+        openedMs: past(incident.openedMs),
+        closedMs: pastOrNull(incident.closedMs),
+        joinedMs: past(incident.joinedMs),
+        waitingMs: pastOrNull(incident.waitingMs),
+        subjects: incident.subjects.map(({ condition, changedMs, ...subject }) => ({
+          ...subject,
+          condition: { ...condition, sinceMs: past(condition.sinceMs) },
+          changedMs: past(changedMs),
+        })),
+      })),
+    told: own.told
+      .filter(({ channelId }) => channelIds.has(channelId))
+      .map((one) => ({ ...one, lastMs: past(one.lastMs) })),
+    channels: own.channels
+      .filter(({ channelId }) => channelIds.has(channelId))
+      .map(({ channelId, sentMs }) => ({ channelId, sentMs: sentMs.map(past) })),
+    endedSilenceIds: own.endedSilenceIds,
+  };
+}
+
+/**
+ * Somebody at a machine may have taken an incident that is about that one alone. No other name counts:
+ * what a person decided is for that person to say.
+ */
+function ackOf({ ack, subjects }: Incident, known: Incident | undefined, nowMs: number) {
+  if (known?.ack) return known.ack;
+  const names = [...subjects, ...(known?.subjects ?? [])].map(
+    ({ condition }) => condition.nodeName,
+  );
+  if (ack === null || names.some((name) => name !== ack.by)) return null;
+  return { ...ack, atMs: Math.min(ack.atMs, nowMs) };
+}
+
+function isOf({ key, nodeId }: Condition, nodeIds: ReadonlySet<string>): boolean {
+  if (nodeId === null || !nodeIds.has(nodeId)) return false;
+  // What goes on in another incident has that one's number behind it.
+  return key.startsWith(`check:${nodeId}:`) || key.split(' ', 1)[0] === `node:${nodeId}`;
+}

@@ -1,0 +1,94 @@
+import type { Heartbeat } from '@/common/alerting/channel';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Database, Sql } from '@/server/db/database';
+import type { AlertCipher } from './alert-cipher';
+import { deleteSetting, saveSetting } from './alert-settings-store';
+
+export interface HeartbeatSenderDeps {
+  readonly database: Database;
+  readonly seal: AlertCipher;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Whether alerts are looked at here, and can get through. */
+  readonly isWorking: () => Promise<boolean>;
+}
+
+const NAME = 'heartbeat';
+const EVERY_MS = 60_000;
+const TIMEOUT_MS = 10_000;
+
+/**
+ * Asks for an address every minute, as long as alerting works: whoever answers there notices when it
+ * stops, and tells people by himself. Without an address nobody is asked.
+ */
+export class HeartbeatSender {
+  readonly #deps: HeartbeatSenderDeps;
+  readonly #stop = new AbortController();
+  #cancel: Cancel = () => undefined;
+  #sending: Promise<void> = Promise.resolve();
+  #last: Heartbeat['last'] = null;
+
+  constructor(deps: HeartbeatSenderDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    this.#cancel = this.#deps.clock.after(EVERY_MS, () => {
+      this.#sending = this.#beat().catch((error: unknown) => {
+        this.#deps.log.warn('failed to send heartbeat', { reason: messageOf(error) });
+      });
+      this.start();
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    this.#cancel();
+    await this.#sending;
+  }
+
+  /** Where it goes, without what in the address is secret. */
+  async show(): Promise<Heartbeat> {
+    const url = await this.#url();
+    return { host: url === undefined ? null : new URL(url).host, last: this.#last };
+  }
+
+  /** @param url empty for none */
+  async save(sql: Sql, url: string): Promise<void> {
+    this.#last = null;
+    if (url === '') {
+      await deleteSetting(sql, NAME);
+      return;
+    }
+    await saveSetting(sql, NAME, this.#deps.seal.seal(NAME, url));
+  }
+
+  async #url(): Promise<string | undefined> {
+    const { database, seal } = this.#deps;
+    const setting = await database.prisma.alertSetting.findUnique({ where: { name: NAME } });
+    return setting === null ? undefined : String(seal.open(NAME, setting.sealed));
+  }
+
+  async #beat(): Promise<void> {
+    const { clock, isWorking } = this.#deps;
+    const url = await this.#url();
+    if (url === undefined || !(await isWorking()) || this.#stop.signal.aborted) return;
+    const end = new AbortController();
+    const abort = () => end.abort();
+    const cancel = clock.after(TIMEOUT_MS, abort);
+    this.#stop.signal.addEventListener('abort', abort, { once: true });
+    try {
+      const response = await fetch(url, { signal: end.signal, redirect: 'manual' });
+      await response.body?.cancel();
+      this.#last = { atMs: clock.wallMs(), isTaken: response.ok, response: `${response.status}` };
+    } catch {
+      // The error's own words may hold the address.
+      this.#last = { atMs: clock.wallMs(), isTaken: false, response: 'no response' };
+    } finally {
+      cancel();
+      this.#stop.signal.removeEventListener('abort', abort);
+    }
+  }
+}

@@ -1,0 +1,99 @@
+import type { Condition, Severity } from '@/common/alerting/alert';
+import { sharedText } from '@/common/alerting/engine/cause';
+import { type Suppression, suppressionText } from '@/common/alerting/engine/suppression';
+import type { IncidentDetail, IncidentEvent, IncidentMember } from '@/common/alerting/incident';
+import { AppError } from '@/common/base/errors';
+import type { Database } from '@/server/db/database';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { utcText } from '@/server/platform/utc-text';
+import { deliveriesOfIncident } from '../channels/delivery-store';
+import { INCIDENT_COLUMNS, incidentRow, type StoredRow } from './incident-row';
+import { changesAround } from './related-changes';
+
+const MEMBERS_MAX = 500;
+const EVENTS_MAX = 500;
+
+/** @throws {AppError} NOT_FOUND */
+export async function findIncident(
+  database: Database,
+  entries: TimelineStore,
+  incidentId: string,
+): Promise<IncidentDetail> {
+  const id = BigInt(incidentId);
+  const { rows } = await database.query<StoredRow & { readonly cause: string }>(
+    `SELECT ${INCIDENT_COLUMNS}, incident.cause FROM "AlertIncident" incident WHERE id = $1`,
+    [id],
+  );
+  const [row] = rows.map(incidentRow);
+  if (row === undefined) throw new AppError('NOT_FOUND', `Incident ${incidentId} not found.`);
+  const [members, events, deliveries] = await Promise.all([
+    findMembers(database, id),
+    findEvents(database, id),
+    deliveriesOfIncident(database, id),
+  ]);
+  const nodeIds = new Set(members.flatMap(({ nodeId }) => nodeId ?? []));
+  const related = await changesAround(entries, [...nodeIds], row.openedMs);
+  const shared = row.check === null ? sharedText(rows[0]?.cause ?? '') : [];
+  return { ...row, shared, members, events, deliveries, related };
+}
+
+interface StoredMember {
+  readonly condition: Condition;
+  readonly isGone: boolean;
+  readonly hold: Suppression | null;
+  /** What its node says by now, where that is about the same. */
+  readonly output: string | null;
+  readonly toldTo: readonly string[] | null;
+}
+
+async function findMembers(database: Database, id: bigint): Promise<readonly IncidentMember[]> {
+  const { rows } = await database.query<StoredMember>(
+    `SELECT member.condition, member."isGone", member.hold,
+       (SELECT output FROM "NodeCheck" now
+        WHERE now."nodeId" = member."nodeId" AND now."check" = member."check"
+          AND member.severity <> 'ok' AND now.state NOT IN ('ok', 'pending')) AS output,
+       (SELECT array_agg(channel.name ORDER BY channel.name)
+        FROM "AlertTold" told JOIN "AlertChannel" channel ON channel.id = told."channelId"
+        WHERE told."incidentId" = member."incidentId"
+          AND coalesce(told.members->member.key->>'severity', 'ok') <> 'ok') AS "toldTo"
+     FROM "AlertMember" member WHERE member."incidentId" = $1
+     ORDER BY member.rank, member."nodeName", member.key LIMIT ${MEMBERS_MAX}`,
+    [id],
+  );
+  return rows.map(memberOf);
+}
+
+function memberOf({ condition, isGone, hold, output, toldTo }: StoredMember): IncidentMember {
+  const { key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping } = condition;
+  return {
+    ...{ key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping },
+    text: output ?? condition.text,
+    link: condition.link ?? '',
+    toldTo: toldTo ?? [],
+    why: whyOf(severity, toldTo ?? [], { hold, isGone }),
+  };
+}
+
+function whyOf(
+  severity: Severity | 'ok',
+  toldTo: readonly string[],
+  { hold, isGone }: Pick<StoredMember, 'hold' | 'isGone'>,
+): string {
+  if (isGone) return 'no longer monitored';
+  if (hold !== null) return suppressionText(hold, utcText);
+  if (severity === 'ok') return toldTo.length > 0 ? 'resolved notification pending' : 'OK';
+  return toldTo.length > 0 ? '' : 'notification pending';
+}
+
+async function findEvents(database: Database, id: bigint): Promise<readonly IncidentEvent[]> {
+  const { rows } = await database.query<
+    Pick<IncidentEvent, 'kind' | 'actor' | 'text'> & { id: bigint; at: Date }
+  >(
+    `SELECT id, at, kind, actor, text FROM "AlertEvent" WHERE "incidentId" = $1
+     ORDER BY id DESC LIMIT ${EVENTS_MAX}`,
+    [id],
+  );
+  return rows
+    .map(({ id, at, ...event }) => ({ ...event, id: String(id), atMs: at.getTime() }))
+    .reverse();
+}

@@ -1,0 +1,47 @@
+import type { Severity } from '@/common/alerting/alert';
+import { INCIDENT_STATUSES } from '@/common/alerting/alert-query';
+import { type Suppression, suppressionText } from '@/common/alerting/engine/suppression';
+import type { IncidentRow } from '@/common/alerting/incident';
+import type { Acknowledgement } from '@/common/alerting/silence';
+import { utcText } from '@/server/platform/utc-text';
+
+/** A row of "AlertIncident" incident, for lists and for its page. */
+export const INCIDENT_COLUMNS = `incident.id, incident.title, incident.severity, incident.rank,
+  incident.worst, incident."openedAt", incident."closedAt", incident.ack, incident.standing,
+  incident.hold, incident.open, incident.members, incident."nodeId", incident."nodeName",
+  incident."check", incident."toldAt"`;
+
+export interface StoredRow {
+  readonly id: bigint;
+  readonly title: string;
+  readonly severity: Severity | 'ok';
+  readonly rank: number;
+  readonly worst: Severity;
+  readonly openedAt: Date;
+  readonly closedAt: Date | null;
+  readonly ack: Acknowledgement | null;
+  readonly standing: string;
+  readonly hold: Suppression | null;
+  readonly open: number;
+  readonly members: number;
+  readonly nodeId: string;
+  readonly nodeName: string;
+  readonly check: string;
+  readonly toldAt: Date | null;
+}
+
+export function incidentRow(stored: StoredRow): IncidentRow {
+  const { id, title, severity, worst, openedAt, closedAt, ack, open, members, hold } = stored;
+  const { nodeId, nodeName, check } = stored;
+  return {
+    ...{ id: String(id), title, severity, worst, ack, open },
+    openedMs: openedAt.getTime(),
+    closedMs: closedAt?.getTime() ?? null,
+    subjects: members,
+    node: nodeId === '' ? null : { id: nodeId, name: nodeName },
+    check: check === '' ? null : check,
+    standing: INCIDENT_STATUSES.find((one) => one === stored.standing) ?? 'needs-you',
+    held: hold === null ? '' : suppressionText(hold, utcText),
+    toldMs: stored.toldAt?.getTime() ?? null,
+  };
+}

@@ -1,0 +1,231 @@
+import type { Condition, Severity } from '@/common/alerting/alert';
+import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { Incident, IncidentSubject } from '@/common/alerting/engine/incident';
+import type { NotifiedIncident } from '@/common/alerting/engine/notified';
+import type { Acknowledgement } from '@/common/alerting/silence';
+import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
+import type { Sql } from '@/server/db/database';
+import { listChannels } from '../channels/channel-store';
+import type { EndedIncident } from '../channels/late-message';
+import type { IncidentColumns, MemberRow } from './incident-record';
+
+interface StoredIncident extends Pick<Incident, 'cause' | 'title' | 'severity' | 'isSettled'> {
+  readonly id: bigint;
+  readonly openedAt: Date;
+  readonly closedAt: Date | null;
+  readonly joinedAt: Date;
+  readonly waitingAt: Date | null;
+  readonly ack: Acknowledgement | null;
+}
+
+interface StoredMember {
+  readonly incidentId: bigint;
+  readonly condition: Condition;
+  readonly changedAt: Date;
+  readonly worst: Severity;
+  readonly isGone: boolean;
+}
+
+interface StoredTold {
+  readonly incidentId: bigint;
+  readonly channelId: string;
+  readonly messages: number;
+  readonly lastAt: Date;
+  readonly takenBy: string | null;
+  readonly members: NotifiedIncident['subjects'];
+}
+
+/**
+ * What an engine needs to go on where the last one stood.
+ * @param settledIds incidents that are wanted too, though they are settled
+ */
+export async function readSavedAlerts(
+  sql: Sql,
+  settledIds: readonly string[] = [],
+): Promise<SavedAlerts> {
+  const incidents = await readIncidents(sql, 'NOT "isSettled" OR id = ANY($1::int8[])', settledIds);
+  const { rows: told } = await sql.query<StoredTold>(
+    `SELECT "incidentId", "channelId", messages, "lastAt", "takenBy", members
+     FROM "AlertTold"
+     WHERE "incidentId" = ANY($1::int8[])`,
+    [incidents.map(({ id }) => BigInt(id))],
+  );
+  return {
+    lastNumber: await readLastNumber(sql),
+    incidents,
+    told: told.map(({ incidentId, lastAt, members, ...row }) => ({
+      ...row,
+      incidentId: String(incidentId),
+      lastMs: lastAt.getTime(),
+      subjects: members,
+    })),
+    channels: (await listChannels(sql)).map(({ id, sentMs }) => ({ channelId: id, sentMs })),
+    // They say so themselves.
+    endedSilenceIds: [],
+  };
+}
+
+/** One with all that was ever wrong in it; undefined when there is none of this number. */
+export async function readIncident(sql: Sql, id: string): Promise<Incident | undefined> {
+  const [incident] = await readIncidents(sql, 'id = ANY($1::int8[])', [id]);
+  return incident;
+}
+
+/** @param condition on "AlertIncident", in which `$1` are the ids */
+async function readIncidents(
+  sql: Sql,
+  condition: string,
+  ids: readonly string[],
+): Promise<readonly Incident[]> {
+  const { rows: incidents } = await sql.query<StoredIncident>(
+    `SELECT id, cause, title, severity, "isSettled", "openedAt", "closedAt", "joinedAt", "waitingAt",
+       ack FROM "AlertIncident" WHERE ${condition} ORDER BY id`,
+    [ids.map(BigInt)],
+  );
+  const { rows: members } = await sql.query<StoredMember>(
+    `SELECT "incidentId", condition, "changedAt", worst, "isGone" FROM "AlertMember"
+     WHERE "incidentId" = ANY($1::int8[]) ORDER BY "changedAt", key`,
+    [incidents.map(({ id }) => id)],
+  );
+  const subjects = new Map<bigint, IncidentSubject[]>(incidents.map(({ id }) => [id, []]));
+  for (const member of members) subjects.get(member.incidentId)?.push(subjectOf(member));
+  return incidents.map((row) => incidentOf(row, subjects.get(row.id) ?? []));
+}
+
+/**
+ * Those of some incidents that are over, by their number.
+ * @param isSettled only those of which nobody is told anything any more
+ */
+export async function findEnded(
+  sql: Sql,
+  ids: readonly string[],
+  isSettled: boolean,
+): Promise<ReadonlyMap<string, EndedIncident>> {
+  const { rows } = await sql.query<{ id: bigint; title: string; closedAt: Date }>(
+    `SELECT id, title, "closedAt" FROM "AlertIncident"
+     WHERE id = ANY($1::int8[]) AND "closedAt" IS NOT NULL AND ("isSettled" OR NOT $2::boolean)`,
+    [ids.map(BigInt), isSettled],
+  );
+  return new Map(
+    rows.map(({ id, title, closedAt }) => [String(id), { title, closedMs: closedAt.getTime() }]),
+  );
+}
+
+/** Numbers of agents are passed over, until this server has used up all that are below them. */
+async function readLastNumber(sql: Sql): Promise<number> {
+  const { rows } = await sql.query<{ own: bigint; any: bigint }>(
+    `SELECT coalesce(max(id) FILTER (WHERE id < $1), 0) AS own, coalesce(max(id), 0) AS any
+     FROM "AlertIncident"`,
+    [AGENT_NUMBERS.first],
+  );
+  const { own = 0n, any = 0n } = rows[0] ?? {};
+  return Number(own) < AGENT_NUMBERS.first - 1 ? Number(own) : Number(any);
+}
+
+function incidentOf(stored: StoredIncident, subjects: readonly IncidentSubject[]): Incident {
+  const { id, openedAt, closedAt, joinedAt, waitingAt, ...row } = stored;
+  return {
+    ...row,
+    id: String(id),
+    openedMs: openedAt.getTime(),
+    closedMs: closedAt?.getTime() ?? null,
+    joinedMs: joinedAt.getTime(),
+    waitingMs: waitingAt?.getTime() ?? null,
+    subjects,
+  };
+}
+
+function subjectOf({ condition, changedAt, worst, isGone }: StoredMember): IncidentSubject {
+  return { condition, changedMs: changedAt.getTime(), worst, isGone };
+}
+
+/** These incidents have these members, and no others any more. */
+export async function replaceMembers(
+  sql: Sql,
+  incidents: readonly Pick<Incident, 'id'>[],
+  rows: readonly MemberRow[],
+): Promise<void> {
+  await sql.query('DELETE FROM "AlertMember" WHERE "incidentId" = ANY($1::int8[])', [
+    incidents.map(({ id }) => BigInt(id)),
+  ]);
+  await writeMembers(sql, rows);
+}
+
+/**
+ * Members are written ahead of their incident: those of one that never came to be would join the next of its
+ * number.
+ */
+export async function dropStrayMembers(sql: Sql): Promise<void> {
+  await sql.query(
+    `DELETE FROM "AlertMember" member
+     WHERE NOT EXISTS (SELECT FROM "AlertIncident" incident WHERE incident.id = member."incidentId")`,
+  );
+}
+
+/** What a JSON member is called is the column that it goes into. */
+export async function writeMembers(sql: Sql, rows: readonly MemberRow[]): Promise<void> {
+  await sql.query(
+    `INSERT INTO "AlertMember" SELECT * FROM jsonb_populate_recordset(NULL::"AlertMember", $1::jsonb)
+     ON CONFLICT ("incidentId", key) DO UPDATE SET "nodeName" = excluded."nodeName",
+       severity = excluded.severity, rank = excluded.rank, condition = excluded.condition,
+       "changedAt" = excluded."changedAt", worst = excluded.worst, "isGone" = excluded."isGone",
+       hold = excluded.hold`,
+    [JSON.stringify(rows)],
+  );
+}
+
+/** An acknowledgement that the engine has not heard of yet stays. */
+export async function writeIncidents(sql: Sql, rows: readonly IncidentColumns[]): Promise<void> {
+  if (rows.length === 0) return;
+  await sql.query(
+    `INSERT INTO "AlertIncident"
+     SELECT * FROM jsonb_populate_recordset(NULL::"AlertIncident", $1::jsonb)
+     ON CONFLICT (id) DO UPDATE SET title = excluded.title, severity = excluded.severity,
+       rank = excluded.rank, worst = excluded.worst, "openedAt" = excluded."openedAt",
+       "closedAt" = excluded."closedAt", "isSettled" = excluded."isSettled",
+       "joinedAt" = excluded."joinedAt", "waitingAt" = excluded."waitingAt",
+       ack = CASE WHEN "AlertIncident"."ackAsked" IS NULL THEN excluded.ack ELSE "AlertIncident".ack END,
+       standing = CASE WHEN "AlertIncident"."ackAsked" IS NULL THEN excluded.standing
+         ELSE "AlertIncident".standing END,
+       hold = excluded.hold, open = excluded.open, members = excluded.members,
+       "nodeId" = excluded."nodeId", "nodeName" = excluded."nodeName", "check" = excluded."check"`,
+    [JSON.stringify(rows)],
+  );
+}
+
+/** What channels were told, and how much they were sent lately. */
+export async function writeNotified(
+  sql: Sql,
+  { told, channels }: Pick<AlertEffects, 'told' | 'channels'>,
+): Promise<void> {
+  const rows = told.map(({ lastMs, subjects, ...row }) => {
+    return { ...row, lastAt: new Date(lastMs).toISOString(), members: subjects };
+  });
+  if (rows.length > 0) {
+    await sql.query(
+      `INSERT INTO "AlertTold" SELECT * FROM jsonb_populate_recordset(NULL::"AlertTold", $1::jsonb)
+       ON CONFLICT ("incidentId", "channelId") DO UPDATE SET messages = excluded.messages,
+         "lastAt" = excluded."lastAt", "takenBy" = excluded."takenBy", members = excluded.members`,
+      [JSON.stringify(rows)],
+    );
+    await sql.query(
+      `UPDATE "AlertIncident" SET "toldAt" = told.at
+       FROM (SELECT "incidentId", max("lastAt") AS at FROM "AlertTold"
+             WHERE "incidentId" = ANY($1::int8[]) GROUP BY 1) AS told
+       WHERE id = told."incidentId"`,
+      [told.map(({ incidentId }) => BigInt(incidentId))],
+    );
+  }
+  for (const { channelId, sentMs } of channels) {
+    const sent = JSON.stringify(sentMs);
+    await sql.query('UPDATE "AlertChannel" SET sent = $2::jsonb WHERE id = $1', [channelId, sent]);
+  }
+}
+
+export async function findIncidentTitle(sql: Sql, id: bigint) {
+  const { rows } = await sql.query<{ title: string }>(
+    'SELECT title FROM "AlertIncident" WHERE id = $1',
+    [id],
+  );
+  return rows;
+}

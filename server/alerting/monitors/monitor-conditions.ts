@@ -1,0 +1,19 @@
+import { type Condition, severityOfCheck } from '@/common/alerting/alert';
+import { MONITOR_PACK } from '@/common/monitoring/monitor-file';
+import type { Sql } from '@/server/db/database';
+import { aboutNoNode } from '../external-condition-queries';
+import { findFailingMonitors } from './monitor-store';
+
+/** Routes and silences match a monitor as the check `monitors.<name>`. */
+export function monitorSubject(name: string): ReturnType<typeof aboutNoNode> {
+  return aboutNoNode(`external:monitor-${name}`, `${MONITOR_PACK}.${name}`);
+}
+
+export async function findMonitorConditions(sql: Sql): Promise<Condition[]> {
+  return (await findFailingMonitors(sql)).map(({ name, status }) => ({
+    ...monitorSubject(name),
+    severity: severityOfCheck(status.state),
+    sinceMs: status.sinceMs,
+    text: status.output,
+  }));
+}

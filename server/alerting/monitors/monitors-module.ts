@@ -1,0 +1,43 @@
+import type { Claims } from '@/server/platform/jobs/claims';
+import { DeployedMonitors } from './deployed-monitors';
+import { MonitorJob, type MonitorJobDeps } from './monitor-job';
+import {
+  createMonitorService,
+  type MonitorService,
+  type MonitorServiceDeps,
+} from './monitor-service';
+import { Prober, type ProberDeps } from './prober';
+import {
+  createStatusPageService,
+  type StatusPageService,
+  type StatusPageServiceDeps,
+} from './status-page-service';
+
+type MonitorsModuleDeps = Omit<
+  MonitorJobDeps & MonitorServiceDeps & ProberDeps & StatusPageServiceDeps,
+  'claim' | 'deployed' | 'prober' | 'wake'
+> & { readonly claims: Claims };
+
+export interface MonitorServices {
+  readonly monitors: MonitorService;
+  readonly statusPage: StatusPageService;
+}
+
+/** Monitors, heartbeats and the public status page. */
+export function openMonitorsModule(given: MonitorsModuleDeps): {
+  services: MonitorServices;
+  stop(): Promise<void>;
+} {
+  const parts = {
+    ...given,
+    deployed: new DeployedMonitors(given.database),
+    prober: new Prober(given),
+  };
+  const job = new MonitorJob({ ...parts, claim: given.claims.claim('monitors') });
+  job.start();
+  const deps = { ...parts, wake: () => job.wake() };
+  return {
+    services: { monitors: createMonitorService(deps), statusPage: createStatusPageService(deps) },
+    stop: () => job.stop(),
+  };
+}

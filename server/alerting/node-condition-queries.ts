@@ -1,0 +1,101 @@
+import { type Condition, type Severity, severityOfNode } from '@/common/alerting/alert';
+import { type NodeSigns, type NodeState, nodeState, STALE_AFTER_MS } from '@/common/fleet/node';
+import type { Sql, SqlValue } from '@/server/db/database';
+import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
+import { isLiveSql, signColumns } from '@/server/fleet/nodes/status-sql';
+import { rolesSql } from '@/server/monitoring/roles/roles-sql';
+
+/** What alerts say of a node, and how it stands. */
+export interface WatchedNode extends NodeSigns {
+  readonly id: string;
+  readonly name: string;
+  readonly hostname: string;
+  readonly zone: string;
+  readonly groups: readonly string[];
+  readonly roles: readonly string[];
+}
+
+interface StoredNode extends StoredSigns {
+  readonly id: string;
+  readonly name: string;
+  readonly hostname: string;
+  readonly zone: string;
+  readonly memberOf: readonly string[];
+  readonly roles: readonly string[];
+}
+
+export async function findNodes(sql: Sql, nodeIds: readonly string[]) {
+  return readNodes(sql, 'node.id = ANY($1::text[])', [nodeIds]);
+}
+
+/** By what they call themselves, or their machines; names in lower case. */
+export async function findNodesNamed(sql: Sql, names: readonly string[]) {
+  const isNamed = '(lower(node.name) = ANY($1::text[]) OR lower(node.hostname) = ANY($1::text[]))';
+  return readNodes(sql, `node.admission = 'active' AND ${isNamed}`, [names]);
+}
+
+/** Those that are let in and have reported once, but do not now. */
+export async function findStaleNodes(sql: Sql, nowMs: number) {
+  const isLive = isLiveSql({ node: 'node', staleBefore: '$1' });
+  return readNodes(
+    sql,
+    `node.admission = 'active' AND node."lastReportAt" IS NOT NULL AND NOT ${isLive}`,
+    [new Date(nowMs - STALE_AFTER_MS)],
+  );
+}
+
+async function readNodes(
+  sql: Sql,
+  condition: string,
+  values: readonly SqlValue[],
+): Promise<readonly WatchedNode[]> {
+  const { rows } = await sql.query<StoredNode>(
+    `SELECT node.id, node.name, node.hostname, COALESCE(NULLIF(node.zone, ''), 'default') AS zone, node."memberOf",
+       ${rolesSql('node')} AS roles,
+       ${signColumns('node')}
+     FROM "Node" node WHERE ${condition}`,
+    values,
+  );
+  return rows.map(({ memberOf, id, name, hostname, zone, roles, ...signs }) => {
+    return { id, name, hostname, zone, groups: memberOf, roles, ...signsOf(signs) };
+  });
+}
+
+export function nodeKey(nodeId: string): string {
+  return `node:${nodeId}`;
+}
+
+const WORDS: Readonly<Record<NodeState, string>> = {
+  live: 'reports',
+  down: 'is down: unreachable from its peers and the server',
+  unreporting: 'is reachable by its peers but does not report to the server',
+  stale: 'has not reported for longer than 30 s',
+  left: 'has left the cluster',
+  pending: 'has not reported yet',
+};
+
+/** What was said of a node while it was so bad. */
+export function nodeText(severity: Severity): string {
+  return WORDS[severity === 'critical' ? 'down' : 'unreporting'];
+}
+
+/** Whether a node is up, by the one rule for that. */
+export function nodeCondition(node: WatchedNode, nowMs: number): Condition {
+  const state = nodeState(node, nowMs);
+  const severity = severityOfNode(state);
+  return {
+    key: nodeKey(node.id),
+    kind: 'node',
+    ...placeOf(node),
+    check: null,
+    severity,
+    sinceMs: severity === 'ok' ? nowMs : (node.lastReportMs ?? nowMs),
+    text: WORDS[state],
+    isFlapping: false,
+  };
+}
+
+/** What a condition says of the node that it is about. */
+export function placeOf({ id, name, zone, groups, roles }: WatchedNode) {
+  return { nodeId: id, nodeName: name, zone, groups, roles };
+}

@@ -1,0 +1,56 @@
+import type { LiveEventOf } from '@/server/platform/live/bus';
+import type { DispatchInput } from './alert-dispatcher';
+
+/** What alerting listens for. */
+export const WATCHED_EVENTS = ['checks', 'groups', 'alerts', 'resync'] as const;
+type Heard = LiveEventOf<(typeof WATCHED_EVENTS)[number]>;
+
+/** What only time or other servers change: the fleet, and news that were missed. */
+const SETTINGS_MS = 60_000;
+
+/** What comes of alerting itself, or is no matter of it. */
+const UNHEARD: readonly LiveEventOf<'alerts'>['what'][] = ['incident', 'delivery', 'tellers'];
+
+/** What was heard since the last look. */
+export class PendingEvents {
+  #nodeIds = new Set<string>();
+  /** Something may have been missed: everything is to be looked at. */
+  isAll = true;
+  #isTold = false;
+  #isOutside = true;
+  #isSettings = true;
+  #settingsMs = 0;
+
+  /** @returns whether that is a reason to look */
+  hear(event: Heard): boolean {
+    if (event.kind === 'resync') this.isAll = true;
+    else if (event.kind === 'alerts') return this.#hearOfAlerts(event);
+    else this.#nodeIds.add(event.nodeId);
+    return true;
+  }
+
+  #hearOfAlerts({ what }: LiveEventOf<'alerts'>): boolean {
+    if (what === 'settings') this.#isSettings = true;
+    if (what === 'outside') this.#isOutside = true;
+    if (what === 'told') this.#isTold = true;
+    return !UNHEARD.includes(what);
+  }
+
+  /** Whether an agent told people while this server was away: a desk that does not know of it is of no use. */
+  takeTold(): boolean {
+    const isTold = this.#isTold;
+    this.#isTold = false;
+    return isTold;
+  }
+
+  take(nowMs: number): DispatchInput {
+    const isSettings = this.#isSettings || this.isAll || nowMs - this.#settingsMs >= SETTINGS_MS;
+    if (isSettings) this.#settingsMs = nowMs;
+    const news = { nodeIds: this.#nodeIds, isOutside: this.#isOutside || isSettings, isSettings };
+    this.#nodeIds = new Set();
+    this.isAll = false;
+    this.#isOutside = false;
+    this.#isSettings = false;
+    return news;
+  }
+}

@@ -1,0 +1,63 @@
+import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
+import type { Database } from '@/server/db/database';
+import { EXTERNAL_ALERT_TTL_MS } from './external-condition-queries';
+
+const DAY_MS = 86_400_000;
+/** How long it is known what went wrong, and what was sent. */
+const INCIDENTS_MS = 400 * DAY_MS;
+const DELIVERIES_MS = 90 * DAY_MS;
+const ROWS_AT_ONCE = 1_000;
+
+/** Deletes what is old; for a chore that runs now and then. The last number that was given stays. */
+export async function expireAlerts(database: Database, nowMs: number): Promise<void> {
+  const old = new Date(nowMs - INCIDENTS_MS);
+  await inTurns(database, {
+    text: `DELETE FROM "AlertIncident" WHERE id IN (
+      SELECT id FROM "AlertIncident" WHERE "isSettled" AND "closedAt" < $1
+        AND id <> (SELECT coalesce(max(id) FILTER (WHERE id < ${AGENT_NUMBERS.first}), 0) FROM "AlertIncident")
+      LIMIT $2)`,
+    before: old,
+  });
+  for (const table of ['AlertMember', 'AlertTold', 'AlertEvent']) {
+    await inTurns(database, {
+      text: `DELETE FROM "${table}" WHERE ctid IN (
+        SELECT part.ctid FROM "${table}" part
+        WHERE (part."incidentId" >= ${AGENT_NUMBERS.first} OR part."incidentId" <
+            (SELECT coalesce(min(id), 0) FROM "AlertIncident" WHERE "openedAt" > $1))
+          AND NOT EXISTS (SELECT 1 FROM "AlertIncident" whole WHERE whole.id = part."incidentId")
+        LIMIT $2)`,
+      before: old,
+    });
+  }
+  await inTurns(database, {
+    text: `DELETE FROM "AlertSilence" WHERE ctid IN (
+      SELECT ctid FROM "AlertSilence" WHERE least("endedAt", "overAt") < $1 LIMIT $2)`,
+    before: old,
+  });
+  await inTurns(database, {
+    text: `DELETE FROM "AlertDelivery" WHERE id IN (
+      SELECT id FROM "AlertDelivery" WHERE "createdAt" < $1 AND state <> 'waiting' LIMIT $2)`,
+    before: new Date(nowMs - DELIVERIES_MS),
+  });
+  await inTurns(database, {
+    text: `DELETE FROM "AlertExternal" WHERE ctid IN (
+      SELECT ctid FROM "AlertExternal" WHERE "saidAt" < $1 LIMIT $2)`,
+    before: new Date(nowMs - EXTERNAL_ALERT_TTL_MS),
+  });
+  await inTurns(database, {
+    text: `DELETE FROM "AlertThread" WHERE ctid IN (
+      SELECT ctid FROM "AlertThread" WHERE at < $1 LIMIT $2)`,
+    before: new Date(nowMs - DELIVERIES_MS),
+  });
+}
+
+/** Others have the connection in between. */
+async function inTurns(
+  database: Database,
+  { text, before }: { readonly text: string; readonly before: Date },
+): Promise<void> {
+  for (;;) {
+    const { affected } = await database.query(text, [before, ROWS_AT_ONCE]);
+    if (affected < ROWS_AT_ONCE) return;
+  }
+}

@@ -1,0 +1,29 @@
+import { z } from 'zod';
+import { alertingId } from '@/common/alerting/channel';
+import { adminProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+import { routeInput, routePreviewInput } from './input-aliases';
+
+export const routeRouter = router({
+  /** Routes in evaluation order. */
+  list: viewerProcedure.query(({ ctx }) => ctx.services.routes.list()),
+
+  /** Create or update a route. */
+  save: adminProcedure
+    .input(routeInput)
+    .mutation(({ ctx, input }) => ctx.services.routes.save(input, ctx.actor)),
+
+  /** Delete a route. */
+  remove: adminProcedure
+    .input(z.strictObject({ id: alertingId }))
+    .mutation(({ ctx, input }) => ctx.services.routes.remove(input.id, ctx.actor)),
+
+  /** Set the evaluation order of all routes. */
+  order: adminProcedure
+    .input(z.strictObject({ ids: z.array(alertingId).max(200) }))
+    .mutation(({ ctx, input }) => ctx.services.routes.order(input.ids, ctx.actor)),
+
+  /** Show which channels would be notified of an incident, and when. */
+  preview: viewerProcedure
+    .input(routePreviewInput)
+    .query(({ ctx, input }) => ctx.services.routes.preview(input)),
+});

@@ -1,0 +1,47 @@
+import { AppError } from '@/common/base/errors';
+import { parseRuleFile } from '@/common/metrics/rules/rule-file';
+import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
+import type { Claims } from '@/server/platform/jobs/claims';
+import { DeployedRules } from './deployed-rules';
+import { evaluateGroup, unevaluatedGroup } from './evaluate-group';
+import { findGroupStatuses, groupKey } from './rule-group-store';
+import { RuleJob, type RuleJobDeps } from './rule-job';
+
+const PREVIEW_RULES_MAX = 100;
+
+export interface RulesModuleDeps extends Omit<RuleJobDeps, 'claim' | 'deployed'> {
+  readonly claims: Claims;
+}
+
+export interface QueryRuleService {
+  /** The deployed groups with their last evaluation. */
+  list(): Promise<RuleGroupStatus[]>;
+  /** Evaluates a rule file once, without storing anything. @throws {AppError} INVALID */
+  preview(text: string): Promise<RuleGroupStatus[]>;
+}
+
+/** Prometheus alerting and recording rules from the deployed packs. */
+export function openRulesModule(deps: RulesModuleDeps) {
+  const { database, clock, claims } = deps;
+  const deployed = new DeployedRules(database);
+  const job = new RuleJob({ ...deps, deployed, claim: claims.claim('rules') });
+  job.start();
+  const service: QueryRuleService = {
+    async list() {
+      const statuses = await findGroupStatuses(database);
+      const groups = await deployed.groups();
+      return groups.map((group) => statuses.get(groupKey(group)) ?? unevaluatedGroup(group));
+    },
+    async preview(text) {
+      const groups = parseRuleFile('rules.yaml', text);
+      if (groups.flatMap(({ rules }) => rules).length > PREVIEW_RULES_MAX) {
+        throw new AppError('INVALID', `A preview is limited to ${PREVIEW_RULES_MAX} rules.`);
+      }
+      const nowMs = Math.round(clock.wallMs());
+      const statuses: RuleGroupStatus[] = [];
+      for (const group of groups) statuses.push(await evaluateGroup(deps, group, { nowMs }));
+      return statuses;
+    },
+  };
+  return { service, stop: () => job.stop() };
+}

@@ -1,0 +1,53 @@
+import { previewSilence } from '@/common/alerting/engine/preview';
+import { readCalendar } from '@/common/alerting/engine/silence-calendar';
+import type { SilenceEdit } from '@/common/alerting/silence';
+import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view';
+import type { Sql } from '@/server/db/database';
+import { nodeNames } from '@/server/fleet/nodes/node-store';
+import { findOpenConditions } from '../open-condition-queries';
+import { countHeld, countNodes, type StoredSilence } from './silence-store';
+
+const CONDITIONS_SHOWN = 50;
+
+/** Silences as people see them, with what each does now. */
+export async function silenceRows(
+  sql: Sql,
+  silences: readonly StoredSilence[],
+  nowMs: number,
+): Promise<readonly SilenceRow[]> {
+  const [holding, names] = await Promise.all([
+    countHeld(sql),
+    nodeNames(
+      sql,
+      silences.flatMap(({ matcher }) => matcher.nodeIds),
+    ),
+  ]);
+  return silences.map(({ createdById: _, formerly: __, ...silence }) => {
+    const window = silence.endedMs === null ? readCalendar(silence).next(nowMs) : null;
+    return {
+      ...silence,
+      state: window === null ? 'over' : window.startMs <= nowMs ? 'active' : 'coming',
+      window,
+      holding: holding.get(silence.id) ?? 0,
+      nodeNames: silence.matcher.nodeIds.flatMap((id) => names.get(id) ?? []),
+    };
+  });
+}
+
+/**
+ * What a silence would do.
+ * @throws {AppError} INVALID for a recurrence or a group set that cannot be read
+ */
+export async function previewOf(
+  sql: Sql,
+  edit: SilenceEdit,
+  nowMs: number,
+): Promise<SilencePreview> {
+  const { held, spans } = previewSilence(edit, await findOpenConditions(sql), nowMs);
+  return {
+    nodes: await countNodes(sql, edit.matcher),
+    conditions: held.slice(0, CONDITIONS_SHOWN),
+    conditionsTotal: held.length,
+    windows: spans,
+  };
+}

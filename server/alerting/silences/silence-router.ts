@@ -1,0 +1,34 @@
+import { z } from 'zod';
+import { alertingId } from '@/common/alerting/channel';
+import { silenceEdit } from '@/common/alerting/silence';
+import { moment } from '@/common/base/moment';
+import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+
+const named = z.strictObject({ id: alertingId });
+
+export const silenceRouter = router({
+  /** List active and scheduled silences by end time. `all` adds those of the last year. */
+  list: viewerProcedure
+    .input(z.strictObject({ all: z.boolean().default(false) }).default({ all: false }))
+    .query(({ ctx, input }) => ctx.services.silences.list(input.all)),
+
+  /** Show what a silence would suppress. */
+  preview: viewerProcedure
+    .input(silenceEdit)
+    .query(({ ctx, input }) => ctx.services.silences.preview(input)),
+
+  /** Create a silence. */
+  create: operatorProcedure
+    .input(silenceEdit)
+    .mutation(({ ctx, input }) => ctx.services.silences.create(input, ctx.actor)),
+
+  /** Change the end of a silence, or of each window of a recurring one. */
+  extend: operatorProcedure
+    .input(named.extend({ untilMs: moment }))
+    .mutation(({ ctx, input }) => ctx.services.silences.extend(input.id, input.untilMs, ctx.actor)),
+
+  /** Expire a silence. Alerts that are still firing are notified. */
+  end: operatorProcedure
+    .input(named)
+    .mutation(({ ctx, input }) => ctx.services.silences.end(input.id, ctx.actor)),
+});

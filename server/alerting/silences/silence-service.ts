@@ -1,0 +1,197 @@
+import { randomUUID } from 'node:crypto';
+import { readCalendar, type SilenceSpan } from '@/common/alerting/engine/silence-calendar';
+import type { SilenceEdit } from '@/common/alerting/silence';
+import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Database, Sql } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditAuthor } from '@/server/platform/audit/audit-change';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { previewOf, silenceRows } from './silence-preview';
+import {
+  addSilence,
+  countSilences,
+  findPastSilences,
+  findSilences,
+  lockSilence,
+  type StoredSilence,
+  saveSilence,
+} from './silence-store';
+
+export interface SilenceServiceDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly audit: AuditService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+}
+
+/** A node that silences itself, and may do so with nothing else. */
+export interface SilentNode {
+  readonly nodeId: string;
+  readonly name: string;
+  /** The node that said so, if it was another. */
+  readonly saidBy?: string;
+}
+
+/** Availability looks back 90 days. */
+/** A node that is upgraded silences itself, and so may a fleet. Each is asked about every problem. */
+const SILENCES_MAX = 10_000;
+const FORMER_MAX = 100;
+const YEAR_MS = 366 * 86_400_000;
+
+export type SilenceService = ReturnType<typeof createSilenceService>;
+
+export function createSilenceService(deps: SilenceServiceDeps) {
+  const { database, clock } = deps;
+  return {
+    /** Those that hold or will; with `all` also those of the last year. */
+    async list(all: boolean): Promise<readonly SilenceRow[]> {
+      const nowMs = clock.wallMs();
+      const found = await (all
+        ? findPastSilences(database, nowMs - YEAR_MS)
+        : findSilences(database, nowMs));
+      const rows = await silenceRows(database, found, nowMs);
+      return all ? rows : rows.filter(({ state }) => state !== 'over').sort(soonestFirst);
+    },
+
+    /** @throws {AppError} INVALID for a recurrence or a group set that cannot be read */
+    preview: (edit: SilenceEdit): Promise<SilencePreview> =>
+      previewOf(database, edit, clock.wallMs()),
+
+    ...silenceChanges(deps),
+  };
+}
+
+function soonestFirst({ window: one }: SilenceRow, { window: other }: SilenceRow): number {
+  return (one?.endMs ?? 0) - (other?.endMs ?? 0);
+}
+
+/** Writes down who changed what, with the change itself. */
+function silenceWriter({ database, entries, audit, bus, clock }: SilenceServiceDeps) {
+  return async (
+    by: Actor | SilentNode,
+    verb: 'create' | 'extend' | 'end',
+    change: (sql: Sql) => Promise<StoredSilence>,
+  ): Promise<string> => {
+    const { author, name, nodeId } = authorOf(by);
+    const { silence, added } = await database.transaction(async (sql) => {
+      const silence = await change(sql);
+      const { createdById: _, formerly: __, ...after } = silence;
+      const target = { target: `silence:${silence.id}`, targetName: silence.reason };
+      await audit.record(sql, { by: author, action: `silence.${verb}`, ...target, after });
+      const kind = verb === 'end' ? 'silence-ended' : 'silence-started';
+      const text = textOf(verb, silence);
+      const entry = { atMs: clock.wallMs(), kind, nodeId, actor: name, text } as const;
+      return { silence, added: await entries.add(sql, [entry]) };
+    });
+    for (const entry of added) bus.publish({ kind: 'timeline', entry });
+    bus.publish({ kind: 'alerts', what: 'settings', id: silence.id });
+    // Rows of nodes say whether they are in maintenance; others are shown again with their next report.
+    for (const node of silence.matcher.nodeIds) bus.publish({ kind: 'node', nodeId: node });
+    return silence.id;
+  };
+}
+
+function tooMany(): AppError {
+  const text = `Limit of ${SILENCES_MAX} silences reached. Expire some, or silence a whole group.`;
+  return new AppError('CONFLICT', text);
+}
+
+function silenceChanges(deps: SilenceServiceDeps) {
+  const { database, clock } = deps;
+  const changed = silenceWriter(deps);
+  return {
+    /** @throws {AppError} INVALID for one that would hold nothing back, ever; CONFLICT for an id that is taken */
+    async create(
+      edit: SilenceEdit,
+      by: Actor | SilentNode,
+      newId: string = randomUUID(),
+    ): Promise<{ readonly id: string }> {
+      const nowMs = clock.wallMs();
+      const { windows } = await previewOf(database, edit, nowMs);
+      if (windows.length === 0) throw new AppError('INVALID', 'The silence ends in the past.');
+      const { name, nodeId } = authorOf(by);
+      const silence: StoredSilence = {
+        ...edit,
+        id: newId,
+        createdBy: name,
+        createdById: nodeId === null ? '' : `node:${nodeId}`,
+        createdMs: nowMs,
+        endedMs: null,
+        formerly: [],
+      };
+      const id = await changed(by, 'create', async (sql) => {
+        if ((await countSilences(sql, nowMs)) >= SILENCES_MAX) throw tooMany();
+        if (await addSilence(sql, silence, overMs(silence))) return silence;
+        throw new AppError('CONFLICT', `Silence ${newId} already exists.`);
+      });
+      return { id };
+    },
+
+    /** @throws {AppError} NOT_FOUND; INVALID for an end that is past */
+    async extend(id: string, untilMs: number, by: Actor | SilentNode): Promise<void> {
+      const nowMs = clock.wallMs();
+      await changed(by, 'extend', async (sql) => {
+        const silence = await found(sql, id, by);
+        const window = readCalendar(silence).next(nowMs);
+        // Times that touch are one window; each of them ends later by as much as the last one.
+        const durationMs = window === null ? 0 : silence.durationMs + untilMs - window.endMs;
+        if (untilMs <= nowMs || durationMs < 60_000 || durationMs > YEAR_MS) {
+          throw new AppError('INVALID', 'The end time must be in the future and within a year.');
+        }
+        const extended = { ...silence, durationMs, formerly: formerlyOf(silence, window) };
+        await saveSilence(sql, extended, overMs(extended));
+        return extended;
+      });
+    },
+
+    /** @throws {AppError} NOT_FOUND for one that is over */
+    async end(id: string, by: Actor | SilentNode): Promise<void> {
+      await changed(by, 'end', async (sql) => {
+        const ended = { ...(await found(sql, id, by)), endedMs: clock.wallMs() };
+        await saveSilence(sql, ended, overMs(ended));
+        return ended;
+      });
+    },
+  };
+}
+
+/** A node finds its own alone. */
+async function found(sql: Sql, id: string, by: Actor | SilentNode): Promise<StoredSilence> {
+  const silence = await lockSilence(sql, id);
+  const isTheirs = !('nodeId' in by) || silence?.createdById === `node:${by.nodeId}`;
+  if (silence !== undefined && silence.endedMs === null && isTheirs) return silence;
+  throw new AppError('NOT_FOUND', `Active or scheduled silence ${id} not found.`);
+}
+
+/** What is past stays as long as it was: availability goes by it. */
+function formerlyOf(silence: StoredSilence, window: SilenceSpan | null) {
+  const { formerly, durationMs, recurrence } = silence;
+  const untilMs = window?.startMs ?? 0;
+  // The same time may be extended again: before it nothing changes by that.
+  if (recurrence === null || untilMs <= (formerly.at(-1)?.untilMs ?? 0)) return formerly;
+  return [...formerly, { untilMs, durationMs }].slice(-FORMER_MAX);
+}
+
+function overMs({ recurrence, startsMs, durationMs }: StoredSilence): number | null {
+  return recurrence === null ? startsMs + durationMs : null;
+}
+
+function textOf(verb: 'create' | 'extend' | 'end', { kind, reason }: StoredSilence): string {
+  const what = kind === 'maintenance' ? 'maintenance' : 'a silence';
+  const words = { create: 'began', extend: 'changed the end of', end: 'ended' } as const;
+  return `${words[verb]} ${what}: ${reason}`;
+}
+
+function authorOf(by: Actor | SilentNode): {
+  readonly author: AuditAuthor;
+  readonly name: string;
+  readonly nodeId: string | null;
+} {
+  if (!('nodeId' in by)) return { author: by, name: by.user.name, nodeId: null };
+  return { author: `agent:${by.saidBy ?? by.nodeId}`, name: by.name, nodeId: by.nodeId };
+}

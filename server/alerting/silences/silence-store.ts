@@ -1,0 +1,202 @@
+import { z } from 'zod';
+import type { AlertMatcher } from '@/common/alerting/alert-matcher';
+import {
+  type FormerDuration,
+  formerDuration,
+  type Silence,
+  silenceEdit,
+} from '@/common/alerting/silence';
+import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import type { Sql, SqlValue } from '@/server/db/database';
+import { groupSetSql } from '@/server/db/node-sql';
+import { rolesSql } from '@/server/monitoring/roles/roles-sql';
+
+interface Row {
+  readonly id: string;
+  readonly silence: unknown;
+  readonly createdBy: string;
+  readonly createdById: string;
+  readonly createdAt: Date;
+  readonly endedAt: Date | null;
+}
+
+export interface StoredSilence extends Silence {
+  /** Who may end it, besides operators. */
+  readonly createdById: string;
+  /** The oldest first. */
+  readonly formerly: readonly FormerDuration[];
+}
+
+const storedEdit = silenceEdit.extend({ formerly: z.array(formerDuration).default([]) });
+
+const COLUMNS = 'id, silence, "createdBy", "createdById", "createdAt", "endedAt"';
+
+/** Those that hold or will, of one kind or of all, newest first. */
+export async function findSilences(
+  sql: Sql,
+  nowMs: number,
+  kind?: Silence['kind'],
+): Promise<readonly StoredSilence[]> {
+  const { rows } = await sql.query<Row>(
+    `SELECT ${COLUMNS} FROM "AlertSilence"
+     WHERE "endedAt" IS NULL AND ("overAt" IS NULL OR "overAt" > $1)
+       AND ($2::text IS NULL OR silence->>'kind' = $2)
+     ORDER BY "createdAt" DESC, id`,
+    [new Date(nowMs), kind ?? null],
+  );
+  return rows.flatMap(silenceOf);
+}
+
+/** How many hold or will. */
+export async function countSilences(sql: Sql, nowMs: number): Promise<number> {
+  const { rows } = await sql.query<{ count: number }>(
+    `SELECT count(*)::int4 AS count FROM "AlertSilence"
+     WHERE "endedAt" IS NULL AND ("overAt" IS NULL OR "overAt" > $1)`,
+    [new Date(nowMs)],
+  );
+  return rows[0]?.count ?? 0;
+}
+
+/** All that were made since then, newest first. */
+export async function findPastSilences(
+  sql: Sql,
+  sinceMs: number,
+): Promise<readonly StoredSilence[]> {
+  const { rows } = await sql.query<Row>(
+    `SELECT ${COLUMNS} FROM "AlertSilence" WHERE "createdAt" >= $1
+     ORDER BY "createdAt" DESC, id LIMIT 1000`,
+    [new Date(sinceMs)],
+  );
+  return rows.flatMap(silenceOf);
+}
+
+/** Maintenance that held since then, or holds. */
+export async function findPastMaintenance(
+  sql: Sql,
+  sinceMs: number,
+): Promise<readonly StoredSilence[]> {
+  const { rows } = await sql.query<Row>(
+    `SELECT ${COLUMNS} FROM "AlertSilence" WHERE silence->>'kind' = 'maintenance'
+       AND ("endedAt" IS NULL OR "endedAt" > $1) AND ("overAt" IS NULL OR "overAt" > $1)
+     ORDER BY "createdAt" DESC, id LIMIT 5000`,
+    [new Date(sinceMs)],
+  );
+  return rows.flatMap(silenceOf);
+}
+
+/** Until the end of the transaction nobody else changes it. */
+export async function lockSilence(sql: Sql, id: string): Promise<StoredSilence | undefined> {
+  const { rows } = await sql.query<Row>(
+    `SELECT ${COLUMNS} FROM "AlertSilence" WHERE id = $1 FOR UPDATE`,
+    [id],
+  );
+  return rows.flatMap(silenceOf)[0];
+}
+
+/** @param overMs when the last of its times is over; null for one without an end */
+export async function saveSilence(
+  sql: Sql,
+  silence: StoredSilence,
+  overMs: number | null,
+): Promise<void> {
+  const changes = `silence = excluded.silence, "endedAt" = excluded."endedAt", "overAt" = excluded."overAt"`;
+  await insertSilence(sql, silence, overMs, `UPDATE SET ${changes}`);
+}
+
+/** @param overMs as for `saveSilence` @returns false where there is one of this id, which stays as it is */
+export async function addSilence(
+  sql: Sql,
+  silence: StoredSilence,
+  overMs: number | null,
+): Promise<boolean> {
+  return (await insertSilence(sql, silence, overMs, 'NOTHING')) > 0;
+}
+
+async function insertSilence(
+  sql: Sql,
+  { id, createdBy, createdById, createdMs, endedMs, ...edit }: StoredSilence,
+  overMs: number | null,
+  otherwise: string,
+): Promise<number> {
+  const { affected } = await sql.query(
+    `INSERT INTO "AlertSilence" (id, silence, "createdBy", "createdById", "createdAt", "endedAt", "overAt")
+     VALUES ($1, $2::jsonb, $3, $4, $5, $6, $7) ON CONFLICT (id) DO ${otherwise}`,
+    [
+      id,
+      JSON.stringify(edit),
+      createdBy,
+      createdById,
+      new Date(createdMs),
+      at(endedMs),
+      at(overMs),
+    ],
+  );
+  return affected;
+}
+
+export async function endSilences(sql: Sql, ids: readonly string[], nowMs: number): Promise<void> {
+  if (ids.length === 0) return;
+  await sql.query(
+    'UPDATE "AlertSilence" SET "endedAt" = $2 WHERE id = ANY($1::text[]) AND "endedAt" IS NULL',
+    [ids, new Date(nowMs)],
+  );
+}
+
+/**
+ * Those that ended because all was well, as somebody says who speaks for these nodes alone: of one that
+ * holds back others too, nobody can say so.
+ */
+export async function endSilencesOf(
+  sql: Sql,
+  ids: readonly string[],
+  { nodeIds, nowMs }: { readonly nodeIds: readonly string[]; readonly nowMs: number },
+): Promise<void> {
+  if (ids.length === 0) return;
+  await sql.query(
+    `UPDATE "AlertSilence" SET "endedAt" = $2
+     WHERE id = ANY($1::text[]) AND "endedAt" IS NULL AND silence->'endsWhenWell' = 'true'
+       AND silence->'matcher'->'nodeIds' <> '[]' AND silence->'matcher'->'nodeIds' <@ $3::jsonb`,
+    [ids, new Date(nowMs), JSON.stringify(nodeIds)],
+  );
+}
+
+/** One that a later version wrote, and this one cannot read, is left out. */
+function silenceOf({ silence, createdAt, endedAt, ...row }: Row): StoredSilence[] {
+  const edit = storedEdit.safeParse(silence);
+  if (!edit.success) return [];
+  const endedMs = endedAt?.getTime() ?? null;
+  return [{ ...edit.data, ...row, createdMs: createdAt.getTime(), endedMs }];
+}
+
+function at(ms: number | null): Date | null {
+  return ms === null ? null : new Date(ms);
+}
+
+/** What each silence holds back now. */
+export async function countHeld(sql: Sql): Promise<ReadonlyMap<string, number>> {
+  const { rows } = await sql.query<{ id: string; members: number }>(
+    `SELECT member.hold->>'silenceId' AS id, count(*)::int4 AS members
+     FROM "AlertMember" member JOIN "AlertIncident" incident ON incident.id = member."incidentId"
+     WHERE incident."closedAt" IS NULL AND member.hold->>'by' = 'silence' GROUP BY 1`,
+  );
+  return new Map(rows.map(({ id, members }) => [id, members]));
+}
+
+export async function countNodes(
+  sql: Sql,
+  { group, nodeIds, roles }: AlertMatcher,
+): Promise<number> {
+  const values: SqlValue[] = [];
+  const isMeant = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
+  const ids = values.push(nodeIds);
+  const names = values.push(roles);
+  const { rows } = await sql.query<{ nodes: number }>(
+    `SELECT count(*)::int4 AS nodes FROM "Node" WHERE admission = 'active' AND ${isMeant}
+       AND (cardinality($${ids}::text[]) = 0 OR id = ANY($${ids}::text[]))
+       AND (cardinality($${names}::text[]) = 0 OR EXISTS (
+         SELECT FROM unnest(${rolesSql('"Node"')}) AS played(role)
+         WHERE role = ANY($${names}::text[]) OR split_part(role, '.', 1) || '.*' = ANY($${names}::text[])))`,
+    values,
+  );
+  return rows[0]?.nodes ?? 0;
+}

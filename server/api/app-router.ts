@@ -1,0 +1,79 @@
+import { authRouter } from '@/server/access/auth/auth-router';
+import { tokenRouter } from '@/server/access/tokens/token-router';
+import { accountRouter } from '@/server/access/users/account-router';
+import { userRouter } from '@/server/access/users/user-router';
+import { alertRouter } from '@/server/alerting/alert-router';
+import { alertmanagerRouter } from '@/server/alerting/alertmanager-router';
+import { channelRouter } from '@/server/alerting/channels/channel-router';
+import { monitorRouter, statusPageRouter } from '@/server/alerting/monitors/monitor-router';
+import { routeRouter } from '@/server/alerting/route-router';
+import { silenceRouter } from '@/server/alerting/silences/silence-router';
+import { complianceRouter } from '@/server/compliance/compliance-router';
+import { execRouter } from '@/server/fleet/exec/exec-router';
+import { groupRouter } from '@/server/fleet/groups/group-router';
+import { kvRouter } from '@/server/fleet/kv/kv-router';
+import { membershipRouter } from '@/server/fleet/membership/membership-router';
+import { nodeRouter } from '@/server/fleet/nodes/node-router';
+import { zoneRouter } from '@/server/fleet/zones/zone-router';
+import { enrolmentRouter } from '@/server/ingest/enrolment/enrolment-router';
+import { dashboardRouter } from '@/server/metrics/dashboards/dashboard-router';
+import { metricRouter } from '@/server/metrics/metric-router';
+import { checkRouter } from '@/server/monitoring/checks/check-router';
+import { collectorRouter } from '@/server/monitoring/collectors/collector-router';
+import { inventoryRouter } from '@/server/monitoring/inventory/inventory-router';
+import { labRouter } from '@/server/monitoring/lab/lab-router';
+import { roleRouter } from '@/server/monitoring/roles/role-router';
+import { configurationRouter } from '@/server/packs/configuration/configuration-router';
+import { revisionRouter } from '@/server/packs/revision-router';
+import { rolloutRouter } from '@/server/packs/rollouts/rollout-router';
+import { auditRouter } from '@/server/platform/audit/audit-router';
+import { backupRouter } from '@/server/platform/backups/backup-router';
+import { timelineRouter } from '@/server/platform/timeline/timeline-router';
+import { createCallerFactory, router } from '@/server/platform/trpc/init';
+import { demonstrationRouter } from './demonstration/demonstration-router';
+import { healthRouter } from './health/health-router';
+import { historyRouter } from './history/history-router';
+import { searchRouter } from './search/search-router';
+
+/** Everything that people and scripts may ask of a server. */
+export const appRouter = router({
+  account: accountRouter,
+  alertmanager: alertmanagerRouter,
+  alerts: alertRouter,
+  audit: auditRouter,
+  auth: authRouter,
+  backups: backupRouter,
+  channels: channelRouter,
+  checks: checkRouter,
+  collectors: collectorRouter,
+  compliance: complianceRouter,
+  configuration: configurationRouter,
+  dashboards: dashboardRouter,
+  demonstration: demonstrationRouter,
+  enrolment: enrolmentRouter,
+  exec: execRouter,
+  groups: groupRouter,
+  health: healthRouter,
+  inventory: inventoryRouter,
+  kv: kvRouter,
+  lab: labRouter,
+  membership: membershipRouter,
+  metrics: metricRouter,
+  monitors: monitorRouter,
+  nodes: nodeRouter,
+  packs: revisionRouter,
+  past: historyRouter,
+  roles: roleRouter,
+  rollouts: rolloutRouter,
+  routes: routeRouter,
+  search: searchRouter,
+  silences: silenceRouter,
+  statusPage: statusPageRouter,
+  timeline: timelineRouter,
+  tokens: tokenRouter,
+  users: userRouter,
+  zones: zoneRouter,
+});
+
+export type AppRouter = typeof appRouter;
+export const createCaller = createCallerFactory(appRouter);

@@ -1,0 +1,52 @@
+import type { Demonstration, DemonstrationRequest } from '@/common/admin/demonstration';
+import { AppError } from '@/common/base/errors';
+import { Mailbox } from '@/server/platform/live/mailbox';
+
+export type DemonstrationService = ReturnType<typeof createDemonstrationService>;
+
+/** Between the launcher, which plays a fleet, and the pages, which must say that it is played. */
+export function createDemonstrationService() {
+  const watchers = new Set<(told: Demonstration) => void>();
+  let shown: Demonstration | null = null;
+  let grant: ((wish: DemonstrationRequest) => void) | undefined;
+
+  return {
+    /** Null for a server whose nodes are what they seem. */
+    now: () => shown,
+
+    /** The launcher's word. */
+    tell(told: Demonstration): void {
+      shown = told;
+      for (const watcher of watchers) watcher(told);
+    },
+
+    /** From as it is now on. */
+    async *watch(signal: AbortSignal | undefined): AsyncGenerator<Demonstration | null, void> {
+      using mailbox = new Mailbox<Demonstration>(signal);
+      const watcher = (told: Demonstration) => mailbox.put('', told);
+      watchers.add(watcher);
+      try {
+        yield shown;
+        for await (const told of mailbox) yield* told;
+      } finally {
+        watchers.delete(watcher);
+      }
+    },
+
+    /** @param how to have the launcher do what people want */
+    onWish(how: (wish: DemonstrationRequest) => void): void {
+      grant = how;
+    },
+
+    /** @throws {AppError} CONFLICT where nothing is played; NOT_FOUND for an unknown incident */
+    wish(wish: DemonstrationRequest): void {
+      if (shown === null || grant === undefined) {
+        throw new AppError('CONFLICT', 'Demo mode is off. Start it with: opsbro start --demo 25');
+      }
+      if ('cause' in wish && !shown.incidents.some(({ name }) => name === wish.cause)) {
+        throw new AppError('NOT_FOUND', `Demo incident ${wish.cause} not found.`);
+      }
+      grant(wish);
+    },
+  };
+}

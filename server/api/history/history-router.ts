@@ -1,0 +1,35 @@
+import { z } from 'zod';
+import { moment } from '@/common/base/moment';
+import { nodeMoment } from '@/common/fleet/node-snapshot';
+import { router, viewerProcedure } from '@/server/platform/trpc/init';
+
+const at = z.strictObject({ atMs: moment });
+
+/** How things were, to the minute, for 400 days. */
+export const historyRouter = router({
+  /** Get a snapshot of all nodes at a past time. */
+  fleet: viewerProcedure.input(at).query(({ ctx, input }) => ctx.services.past.fleet(input.atMs)),
+
+  /** Get a node's top processes at a time within the last two days; null without a sample. */
+  processes: viewerProcedure
+    .input(nodeMoment.required())
+    .query(({ ctx, input }) => ctx.services.past.processes(input.nodeId, input.atMs)),
+
+  /** Get compliance status at a past time. */
+  compliance: viewerProcedure
+    .input(at)
+    .query(({ ctx, input }) => ctx.services.past.compliance(input.atMs)),
+
+  /** List node changes between two times. The end defaults to now. */
+  changes: viewerProcedure
+    .input(z.strictObject({ fromMs: moment, toMs: moment.optional() }))
+    .query(({ ctx, input }) => ctx.services.past.changes(input.fromMs, input.toMs)),
+
+  /**
+   * Compare two nodes, or one node at two times. Covers facts, groups, packages, parameters,
+   * checks, rules and file hashes. Times default to now.
+   */
+  compare: viewerProcedure
+    .input(z.strictObject({ left: nodeMoment, right: nodeMoment }))
+    .query(({ ctx, input }) => ctx.services.past.compare(input.left, input.right)),
+});

@@ -1,0 +1,86 @@
+import type { FleetChanges, PastCompliance, PastFleet } from '@/common/admin/history-view';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { PastProcesses } from '@/common/fleet/inventory';
+import {
+  differenceOf,
+  type NodeMoment,
+  type PartDifference,
+  SNAPSHOT_PARTS,
+  type SnapshotEntries,
+  type SnapshotPart,
+} from '@/common/fleet/node-snapshot';
+import { createComplianceStore } from '@/server/compliance/compliance-store';
+import type { Database } from '@/server/db/database';
+import { fleetChanges } from './change-queries';
+import { rulesAt } from './compliance-history';
+import { nodesAt } from './fleet-history';
+import { findProcesses } from './process-store';
+import { PRESENT, SNAPSHOT_SOURCES } from './snapshot-source-queries';
+import { findSnapshots, firstMoment } from './snapshot-store';
+
+export interface HistoryServiceDeps {
+  readonly database: Database;
+  readonly clock: Clock;
+}
+
+export type HistoryService = ReturnType<typeof createHistoryService>;
+
+/** How nodes were, and what is different now, or there. */
+export function createHistoryService({ database, clock }: HistoryServiceDeps) {
+  async function presentOf(nodeId: string) {
+    const parts = new Map<SnapshotPart, SnapshotEntries>();
+    for (const source of SNAPSHOT_SOURCES) {
+      const found = (await PRESENT[source](database, [nodeId])).get(nodeId);
+      for (const [part, entries] of found ?? []) parts.set(part, entries);
+    }
+    return parts;
+  }
+
+  async function partsOf({
+    nodeId,
+    atMs,
+  }: NodeMoment): Promise<ReadonlyMap<SnapshotPart, SnapshotEntries>> {
+    const node = await database.prisma.node.findUnique({ where: { id: nodeId } });
+    if (node === null) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+    if (atMs === undefined) return presentOf(nodeId);
+    const parts = new Map<SnapshotPart, SnapshotEntries>();
+    for (const part of SNAPSHOT_PARTS) {
+      const found = (await findSnapshots(database, part, atMs, [nodeId])).get(nodeId);
+      if (found !== undefined) parts.set(part, found.entries);
+    }
+    return parts;
+  }
+
+  return {
+    /**
+     * What is not the same on two nodes, or on one at two moments.
+     * @throws {AppError} NOT_FOUND for a node that there is not
+     */
+    async compare(left: NodeMoment, right: NodeMoment): Promise<readonly PartDifference[]> {
+      const [one, other] = [await partsOf(left), await partsOf(right)];
+      return SNAPSHOT_PARTS.map((part) => differenceOf(part, one.get(part), other.get(part)));
+    },
+
+    processes: (nodeId: string, atMs: number): Promise<PastProcesses | null> =>
+      findProcesses(database, nodeId, atMs),
+
+    async fleet(atMs: number): Promise<PastFleet> {
+      return { atMs, sinceMs: await firstMoment(database), nodes: await nodesAt(database, atMs) };
+    },
+
+    async compliance(atMs: number): Promise<PastCompliance> {
+      const files = await createComplianceStore(database).heads();
+      return {
+        atMs,
+        sinceMs: await firstMoment(database),
+        files,
+        ...(await rulesAt(database, atMs)),
+      };
+    },
+
+    /** What became different on which nodes. @param toMs now by default */
+    changes: (fromMs: number, toMs = clock.wallMs()): Promise<FleetChanges> =>
+      fleetChanges(database, fromMs, toMs),
+  };
+}

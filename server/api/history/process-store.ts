@@ -1,0 +1,50 @@
+import type { FactValue } from '@/common/base/fact';
+import type { PastProcesses } from '@/common/fleet/inventory';
+import type { Sql } from '@/server/db/database';
+
+const MINUTE_MS = 60_000;
+/** Samples are kept by the minute for two hours, then by the quarter of an hour for two days. */
+const DETAIL_MS = 120 * MINUTE_MS;
+const COARSE_STEP_MS = 15 * MINUTE_MS;
+const RETENTION_MS = 2 * 86_400_000;
+
+/** Samples the top processes of the nodes that reported them within the last minute. */
+export async function sampleProcesses(sql: Sql, nowMs: number): Promise<void> {
+  await sql.query(
+    `INSERT INTO "NodeProcesses" ("nodeId", at, facts)
+     SELECT "nodeId", "factsAt", facts::text FROM "NodeCollector"
+     WHERE collector = 'processes' AND facts IS NOT NULL AND "factsAt" > $1 AND "factsAt" <= $2
+     ON CONFLICT DO NOTHING`,
+    [new Date(nowMs - MINUTE_MS), new Date(nowMs + MINUTE_MS)],
+  );
+}
+
+export async function expireProcesses(sql: Sql, nowMs: number): Promise<void> {
+  await sql.query(
+    `DELETE FROM "NodeProcesses" WHERE at < $1 OR ctid IN (
+       SELECT ctid FROM (
+         SELECT ctid, row_number() OVER (
+           PARTITION BY "nodeId", floor(extract(epoch FROM at) * 1000 / ${COARSE_STEP_MS}) ORDER BY at) AS place
+         FROM "NodeProcesses" WHERE at < $2) ranked
+       WHERE place > 1)`,
+    [new Date(nowMs - RETENTION_MS), new Date(nowMs - DETAIL_MS)],
+  );
+}
+
+/** The last sample at or before a time, unless it is more than half an hour older. */
+export async function findProcesses(
+  sql: Sql,
+  nodeId: string,
+  atMs: number,
+): Promise<PastProcesses | null> {
+  const {
+    rows: [row],
+  } = await sql.query<{ at: Date; facts: string }>(
+    `SELECT at, facts FROM "NodeProcesses" WHERE "nodeId" = $1 AND at <= $2 AND at > $3
+     ORDER BY at DESC LIMIT 1`,
+    [nodeId, new Date(atMs), new Date(atMs - 2 * COARSE_STEP_MS)],
+  );
+  return row === undefined
+    ? null
+    : { atMs: row.at.getTime(), facts: JSON.parse(row.facts) as FactValue };
+}

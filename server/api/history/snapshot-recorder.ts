@@ -1,0 +1,184 @@
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { WALL_MS_MAX } from '@/common/base/moment';
+import {
+  changesBetween,
+  type SnapshotEntries,
+  type SnapshotPart,
+} from '@/common/fleet/node-snapshot';
+import type { Database, Sql } from '@/server/db/database';
+import type { Claim } from '@/server/platform/jobs/claims';
+import { sampleProcesses } from './process-store';
+import {
+  findStamps,
+  PRESENT,
+  SNAPSHOT_SOURCES,
+  type SnapshotSource,
+  type Stamps,
+} from './snapshot-source-queries';
+import { addSnapshots, findSnapshots, type NewSnapshot } from './snapshot-store';
+
+export interface SnapshotRecorderDeps {
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Only the server that holds it writes. */
+  readonly claim: Claim;
+}
+
+export interface SnapshotRecorder {
+  /** Looks at all nodes once; for tests, and for whoever wants to know now. */
+  look(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** The past is known to the minute. */
+const LOOK_MS = 60_000;
+
+/**
+ * Facts may change with every run of their collector, and are the longest of all: each node has its turn
+ * once in so many looks, and at once when it is new.
+ */
+const FACTS_EVERY = 60;
+
+/** Nodes of one statement: others wait for the connection meanwhile. */
+const NODES_AT_ONCE = 50;
+
+/** Later than any row: a clock that was ahead once may have written some. */
+const LAST_MS = WALL_MS_MAX;
+
+/**
+ * Writes down what became different on nodes, once a minute. It compares what the database holds with
+ * what was written last, so that ingest has nothing to do with it, and a restart or another server
+ * costs nothing but one longer look.
+ */
+export function startSnapshotRecorder(deps: SnapshotRecorderDeps): SnapshotRecorder {
+  const { clock, log, database } = deps;
+  const seen = new SeenStamps();
+  let looks = 0;
+  let looking = Promise.resolve();
+  let stopped = false;
+  let cancel = clock.after(LOOK_MS, lookLater);
+
+  async function lookOnce(): Promise<void> {
+    if (!mayWrite(deps)) return;
+    looks += 1;
+    await sampleProcesses(database, clock.wallMs());
+    for await (const stamps of allStamps(database)) {
+      if (stopped) return;
+      await writeChanged(deps, seen, stamps, looks);
+    }
+  }
+
+  function look(): Promise<void> {
+    const looked = looking.then(lookOnce);
+    looking = looked.catch(() => undefined);
+    return looked;
+  }
+
+  function lookLater(): void {
+    void look()
+      .catch((error: unknown) =>
+        log.warn('failed to write a snapshot', { reason: messageOf(error) }),
+      )
+      .then(() => {
+        if (!stopped) cancel = clock.after(LOOK_MS, lookLater);
+      });
+  }
+
+  return {
+    look,
+    async stop() {
+      stopped = true;
+      cancel();
+      await looking;
+    },
+  };
+}
+
+function mayWrite({ database, claim }: SnapshotRecorderDeps): boolean {
+  const { state, full } = database.health();
+  return state === 'open' && !full && claim.isHeld;
+}
+
+/** Of all nodes, some at a time. */
+async function* allStamps(database: Database): AsyncGenerator<readonly Stamps[], void> {
+  for (let after = ''; ; ) {
+    const stamps = await findStamps(database, after, NODES_AT_ONCE);
+    yield stamps;
+    const last = stamps.at(-1);
+    if (last === undefined || stamps.length < NODES_AT_ONCE) return;
+    after = last.id;
+  }
+}
+
+async function writeChanged(
+  deps: SnapshotRecorderDeps,
+  seen: SeenStamps,
+  stamps: readonly Stamps[],
+  looks: number,
+): Promise<void> {
+  for (const source of SNAPSHOT_SOURCES) {
+    const due = source === 'facts' ? stamps.filter(({ id }) => seen.isTurn(id, looks)) : stamps;
+    await record(deps, source, seen.changed(due, source));
+    seen.keep(due, source);
+  }
+}
+
+/** By which it is known what has to be read; nothing at first, so that all is. */
+class SeenStamps {
+  readonly #stamps = new Map<string, string>();
+
+  changed(stamps: readonly Stamps[], source: SnapshotSource): readonly string[] {
+    return stamps
+      .filter((one) => this.#stamps.get(`${source} ${one.id}`) !== one[source])
+      .map(({ id }) => id);
+  }
+
+  /** Whether the facts of a node are looked at this time. */
+  isTurn(id: string, looks: number): boolean {
+    const place = id.charCodeAt(0) * 32 + id.charCodeAt(1);
+    return !this.#stamps.has(`facts ${id}`) || (place + looks) % FACTS_EVERY === 0;
+  }
+
+  keep(stamps: readonly Stamps[], source: SnapshotSource): void {
+    for (const one of stamps) this.#stamps.set(`${source} ${one.id}`, one[source]);
+  }
+}
+
+async function record(
+  { database, claim, clock }: SnapshotRecorderDeps,
+  source: SnapshotSource,
+  nodeIds: readonly string[],
+): Promise<void> {
+  if (nodeIds.length === 0) return;
+  await database.transaction(async (sql) => {
+    await claim.assertHeld(sql);
+    const present = await PRESENT[source](sql, nodeIds);
+    const byPart = new Map<SnapshotPart, Map<string, SnapshotEntries>>();
+    for (const [nodeId, parts] of present) {
+      for (const [part, entries] of parts) {
+        const ofPart = byPart.get(part) ?? new Map<string, SnapshotEntries>();
+        byPart.set(part, ofPart.set(nodeId, entries));
+      }
+    }
+    for (const [part, now] of byPart) await addSnapshots(sql, await newsOf(sql, part, now, clock));
+  });
+}
+
+async function newsOf(
+  sql: Sql,
+  part: SnapshotPart,
+  now: ReadonlyMap<string, SnapshotEntries>,
+  clock: Clock,
+): Promise<readonly NewSnapshot[]> {
+  const written = await findSnapshots(sql, part, LAST_MS, [...now.keys()]);
+  return [...now].flatMap(([nodeId, entries]) => {
+    const before = written.get(nodeId);
+    const changes = changesBetween(before?.entries ?? new Map(), entries);
+    if (Object.keys(changes).length === 0) return [];
+    const atMs = Math.max(clock.wallMs(), (before?.lastMs ?? 0) + 1);
+    return [{ nodeId, part, atMs, changes, entries, before }];
+  });
+}

@@ -1,0 +1,151 @@
+import {
+  entriesOf,
+  SNAPSHOT_PARTS,
+  SNAPSHOT_RETENTION_MS,
+  type SnapshotChanges,
+  type SnapshotEntries,
+  type SnapshotPart,
+} from '@/common/fleet/node-snapshot';
+import type { Database, Sql } from '@/server/db/database';
+
+/** After so many rows a whole one follows, so that reading stays cheap. */
+const CHANGES_MAX = 40;
+
+/** Of one part of one node; a bound for what changes all the time. */
+const ROWS_MAX = 10_000;
+
+/** A part of a node as it was written down last. */
+export interface Recorded {
+  readonly entries: SnapshotEntries;
+  readonly wholeMs: number;
+  readonly lastMs: number;
+  /** Rows since the whole one, and their length; that of the whole one. */
+  readonly rows: number;
+  readonly changed: number;
+  readonly whole: number;
+}
+
+interface Row {
+  readonly nodeId: string;
+  readonly lastAt: Date;
+  readonly wholeAt: Date;
+  readonly rows: number;
+  /** Bytes: of all of them, and of the whole one. */
+  readonly size: number;
+  readonly whole: number;
+  readonly changes: string;
+}
+
+/** Rows of "NodePast" as one JSON text: a row for each of them costs the embedded database far more. */
+export const CHANGES_JSON = `'[' || string_agg(changes, ',' ORDER BY at) || ']'`;
+
+/**
+ * A part of nodes as it was at some moment; nodes of which nothing was known then are left out. What it
+ * costs does not grow with the length of the history: one look into the index a node, and its rows
+ * since the last whole one.
+ * @param nodeIds all by default
+ */
+export async function findSnapshots(
+  sql: Sql,
+  part: SnapshotPart,
+  atMs: number,
+  nodeIds?: readonly string[],
+): Promise<ReadonlyMap<string, Recorded>> {
+  const { rows } = await sql.query<Row>(
+    `SELECT node.id AS "nodeId", last."wholeAt", past.*
+     FROM "Node" node, LATERAL (
+       SELECT "wholeAt" FROM "NodePast" WHERE "nodeId" = node.id AND part = $1 AND at <= $2
+       ORDER BY at DESC LIMIT 1) last, LATERAL (
+       SELECT max(at) AS "lastAt", count(*)::int4 AS rows, sum(octet_length(changes))::int4 AS size,
+         coalesce(sum(octet_length(changes)) FILTER (WHERE at = last."wholeAt"), 0)::int4 AS whole,
+         ${CHANGES_JSON} AS changes
+       FROM "NodePast" WHERE "nodeId" = node.id AND part = $1
+         AND at >= last."wholeAt" AND at <= $2) past
+     WHERE $3::text[] IS NULL OR node.id = ANY($3::text[])`,
+    [part, new Date(atMs), nodeIds ?? null],
+  );
+  return new Map(rows.map((row) => [row.nodeId, recordedOf(row)]));
+}
+
+function recordedOf({ lastAt, wholeAt, rows, size, whole, changes }: Row): Recorded {
+  return {
+    entries: entriesOf(JSON.parse(changes) as SnapshotChanges[]),
+    wholeMs: wholeAt.getTime(),
+    lastMs: lastAt.getTime(),
+    rows: rows - 1,
+    changed: size - whole,
+    whole,
+  };
+}
+
+export interface NewSnapshot {
+  readonly nodeId: string;
+  readonly part: SnapshotPart;
+  readonly atMs: number;
+  /** What has to be laid over what is known. */
+  readonly changes: SnapshotChanges;
+  /** All of it, as it is now. */
+  readonly entries: SnapshotEntries;
+  readonly before: Recorded | undefined;
+}
+
+/** Writes changes down; or all, where the changes have grown as long as that. */
+export async function addSnapshots(sql: Sql, news: readonly NewSnapshot[]): Promise<void> {
+  if (news.length === 0) return;
+  await sql.query(
+    `INSERT INTO "NodePast" ("nodeId", part, at, "wholeAt", changes)
+     SELECT * FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::text[])
+     ON CONFLICT DO NOTHING`,
+    [
+      news.map(({ nodeId }) => nodeId),
+      news.map(({ part }) => part),
+      news.map(({ atMs }) => new Date(atMs)),
+      news.map((one) => new Date(isWhole(one) ? one.atMs : (one.before?.wholeMs ?? one.atMs))),
+      news.map((one) =>
+        JSON.stringify(isWhole(one) ? Object.fromEntries(one.entries) : one.changes),
+      ),
+    ],
+  );
+}
+
+/** What `findSnapshots` finds after it was written. */
+export function recordedAfter(news: NewSnapshot): Recorded {
+  const { before, entries, atMs, changes } = news;
+  if (before === undefined || isWhole(news)) {
+    const whole = JSON.stringify(Object.fromEntries(entries)).length;
+    return { entries, wholeMs: atMs, lastMs: atMs, rows: 0, changed: 0, whole };
+  }
+  const changed = before.changed + JSON.stringify(changes).length;
+  return { ...before, entries, lastMs: atMs, rows: before.rows + 1, changed };
+}
+
+function isWhole({ before, changes }: NewSnapshot): boolean {
+  if (before === undefined || before.rows >= CHANGES_MAX) return true;
+  return before.changed + JSON.stringify(changes).length > before.whole;
+}
+
+/** Deletes what is older than it is kept; whatever tells how the time after that began stays. */
+export async function expireSnapshots(database: Database, nowMs: number): Promise<void> {
+  const { rows } = await database.query<{ id: string }>('SELECT id FROM "Node" ORDER BY id');
+  for (const { id } of rows) {
+    await database.query(
+      `DELETE FROM "NodePast" old USING unnest($2::text[]) AS wanted(part), LATERAL (
+         SELECT "wholeAt" FROM "NodePast" WHERE "nodeId" = $1 AND part = wanted.part
+           AND at <= greatest($3::timestamptz, (SELECT at FROM "NodePast"
+             WHERE "nodeId" = $1 AND part = wanted.part ORDER BY at DESC OFFSET ${ROWS_MAX} LIMIT 1))
+         ORDER BY at DESC LIMIT 1) kept
+       WHERE old."nodeId" = $1 AND old.part = wanted.part AND old.at < kept."wholeAt"`,
+      [id, SNAPSHOT_PARTS, new Date(nowMs - SNAPSHOT_RETENTION_MS)],
+    );
+  }
+}
+
+/** Since when anything is known of any node. */
+export async function firstMoment(sql: Sql): Promise<number | null> {
+  const { rows } = await sql.query<{ at: Date | null }>(
+    `SELECT min(first.at) AS at FROM "Node" node, LATERAL (
+       SELECT at FROM "NodePast" WHERE "nodeId" = node.id AND part = 'node'
+       ORDER BY at LIMIT 1) first`,
+  );
+  return rows[0]?.at?.getTime() ?? null;
+}

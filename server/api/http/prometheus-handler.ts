@@ -1,0 +1,44 @@
+import type { ServerResponse } from 'node:http';
+import { handlePrometheusRequest } from '@/common/metrics/promql/http-api';
+import { rulesResponse } from '@/common/metrics/rules/rules-api';
+import type { Services } from '../services';
+import { httpErrorOf } from './http-error';
+import { type Handler, pathOf } from './http-server';
+import { admitTo, parametersOf } from './metric-request';
+import { sendJson, sendJsonText } from './responses';
+
+/**
+ * Below `/api/prometheus/api/v1/`: what Prometheus answers to Grafana, for a token that may read
+ * metrics, as Bearer or as the password of basic authentication.
+ */
+export function createPrometheusHandler(services: Services): Handler {
+  const { prometheus, queryRules, clock } = services;
+  return async (request, response) => {
+    try {
+      await admitTo('metrics.query', services, request);
+      const path = pathOf(request).slice('/api/prometheus/api/v1/'.length);
+      const given = await parametersOf(request);
+      if (path === 'rules' || path === 'alerts') {
+        const data = rulesResponse(path, await queryRules.list(), given);
+        return sendJson(response, 200, { status: 'success', data });
+      }
+      sendJsonText(
+        response,
+        await handlePrometheusRequest(prometheus, path, given, clock.wallMs()),
+      );
+    } catch (thrown) {
+      const fault = httpErrorOf(thrown);
+      if (fault === undefined) throw thrown;
+      refuse(response, fault);
+    }
+  };
+}
+
+function refuse(
+  response: ServerResponse,
+  { status, message }: { readonly status: number; readonly message: string },
+): void {
+  response.setHeader('connection', 'close');
+  const errorType = status === 400 ? 'bad_data' : 'execution';
+  sendJson(response, status, { status: 'error', errorType, error: message });
+}

@@ -1,0 +1,58 @@
+import type { Clock } from '@/common/base/clock';
+import type { InventoryQuery } from '@/common/fleet/inventory';
+import { createAvailabilityService } from '@/server/alerting/availability-service';
+import { createComplianceService } from '@/server/compliance/compliance-service';
+import type { Database } from '@/server/db/database';
+import { createGroupService } from '@/server/fleet/groups/group-service';
+import { createGroupStore } from '@/server/fleet/groups/group-store';
+import { createKvService } from '@/server/fleet/kv/kv-service';
+import type { DocumentStore } from '@/server/fleet/nodes/document-store';
+import { createDashboardService } from '@/server/metrics/dashboards/dashboard-service';
+import { createCheckService } from '@/server/monitoring/checks/check-service';
+import type { CheckStore } from '@/server/monitoring/checks/check-store';
+import { listInventory } from '@/server/monitoring/inventory/inventory-service';
+import { createLabService } from '@/server/monitoring/lab/lab-service';
+import { createRoleService } from '@/server/monitoring/roles/role-service';
+import { createRoleStore } from '@/server/monitoring/roles/role-store';
+import { createConfigurationService } from '@/server/packs/configuration/configuration-service';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { AskNode } from '@/server/platform/requests/request-service';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { createSearchService } from './search/search-service';
+import { createSearchStore } from './search/search-store';
+
+export interface MonitoringServicesDeps {
+  readonly database: Database;
+  readonly checks: CheckStore;
+  readonly documents: DocumentStore;
+  readonly entries: TimelineStore;
+  readonly timeline: TimelineService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly ask: AskNode;
+  readonly audit: AuditService;
+  /** The server's part of the data directory. */
+  readonly directory: string;
+}
+
+export type MonitoringServices = ReturnType<typeof createMonitoringServices>;
+
+/** What people may ask of what nodes told: checks, groups, roles, packs, dashboards; and of the nodes themselves. */
+export function createMonitoringServices(deps: MonitoringServicesDeps) {
+  const { database } = deps;
+  return {
+    availability: createAvailabilityService(deps),
+    checks: createCheckService(deps),
+    compliance: createComplianceService(deps),
+    configuration: createConfigurationService(deps),
+    dashboards: createDashboardService(deps),
+    groups: createGroupService({ ...deps, groups: createGroupStore(database) }),
+    inventory: { list: (query: InventoryQuery) => listInventory(database, query) },
+    kv: createKvService(deps),
+    lab: createLabService(deps),
+    roles: createRoleService({ ...deps, roles: createRoleStore(database) }),
+    search: createSearchService(createSearchStore(database)),
+  };
+}

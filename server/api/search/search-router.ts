@@ -1,0 +1,9 @@
+import { searchQuery } from '@/common/admin/search';
+import { router, viewerProcedure } from '@/server/platform/trpc/init';
+
+export const searchRouter = router({
+  /** Search nodes, checks, groups, roles and packs by name. */
+  find: viewerProcedure
+    .input(searchQuery)
+    .query(({ ctx, input }) => ctx.services.search.find(input)),
+});

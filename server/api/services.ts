@@ -1,0 +1,95 @@
+import type { Clock } from '@/common/base/clock';
+import type { AccessModule } from '@/server/access/access-module';
+import type { AlertingServices } from '@/server/alerting/alerting-module';
+import type { MonitorServices } from '@/server/alerting/monitors/monitors-module';
+import type { QueryRuleService } from '@/server/alerting/rules/rules-module';
+import type { ExecService } from '@/server/fleet/exec/exec-service';
+import type { MembershipService } from '@/server/fleet/membership/membership-service';
+import type { NodeService } from '@/server/fleet/nodes/node-service';
+import type { ZoneService } from '@/server/fleet/zones/zone-service';
+import type { EnrolmentModule } from '@/server/ingest/enrolment/enrolment-module';
+import type { ExploreService } from '@/server/metrics/explore/explore-service';
+import type { Forwarding } from '@/server/metrics/forwarding/forwarding';
+import type { GraphiteService } from '@/server/metrics/graphite/graphite-service';
+import type { MetricService } from '@/server/metrics/metric-service';
+import type { PrometheusService } from '@/server/metrics/prometheus/prometheus-service';
+import type { SampleReceiver } from '@/server/metrics/prometheus/sample-receiver';
+import type { CollectorService } from '@/server/monitoring/collectors/collector-service';
+import type { CustomCheckService } from '@/server/packs/forms/custom-check-service';
+import type { ThresholdService } from '@/server/packs/forms/threshold-service';
+import type { PackEditor } from '@/server/packs/pack-editor';
+import type { RevisionService } from '@/server/packs/revision-service';
+import type { RolloutService } from '@/server/packs/rollouts/rollout-service';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { BackupService } from '@/server/platform/backups/backup-service';
+import type { RequestService } from '@/server/platform/requests/request-service';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { appRouter } from './app-router';
+import type { DemonstrationService } from './demonstration/demonstration-service';
+import type { HealthService } from './health/health-service';
+import type { HistoryService } from './history/history-service';
+import type { MonitoringServices } from './monitoring-services';
+
+/** Who somebody is, and what keeps who is let in; see `openAccountPart`. */
+type AccountServices = AccessModule['services'];
+
+/** How machines are let in; see `openEnrolmentPart`. */
+type EnrolmentServices = EnrolmentModule['services'];
+
+/** What procedures and pages may use of this process. */
+export interface Services
+  extends AccountServices,
+    AlertingServices,
+    EnrolmentServices,
+    MonitoringServices,
+    MonitorServices {
+  readonly clock: Clock;
+  readonly audit: AuditService;
+  readonly backups: BackupService;
+  readonly collectors: CollectorService;
+  readonly customChecks: CustomCheckService;
+  readonly demonstration: DemonstrationService;
+  readonly exec: ExecService;
+  readonly explore: ExploreService;
+  readonly forwarding: Forwarding;
+  readonly graphite: GraphiteService;
+  readonly health: HealthService;
+  readonly membership: MembershipService;
+  readonly metrics: MetricService;
+  readonly nodes: NodeService;
+  readonly past: HistoryService;
+  readonly prometheus: PrometheusService;
+  readonly queryRules: QueryRuleService;
+  readonly questions: RequestService;
+  readonly received: SampleReceiver;
+  readonly revisions: RevisionService;
+  readonly packDesk: PackEditor;
+  readonly rollouts: RolloutService;
+  readonly thresholds: ThresholdService;
+  readonly timeline: TimelineService;
+  readonly zones: ZoneService;
+}
+
+interface Runtime {
+  readonly services: Services;
+  readonly router: typeof appRouter;
+}
+
+const key = Symbol.for('opsbro.runtime');
+const shared = globalThis as { [key]?: Runtime };
+
+/** Called once, by the server, before the first page. */
+export function provideRuntime(runtime: Runtime): void {
+  shared[key] = runtime;
+}
+
+/**
+ * What pages use of the server that they run in. It hangs on `globalThis` because Next gives pages
+ * and route handlers their own copies of every module, while the database tolerates one owner only.
+ * @throws {Error} outside a running server, as in `next build`.
+ */
+export function runtime(): Runtime {
+  const found = shared[key];
+  if (found === undefined) throw new Error('The server was accessed before it started');
+  return found;
+}

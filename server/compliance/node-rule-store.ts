@@ -1,0 +1,25 @@
+import { ALL_KEYS } from '@/common/protocol/node-document';
+import type { Sql } from '@/server/db/database';
+
+/** After a node told of its files of rules: how it stands with each, to be counted over the fleet. */
+export async function saveRules(sql: Sql, nodeId: string): Promise<void> {
+  await sql.query(
+    `DELETE FROM "NodeRule" old WHERE "nodeId" = $1 AND NOT EXISTS (${TOLD}
+      AND doc.key = old.rules AND item ->> 'name' = old.rule)`,
+    [nodeId],
+  );
+  await sql.query(
+    `INSERT INTO "NodeRule" ("nodeId", rules, rule, state, since)
+     SELECT DISTINCT ON (doc.key, item ->> 'name') $1, doc.key, item ->> 'name', item ->> 'state',
+       to_timestamp((item ->> 'sinceMs')::float8 / 1000)
+     FROM ${DOCUMENTS}
+     ON CONFLICT ("nodeId", rules, rule) DO UPDATE SET state = excluded.state, since = excluded.since
+     WHERE ("NodeRule".state, "NodeRule".since) IS DISTINCT FROM (excluded.state, excluded.since)`,
+    [nodeId],
+  );
+}
+
+const DOCUMENTS = `"NodeDocument" doc, jsonb_array_elements(doc.json -> 'rules') AS item
+  WHERE doc."nodeId" = $1 AND doc.kind = 'rules' AND doc.key <> '${ALL_KEYS}'`;
+
+const TOLD = `SELECT FROM ${DOCUMENTS}`;

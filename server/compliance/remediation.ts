@@ -1,0 +1,83 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import {
+  type EnforcedRules,
+  enforcedRules,
+  type ReportedChange,
+  type ReportedPlan,
+  reportedChange,
+  reportedPlan,
+} from '@/common/compliance/reported-plan';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import { authorise } from '@/server/platform/policy';
+import type { AskNode } from '@/server/platform/requests/request-service';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+
+export interface RemediationDeps {
+  readonly ask: AskNode;
+  readonly audit: AuditService;
+  readonly clock: Clock;
+  readonly timeline: Pick<TimelineService, 'record'>;
+}
+
+/** An agent answers after 45 s at the latest; what it began goes on after that. */
+const ENFORCE_MS = 48_000;
+
+/** Of what came of it, on the timeline. */
+const OUTCOME_LENGTH = 300;
+
+/** What rules would change on a node, and the word to do it now. */
+export function remediation({ ask, audit, clock, timeline }: RemediationDeps) {
+  return {
+    /** @throws {AppError} NOT_FOUND, or whatever keeps the node from answering */
+    async plan(nodeId: string, rules: string): Promise<ReportedPlan> {
+      const answer = reportedPlan.safeParse(await ask(nodeId, { ask: 'plan-rules', rules }));
+      if (answer.success) return answer.data;
+      throw notUnderstood();
+    },
+
+    /** @throws {AppError} NOT_FOUND, or whatever keeps the node from answering */
+    async change(nodeId: string, id: string): Promise<ReportedChange> {
+      const answer = reportedChange.safeParse(await ask(nodeId, { ask: 'made-change', id }));
+      if (answer.success) return answer.data;
+      throw notUnderstood();
+    },
+
+    /**
+     * The audit log has who asked before the node hears of it, and then what came of it.
+     * @throws {AppError} FORBIDDEN without the grant `enforce`; CONFLICT for rules that only look;
+     * or whatever keeps the node from answering
+     */
+    async enforce(nodeId: string, rules: string, by: Actor): Promise<EnforcedRules> {
+      const call = { path: 'compliance.enforce', type: 'mutation' } as const;
+      authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, clock.wallMs());
+      const target = { target: `node:${nodeId}`, targetName: rules };
+      await audit.recordAlone({ by, action: 'rule.enforce', ...target, after: { rules } });
+      const ended = async (after: object, outcome: string) => {
+        await audit.recordAlone({ by, action: 'rule.enforced', ...target, after });
+        const text = `ran remediation for ${rules}: ${outcome}`;
+        await timeline.record({ kind: 'execution', nodeId, actor: by.user.name, text });
+      };
+      try {
+        const said = await ask(nodeId, { ask: 'enforce-rules', rules }, { timeoutMs: ENFORCE_MS });
+        const answer = enforcedRules.safeParse(said);
+        if (!answer.success) throw notUnderstood();
+        const states = answer.data.map(({ name, state }) => `${name}: ${state}`);
+        await ended({ rules, states }, states.join(', ').slice(0, OUTCOME_LENGTH));
+        return answer.data;
+      } catch (error) {
+        await ended(
+          { rules, refused: messageOf(error) },
+          messageOf(error).slice(0, OUTCOME_LENGTH),
+        );
+        throw error;
+      }
+    },
+  };
+}
+
+function notUnderstood(): AppError {
+  const text = 'The agent returned an invalid response.';
+  return new AppError('UNREACHABLE', text);
+}

@@ -1,0 +1,32 @@
+import { RULE_STATUSES, WAIVABLE_STATES } from '@/common/compliance/compliance-view';
+import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+
+const WAIVABLE = WAIVABLE_STATES.map((state) => `'${state}'`).join(', ');
+
+/**
+ * Every rule of every node that is let in, as SQL, with its `RuleStanding`. `$1` is the time before
+ * which a last report is too old, `$2` is now. Which nodes report, and which waivers hold, is asked
+ * once and not for each of their rules.
+ */
+export const RULE_STATUS_SQL = `(
+  WITH told AS MATERIALIZED (
+    SELECT id, name, "memberOf", zone, ${isLiveSql({ staleBefore: '$1' })} AS reports
+    FROM "Node" WHERE admission = 'active'),
+  waived AS MATERIALIZED (
+    SELECT rules, rule, "nodeId", "group" FROM "RuleWaiver"
+    WHERE "endedAt" IS NULL AND "expiresAt" > $2)
+  SELECT one."nodeId", one.rules, one.rule, one.state, one.since, told.name, told."memberOf", told.zone,
+    CASE WHEN one.state = 'not-eligible' THEN one.state
+         WHEN NOT told.reports THEN 'no-report'
+         WHEN one.state IN (${WAIVABLE}) AND EXISTS (SELECT FROM waived
+           WHERE waived.rules = one.rules AND waived.rule IN ('', one.rule)
+             AND waived."nodeId" IN ('', one."nodeId")
+             AND (waived."group" = '' OR waived."group" = ANY (told."memberOf"))) THEN 'waived'
+         ELSE one.state END AS standing
+  FROM "NodeRule" one JOIN told ON told.id = one."nodeId") standing_rules`;
+
+/** The place of a standing in `RULE_STATUSES`, as SQL. */
+export function rankOf(standing: string): string {
+  const ranks = RULE_STATUSES.map((one, rank) => `WHEN '${one}' THEN ${rank}`);
+  return `CASE ${standing} ${ranks.join(' ')} END`;
+}

@@ -1,0 +1,27 @@
+import type { GroupSet } from '@/common/expression/group-set/group-set';
+import type { SqlValue } from './database';
+
+/**
+ * A condition on rows of "Node". Each group is a question of its own to the GIN index on
+ * `"memberOf"`; PostgreSQL joins their answers.
+ * @param parameters of the statement so far; the names of the groups are added to them
+ */
+export function groupSetSql(set: GroupSet, parameters: SqlValue[]): string {
+  switch (set.is) {
+    case 'every-node':
+      return 'TRUE';
+    case 'group':
+      parameters.push([set.group]);
+      return `"memberOf" @> $${parameters.length}::text[]`;
+    case 'not':
+      return `NOT (${groupSetSql(set.operand, parameters)})`;
+    case 'and':
+    case 'or': {
+      const conditions = set.operands.map((operand) => groupSetSql(operand, parameters));
+      return `(${conditions.join(set.is === 'and' ? ' AND ' : ' OR ')})`;
+    }
+  }
+}
+
+/** The zone of a node, whose column is empty for the one that everybody is in at first. */
+export const ZONE_OF_NODE = `COALESCE(NULLIF("Node".zone, ''), 'default')`;

@@ -1,0 +1,87 @@
+import type { Clock } from '@/common/base/clock';
+import {
+  type KvDeletion,
+  type KvList,
+  type KvRecord,
+  type KvWrite,
+  kvFound,
+  kvList,
+} from '@/common/fleet/kv';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import { authorise } from '@/server/platform/policy';
+import { createRateLimit } from '@/server/platform/rate-limit';
+import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
+import type { AskNode } from '@/server/platform/requests/request-service';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+
+export interface KvServiceDeps {
+  readonly ask: AskNode;
+  readonly audit: Pick<AuditService, 'recordAlone'>;
+  readonly clock: Clock;
+  readonly timeline: Pick<TimelineService, 'record'>;
+}
+
+/** Of one person; each goes to every agent of a zone. */
+const WRITES = { turns: 60, windowMs: 60_000 };
+
+/**
+ * The key-value stores of zones, each as one of its agents knows it: the server keeps none. Whatever
+ * keeps the node from answering is thrown, as {AppError}.
+ */
+export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) {
+  const limit = createRateLimit(clock, WRITES);
+
+  async function get(nodeId: string, key: string): Promise<KvRecord | null> {
+    const answer = await ask(nodeId, { ask: 'kv-get', key });
+    return answer === null ? null : parseResponse(answer, bySchema(kvFound));
+  }
+
+  /**
+   * The audit log has who wrote what over what before any node hears of it. Generators write files by
+   * these values, as root: so it takes the same right as changing their parameters.
+   * @throws {AppError} FORBIDDEN with what is missing
+   */
+  async function record(nodeId: string, key: string, after: object | null, by: Actor) {
+    const action = after === null ? 'kv.delete' : 'kv.put';
+    const call = { path: action, type: 'mutation' } as const;
+    authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, clock.wallMs());
+    limit.take(by.user.id);
+    const before = await get(nodeId, key);
+    const target = { target: `node:${nodeId}`, targetName: key };
+    const values = { before: before && { value: before.value }, ...(after && { after }) };
+    await audit.recordAlone({ by, action, ...target, ...values });
+  }
+
+  function tell(nodeId: string, by: Actor, text: string): Promise<void> {
+    return timeline.record({ kind: 'configuration-pushed', nodeId, actor: by.user.name, text });
+  }
+
+  return {
+    /** Those whose keys begin so. */
+    async list(nodeId: string, prefix: string): Promise<KvList> {
+      return parseResponse(await ask(nodeId, { ask: 'kv-list', prefix }), bySchema(kvList));
+    },
+
+    get,
+
+    /** @throws {AppError} FORBIDDEN; CONFLICT when another version stands there, with its value */
+    async put(nodeId: string, write: KvWrite, by: Actor): Promise<KvRecord | null> {
+      const { key, value } = write;
+      await record(nodeId, key, { value }, by);
+      const written = parseResponse(
+        await ask(nodeId, { ask: 'kv-put', ...write }),
+        bySchema(kvFound),
+      );
+      await tell(nodeId, by, `wrote ${key} in the key-value store of its zone`);
+      return written;
+    },
+
+    /** @throws {AppError} FORBIDDEN, NOT_FOUND, CONFLICT */
+    async delete(nodeId: string, deletion: KvDeletion, by: Actor): Promise<void> {
+      await record(nodeId, deletion.key, null, by);
+      await ask(nodeId, { ask: 'kv-delete', ...deletion });
+      await tell(nodeId, by, `deleted ${deletion.key} from the key-value store of its zone`);
+    },
+  };
+}

@@ -1,0 +1,115 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { RequestService } from '@/server/platform/requests/request-service';
+import type { SuspectedNode } from './opinion-store';
+
+export interface LivenessProbesDeps {
+  readonly questions: RequestService;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Of a node for which `take` had nothing yet. */
+  readonly onAnswer: () => void;
+}
+
+type Asked = Pick<SuspectedNode, 'id' | 'lastReportMs'>;
+
+interface Asking extends Asked {
+  /** Its peers had given their verdict before it ended. */
+  isAwaited: boolean;
+  answer?: { readonly isHere: boolean; readonly atMs: number };
+}
+
+const ANSWER_MS = 2_000;
+/** Longer than a suspicion that is confirmed, on one site. */
+const KEPT_MS = 5_000;
+const ASKED_AT_ONCE = 128;
+
+/** Whether nodes answer the server over their own sessions; no verdict waits for the silence of another. */
+export class LivenessProbes {
+  readonly #deps: LivenessProbesDeps;
+  readonly #byNode = new Map<string, Asking>();
+  readonly #waiting: Asking[] = [];
+  readonly #askers = new Set<Promise<void>>();
+
+  constructor(deps: LivenessProbesDeps) {
+    this.#deps = deps;
+  }
+
+  /** So that a suspect's time to answer runs beside its time to refute. */
+  askAhead(node: Asked): void {
+    if (!this.#byNode.has(node.id)) this.#ask(node, false);
+  }
+
+  /** @returns whether it is there, once; nothing while it is being asked */
+  take(node: Asked): boolean | undefined {
+    const asking = this.#byNode.get(node.id);
+    if (asking !== undefined && asking.answer === undefined) {
+      asking.isAwaited = true;
+      return undefined;
+    }
+    this.#byNode.delete(node.id);
+    // Who answered as a suspect may have died since, and who was silent may have reported.
+    if (asking?.answer?.isHere === true && asking.isAwaited) return true;
+    if (asking?.answer?.isHere === false && asking.lastReportMs === node.lastReportMs) return false;
+    this.#ask(node, true);
+    return undefined;
+  }
+
+  /** Answers that nobody took are too old for a verdict. */
+  forgetOld(): void {
+    const nowMs = this.#deps.clock.nowMs();
+    for (const [id, { answer }] of this.#byNode) {
+      if (answer !== undefined && nowMs - answer.atMs > KEPT_MS) this.#byNode.delete(id);
+    }
+  }
+
+  /** Resolves when nobody is being asked. */
+  async idle(): Promise<void> {
+    await Promise.all(this.#askers);
+  }
+
+  async stop(): Promise<void> {
+    this.#waiting.length = 0;
+    await this.idle();
+  }
+
+  #ask({ id, lastReportMs }: Asked, isAwaited: boolean): void {
+    const asking = { id, lastReportMs, isAwaited };
+    this.#byNode.set(id, asking);
+    this.#waiting.push(asking);
+    if (this.#askers.size < ASKED_AT_ONCE) this.#askNext();
+  }
+
+  #askNext(): void {
+    const asking = this.#waiting.shift();
+    if (asking === undefined) return;
+    const asker = this.#hear(asking).then(() => {
+      this.#askers.delete(asker);
+      this.#askNext();
+    });
+    this.#askers.add(asker);
+  }
+
+  async #hear(asking: Asking): Promise<void> {
+    const { clock, log, onAnswer } = this.#deps;
+    try {
+      asking.answer = { isHere: await this.#answers(asking.id), atMs: clock.nowMs() };
+      if (asking.isAwaited) onAnswer();
+    } catch (error) {
+      this.#byNode.delete(asking.id);
+      log.warn('failed to probe a node', { node: asking.id, reason: messageOf(error) });
+    }
+  }
+
+  /** Whatever it says, it is there. */
+  async #answers(nodeId: string): Promise<boolean> {
+    try {
+      await this.#deps.questions.ask(nodeId, { ask: 'presence' }, { timeoutMs: ANSWER_MS });
+      return true;
+    } catch (error) {
+      if (!AppError.is(error)) throw error;
+      return error.code !== 'UNREACHABLE' && error.code !== 'NOT_FOUND';
+    }
+  }
+}

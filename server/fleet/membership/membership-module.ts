@@ -1,0 +1,30 @@
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Database } from '@/server/db/database';
+import type { Claims } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { RequestService } from '@/server/platform/requests/request-service';
+import { createMembershipService } from './membership-service';
+import { createOpinionStore } from './opinion-store';
+import { PeerFailureDetector } from './peer-failure-detector';
+
+export interface MembershipModuleDeps {
+  readonly database: Database;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly claims: Claims;
+  readonly questions: RequestService;
+}
+
+/** What nodes tell of one another: judged, and shown. */
+export function openMembershipModule(deps: MembershipModuleDeps) {
+  const { database, questions, claims } = deps;
+  const opinions = createOpinionStore(database);
+  const judge = new PeerFailureDetector({ ...deps, opinions, claim: claims.claim('peers') });
+  judge.start();
+  return {
+    membership: createMembershipService({ ...deps, ask: questions.ask }),
+    stop: () => judge.stop(),
+  };
+}

@@ -1,0 +1,196 @@
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { REPORT_INTERVAL_MS, STALE_AFTER_MS } from '@/common/fleet/node';
+import { peerConsensus } from '@/common/fleet/peer-verdict';
+import type { Database } from '@/server/db/database';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { RequestService } from '@/server/platform/requests/request-service';
+import { LivenessProbes } from './liveness-probes';
+import type { Noted, Opinion, OpinionStore, SuspectedNode } from './opinion-store';
+
+export interface PeerFailureDetectorDeps {
+  readonly database: Database;
+  readonly opinions: OpinionStore;
+  readonly questions: RequestService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Only the server that holds it judges. */
+  readonly claim: Claim;
+}
+
+/** Witnesses fall silent without telling: so it is looked now and then too. */
+const ROUND_MS = 5_000;
+/** Whoever dies is told by all at once: they are heard together. */
+const GATHER_MS = 250;
+/** Silent for longer than this, its peers are asked for: before the page would say "no data". */
+const DOUBT_MS = 15_000;
+/** A report that is due by now has not come. */
+const OVERDUE_MS = REPORT_INTERVAL_MS + 2_000;
+
+/**
+ * Keeps in each node's row what its peers hold of it. Before it takes their word that a node is gone
+ * it asks that node itself, over its own session: one that is cut off from its peers alone answers.
+ */
+export class PeerFailureDetector {
+  readonly #deps: PeerFailureDetectorDeps;
+  readonly #presences: LivenessProbes;
+  readonly #stop = new AbortController();
+  #looking: Promise<void> = Promise.resolve();
+  #cancel: Cancel | undefined;
+  #dueMs = Number.POSITIVE_INFINITY;
+  /** Something was told since the last look began. */
+  #isTold = false;
+
+  constructor(deps: PeerFailureDetectorDeps) {
+    this.#deps = deps;
+    this.#presences = new LivenessProbes({ ...deps, onAnswer: () => this.#told() });
+  }
+
+  start(): void {
+    const told = this.#deps.bus.follow('members', this.#stop.signal);
+    void (async () => {
+      for await (const _ of told) this.#told();
+    })();
+    this.#arm(ROUND_MS);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    this.#cancel?.();
+    await this.#looking;
+    await this.#presences.stop();
+  }
+
+  /** Resolves when what is being looked at just now is written, and who is being asked has had its time. */
+  async idle(): Promise<void> {
+    await this.#looking;
+    await this.#presences.idle();
+  }
+
+  #told(): void {
+    this.#isTold = true;
+    this.#arm(GATHER_MS);
+  }
+
+  #arm(delayMs: number): void {
+    const { clock } = this.#deps;
+    const dueMs = clock.nowMs() + delayMs;
+    if (this.#stop.signal.aborted || this.#dueMs <= dueMs) return;
+    this.#cancel?.();
+    this.#dueMs = dueMs;
+    this.#cancel = clock.after(delayMs, () => {
+      this.#isTold = false;
+      this.#looking = this.#look()
+        .catch((error: unknown) => {
+          this.#deps.log.warn('failed to evaluate peer reports', { reason: messageOf(error) });
+        })
+        .then(() => {
+          this.#dueMs = Number.POSITIVE_INFINITY;
+          this.#arm(this.#isTold ? GATHER_MS : ROUND_MS);
+        });
+    });
+  }
+
+  async #look(): Promise<void> {
+    const { claim, opinions, clock } = this.#deps;
+    if (!claim.isHeld) return;
+    const nowMs = clock.wallMs();
+    const staleBefore = new Date(nowMs - STALE_AFTER_MS);
+    const doubted = await opinions.doubted(new Date(nowMs - DOUBT_MS), staleBefore);
+    const ids = doubted.map(({ id }) => id);
+    const bySubject = gathered(await opinions.opinions(ids, staleBefore));
+    this.#presences.forgetOld();
+    const found = doubted.map((node) => this.#judge(node, bySubject.get(node.id) ?? [], nowMs));
+    await this.#note(found.filter(isChange));
+  }
+
+  #judge(node: SuspectedNode, opinions: readonly Opinion[], nowMs: number): Change {
+    // Whoever moves says goodbye in its former zone, and has not left for that.
+    const isOfMove = ({ state, zone }: Opinion) =>
+      state === 'left' && node.zone !== '' && zone !== node.zone;
+    const held = peerConsensus(
+      opinions
+        .filter((one) => !isOfMove(one))
+        .map(({ state, zone }) => ({ state, isOfZone: zone === node.zone })),
+    );
+    if (held === 'dead' || held === 'left') return { node, ...this.#gone(node, held, nowMs) };
+    const mayAnswer = nowMs - node.lastReportMs <= STALE_AFTER_MS;
+    if (held === 'suspect' && mayAnswer) this.#presences.askAhead(node);
+    // A suspicion is refuted or ends in a verdict within seconds: until then their last word stands.
+    const isReached = held === 'alive' || (held === 'suspect' && node.state === 'alive');
+    if (isReached && nowMs - node.lastReportMs >= DOUBT_MS)
+      return { node, ...unconfirmed('alive') };
+    if (held === 'suspect') return { node, ...unconfirmed(held) };
+    // What was confirmed holds when nobody is left to say it.
+    return { node, ...(held === undefined && isConfirmed(node) ? noted(node) : NOTHING) };
+  }
+
+  #gone(node: SuspectedNode, held: 'dead' | 'left', nowMs: number): Noted {
+    const silentMs = nowMs - node.lastReportMs;
+    const isKnown = node.state === held && (isConfirmed(node) || silentMs < OVERDUE_MS);
+    if (isKnown) return noted(node);
+    const isHere = silentMs <= STALE_AFTER_MS && this.#presences.take(node);
+    if (isHere === undefined) return noted(node);
+    return isHere ? unconfirmed(held) : confirmed(held, this.#deps.clock.wallMs(), node);
+  }
+
+  async #note(changes: readonly Change[]): Promise<void> {
+    if (changes.length === 0) return;
+    const { database, claim, opinions, bus, log } = this.#deps;
+    const noted = await database.transaction(async (sql) => {
+      await claim.assertHeld(sql);
+      const done: Change[] = [];
+      for (const change of changes) {
+        if (await opinions.note(sql, change.node, change)) done.push(change);
+      }
+      return done;
+    });
+    for (const { node, state } of noted) {
+      log.info('peer-reported state changed', { node: node.id, state: state || 'nothing' });
+      bus.publish({ kind: 'node', nodeId: node.id });
+    }
+  }
+}
+
+interface Change extends Noted {
+  readonly node: SuspectedNode;
+}
+
+const NOTHING: Noted = { state: '', confirmedAt: null };
+
+function unconfirmed(state: Noted['state']): Noted {
+  return { state, confirmedAt: null };
+}
+
+/** No earlier than its last report, whose time another server may have given it. */
+function confirmed(state: Noted['state'], nowMs: number, { lastReportMs }: SuspectedNode): Noted {
+  return { state, confirmedAt: new Date(Math.max(nowMs, lastReportMs)) };
+}
+
+function isConfirmed({ confirmedMs, lastReportMs }: SuspectedNode): boolean {
+  return confirmedMs !== null && confirmedMs >= lastReportMs;
+}
+
+function noted({ state, confirmedMs }: SuspectedNode): Noted {
+  return {
+    state,
+    confirmedAt: confirmedMs === null ? null : new Date(confirmedMs),
+  };
+}
+
+function isChange({ node, state, confirmedAt }: Change): boolean {
+  return node.state !== state || node.confirmedMs !== (confirmedAt?.getTime() ?? null);
+}
+
+function gathered(opinions: readonly Opinion[]): ReadonlyMap<string, readonly Opinion[]> {
+  const bySubject = new Map<string, Opinion[]>();
+  for (const one of opinions) {
+    const others = bySubject.get(one.subject);
+    if (others === undefined) bySubject.set(one.subject, [one]);
+    else others.push(one);
+  }
+  return bySubject;
+}

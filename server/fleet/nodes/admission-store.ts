@@ -1,0 +1,99 @@
+import type { Sql } from '@/server/db/database';
+
+export async function findInactiveNodes(sql: Sql, ids: readonly string[]) {
+  const { rows } = await sql.query<{ id: string }>(
+    `SELECT known.id FROM unnest($1::text[]) AS known(id)
+     LEFT JOIN "Node" node ON node.id = known.id AND node.admission = 'active'
+     WHERE node.id IS NULL`,
+    [ids],
+  );
+  return rows;
+}
+
+export async function addEnrolledNode(
+  sql: Sql,
+  given: {
+    nodeId: string;
+    publicKey: Uint8Array;
+    hostname: string;
+    groups: readonly string[];
+    zone: string;
+    agentVersion: string;
+    admission: string;
+    now: Date;
+    machineId: string;
+    bootId: string;
+    address: string;
+    tokenId: string;
+    factsJson: string;
+    addresses: readonly string[];
+    os: string | null;
+  },
+): Promise<void> {
+  await sql.query(
+    `INSERT INTO "Node" (id, "publicKey", hostname, name, groups, "memberOf", zone, "agentVersion", admission,
+       "admissionAt", "enrolledAt", "machineId", "bootId", "lastAddress", "enrolmentTokenId",
+       "enrolmentFacts", addresses, os)
+     VALUES ($1, $2, $3, $3, $4, $4, $5, $6, $7, $8, $8, $9, $10, $11, $12, $13::jsonb, $14, $15)`,
+    [
+      given.nodeId,
+      given.publicKey,
+      given.hostname,
+      given.groups,
+      given.zone,
+      given.agentVersion,
+      given.admission,
+      given.now,
+      given.machineId,
+      given.bootId,
+      given.address,
+      given.tokenId,
+      given.factsJson,
+      given.addresses,
+      given.os,
+    ],
+  );
+}
+
+export async function requestKeyRotation(sql: Sql, nodeId: string): Promise<void> {
+  await sql.query(`UPDATE "Node" SET "rotateKeyAsked" = true WHERE id = $1`, [nodeId]);
+}
+
+export async function deleteNode(sql: Sql, nodeId: string): Promise<void> {
+  await sql.query(`DELETE FROM "Node" WHERE id = $1`, [nodeId]);
+}
+
+export async function saveAdmission(
+  sql: Sql,
+  given: { nodeId: string; admission: string; reason: string; at: Date },
+): Promise<void> {
+  await sql.query(
+    `UPDATE "Node" SET admission = $2, "admissionReason" = $3, "admissionAt" = $4 WHERE id = $1`,
+    [given.nodeId, given.admission, given.reason, given.at],
+  );
+}
+
+export async function saveTickets(
+  sql: Sql,
+  given: { id: string; ticket: Uint8Array | null; next: Uint8Array | null; duplicatesJson: string },
+): Promise<void> {
+  await sql.query(
+    `UPDATE "Node" SET ticket = $2, "nextTicket" = $3, claimants = $4::jsonb WHERE id = $1`,
+    [given.id, given.ticket, given.next, given.duplicatesJson],
+  );
+}
+
+export async function saveQuarantine(
+  sql: Sql,
+  given: { id: string; reason: string; at: Date; duplicatesJson: string },
+): Promise<void> {
+  await sql.query(
+    `UPDATE "Node" SET admission = 'quarantined', "admissionReason" = $2, "admissionAt" = $3,
+     claimants = $4::jsonb WHERE id = $1`,
+    [given.id, given.reason, given.at, given.duplicatesJson],
+  );
+}
+
+export async function saveDuplicates(sql: Sql, id: string, duplicatesJson: string): Promise<void> {
+  await sql.query(`UPDATE "Node" SET claimants = $2::jsonb WHERE id = $1`, [id, duplicatesJson]);
+}

@@ -1,0 +1,108 @@
+import type { PastStanding } from '@/common/admin/history-view';
+import { SNAPSHOT_RETENTION_MS } from '@/common/fleet/node-snapshot';
+import type { StateSince } from '@/common/monitoring/availability';
+import type { Database, Sql } from '@/server/db/database';
+import { UNLESS_BUSY } from './staleness-store';
+import { statusSql } from './status-sql';
+
+/** How long it is known how nodes stood: a row of about 80 bytes each time that this changed. */
+export const NODE_EVENTS_RETENTION_MS = SNAPSHOT_RETENTION_MS;
+
+/** Of one node; a bound for one that comes and goes all the time. */
+const EVENTS_MAX = 5_000;
+
+const SILENT = `('down', 'stale', 'unreporting', 'left')`;
+
+/**
+ * Writes down which nodes stand otherwise than last time, by the one rule for that. One that fell
+ * silent did so with its last report; anything else is known from now on.
+ * @param before a last report older than this is too old
+ */
+export async function recordStatuses(sql: Sql, before: Date, now: Date): Promise<void> {
+  const state = statusSql({ staleBefore: '$1' });
+  await sql.query(
+    `WITH standing AS MATERIALIZED (
+       SELECT id, ${state} AS state, "recordedState" AS earlier FROM "Node" WHERE "recordedState" <> ${state}
+       ${UNLESS_BUSY}),
+     changed AS (
+       UPDATE "Node" node SET "recordedState" = standing.state FROM standing WHERE standing.id = node.id
+       RETURNING node.id, standing.state, node."lastReportAt", standing.earlier)
+     INSERT INTO "NodeEvent" ("nodeId", at, state)
+     SELECT id, CASE WHEN state IN ${SILENT} AND (earlier = 'live' OR earlier IN ${SILENT})
+       THEN greatest("lastReportAt", (SELECT max(at) FROM "NodeEvent" WHERE "nodeId" = changed.id))
+       ELSE $2::timestamptz END, state
+     FROM changed`,
+    [before, now],
+  );
+}
+
+/** When any node was last heard, by whichever server; undefined where none ever was. */
+export async function lastSeenMs(sql: Sql): Promise<number | undefined> {
+  const { rows } = await sql.query<{ at: Date | null }>(
+    'SELECT max("lastReportAt") AS at FROM "Node"',
+  );
+  return rows[0]?.at?.getTime();
+}
+
+/**
+ * No server was there from then on: how nodes stood is not known until they are seen again.
+ * @param sql of a transaction
+ */
+export async function recordUnwatched(sql: Sql, sinceMs: number): Promise<void> {
+  // None may be left out, and row by row it would deadlock with the reports of the fleet that comes back.
+  await sql.query('LOCK TABLE "Node" IN EXCLUSIVE MODE');
+  await sql.query(
+    `WITH changed AS (UPDATE "Node" SET "recordedState" = 'unwatched'
+       WHERE "recordedState" NOT IN ('', 'unwatched') RETURNING id)
+     INSERT INTO "NodeEvent" ("nodeId", at, state)
+     SELECT id, greatest($1, (SELECT max(at) FROM "NodeEvent" WHERE "nodeId" = changed.id)),
+       'unwatched' FROM changed`,
+    [new Date(sinceMs)],
+  );
+}
+
+/** How nodes stood since then, oldest first, with how they stood at that moment. */
+export async function findStatuses(
+  sql: Sql,
+  nodeIds: readonly string[],
+  sinceMs: number,
+): Promise<ReadonlyMap<string, readonly StateSince<PastStanding>[]>> {
+  const { rows } = await sql.query<{ nodeId: string; at: Date; state: PastStanding }>(
+    `SELECT event.* FROM unnest($1::text[]) AS wanted(id), LATERAL (
+       (SELECT "nodeId", at, state, id FROM "NodeEvent"
+        WHERE "nodeId" = wanted.id AND at >= $2 ORDER BY at DESC, id DESC LIMIT ${EVENTS_MAX})
+       UNION ALL
+       (SELECT "nodeId", at, state, id FROM "NodeEvent"
+        WHERE "nodeId" = wanted.id AND at < $2 ORDER BY at DESC, id DESC LIMIT 1)) event
+     ORDER BY event.at, event.id`,
+    [nodeIds, new Date(sinceMs)],
+  );
+  const found = new Map<string, StateSince<PastStanding>[]>(nodeIds.map((id) => [id, []]));
+  for (const { nodeId, at, state } of rows)
+    found.get(nodeId)?.push({ fromMs: at.getTime(), state });
+  return found;
+}
+
+/** How all nodes stood at a moment; those of which that is not known are left out. */
+export async function findStatusesAt(
+  sql: Sql,
+  atMs: number,
+): Promise<ReadonlyMap<string, PastStanding>> {
+  const { rows } = await sql.query<{ id: string; state: PastStanding }>(
+    `SELECT node.id, event.state FROM "Node" node, LATERAL (
+       SELECT state FROM "NodeEvent" WHERE "nodeId" = node.id AND at <= $1
+       ORDER BY at DESC, id DESC LIMIT 1) event`,
+    [new Date(atMs)],
+  );
+  return new Map(rows.map(({ id, state }) => [id, state]));
+}
+
+/** Deletes what is older; the last one before that stays, since it tells how the time after it began. */
+export async function expireNodeEvents(database: Database, beforeMs: number): Promise<void> {
+  await database.query(
+    `DELETE FROM "NodeEvent" event WHERE at < $1 AND EXISTS (
+       SELECT FROM "NodeEvent" later WHERE later."nodeId" = event."nodeId" AND later.at < $1
+         AND (later.at, later.id) > (event.at, event.id))`,
+    [new Date(beforeMs)],
+  );
+}

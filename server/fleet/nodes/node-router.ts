@@ -1,0 +1,71 @@
+import { tracked } from '@trpc/server';
+import { z } from 'zod';
+import { machineText } from '@/common/base/text';
+import { groupName } from '@/common/fleet/desired-state';
+import { nodeQuery } from '@/common/fleet/node-query';
+import {
+  operatorProcedure,
+  provenAdminProcedure,
+  router,
+  viewerProcedure,
+} from '@/server/platform/trpc/init';
+
+const nodeId = machineText(64, 1);
+const displayName = z
+  .string()
+  .trim()
+  .max(128)
+  .regex(/^\P{Cc}*$/u, 'The display name must be a single line.');
+const collectorName = z.string().regex(/^[a-z][a-z0-9_]{0,63}$/);
+
+export const nodeRouter = router({
+  /** List nodes. */
+  list: viewerProcedure.input(nodeQuery).query(({ ctx, input }) => ctx.services.nodes.list(input)),
+
+  /** Get fleet totals and nodes. Above 500 nodes, only the 200 most severe are listed. */
+  overview: viewerProcedure.query(({ ctx }) => ctx.services.nodes.overview()),
+
+  /** Get a node. */
+  find: viewerProcedure
+    .input(z.strictObject({ nodeId }))
+    .query(({ ctx, input }) => ctx.services.nodes.find(input.nodeId)),
+
+  /**
+   * Get a node's availability over 1, 7, 30 and 90 days. Maintenance and missing data are counted
+   * separately.
+   */
+  availability: viewerProcedure
+    .input(z.strictObject({ nodeId }))
+    .query(({ ctx, input }) => ctx.services.availability.ofNode(input.nodeId)),
+
+  /** Update a node's settings and send them to its agent. */
+  edit: operatorProcedure
+    .input(
+      z.strictObject({
+        nodeId,
+        displayName,
+        groups: z.array(groupName).max(64),
+        collectorIntervalsMs: z.record(collectorName, z.number().int().min(1_000).max(86_400_000)),
+      }),
+    )
+    .mutation(({ ctx, input }) => ctx.services.nodes.edit(input, ctx.actor)),
+
+  /** Delete a node and all its data. */
+  remove: provenAdminProcedure
+    .input(z.strictObject({ nodeId }))
+    .mutation(({ ctx, input }) => ctx.services.admission.remove(input.nodeId, ctx.actor)),
+
+  /** Stream node updates, at most one per node per second. */
+  watch: viewerProcedure
+    .input(
+      z.strictObject({
+        nodeIds: z.array(nodeId).max(200).optional(),
+        lastEventId: z.string().nullish(),
+      }),
+    )
+    .subscription(async function* ({ ctx, input, signal }) {
+      for await (const row of ctx.services.nodes.watch(input.nodeIds, signal)) {
+        yield tracked(`${row.id}@${row.lastReportMs ?? 0}`, row);
+      }
+    }),
+});

@@ -1,0 +1,170 @@
+import type { MaintainedNode, MaintenanceTest } from '@/common/alerting/engine/node-maintenance';
+import type { CheckProblem } from '@/common/base/check-counts';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { NodeDetail, NodeEdit, NodePage, NodeRow, Overview } from '@/common/fleet/node';
+import type { NodeQuery } from '@/common/fleet/node-query';
+import { attentionOf } from '@/common/monitoring/attention';
+import type { Database } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import { differences } from '@/server/platform/audit/audit-change';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { NewNode, NodeStore } from './node-store';
+
+export interface NodeServiceDeps {
+  readonly database: Database;
+  readonly nodes: NodeStore;
+  readonly checks: { problems(nowMs: number): Promise<readonly CheckProblem[]> };
+  readonly maintenanceAt: (nowMs: number) => Promise<MaintenanceTest>;
+  readonly audit: AuditService;
+  readonly timeline: TimelineService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+}
+
+export type NodeService = ReturnType<typeof createNodeService>;
+
+/** Changes are gathered this long, so that a busy fleet costs one query and not one a node. */
+const GATHER_MS = 500;
+
+export function createNodeService(deps: NodeServiceDeps) {
+  return { ...nodeQuestions(deps), ...nodeChanges(deps) };
+}
+
+function nodeQuestions({ maintenanceAt, nodes, checks, bus, clock }: NodeServiceDeps) {
+  const wait = (durationMs: number) =>
+    new Promise<void>((resolve) => clock.after(durationMs, resolve));
+
+  return {
+    async list(wanted: NodeQuery): Promise<NodePage> {
+      const nowMs = clock.wallMs();
+      const [{ rows, total }, counts, maintenanceOf] = await Promise.all([
+        nodes.page(wanted, nowMs),
+        nodes.counts(nowMs),
+        maintenanceAt(nowMs),
+      ]);
+      return { rows: rows.map(markedBy(maintenanceOf)), total, counts };
+    },
+
+    async overview(): Promise<Overview> {
+      const nowMs = clock.wallMs();
+      const maintenanceOf = await maintenanceAt(nowMs);
+      const [found, counts, problems] = await Promise.all([
+        nodes.fleet(nowMs, maintenanceOf),
+        nodes.counts(nowMs),
+        checks.problems(nowMs),
+      ]);
+      const fleet = found.nodes.map(markedBy(maintenanceOf));
+      const attention = attentionOf(fleet, problems, nowMs);
+      return { ...found, nodes: fleet, counts, problems, attention };
+    },
+
+    /** @throws {AppError} NOT_FOUND */
+    async find(nodeId: string): Promise<NodeDetail> {
+      const maintenanceOf = await maintenanceAt(clock.wallMs());
+      return markedBy(maintenanceOf)((await nodes.find(nodeId)) ?? missing(nodeId));
+    },
+
+    /** Rows as they change; of the nodes given, or of all. */
+    async *watch(
+      nodeIds: readonly string[] | undefined,
+      signal: AbortSignal | undefined,
+    ): AsyncIterable<NodeRow> {
+      const wanted = nodeIds === undefined ? undefined : new Set(nodeIds);
+      for await (const events of bus.follow('node', signal)) {
+        const changed = events.map(({ nodeId }) => nodeId);
+        const shown = changed.filter((id) => wanted === undefined || wanted.has(id));
+        if (shown.length > 0) {
+          const maintenanceOf = await maintenanceAt(clock.wallMs());
+          yield* (await nodes.rows(shown)).map(markedBy(maintenanceOf));
+        }
+        await wait(GATHER_MS);
+      }
+    },
+  };
+}
+
+function nodeChanges({
+  database,
+  maintenanceAt,
+  nodes,
+  audit,
+  timeline,
+  bus,
+  clock,
+}: NodeServiceDeps) {
+  return {
+    /**
+     * Takes what a person wants of a node and sends it down; the agent confirms it by the revision.
+     * @throws {AppError} NOT_FOUND
+     */
+    async edit(edit: NodeEdit, by: Actor): Promise<NodeDetail> {
+      const { before, after } = await database.transaction(async (sql) => {
+        const edited = (await nodes.edit(sql, edit)) ?? missing(edit.nodeId);
+        await audit.record(sql, {
+          by,
+          action: 'node.edit',
+          target: `node:${edit.nodeId}`,
+          targetName: edited.after.name,
+          ...differences(wishes(edited.before), wishes(edited.after)),
+        });
+        return edited;
+      });
+      bus.publish({ kind: 'desired', nodeId: edit.nodeId });
+      bus.publish({ kind: 'node', nodeId: edit.nodeId });
+      // Alerts name it, and go by its groups.
+      if (before.name !== after.name || before.groups.join() !== after.groups.join()) {
+        bus.publish({ kind: 'groups', nodeId: edit.nodeId });
+      }
+      const text = changesBetween(before, after);
+      await timeline.record({
+        kind: 'node-edited',
+        nodeId: edit.nodeId,
+        actor: by.user.name,
+        text,
+      });
+      return markedBy(await maintenanceAt(clock.wallMs()))(after);
+    },
+
+    /** Admits an agent's key. The same key again is no second node and no second event. */
+    async enrol(node: NewNode): Promise<void> {
+      if (!(await nodes.add(node))) return;
+      const text = 'was enrolled';
+      await timeline.record({ kind: 'node-enrolled', nodeId: node.id, actor: 'server', text });
+      bus.publish({ kind: 'node', nodeId: node.id });
+    },
+  };
+}
+
+function markedBy(maintenanceOf: MaintenanceTest) {
+  return <Row extends MaintainedNode>(row: Row) => ({ ...row, maintenance: maintenanceOf(row) });
+}
+
+function missing(nodeId: string): never {
+  throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+}
+
+type Wishes = Pick<NodeDetail, 'displayName' | 'hostname' | 'groups' | 'collectorIntervalsMs'>;
+
+function wishes({ displayName, groups, collectorIntervalsMs }: Wishes) {
+  return { displayName, groups, collectorIntervalsMs };
+}
+
+function changesBetween(before: Wishes, after: Wishes): string {
+  const changes: string[] = [];
+  if (before.displayName !== after.displayName) {
+    changes.push(`display name is now “${after.displayName || after.hostname}”`);
+  }
+  if (before.groups.join() !== after.groups.join()) {
+    changes.push(`groups are now ${after.groups.join(', ') || 'none'}`);
+  }
+  const wanted = JSON.stringify(after.collectorIntervalsMs);
+  if (JSON.stringify(before.collectorIntervalsMs) !== wanted) {
+    const intervals = Object.entries(after.collectorIntervalsMs);
+    const words = intervals.map(([name, ms]) => `${name} every ${ms / 1_000} s`);
+    changes.push(`collector intervals are now ${words.join(', ') || 'the pack defaults'}`);
+  }
+  return changes.length === 0 ? 'saved without changes' : changes.join('; ');
+}

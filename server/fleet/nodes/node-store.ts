@@ -1,0 +1,183 @@
+import type { MaintenanceTest } from '@/common/alerting/engine/node-maintenance';
+import type { DesiredState } from '@/common/fleet/desired-state';
+import {
+  NODE_STATUSES,
+  type NodeCounts,
+  type NodeDetail,
+  type NodeEdit,
+  type NodeRow,
+  type NodeStatusName,
+  STALE_AFTER_MS,
+} from '@/common/fleet/node';
+import type { NodeQuery } from '@/common/fleet/node-query';
+import type { Database, Sql } from '@/server/db/database';
+import type { NodeModel } from '@/server/db/generated/models';
+import { memberOfSql } from './node-group-store';
+import { findWorstNodes, searchNodes } from './node-list-queries';
+import {
+  intervalsOf,
+  nodeDetail,
+  nodeRow,
+  ROW_SQL,
+  type StoredRow,
+  type Unmarked,
+} from './node-row';
+import { statusSql } from './status-sql';
+
+export interface NewNode {
+  readonly id: string;
+  readonly publicKey: Uint8Array<ArrayBuffer>;
+  readonly hostname: string;
+  /** Empty for the one that everybody is in at first. */
+  readonly zone?: string;
+}
+
+export type NodeStore = ReturnType<typeof createNodeStore>;
+
+/** Up to so many nodes are taken in at a glance; of more, as many as one subscription follows. */
+const WHOLE_FLEET_MAX = 500;
+const WORST_OF_FLEET = 200;
+
+/** Nodes in PostgreSQL. States depend on the time, which is handed in with each question. */
+export function createNodeStore(database: Database) {
+  return { ...nodeQuestions(database), ...nodeChanges(database) };
+}
+
+function nodeChanges({ prisma }: Database) {
+  return {
+    /** @returns false when the node was there already */
+    async add(node: NewNode): Promise<boolean> {
+      const { count } = await prisma.node.createMany({
+        data: [{ ...node, name: node.hostname }],
+        skipDuplicates: true,
+      });
+      return count === 1;
+    },
+
+    /** Takes over what a person wants; the revision grows with it. */
+    async edit(
+      sql: Sql,
+      edit: NodeEdit,
+    ): Promise<{ before: Unmarked<NodeDetail>; after: Unmarked<NodeDetail> } | undefined> {
+      const found = await sql.query<NodeModel>('SELECT * FROM "Node" WHERE id = $1 FOR UPDATE', [
+        edit.nodeId,
+      ]);
+      const before = found.rows[0];
+      const edited = await sql.query<NodeModel>(
+        `UPDATE "Node" SET "displayName" = $2, groups = $3,
+           "memberOf" = ${memberOfSql('$3::text[]')},
+           name = CASE WHEN $2 <> '' THEN $2 WHEN "displayName" <> '' THEN hostname ELSE name END,
+           "collectorIntervals" = $4::jsonb, "desiredRevision" = "desiredRevision" + 1
+         WHERE id = $1 RETURNING *`,
+        [
+          edit.nodeId,
+          edit.displayName,
+          [...new Set(edit.groups)].sort(),
+          JSON.stringify(edit.collectorIntervalsMs),
+        ],
+      );
+      const after = edited.rows[0];
+      if (before === undefined || after === undefined) return undefined;
+      return { before: nodeDetail(before), after: nodeDetail(after) };
+    },
+  };
+}
+
+function nodeQuestions(database: Database) {
+  const { prisma } = database;
+
+  const rowsOf = (ids: readonly string[]) => findRows(database, ids);
+
+  return {
+    async find(id: string): Promise<Unmarked<NodeDetail> | undefined> {
+      const node = await prisma.node.findUnique({ where: { id } });
+      if (node === null) return undefined;
+      const [token, relay] = await Promise.all([
+        prisma.enrolmentToken.findUnique({ where: { id: node.enrolmentTokenId } }),
+        prisma.node.findUnique({ where: { id: node.through }, select: { name: true } }),
+      ]);
+      return nodeDetail(node, { enrolledBy: token?.note ?? '', relayName: relay?.name ?? '' });
+    },
+
+    async page(
+      wanted: NodeQuery,
+      nowMs: number,
+    ): Promise<{ rows: Unmarked<NodeRow>[]; total: number }> {
+      const { ids, total } = await searchNodes(database, wanted, nowMs);
+      return { rows: inOrder(ids, await rowsOf(ids)), total };
+    },
+
+    rows: rowsOf,
+
+    fleet: (nowMs: number, maintenanceOf: MaintenanceTest) =>
+      findFleet(database, nowMs, maintenanceOf),
+
+    async counts(nowMs: number): Promise<NodeCounts> {
+      const { rows } = await database.query<{ standing: NodeStatusName; nodes: number }>(
+        `SELECT ${statusSql({ staleBefore: '$1' })} AS standing, count(*)::int4 AS nodes FROM "Node" GROUP BY 1`,
+        [new Date(nowMs - STALE_AFTER_MS)],
+      );
+      const found = new Map(rows.map(({ standing, nodes }) => [standing, nodes]));
+      const counted = NODE_STATUSES.map((standing) => [standing, found.get(standing) ?? 0]);
+      return Object.fromEntries(counted) as NodeCounts;
+    },
+
+    async desired(id: string): Promise<DesiredState | undefined> {
+      const node = await prisma.node.findUnique({ where: { id }, select: DESIRED });
+      if (node === null) return undefined;
+      return {
+        revision: node.desiredRevision,
+        displayName: node.displayName,
+        groups: node.groups,
+        collectorIntervalsMs: intervalsOf(node),
+      };
+    },
+  };
+}
+
+const DESIRED = {
+  desiredRevision: true,
+  displayName: true,
+  groups: true,
+  collectorIntervals: true,
+} as const;
+
+/** By name. Not by Prisma, which is slow at many rows: live pages ask for every node that reports. */
+async function findRows(sql: Sql, ids: readonly string[]): Promise<Unmarked<NodeRow>[]> {
+  const { rows } = await sql.query<StoredRow>(
+    `SELECT ${ROW_SQL} FROM "Node" WHERE id = ANY($1::text[]) ORDER BY name, id`,
+    [ids],
+  );
+  return rows.map(nodeRow);
+}
+
+async function findFleet(sql: Sql, nowMs: number, maintenanceOf: MaintenanceTest) {
+  const { rows } = await sql.query<{ total: number; collectorsFailing: number }>(
+    `SELECT count(*)::int4 AS total, coalesce(sum("collectorsFailing"), 0)::int4 AS "collectorsFailing"
+     FROM "Node"`,
+  );
+  const { total = 0, collectorsFailing = 0 } = rows[0] ?? {};
+  const shown = total > WHOLE_FLEET_MAX ? WORST_OF_FLEET : WHOLE_FLEET_MAX;
+  const nodes = await findRows(
+    sql,
+    await findWorstNodes(sql, { count: shown, nowMs, maintenanceOf }),
+  );
+  return { nodes, leftOut: Math.max(0, total - shown), collectorsFailing };
+}
+
+/** A node that went between two questions is left out. */
+function inOrder(ids: readonly string[], rows: readonly Unmarked<NodeRow>[]): Unmarked<NodeRow>[] {
+  const byId = new Map(rows.map((row) => [row.id, row]));
+  return ids.flatMap((id) => byId.get(id) ?? []);
+}
+
+export async function nodeNames(
+  sql: Sql,
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const { rows } = await sql.query<{ id: string; name: string }>(
+    'SELECT id, name FROM "Node" WHERE id = ANY($1::text[])',
+    [ids],
+  );
+  return new Map(rows.map(({ id, name }) => [id, name]));
+}

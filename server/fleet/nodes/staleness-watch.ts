@@ -1,0 +1,153 @@
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { RETURN_MS_MAX, STALE_AFTER_MS } from '@/common/fleet/node';
+import type { Database } from '@/server/db/database';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { NewEntry, TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { lastSeenMs, recordStatuses, recordUnwatched } from './node-event-store';
+import { markReturned, markStale } from './staleness-store';
+
+export interface StalenessWatchDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Only the server that holds it looks. */
+  readonly claim: Claim;
+}
+
+export interface StalenessWatch {
+  stop(): Promise<void>;
+}
+
+const ROUND_MS = 5_000;
+/** Without a round for so long, reports may not have been heard either. */
+const DEAF_MS = 3 * ROUND_MS;
+
+/**
+ * Tells the timeline and the pages when a node falls silent and when it is back. Nothing is told in
+ * the first 90 seconds after a start: while the server was away nobody could report, and agents come
+ * back one after the other. It is the same after it hung, or its database was out or full. How nodes stand is
+ * written down as well, for their availability.
+ */
+export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
+  const { clock, log } = deps;
+  let round = Promise.resolve();
+  let stopped = false;
+  let cancel = clock.after(ROUND_MS, look);
+  // Asked before anybody reports again.
+  let absence: Promise<number | undefined> = absenceBefore(deps);
+  /** Since when reports come in. */
+  let listeningMs = clock.nowMs();
+  let lookedMs = listeningMs;
+
+  async function lookOnce(): Promise<void> {
+    const { state, full } = deps.database.health();
+    // No report is taken then: that is no silence of theirs.
+    if (state !== 'open' || full) return;
+    const nowMs = clock.nowMs();
+    const missedMs = nowMs - lookedMs;
+    if (missedMs > DEAF_MS) {
+      listeningMs = nowMs;
+      const sinceMs = missedMs > STALE_AFTER_MS ? clock.wallMs() - missedMs : undefined;
+      absence = absence.then((beforeMs) => beforeMs ?? sinceMs);
+    }
+    if (!deps.claim.isHeld) {
+      // Whoever holds it was there meanwhile, and knows of an absence before.
+      absence = Promise.resolve(undefined);
+    } else if (nowMs - listeningMs >= RETURN_MS_MAX) {
+      await tellChanges(deps);
+      await record(deps, await absence);
+      absence = Promise.resolve(undefined);
+    }
+    // Its beginning: what it waited for, reports waited for too.
+    lookedMs = nowMs;
+  }
+
+  function look(): void {
+    round = lookOnce()
+      .catch((error: unknown) =>
+        log.warn('failed to record stale nodes', { reason: messageOf(error) }),
+      )
+      .then(() => {
+        if (!stopped) cancel = clock.after(ROUND_MS, look);
+      });
+  }
+
+  return {
+    async stop() {
+      stopped = true;
+      cancel();
+      await round;
+    },
+  };
+}
+
+/** Since when no server was there, if any was missing for long enough that it shows. */
+async function absenceBefore({ database, clock, log }: StalenessWatchDeps) {
+  const nowMs = clock.wallMs();
+  try {
+    const heardMs = (await lastSeenMs(database)) ?? nowMs;
+    return nowMs - heardMs > STALE_AFTER_MS ? heardMs : undefined;
+  } catch (error) {
+    log.warn('failed to determine server downtime', { reason: messageOf(error) });
+    return undefined;
+  }
+}
+
+async function record(
+  { database, clock, claim }: StalenessWatchDeps,
+  unwatchedMs: number | undefined,
+): Promise<void> {
+  const now = new Date(clock.wallMs());
+  await database.transaction(async (sql) => {
+    await claim.assertHeld(sql);
+    if (unwatchedMs !== undefined) await recordUnwatched(sql, unwatchedMs);
+    await recordStatuses(sql, new Date(now.getTime() - STALE_AFTER_MS), now);
+  });
+}
+
+async function tellChanges({
+  database,
+  entries,
+  bus,
+  clock,
+  claim,
+}: StalenessWatchDeps): Promise<void> {
+  const now = new Date(clock.wallMs());
+  const before = new Date(now.getTime() - STALE_AFTER_MS);
+  const told = await database.transaction(async (sql) => {
+    await claim.assertHeld(sql);
+    const silent = (await markStale(sql, before, now)).map(
+      ({ id, lastReportMs }): NewEntry => ({
+        ...about(id, now),
+        kind: 'node-silent',
+        text: `has not reported for ${seconds(now.getTime() - lastReportMs)}`,
+      }),
+    );
+    const returned = (await markReturned(sql, before, now)).map(
+      ({ id, silentMs }): NewEntry => ({
+        ...about(id, now),
+        kind: 'node-returned',
+        text: `resumed reporting after ${seconds(silentMs + STALE_AFTER_MS)}`,
+      }),
+    );
+    return entries.add(sql, [...silent, ...returned]);
+  });
+  for (const entry of told) {
+    bus.publish({ kind: 'timeline', entry });
+    if (entry.nodeId !== null) bus.publish({ kind: 'node', nodeId: entry.nodeId });
+  }
+}
+
+function about(nodeId: string, now: Date) {
+  return { nodeId, atMs: now.getTime(), actor: 'server' };
+}
+
+function seconds(durationMs: number): string {
+  const whole = Math.round(durationMs / 1_000);
+  return whole < 120 ? `${whole} s` : `${Math.round(whole / 60)} min`;
+}

@@ -1,0 +1,131 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
+import { ZoneTree } from '@/common/fleet/zone-tree';
+import type { GossipSelf, ZoneConfig, ZonesApplied } from '@/common/protocol/zone-config';
+import type { Database } from '@/server/db/database';
+import type { Bus } from '@/server/platform/live/bus';
+import { issuedKey, recordIssued } from './issued-key-store';
+import { PeerRegistry } from './peer-registry';
+import { saveApplied, saveSelf } from './peer-store';
+import type { ZoneKeys } from './zone-keys';
+import type { ZoneProgress } from './zone-progress';
+import { listKeys, listZones, type StoredZone } from './zone-store';
+
+export interface AgentZonesDeps {
+  readonly database: Database;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly keys: ZoneKeys;
+  readonly progress: ZoneProgress;
+}
+
+/** What agents are told of zones, and what they say to it. */
+export interface AgentZones {
+  /** What this node is told, now and whenever it changes, until `signal` ends. */
+  follow(nodeId: string, self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneConfig>;
+  /** What the node has of that. */
+  confirm(nodeId: string, taken: ZonesApplied): Promise<void>;
+}
+
+const HELD = /^[a-z0-9][a-z0-9_.:-]{0,63} [0-9a-f]{8} (accept|use)$/;
+const ZONES_MAX = 1_024;
+const RINGS_MAX = 256;
+
+export function createAgentZones(deps: AgentZonesDeps): AgentZones {
+  const { database, bus, clock, log, progress } = deps;
+  const book = new PeerRegistry(deps);
+
+  /**
+   * Nothing for a node that was shut out or removed, whose session may last a moment longer, and where this
+   * server lacks the keys: what it has stays good. Whether it may have them is asked after they were
+   * read: who is shut out meanwhile would get the very key that was made because of it.
+   */
+  async function ordersOf(nodeId: string): Promise<ZoneConfig | undefined> {
+    const node = await database.prisma.node.findFirst({
+      where: { id: nodeId, admission: 'active' },
+      select: { zone: true, mayRelay: true },
+    });
+    if (node === null) return undefined;
+    const zone = node.zone || DEFAULT_ZONE;
+    try {
+      const { orders, keys } = await compose(deps, book, { nodeId, ...node, zone });
+      return (await recordIssued(database, { nodeId, zone, keys })) ? orders : undefined;
+    } catch (error) {
+      if (!AppError.is(error) || error.code === 'BUSY') throw error;
+      log.error('failed to issue zone keys', { nodeId, reason: messageOf(error) });
+      return undefined;
+    }
+  }
+
+  return {
+    async *follow(nodeId, self, signal) {
+      using changes = bus.follow(['zones', 'resync'], signal, (event) => {
+        return event.kind === 'resync' || event.nodeId === '' || event.nodeId === nodeId;
+      });
+      if (await saveSelf(database, nodeId, self)) {
+        bus.publish({ kind: 'alerts', what: 'tellers', id: '' });
+      }
+      const first = await ordersOf(nodeId);
+      if (first !== undefined) yield first;
+      for await (const _ of changes) {
+        const next = await ordersOf(nodeId);
+        if (next !== undefined) yield next;
+      }
+    },
+
+    async confirm(nodeId, { held, self }) {
+      const wrong = held.find((line) => !HELD.test(line));
+      if (wrong !== undefined) {
+        throw new AppError('INVALID', `${JSON.stringify(wrong)} is not a valid zone key ID.`);
+      }
+      const taken = { nodeId, held, self, nowMs: clock.wallMs() };
+      if (await saveApplied(database, taken)) bus.publish({ kind: 'zones', nodeId: '' });
+      await progress.look();
+    },
+  };
+}
+
+interface Asker {
+  readonly nodeId: string;
+  readonly zone: string;
+  readonly mayRelay: boolean;
+}
+
+/** @returns what it is told, and the names of the keys in that, as `issuedKey` has them */
+async function compose(
+  deps: AgentZonesDeps,
+  book: PeerRegistry,
+  asker: Asker,
+): Promise<{ readonly orders: ZoneConfig; readonly keys: readonly string[] }> {
+  const { database } = deps;
+  const [zones, allKeys] = await Promise.all([listZones(database), listKeys(database)]);
+  const tree = new ZoneTree(zones);
+  const { zone } = asker;
+  const isGossiping = (name: string) => zones.some((one) => one.name === name && one.hasGossip);
+  const heard = [zone, ...(asker.mayRelay ? tree.childrenOf(zone) : [])]
+    .filter(isGossiping)
+    .slice(0, RINGS_MAX);
+  const rings = heard.map((name) => {
+    const own = allKeys.filter((key) => key.zone === name);
+    return { zone: name, keys: [...deps.keys.ringOf(own)] };
+  });
+  const parent = tree.parentOf(zone);
+  const orders = {
+    zone,
+    zones: placesOf(tree, zones, zone),
+    rings: rings.filter(({ keys }) => keys.length > 0),
+    peers: isGossiping(zone) ? await book.peersOf({ ...asker, parent }) : [],
+  };
+  return { orders, keys: allKeys.filter((key) => heard.includes(key.zone)).map(issuedKey) };
+}
+
+/** A node may be in a zone that was never written down. */
+function placesOf(tree: ZoneTree, zones: readonly StoredZone[], zone: string) {
+  const places = zones.some(({ name }) => name === zone)
+    ? tree.seenFrom(zone)
+    : [{ name: zone, parent: null }];
+  return places.slice(0, ZONES_MAX);
+}

@@ -1,0 +1,71 @@
+import type { Sql } from '@/server/db/database';
+import { ZONE_OF_NODE } from '@/server/db/node-sql';
+import { isGone } from '../nodes/status-sql';
+import type { StoredKey } from './zone-store';
+
+/** One of `Node.zoneKeysGiven`. */
+export function issuedKey({ zone, id }: Pick<StoredKey, 'zone' | 'id'>): string {
+  return `${zone} ${id}`;
+}
+
+/**
+ * Notes the keys that a node is about to get, so that all of them can be changed when it is shut out:
+ * what it says that it has is its own word, and no longer tells of a zone that it was moved out of.
+ * @param asked `keys`: lines of `issuedKey`
+ * @returns false when it must not get them: it was shut out, removed or moved since they were read
+ */
+export async function recordIssued(
+  sql: Sql,
+  asked: { readonly nodeId: string; readonly zone: string; readonly keys: readonly string[] },
+): Promise<boolean> {
+  const { nodeId, zone, keys } = asked;
+  const isEntitled = `id = $1 AND admission = 'active' AND ${ZONE_OF_NODE} = $2`;
+  const { rows } = await sql.query<{ isNoted: boolean }>(
+    `SELECT "zoneKeysGiven" @> $3::text[] AS "isNoted" FROM "Node" WHERE ${isEntitled}`,
+    [nodeId, zone, keys],
+  );
+  const [node] = rows;
+  if (node === undefined || node.isNoted) return node !== undefined;
+  const { affected } = await sql.query(
+    `UPDATE "Node" SET "zoneKeysGiven" = ARRAY(
+       SELECT line FROM (SELECT key.zone || ' ' || key.id AS line FROM "ZoneKey" key) AS taken
+       WHERE line = ANY("Node"."zoneKeysGiven" || $3::text[]))
+     WHERE ${isEntitled}`,
+    [nodeId, zone, keys],
+  );
+  return affected === 1;
+}
+
+const DAY_MS = 86_400_000;
+
+/** Who has been silent for longer is not waited for: long enough for a weekend. */
+const PATIENCE_MS = 3 * DAY_MS;
+
+/** A node that is lost without a key that is on its way out. */
+export interface DependentNode {
+  readonly id: string;
+  readonly name: string;
+  readonly keyId: string;
+}
+
+/**
+ * Nodes that reach the server through relays alone and seal with a key that is `leaving`. Once that
+ * is dropped no relay opens a tunnel for them, so that they never get another: they are waited for while
+ * they are silent, and when their peers hold them for dead. Who said goodbye is not. It counts which zone
+ * a node believes to be its own, whose keys it names first: it may have been moved while it was away.
+ */
+export async function dependentNodes(
+  sql: Sql,
+  { zone, nowMs }: { readonly zone: string; readonly nowMs: number },
+): Promise<readonly DependentNode[]> {
+  const { rows } = await sql.query<DependentNode>(
+    `SELECT "Node".id, name, key.id AS "keyId" FROM "Node"
+     JOIN "ZoneKey" key ON key.zone = $1 AND key.step = 'leaving'
+       AND (key.zone || ' ' || key.id || ' use') = ANY("zoneKeys")
+     WHERE admission = 'active' AND through <> '' AND "lastReportAt" >= $2
+       AND split_part("zoneKeys"[1], ' ', 1) = $1 AND NOT ${isGone('left')}
+     ORDER BY name COLLATE "C", "Node".id`,
+    [zone, new Date(nowMs - PATIENCE_MS)],
+  );
+  return rows;
+}

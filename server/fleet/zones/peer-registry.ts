@@ -1,0 +1,78 @@
+import type { Clock } from '@/common/base/clock';
+import { PEERS_MAX, type ZoneConfig } from '@/common/protocol/zone-config';
+import type { Sql } from '@/server/db/database';
+import { SharedRead } from '@/server/db/shared-read';
+import { type Gossiper, listGossipers } from './peer-store';
+
+/** Of the peers, those of the zone above: enough to reach its relays by. */
+const ABOVE_MAX = 4;
+
+/** The list goes through all nodes, and when a key changes all of them ask. Fewer than a hundred never wait. */
+const REST_MS_PER_HUNDRED_NODES = 20;
+
+interface Asker {
+  readonly nodeId: string;
+  readonly zone: string;
+  readonly parent: string | null;
+}
+
+/** Those of one zone, in the order of their ids. */
+interface Rings {
+  readonly all: Gossiper[];
+  readonly relays: Gossiper[];
+}
+
+/** Who gossips where, for nodes that need others to begin with. */
+export class PeerRegistry {
+  readonly #clock: Clock;
+  readonly #list: SharedRead<{ readonly count: number; readonly zones: Map<string, Rings> }>;
+
+  constructor({ database, clock }: { readonly database: Sql; readonly clock: Clock }) {
+    this.#clock = clock;
+    this.#list = new SharedRead({
+      clock,
+      read: async () => {
+        const gossipers = await listGossipers(database, clock.wallMs());
+        return { count: gossipers.length, zones: ringsOf(gossipers) };
+      },
+      restMsAfter: ({ count }) => Math.floor(count / 100) * REST_MS_PER_HUNDRED_NODES,
+    });
+  }
+
+  /**
+   * Of its zone, and of those in the zone above that may relay: the next after it in the ring of their ids.
+   * So each is named about as often as any other, and no part of a zone hears of itself alone.
+   */
+  async peersOf({ nodeId, zone, parent }: Asker): Promise<ZoneConfig['peers']> {
+    const { zones } = await this.#list.since(this.#clock.nowMs());
+    const above = parent === null ? undefined : zones.get(parent);
+    const peers = [
+      ...following(nodeId, zones.get(zone)?.all ?? [], PEERS_MAX - ABOVE_MAX),
+      ...following(nodeId, above?.relays ?? [], ABOVE_MAX),
+    ];
+    return peers.map(({ id, address }) => ({ id, address }));
+  }
+}
+
+function ringsOf(gossipers: readonly Gossiper[]): Map<string, Rings> {
+  const zones = new Map<string, Rings>();
+  for (const gossiper of gossipers) {
+    const rings = zones.get(gossiper.zone) ?? { all: [], relays: [] };
+    zones.set(gossiper.zone, rings);
+    rings.all.push(gossiper);
+    if (gossiper.mayRelay) rings.relays.push(gossiper);
+  }
+  return zones;
+}
+
+/** By halves: all who shared a read get their turn in one of the event loop. */
+function following(nodeId: string, ring: readonly Gossiper[], count: number): Gossiper[] {
+  let [start, end] = [0, ring.length];
+  while (start < end) {
+    const middle = (start + end) >>> 1;
+    if ((ring[middle]?.id ?? '') > nodeId) end = middle;
+    else start = middle + 1;
+  }
+  const next = [...ring.slice(start, start + count), ...ring.slice(0, Math.min(start, count))];
+  return next.filter(({ id }) => id !== nodeId).slice(0, count);
+}

@@ -1,0 +1,65 @@
+import { STALE_AFTER_MS } from '@/common/fleet/node';
+import { type GossipSelf, PEERS_MAX, type ZonesApplied } from '@/common/protocol/zone-config';
+import type { Sql } from '@/server/db/database';
+import { ZONE_OF_NODE } from '@/server/db/node-sql';
+
+export interface Gossiper {
+  readonly id: string;
+  readonly address: string;
+  readonly zone: string;
+  readonly mayRelay: boolean;
+}
+
+/** Nodes that report and have said where they gossip, in the order of their ids. */
+export async function listGossipers(sql: Sql, nowMs: number): Promise<readonly Gossiper[]> {
+  const { rows } = await sql.query<Gossiper>(
+    `SELECT id, "gossipAddresses"[1] AS address, ${ZONE_OF_NODE} AS zone, "mayRelay" FROM "Node"
+     WHERE admission = 'active' AND GREATEST("lastReportAt", "zoneKeysAt") >= $1
+       AND cardinality("gossipAddresses") > 0
+     ORDER BY id COLLATE "C"`,
+    [new Date(nowMs - STALE_AFTER_MS)],
+  );
+  return rows;
+}
+
+/** Keeps where a node gossips. @returns whether it may tell people of its zone, or of itself, otherwise than before */
+export async function saveSelf(
+  sql: Sql,
+  nodeId: string,
+  { mayRelay, addresses, isLone = false }: GossipSelf,
+): Promise<boolean> {
+  const { rows } = await sql.query<{ isChanged: boolean }>(
+    `WITH before AS (SELECT "mayRelay", "isLone" FROM "Node" WHERE id = $1)
+     UPDATE "Node" SET "mayRelay" = $2, "gossipAddresses" = $3, "isLone" = $4
+     WHERE id = $1 AND ("mayRelay", "gossipAddresses", "isLone") IS DISTINCT FROM ($2, $3, $4)
+     RETURNING (SELECT "mayRelay" <> $2 OR "isLone" <> $4 FROM before) AS "isChanged"`,
+    [nodeId, mayRelay, addresses, isLone],
+  );
+  return rows[0]?.isChanged ?? false;
+}
+
+/**
+ * Keeps what a node has, and where it gossips.
+ * @returns whether the others should be told of it: it moved, and there are few to begin with
+ */
+export async function saveApplied(
+  sql: Sql,
+  taken: ZonesApplied & { readonly nodeId: string; readonly nowMs: number },
+): Promise<boolean> {
+  const { nodeId, held, self, nowMs } = taken;
+  const { rows } = await sql.query<{ isSame: boolean; zone: string }>(
+    `WITH before AS (SELECT "gossipAddresses" = $5 AS same FROM "Node" WHERE id = $1)
+     UPDATE "Node" SET "zoneKeys" = $2, "zoneKeysAt" = $3, "mayRelay" = $4, "gossipAddresses" = $5
+     WHERE id = $1
+     RETURNING (SELECT same FROM before) AS "isSame", ${ZONE_OF_NODE} AS zone`,
+    [nodeId, held, new Date(nowMs), self.mayRelay, self.addresses],
+  );
+  const [row] = rows;
+  if (row === undefined || row.isSame || self.addresses.length === 0) return false;
+  const found = await sql.query<{ places: number }>(
+    `SELECT count(*)::int4 AS places FROM "Node"
+     WHERE cardinality("gossipAddresses") > 0 AND ${ZONE_OF_NODE} = $1`,
+    [row.zone],
+  );
+  return (found.rows[0]?.places ?? 0) <= PEERS_MAX;
+}

@@ -1,0 +1,58 @@
+import { ZoneTree } from '@/common/fleet/zone-tree';
+import type { Sql } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import { issuedKey } from './issued-key-store';
+import type { ZoneKeys } from './zone-keys';
+import {
+  dropKeys,
+  findKeyHolder,
+  type Holder,
+  listKeys,
+  listZones,
+  lockZones,
+  type StoredKey,
+} from './zone-store';
+
+export interface RevokeKeysDeps {
+  readonly audit: AuditService;
+  readonly zoneKeys: ZoneKeys;
+}
+
+/**
+ * Begins to change the keys that a node has, before it is shut out: those of its zone, of the zones
+ * directly below, which relays get, and of all others whose present key it was given once, such as the
+ * zone that it was moved out of. It is told no new one. A change that is under way begins anew, since the
+ * node may have its key already.
+ */
+export async function rotateKeysOf(
+  sql: Sql,
+  { audit, zoneKeys }: RevokeKeysDeps,
+  node: { readonly id: string; readonly by: Actor; readonly nowMs: number },
+): Promise<void> {
+  await lockZones(sql);
+  const rows = await findKeyHolder(sql, node.id);
+  const [zones, keys] = [await listZones(sql), await listKeys(sql)];
+  const tree = new ZoneTree(zones);
+  for (const name of rows.flatMap((holder) => zonesHeardBy(holder, tree, keys))) {
+    const own = keys.filter(({ zone }) => zone === name);
+    // Without a key there is nothing to change; one that this server cannot have is shown with its zone.
+    if (own.length === 0 || zoneKeys.faultOf(own) !== '') continue;
+    await dropKeys(sql, name, 'installed');
+    const key = await zoneKeys.install(sql, name, node.nowMs);
+    await audit.record(sql, {
+      ...{ by: node.by, action: 'zone.key-rotate', target: `zone:${name}`, targetName: name },
+      after: { key },
+    });
+  }
+}
+
+function zonesHeardBy(
+  { zone, given }: Holder,
+  tree: ZoneTree,
+  keys: readonly StoredKey[],
+): readonly string[] {
+  // A key that is leaving seals nothing any more, and is on its way out as it is.
+  const known = keys.filter((key) => key.step !== 'leaving' && given.includes(issuedKey(key)));
+  return [...new Set([zone, ...tree.childrenOf(zone), ...known.map((key) => key.zone)])];
+}

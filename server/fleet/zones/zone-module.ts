@@ -1,0 +1,37 @@
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
+import type { Database } from '@/server/db/database';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { createAgentZones } from './agent-zones';
+import { ZoneKeys } from './zone-keys';
+import { ZoneProgress } from './zone-progress';
+import { openZoneSecret } from './zone-secret';
+import { createZoneService } from './zone-service';
+import { addZone } from './zone-store';
+
+export interface ZoneModuleDeps {
+  readonly database: Database;
+  readonly audit: AuditService;
+  readonly timeline: TimelineService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** The server's part of the data directory. */
+  readonly directory: string;
+}
+
+/** The zones of the cluster, and the keys under which their agents gossip. */
+export async function openZoneModule(deps: ZoneModuleDeps) {
+  const { database, clock } = deps;
+  await addZone(database, { name: DEFAULT_ZONE, note: '', parent: null }, clock.wallMs());
+  const keys = new ZoneKeys(openZoneSecret(deps.directory));
+  const progress = new ZoneProgress({ ...deps, keys });
+  return {
+    services: { zones: createZoneService({ ...deps, keys }) },
+    agents: createAgentZones({ ...deps, keys, progress }),
+    stop: progress.start(),
+  };
+}

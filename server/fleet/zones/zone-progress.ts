@@ -1,0 +1,64 @@
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { repeat } from '@/common/base/repeat';
+import type { Database } from '@/server/db/database';
+import type { Bus } from '@/server/platform/live/bus';
+import type { ZoneKeys } from './zone-keys';
+import { findRotatingZones, listZones, lockZones } from './zone-store';
+
+export interface ZoneProgressDeps {
+  readonly database: Database;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly keys: ZoneKeys;
+}
+
+const LOOK_MS = 5_000;
+
+/**
+ * Takes changes of keys further when all who report have confirmed: looked at with each confirmation,
+ * and every five seconds, since whoever falls silent is not waited for. Any server may look: it is
+ * one transaction under a lock.
+ */
+export class ZoneProgress {
+  readonly #deps: ZoneProgressDeps;
+
+  constructor(deps: ZoneProgressDeps) {
+    this.#deps = deps;
+  }
+
+  /** @returns how to stop */
+  start(): () => Promise<void> {
+    const { clock, log } = this.#deps;
+    const onError = (error: unknown) => {
+      log.warn('failed to check zone keys', { reason: messageOf(error) });
+    };
+    return repeat(() => this.look(), { clock, onError, pauseMs: LOOK_MS });
+  }
+
+  async look(): Promise<void> {
+    const { database, bus } = this.#deps;
+    const rows = await findRotatingZones(database);
+    if (rows.length === 0) return;
+    const changing = new Set(rows.map(({ zone }) => zone));
+    if (await this.#advance(changing)) bus.publish({ kind: 'zones', nodeId: '' });
+  }
+
+  #advance(changing: ReadonlySet<string>): Promise<boolean> {
+    const { database, clock, keys, log } = this.#deps;
+    return database.transaction(async (sql) => {
+      await lockZones(sql);
+      let hasMoved = false;
+      for (const zone of await listZones(sql)) {
+        if (!changing.has(zone.name)) continue;
+        const progress = await keys.advance(sql, zone, { nowMs: clock.wallMs() });
+        if (progress === 'none') continue;
+        hasMoved = true;
+        log.info('zone key changed', { zone: zone.name, step: progress });
+      }
+      return hasMoved;
+    });
+  }
+}

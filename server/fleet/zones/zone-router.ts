@@ -1,0 +1,48 @@
+import { z } from 'zod';
+import { memberId, zoneName } from '@/common/fleet/member';
+import { zoneEdit } from '@/common/fleet/zone';
+import { provenAdminProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+
+const named = z.strictObject({ name: zoneName });
+
+export const zoneRouter = router({
+  /** List zones with node counts and key rotation progress. */
+  list: viewerProcedure.query(({ ctx }) => ctx.services.zones.list()),
+
+  /** Create a zone. */
+  create: provenAdminProcedure
+    .input(zoneEdit)
+    .mutation(({ ctx, input }) => ctx.services.zones.create(input, ctx.actor)),
+
+  /** Update a zone's note and parent. */
+  edit: provenAdminProcedure
+    .input(zoneEdit)
+    .mutation(({ ctx, input }) => ctx.services.zones.edit(input, ctx.actor)),
+
+  /** Delete a zone. */
+  remove: provenAdminProcedure
+    .input(named)
+    .mutation(({ ctx, input }) => ctx.services.zones.remove(input.name, ctx.actor)),
+
+  /** Enable or disable gossip by distributing or withdrawing the zone key. */
+  switchGossip: provenAdminProcedure
+    .input(named.extend({ isOn: z.boolean() }))
+    .mutation(({ ctx, input }) =>
+      ctx.services.zones.switchGossip(input.name, input.isOn, ctx.actor),
+    ),
+
+  /** Rotate the zone key: distribute, activate, retire. Each step waits for all agents. */
+  rotateKey: provenAdminProcedure
+    .input(named)
+    .mutation(({ ctx, input }) => ctx.services.zones.rotateKey(input.name, ctx.actor)),
+
+  /** Advance a key rotation without waiting for unconfirmed agents. */
+  forceKey: provenAdminProcedure
+    .input(named)
+    .mutation(({ ctx, input }) => ctx.services.zones.forceKey(input.name, ctx.actor)),
+
+  /** Move a node to another zone and replace its keys. */
+  moveNode: provenAdminProcedure
+    .input(z.strictObject({ nodeId: memberId, zone: zoneName }))
+    .mutation(({ ctx, input }) => ctx.services.zones.moveNode(input.nodeId, input.zone, ctx.actor)),
+});

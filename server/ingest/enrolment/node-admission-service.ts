@@ -1,0 +1,258 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { EnrolmentChange, WaitingNodes } from '@/common/fleet/enrolment';
+import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
+import type { Database, Sql } from '@/server/db/database';
+import {
+  deleteNode,
+  requestKeyRotation,
+  saveAdmission,
+  saveTickets,
+} from '@/server/fleet/nodes/admission-store';
+import { type RevokeKeysDeps, rotateKeysOf } from '@/server/fleet/zones/revoke-node-keys';
+import type { SampleStore } from '@/server/metrics/storage/sample-store';
+import type { Actor } from '@/server/platform/actor';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { type NodeRecord, nodeOfId } from '../node-identity-queries';
+import { waitingNodes } from './waiting-nodes';
+
+export interface NodeAdmissionDeps extends RevokeKeysDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly samples: Pick<SampleStore, 'forget'>;
+  readonly bus: Bus;
+  readonly clock: Clock;
+}
+
+/** Lets nodes in and shuts them out. Whatever it does, the node's open sessions end within the second. */
+export function createNodeAdmissionService(deps: NodeAdmissionDeps) {
+  return { ...admissionOf(deps), ...identityOf(deps) };
+}
+
+function admissionOf(deps: NodeAdmissionDeps) {
+  return {
+    waiting: (): Promise<WaitingNodes> => waitingNodes(deps.database),
+
+    /** @throws {AppError} NOT_FOUND; CONFLICT for a node that does not wait */
+    approve: (nodeId: string, by: Actor) =>
+      change(deps, nodeId, by, {
+        from: ['pending'],
+        action: 'node.approve',
+        kind: 'node-approved',
+        what: 'enrolled',
+        text: 'was approved',
+        reason: 'the node was approved',
+        apply: (sql) => setAdmission(sql, deps, nodeId, { admission: 'active', reason: '' }),
+      }),
+
+    /** @throws {AppError} NOT_FOUND; CONFLICT for a node that does not wait */
+    refuse: (nodeId: string, by: Actor) =>
+      change(deps, nodeId, by, {
+        from: ['pending'],
+        action: 'node.refuse',
+        kind: 'node-refused',
+        what: 'refused',
+        text: 'was rejected',
+        reason: 'the node was rejected',
+        apply: (sql) =>
+          setAdmission(sql, deps, nodeId, {
+            admission: 'revoked',
+            reason: `rejected by ${by.user.name}`,
+          }),
+      }),
+
+    /** @throws {AppError} NOT_FOUND; CONFLICT for a node that is shut out already */
+    revoke: (nodeId: string, by: Actor) =>
+      change(deps, nodeId, by, {
+        from: ['active', 'pending', 'quarantined'],
+        action: 'node.revoke',
+        kind: 'node-revoked',
+        what: 'revoked',
+        text: 'was revoked',
+        reason: 'the node was revoked',
+        async apply(sql, node) {
+          await changeKeys(sql, deps, node, by);
+          const reason = `revoked by ${by.user.name}`;
+          await setAdmission(sql, deps, nodeId, { admission: 'revoked', reason });
+        },
+      }),
+  };
+}
+
+function identityOf(deps: NodeAdmissionDeps) {
+  const { samples } = deps;
+
+  return {
+    /**
+     * Chooses who keeps an identity that is in use twice.
+     * @param claimant the id of one of the node's claimants
+     * @throws {AppError} NOT_FOUND; CONFLICT for a node that is not in doubt
+     */
+    settle: (nodeId: string, claimant: string, by: Actor) =>
+      change(deps, nodeId, by, {
+        from: ['quarantined'],
+        action: 'node.settle',
+        kind: 'node-settled',
+        what: 'settled',
+        text: 'was readmitted after an identity conflict',
+        reason: 'the identity conflict was resolved',
+        after: { claimant },
+        async apply(sql, node) {
+          await resolveIdentityConflict(sql, node, claimant);
+          // Whoever is not chosen has the node's keys on its disk.
+          await changeKeys(sql, deps, node, by);
+          await setAdmission(sql, deps, nodeId, { admission: 'active', reason: '' });
+        },
+      }),
+
+    /** @throws {AppError} NOT_FOUND; CONFLICT for a node that is not let in */
+    askNewKey: (nodeId: string, by: Actor) =>
+      change(deps, nodeId, by, {
+        from: ['active'],
+        action: 'node.ask-new-key',
+        kind: 'node-edited',
+        what: 'key-asked',
+        text: 'was asked to rotate its key',
+        reason: 'key rotation requested',
+        async apply(sql) {
+          // A key that was offered stays good: the agent may have thrown the one before it away.
+          await requestKeyRotation(sql, nodeId);
+        },
+      }),
+
+    /**
+     * Deletes a node with all that is known of it. Its agent, if it still runs, is a stranger then.
+     * @throws {AppError} NOT_FOUND
+     */
+    async remove(nodeId: string, by: Actor): Promise<void> {
+      await change(deps, nodeId, by, {
+        from: ['active', 'pending', 'quarantined', 'revoked'],
+        action: 'node.remove',
+        kind: 'node-removed',
+        what: 'removed',
+        text: '',
+        reason: 'the node was removed',
+        async apply(sql, node) {
+          await changeKeys(sql, deps, node, by);
+          await deleteNode(sql, nodeId);
+        },
+      });
+      samples.forget(nodeId);
+    },
+  };
+}
+
+interface Change {
+  /** In which states this can be done. */
+  readonly from: readonly NodeRecord['admission'][];
+  readonly action: string;
+  readonly kind: TimelineKind;
+  /** What pages are told that show who is let in. */
+  readonly what: EnrolmentChange;
+  /** What follows the node's name on the timeline; empty for a node that is gone. */
+  readonly text: string;
+  /** What the agent is told when its session ends. */
+  readonly reason: string;
+  readonly after?: object;
+  apply(sql: Sql, node: NodeRecord): Promise<void>;
+}
+
+async function change(
+  deps: NodeAdmissionDeps,
+  nodeId: string,
+  by: Actor,
+  wanted: Change,
+): Promise<void> {
+  const { database, bus } = deps;
+  const { node, told } = await database.transaction(async (sql) => {
+    const found = await nodeOfId(sql, nodeId);
+    if (found === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+    if (!wanted.from.includes(found.admission)) {
+      throw new AppError(
+        'CONFLICT',
+        `${found.name} is now ${found.admission}. Reload and try again.`,
+      );
+    }
+    await wanted.apply(sql, found);
+    return { node: found, told: await writeDown(sql, deps, found, { by, ...wanted }) };
+  });
+  const { name, enrolmentTokenId: tokenId } = node;
+  for (const entry of told) bus.publish({ kind: 'timeline', entry });
+  bus.publish({ kind: 'agent-session', nodeId, holder: '', reason: wanted.reason });
+  bus.publish({ kind: 'node', nodeId });
+  bus.publish({ kind: 'zones', nodeId: '' });
+  bus.publish({ kind: 'enrolment', what: wanted.what, nodeId, name, tokenId });
+}
+
+/** Who was never let in, or is out already, has no key that is in use. */
+async function changeKeys(
+  sql: Sql,
+  deps: NodeAdmissionDeps,
+  { id, admission }: NodeRecord,
+  by: Actor,
+): Promise<void> {
+  const hasKeys = admission === 'active' || admission === 'quarantined';
+  if (hasKeys) await rotateKeysOf(sql, deps, { id, by, nowMs: deps.clock.wallMs() });
+}
+
+async function writeDown(
+  sql: Sql,
+  { audit, entries, clock }: NodeAdmissionDeps,
+  { id, name, admission }: NodeRecord,
+  { by, action, kind, text, after }: Change & { readonly by: Actor },
+): Promise<readonly TimelineEntry[]> {
+  await audit.record(sql, {
+    by,
+    action,
+    target: `node:${id}`,
+    targetName: name,
+    before: { admission },
+    ...(after === undefined ? {} : { after }),
+  });
+  const isGone = kind === 'node-removed';
+  const about = isGone ? { nodeId: null, text: `removed the node ${name}` } : { nodeId: id, text };
+  return entries.add(sql, [{ ...about, atMs: clock.wallMs(), kind, actor: by.user.name }]);
+}
+
+async function setAdmission(
+  sql: Sql,
+  { clock }: NodeAdmissionDeps,
+  nodeId: string,
+  { admission, reason }: { admission: NodeRecord['admission']; reason: string },
+): Promise<void> {
+  await saveAdmission(sql, { nodeId, admission, reason, at: new Date(clock.wallMs()) });
+}
+
+/**
+ * The ticket of the chosen one is the node's from here on; the others are remembered, so that they
+ * are told to become nodes of their own and do not bring the identity into doubt again.
+ * @throws {AppError} NOT_FOUND for a claimant that is none
+ */
+async function resolveIdentityConflict(
+  sql: Sql,
+  { id, claimants }: NodeRecord,
+  claimant: string,
+): Promise<void> {
+  const chosen = claimants.find((one) => one.id === claimant);
+  if (chosen === undefined) {
+    throw new AppError('NOT_FOUND', `Host ${claimant} is not part of this identity conflict.`);
+  }
+  const others = claimants
+    .filter((one) => one !== chosen)
+    .map((one) => ({ ...one, isRejected: true }));
+  const [ticket = null, next = null] = chosen.tickets.map(
+    (hex) => new Uint8Array(Buffer.from(hex, 'hex')),
+  );
+  await saveTickets(sql, {
+    id,
+    ticket: emptyAsNull(ticket),
+    next,
+    duplicatesJson: JSON.stringify(others),
+  });
+}
+
+/** Of an agent that had no ticket yet when it was copied. */
+function emptyAsNull(ticket: Uint8Array | null): Uint8Array | null {
+  return ticket?.length === 0 ? null : ticket;
+}

@@ -1,0 +1,64 @@
+import type { Log } from '@/common/base/log';
+import { ALL_KEYS } from '@/common/protocol/node-document';
+import type { Report } from '@/common/protocol/report';
+import { saveRules } from '@/server/compliance/node-rule-store';
+import { addRuleEvents } from '@/server/compliance/rule-event-store';
+import type { Sql } from '@/server/db/database';
+import type { DocumentStore } from '@/server/fleet/nodes/document-store';
+import { saveMemberOf } from '@/server/fleet/nodes/node-group-store';
+import { readReported } from '@/server/fleet/nodes/reported-document';
+import { addCheckEvents } from '@/server/monitoring/checks/check-event-store';
+import { refreshCheckCounts, saveStatuses } from '@/server/monitoring/checks/check-status-store';
+import type { Origin } from '@/server/platform/report-origin';
+
+export interface MonitoringWriterDeps {
+  readonly documents: Pick<DocumentStore, 'save'>;
+  readonly log: Log;
+}
+
+export interface Arrival {
+  readonly origin: Origin;
+  readonly report: Report;
+}
+
+/**
+ * Writes what reports tell of the set-up, checks and groups of their nodes, in the caller's
+ * transaction. Of each node there is one at most.
+ */
+export type WriteMonitoring = (sql: Sql, arrivals: readonly Arrival[]) => Promise<void>;
+
+/** Checks change on hundreds of nodes at once, so theirs are written together; set-ups do not. */
+export function createMonitoringWriter(deps: MonitoringWriterDeps): WriteMonitoring {
+  return async (sql, arrivals) => {
+    const toCount: string[] = [];
+    for (const arrival of arrivals) {
+      const hasList = await writeSetUp(deps, sql, arrival);
+      if (hasList || arrival.report.checks.length > 0) toCount.push(arrival.origin.nodeId);
+    }
+    await saveStatuses(
+      sql,
+      arrivals.map(({ origin, report }) => ({ origin, standings: report.checks })),
+    );
+    if (toCount.length > 0) await refreshCheckCounts(sql, toCount);
+    await addCheckEvents(
+      sql,
+      arrivals.map(({ origin, report }) => ({ nodeId: origin.nodeId, events: report.checkEvents })),
+    );
+  };
+}
+
+/** @returns whether the node said which checks it has, so that others may be gone */
+async function writeSetUp(
+  { documents, log }: MonitoringWriterDeps,
+  sql: Sql,
+  { origin, report }: Arrival,
+): Promise<boolean> {
+  const { nodeId } = origin;
+  const { told, illFormed } = readReported(report.documents);
+  if (illFormed > 0) log.warn('invalid documents', { nodeId, documents: illFormed });
+  await documents.save(sql, origin, told);
+  if (told.some(({ kind }) => kind === 'groups')) await saveMemberOf(sql, nodeId);
+  if (told.some(({ kind }) => kind === 'rules')) await saveRules(sql, nodeId);
+  await addRuleEvents(sql, nodeId, report.ruleEvents);
+  return told.some(({ kind, key }) => kind === 'check' && key === ALL_KEYS);
+}

@@ -1,0 +1,22 @@
+import type { Clock } from '@/common/base/clock';
+import type { TimelineKind } from '@/common/fleet/timeline';
+import type { Database } from '@/server/db/database';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+
+export interface EntryDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly bus: Bus;
+  readonly clock: Clock;
+}
+
+/** Puts what the server noticed of a node on the timeline, and tells those who look at it. */
+export async function recordEntry(
+  { database, entries, bus, clock }: EntryDeps,
+  noticed: { readonly kind: TimelineKind; readonly nodeId: string; readonly text: string },
+): Promise<void> {
+  const entry = { ...noticed, atMs: clock.wallMs(), actor: 'server' };
+  const told = await database.transaction((sql) => entries.add(sql, [entry]));
+  for (const one of told) bus.publish({ kind: 'timeline', entry: one });
+}

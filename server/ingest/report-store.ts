@@ -1,0 +1,119 @@
+import type { Sql } from '@/server/db/database';
+import type { NodeFacts } from '@/server/fleet/nodes/node-facts';
+import { type CheckedReport, NotAdmittedError } from './checked-report';
+import { fullestDisk, type VitalValues } from './vitals';
+
+/** A report that is new, and whether it is the last that its node said. */
+export interface NewReport {
+  readonly checked: CheckedReport;
+  readonly isNewest: boolean;
+}
+
+/**
+ * The nodes' own rows, all in one statement: that they reported, and their vitals. A report that was
+ * back-filled proves that the agent is there, but its numbers are of another time.
+ * @param reports at most one of each node
+ * @throws {NotAdmittedError} when one of them was shut out or removed meanwhile
+ */
+export async function saveNodeRows(
+  sql: Sql,
+  reports: readonly NewReport[],
+  nowMs: number,
+): Promise<void> {
+  if (reports.length === 0) return;
+  const { rows } = await sql.query<{ admission: string }>(SAVE, [
+    JSON.stringify(reports.map(rowOf)),
+    new Date(nowMs),
+    reports.map(({ checked }) => checked.nodeId),
+  ]);
+  const active = rows.filter(({ admission }) => admission === 'active').length;
+  if (active < reports.length) throw new NotAdmittedError();
+}
+
+function rowOf({ checked: { nodeId, report, vitals }, isNewest }: NewReport) {
+  const { appliedRevision, statuses } = report;
+  const row = { id: nodeId, appliedRevision, hasStatuses: statuses.length > 0 };
+  return isNewest ? { ...row, ...vitalColumns(vitals) } : row;
+}
+
+function vitalColumns({ disks, ...plain }: VitalValues) {
+  const disk = fullestDisk({ disks });
+  if (disk === undefined) return plain;
+  return {
+    ...plain,
+    diskPercent: disk.percent,
+    diskMount: disk.mount,
+    diskTotalBytes: disk.totalBytes,
+    diskUsedBytes: disk.usedBytes,
+  };
+}
+
+/** Columns that stay as they are where a report has no value for them. */
+const VITALS = [
+  'cpuPercent',
+  'memoryPercent',
+  'memoryTotalBytes',
+  'load1',
+  'uptimeSeconds',
+  'cpuCount',
+];
+/** These go together: they are of one file system. */
+const DISK = ['diskPercent', 'diskTotalBytes', 'diskUsedBytes', 'diskMount'];
+
+/**
+ * The ids are told twice: else PostgreSQL, which cannot count what a function gives, reads all nodes. It
+ * compares each node with each report as soon as it expects few of them; so admission is no condition here.
+ */
+const SAVE = `
+  UPDATE "Node" node SET "lastReportAt" = greatest(node."lastReportAt", $2),
+    "appliedRevision" = greatest(node."appliedRevision", said."appliedRevision"),
+    "collectorsFailing" = CASE WHEN said."hasStatuses" THEN (SELECT count(*) FROM "NodeCollector"
+      WHERE "nodeId" = node.id AND state IN ('error', 'missing-configuration'))
+      ELSE node."collectorsFailing" END,
+    ${VITALS.map((name) => `"${name}" = coalesce(said."${name}", node."${name}")`).join(', ')},
+    ${DISK.map((name) => `"${name}" = CASE WHEN said."diskMount" IS NULL THEN node."${name}" ELSE said."${name}" END`).join(', ')}
+  FROM json_to_recordset($1::json) AS said(id text, "appliedRevision" int4, "hasStatuses" bool,
+    "cpuPercent" float8, "memoryPercent" float8, "memoryTotalBytes" float8, load1 float8,
+    "uptimeSeconds" float8, "cpuCount" int4, "diskPercent" float8, "diskTotalBytes" float8,
+    "diskUsedBytes" float8, "diskMount" text)
+  WHERE node.id = said.id AND node.id = ANY($3::text[])
+  RETURNING node.admission`;
+
+/** @returns those that were not here yet */
+export async function claimSequences(
+  sql: Sql,
+  wave: readonly CheckedReport[],
+): Promise<readonly NewReport[]> {
+  const { rows } = await sql.query<{ nodeId: string; last: bigint }>(
+    `INSERT INTO "AgentEpoch" AS known ("nodeId", epoch, received)
+     SELECT said.id, said.epoch, int8multirange(int8range(said.sequence, said.sequence, '[]'))
+     FROM unnest($1::text[], $2::text[], $3::int8[]) AS said(id, epoch, sequence)
+     ON CONFLICT ("nodeId", epoch) DO UPDATE
+     SET received = known.received + excluded.received, "lastAt" = now()
+     WHERE NOT known.received @> excluded.received
+     RETURNING "nodeId", (upper(received) - 1)::int8 AS last`,
+    [
+      wave.map(({ nodeId }) => nodeId),
+      wave.map(({ report }) => report.epoch),
+      wave.map(({ report }) => report.sequence),
+    ],
+  );
+  const lastOf = new Map(rows.map(({ nodeId, last }) => [nodeId, Number(last)]));
+  return wave.flatMap((checked) => {
+    const { nodeId, report, currentEpoch } = checked;
+    const last = lastOf.get(nodeId);
+    if (last === undefined) return [];
+    return [{ checked, isNewest: report.epoch === currentEpoch && last === report.sequence }];
+  });
+}
+
+/** Facts that are the newest of their collector hold until there are others, whenever they came. */
+export async function saveNodeFacts(sql: Sql, nodeId: string, facts: NodeFacts): Promise<void> {
+  const columns = Object.entries(facts);
+  if (columns.length === 0) return;
+  const assignments = columns.map(([name], index) => `"${name}" = $${index + 2}`).join(', ');
+  await sql.query(`UPDATE "Node" SET ${assignments} WHERE id = $1`, [
+    nodeId,
+    ...columns.map(([, value]) => value),
+  ]);
+}

@@ -1,0 +1,70 @@
+import { AppError } from '@/common/base/errors';
+import type { ShownDashboard, TargetPanel } from '@/common/metrics/dashboard-view';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import { DashboardFiles } from './dashboard-files';
+import { newDashboardText, readDashboardText, withPanel } from './dashboard-text';
+
+export interface CustomDashboardsDeps {
+  readonly audit: AuditService;
+  /** The server's part of the data directory. */
+  readonly directory: string;
+}
+
+/** Dashboards that people make, each a file; every change is in the audit log with its text. */
+export class CustomDashboards {
+  readonly #files: DashboardFiles;
+  readonly #audit: AuditService;
+
+  constructor({ audit, directory }: CustomDashboardsDeps) {
+    this.#files = new DashboardFiles(directory);
+    this.#audit = audit;
+  }
+
+  /** By name, and a sentence for each file that is wrong. */
+  list(): { readonly dashboards: readonly ShownDashboard[]; readonly faults: readonly string[] } {
+    const read = this.#files.names().flatMap((name) => this.#files.read(name)?.dashboard ?? []);
+    return {
+      dashboards: read.filter((one) => typeof one !== 'string'),
+      faults: read.filter((one) => typeof one === 'string'),
+    };
+  }
+
+  /** One that is wrong has no panels, and its text, so that it can be mended. */
+  find(name: string): (ShownDashboard & { readonly text: string }) | undefined {
+    const file = this.#files.read(name);
+    if (file === undefined) return undefined;
+    const { dashboard, text } = file;
+    const broken = { id: name, pack: null, title: name, group: '', panels: [] };
+    return { ...(typeof dashboard === 'string' ? broken : dashboard), text };
+  }
+
+  /** @throws {AppError} INVALID with the line that is wrong */
+  async save(name: string, text: string, by: Actor): Promise<void> {
+    readDashboardText(name, text);
+    const before = this.#files.read(name)?.text;
+    this.#files.write(name, text);
+    await this.#audit.recordAlone({
+      ...{ by, action: 'dashboard.save', target: `dashboard:${name}`, targetName: name },
+      ...{ before: before === undefined ? undefined : { text: before }, after: { text } },
+    });
+  }
+
+  /** Puts a panel at the end of one, which is made where it is not there. */
+  async addPanel(name: string, panel: TargetPanel, by: Actor): Promise<void> {
+    const known = this.#files.read(name)?.text;
+    const text = known === undefined ? newDashboardText(name, panel) : withPanel(known, panel);
+    await this.save(name, text, by);
+  }
+
+  /** @throws {AppError} NOT_FOUND */
+  async remove(name: string, by: Actor): Promise<void> {
+    const text = this.#files.read(name)?.text;
+    if (text === undefined) throw new AppError('NOT_FOUND', `Dashboard ${name} not found.`);
+    this.#files.remove(name);
+    await this.#audit.recordAlone({
+      ...{ by, action: 'dashboard.remove', target: `dashboard:${name}`, targetName: name },
+      before: { text },
+    });
+  }
+}

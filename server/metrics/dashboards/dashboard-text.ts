@@ -1,0 +1,61 @@
+import { type Document, isSeq, LineCounter, type Node, parseDocument } from 'yaml';
+import { definitionProblem } from '@/common/base/definition-schema';
+import { AppError } from '@/common/base/errors';
+import { parseYaml, parseYamlValue } from '@/common/base/parse-yaml';
+import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import {
+  type ShownDashboard,
+  serverDashboard,
+  type TargetPanel,
+} from '@/common/metrics/dashboard-view';
+
+/**
+ * Reads a dashboard of this server.
+ * @throws {AppError} INVALID with the line and what is wrong there
+ */
+export function readDashboardText(name: string, text: string): ShownDashboard {
+  const lines = new LineCounter();
+  const document = parseYaml(text, lines);
+  const [fault] = document.errors;
+  const lineAt = (offset: number) => lines.linePos(offset).line;
+  if (fault !== undefined) {
+    throw new AppError('INVALID', `Line ${lineAt(fault.pos[0])}: ${fault.message}.`);
+  }
+  const read = serverDashboard.safeParse(parseYamlValue(name, text));
+  if (!read.success) {
+    const { path, message } = definitionProblem(read.error, 'a dashboard');
+    throw new AppError('INVALID', `Line ${lineAt(offsetOf(document, path))}: ${message}.`);
+  }
+  const { if_group: group, title, panels } = read.data;
+  checkGroups([group, ...panels.flatMap((panel) => ('targets' in panel ? [panel.group] : []))]);
+  return { id: name, pack: null, title, group, panels };
+}
+
+/** @throws {AppError} INVALID with the place in the expression */
+function checkGroups(groups: readonly string[]): void {
+  for (const group of groups) if (group.trim() !== '') readGroupSet(group);
+}
+
+/** Of the key, or of the nearest one around it. */
+function offsetOf(document: Document, path: readonly PropertyKey[]): number {
+  for (let length = path.length; length > 0; length--) {
+    const node = document.getIn(path.slice(0, length), true) as Node | undefined;
+    if (node?.range != null) return node.range[0];
+  }
+  return 0;
+}
+
+/** The text with one more panel at its end; comments stay. */
+export function withPanel(text: string, panel: TargetPanel): string {
+  const document = parseDocument(text);
+  const panels = document.get('panels');
+  const added = document.createNode(panel);
+  if (isSeq(panels)) panels.add(added);
+  else document.set('panels', [panel]);
+  return document.toString({ lineWidth: 0 });
+}
+
+/** A file with one panel. */
+export function newDashboardText(title: string, panel: TargetPanel): string {
+  return withPanel(`title: ${JSON.stringify(title)}\n`, panel);
+}

@@ -1,0 +1,29 @@
+import type { DashboardDescriptor } from '@/common/metrics/dashboard';
+import type { ShownDashboard } from '@/common/metrics/dashboard-view';
+import { ALL_KEYS, readDocument } from '@/common/protocol/node-document';
+import type { Database } from '@/server/db/database';
+
+/** Those that packs of any node define, by id; of several forms the one that was told last. */
+export async function readPackDashboards(database: Database): Promise<readonly ShownDashboard[]> {
+  const { rows } = await database.query<{ json: string }>(
+    `SELECT (SELECT json::text FROM "NodeDocument" one
+       WHERE one.kind = 'dashboard' AND one.key = known.key ORDER BY at DESC LIMIT 1) AS json
+     FROM (SELECT DISTINCT key FROM "NodeDocument"
+       WHERE kind = 'dashboard' AND key <> '${ALL_KEYS}') known
+     ORDER BY known.key COLLATE "C"`,
+  );
+  return rows.flatMap(({ json }) => {
+    const card = readDocument('dashboard', json);
+    return card === undefined ? [] : [toShownDashboard(card)];
+  });
+}
+
+export function toShownDashboard({
+  id,
+  pack,
+  title,
+  group,
+  panels,
+}: DashboardDescriptor): ShownDashboard {
+  return { id, pack, title, group, panels };
+}

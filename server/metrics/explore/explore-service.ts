@@ -1,0 +1,158 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Unit } from '@/common/base/metric';
+import type {
+  Catalogue,
+  CatalogueQuery,
+  Explored,
+  ExploredTarget,
+  ExploreQuery,
+} from '@/common/metrics/explore';
+import { asSegment } from '@/common/metrics/graphite/metric-name';
+import { parseTarget } from '@/common/metrics/graphite/parse-target';
+import type { TimeSeries } from '@/common/metrics/graphite/time-series';
+import { unitOfTarget } from '@/common/metrics/graphite/unit-of-target';
+import { TARGETS_MAX } from '@/common/metrics/target-limit';
+import type { Database } from '@/server/db/database';
+import type { FetchWatch, GraphiteService } from '../graphite/graphite-service';
+import { readNodeNames } from '../graphite/source-name-queries';
+import { liveDayOf } from '../storage/live-day';
+import { findCatalogueRows } from '../storage/series-queries';
+import { CatalogueBuilder } from './catalogue';
+import { exploredRange, type FittedLine } from './explored-range';
+import { readSelectedNodes } from './node-selection-queries';
+
+export interface ExploreServiceDeps {
+  readonly database: Database;
+  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly graphite: Pick<GraphiteService, 'session'>;
+}
+
+/** More lines cannot be told apart; the highest are shown, and it is said how many there are. */
+const LINES_MAX = 24;
+const NODES_TOLD_MAX = 100;
+
+/** Others wait for the embedded database meanwhile. */
+const NODES_AT_ONCE = 50;
+const NODES_READ_MAX = 2_000;
+
+export type ExploreService = ReturnType<typeof createExploreService>;
+
+/** What people ask of the series of many nodes. */
+export function createExploreService({ database, graphite, clock }: ExploreServiceDeps) {
+  return {
+    /** The metrics that nodes of a group set have. @throws {AppError} INVALID for the group set */
+    async catalogue({ sinceMs = clock.wallMs(), ...choice }: CatalogueQuery): Promise<Catalogue> {
+      const liveDay = liveDayOf(sinceMs, clock.wallMs());
+      const nodeIds = await readSelectedNodes(database, choice);
+      const read = nodeIds.slice(0, NODES_READ_MAX);
+      const builder = new CatalogueBuilder();
+      for (let start = 0; start < read.length; start += NODES_AT_ONCE) {
+        const rows = await findCatalogueRows(
+          database,
+          read.slice(start, start + NODES_AT_ONCE),
+          liveDay,
+        );
+        builder.add(rows);
+      }
+      return { metrics: builder.finish(), nodes: nodeIds.length, nodesRead: read.length };
+    },
+
+    /**
+     * The lines of some targets, all in the same buckets. What is wrong with a target is told beside it.
+     * @throws {AppError} INVALID for the group set
+     */
+    async chart({ targets, fromMs, toMs, points, ...choice }: ExploreQuery): Promise<Explored> {
+      const isAll = choice.group.trim() === '' && choice.nodeId === '';
+      const meant = isAll ? undefined : new Set(await readSelectedNodes(database, choice));
+      const found = new FoundNodes(meant);
+      const render = graphite.session(found);
+      // Graphite takes the steps after the beginning, and ours begins with a step.
+      const range = { fromSeconds: Math.floor(fromMs / 1_000) - 1, untilSeconds: toMs / 1_000 };
+      const lines: TargetLine[] = [];
+      const told: ExploredTarget[] = [];
+      for (const [target, text] of targets.slice(0, TARGETS_MAX).entries()) {
+        const answer = await answerTo(() => render(text, range));
+        told.push({ problem: answer.problem, found: answer.series.length });
+        if (answer.problem !== null) continue;
+        const unit = unitOfTarget(parseTarget(text), found.takeUnit());
+        lines.push(...highest(answer.series).map((series) => ({ series, unit, target })));
+      }
+      return {
+        ...exploredRange(lines, { fromMs, toMs, points }),
+        targets: told,
+        targetOf: lines.map(({ target }) => target),
+        nodeIds: await idsOf(database, found.names),
+      };
+    },
+  };
+}
+
+interface TargetLine extends FittedLine {
+  readonly target: number;
+}
+
+/** What the metrics of a request are of. */
+class FoundNodes implements FetchWatch {
+  readonly names = new Set<string>();
+  readonly #meant: ReadonlySet<string> | undefined;
+  readonly #units = new Set<Unit>();
+
+  constructor(meant: ReadonlySet<string> | undefined) {
+    this.#meant = meant;
+  }
+
+  isMeant(nodeId: string): boolean {
+    return this.#meant?.has(nodeId) ?? true;
+  }
+
+  onFound(metrics: Parameters<FetchWatch['onFound']>[0]): void {
+    for (const { name, source } of metrics) {
+      this.#units.add(source.unit);
+      if (this.names.size < NODES_TOLD_MAX) this.names.add(name.split('.', 1)[0] ?? '');
+    }
+  }
+
+  /** Of all metrics since the last call; undefined where they have several. */
+  takeUnit(): Unit | undefined {
+    const [unit, other] = this.#units;
+    this.#units.clear();
+    return other === undefined ? unit : undefined;
+  }
+}
+
+/** A target that is wrong keeps the others from nothing. */
+async function answerTo(render: () => Promise<readonly TimeSeries[]>) {
+  try {
+    return { series: await render(), problem: null };
+  } catch (error) {
+    if (!AppError.is(error)) throw error;
+    return { series: [], problem: problemOf(error.message) };
+  }
+}
+
+/** There is but one target in each call, which needs no number. */
+function problemOf(message: string): string {
+  return message.replace(/^Target 1: /, '').replace(/^Target 1, character/, 'At character');
+}
+
+/** In the order in which they came. */
+function highest(found: readonly TimeSeries[]): readonly TimeSeries[] {
+  if (found.length <= LINES_MAX) return found;
+  const peaks = new Map(found.map((series) => [series, peak(series)]));
+  const peakOf = (series: TimeSeries) => peaks.get(series) ?? -Infinity;
+  const kept = new Set(found.toSorted((a, b) => peakOf(b) - peakOf(a)).slice(0, LINES_MAX));
+  return found.filter((series) => kept.has(series));
+}
+
+function peak({ values }: TimeSeries): number {
+  let most = Number.NEGATIVE_INFINITY;
+  for (const value of values) if (value !== null && value > most) most = value;
+  return most;
+}
+
+async function idsOf(database: Database, names: ReadonlySet<string>): Promise<string[]> {
+  if (names.size === 0) return [];
+  const nodes = await readNodeNames(database, asSegment);
+  return nodes.filter(({ name }) => names.has(name)).map(({ id }) => id);
+}

@@ -1,0 +1,80 @@
+import { readFile } from 'node:fs/promises';
+import { networkErrorText } from '@/common/node/delivery/network-error-text';
+import { packWriteRequest } from '../prometheus/pack-write-request';
+import type { WrittenSeries } from '../prometheus/series-batch';
+import type { ForwardEnd, ForwardedSample, ForwardTarget } from './forward-target';
+
+const TIMEOUT_MS = 30_000;
+const SAID_LENGTH_MAX = 200;
+
+export interface RemoteWriteAddress {
+  readonly url: URL;
+  /** A file with the value of the header `Authorization`; read each time, so that it may change. */
+  readonly authorizationFile: string | undefined;
+}
+
+/** A store that takes remote write 1.0: Prometheus, Mimir, Thanos, VictoriaMetrics. */
+export function createRemoteWriteTarget({
+  url,
+  authorizationFile,
+}: RemoteWriteAddress): ForwardTarget {
+  async function post(samples: readonly ForwardedSample[]): Promise<ForwardEnd> {
+    const authorization =
+      authorizationFile === undefined ? '' : (await readFile(authorizationFile, 'utf8')).trim();
+    const response = await fetch(url, {
+      method: 'POST',
+      headers: {
+        'content-type': 'application/x-protobuf',
+        'content-encoding': 'snappy',
+        'x-prometheus-remote-write-version': '0.1.0',
+        'user-agent': 'OpsBro',
+        ...(authorization !== '' && { authorization }),
+      },
+      body: Buffer.from(packWriteRequest(seriesOf(samples))),
+      redirect: 'manual',
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+    });
+    return outcomeOf(response);
+  }
+
+  return {
+    name: url.host,
+    send: (samples) =>
+      post(samples).catch((error: unknown) => ({ is: 'later', reason: networkErrorText(error) })),
+    close: () => undefined,
+  };
+}
+
+/** Samples of one series together, by time, as receivers ask for. */
+function seriesOf(samples: readonly ForwardedSample[]): WrittenSeries[] {
+  const together = new Map<ForwardedSample['labels'], ForwardedSample[]>();
+  for (const sample of samples) {
+    const known = together.get(sample.labels);
+    if (known === undefined) together.set(sample.labels, [sample]);
+    else known.push(sample);
+  }
+  return [...together].map(([labels, own]) => {
+    own.sort((a, b) => a.atMs - b.atMs);
+    return {
+      labels: Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)),
+      times: own.map(({ atMs }) => atMs),
+      values: own.map(({ value }) => value),
+    };
+  });
+}
+
+async function outcomeOf(response: Response): Promise<ForwardEnd> {
+  const said = (await response.text()).replace(/\s+/g, ' ').trim().slice(0, SAID_LENGTH_MAX);
+  if (response.ok) return { is: 'taken' };
+  if (response.status < 400) {
+    return {
+      is: 'later',
+      reason: `HTTP ${response.status}: redirects are not followed; set OPSBRO_FORWARD_WRITE to the final URL`,
+    };
+  }
+  const isLater = response.status === 429 || response.status >= 500;
+  // A wrong password is mended by people, and then all of it is wanted.
+  const isOurs = [401, 403, 404].includes(response.status);
+  const reason = `returned HTTP ${response.status}${said === '' ? '' : `: ${said}`}`;
+  return { is: isLater || isOurs ? 'later' : 'refused', reason };
+}

@@ -1,0 +1,128 @@
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Database } from '@/server/db/database';
+import type { ReceivedCounts } from '../../storage/received-counts';
+import { addRefusals } from '../../storage/sample-intake';
+import type { SampleStore } from '../../storage/sample-store';
+import { LineBatch } from './line-batch';
+import { NAMELESS } from './line-name';
+import type { LineListener } from './line-reader';
+import { resolveLines, sourceIdOf } from './resolve-lines';
+
+export interface LineIntakeDeps {
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly store: Pick<SampleStore, 'resolveAll' | 'signs' | 'prepare' | 'journal' | 'apply'>;
+  /** Of lines that were written, or were not and why. */
+  readonly counts: ReceivedCounts;
+}
+
+/** So many are written together, or what there is after so long. */
+const LINES_AT_ONCE = 50_000;
+const WAIT_MS = 200;
+/** Beyond it nobody is listened to until something is written. */
+const LINES_MAX = 150_000;
+const RETRY_MS = 1_000;
+const TOLD_MS = 60_000;
+
+/** Writes what lines say, in the order in which they came, and says when it has too many of them. */
+export class LineIntake implements LineListener {
+  readonly #deps: LineIntakeDeps;
+  readonly #onFull: (isFull: boolean) => void;
+  #batch = new LineBatch();
+  /** By the first word of a name; only until the next write, since series may be deleted. */
+  readonly #signs = new Map<string, Map<string, number>>();
+  #writing: Promise<void> | undefined;
+  #cancel: Cancel | undefined;
+  #isFinishing = false;
+  #toldMs = Number.NEGATIVE_INFINITY;
+
+  /** @param onFull told when to stop reading, and when to go on */
+  constructor(deps: LineIntakeDeps, onFull: (isFull: boolean) => void) {
+    this.#deps = deps;
+    this.#onFull = onFull;
+  }
+
+  take(name: string, value: number, seconds: number): void {
+    const atMs =
+      seconds === -1 ? Math.round(this.#deps.clock.wallMs()) : Math.round(seconds * 1_000);
+    const id = this.#idOf(name);
+    if (id === undefined) this.#batch.strangers.push({ name, atMs, value });
+    else this.#batch.add(id, atMs, value);
+    if (this.#batch.size === 1) this.#cancel = this.#deps.clock.after(WAIT_MS, () => this.#begin());
+    if (this.#batch.size === LINES_AT_ONCE) this.#begin();
+    if (this.#batch.size === LINES_MAX) this.#onFull(true);
+  }
+
+  refuse(line: string): void {
+    const { clock, log, counts } = this.#deps;
+    counts.refused.malformed += 1;
+    if (clock.nowMs() - this.#toldMs < TOLD_MS) return;
+    this.#toldMs = clock.nowMs();
+    log.warn('invalid Graphite line: expected name value time', {
+      line: Buffer.from(line.slice(0, 200), 'latin1').toString('utf8'),
+    });
+  }
+
+  /** Writes what there is, if that can be done. */
+  async finish(): Promise<void> {
+    this.#isFinishing = true;
+    while (this.#writing !== undefined || this.#batch.size > 0) {
+      this.#begin();
+      await this.#writing;
+    }
+  }
+
+  #idOf(name: string): number | undefined {
+    const id = this.#signsOf(name.slice(0, Math.max(0, name.indexOf('.')))).get(name);
+    return id === undefined && name.includes(';') ? this.#signsOf('').get(name) : id;
+  }
+
+  #signsOf(word: string): Map<string, number> {
+    const known = this.#signs.get(word);
+    if (known !== undefined) return known;
+    const signs = this.#deps.store.signs(sourceIdOf(word || NAMELESS));
+    this.#signs.set(word, signs);
+    return signs;
+  }
+
+  /** Unless something is being written: then that goes on with what has come. */
+  #begin(): void {
+    if (this.#writing !== undefined || this.#batch.size === 0) return;
+    this.#cancel?.();
+    const batch = this.#batch;
+    this.#batch = new LineBatch();
+    this.#signs.clear();
+    this.#writing = this.#write(batch).finally(() => {
+      this.#writing = undefined;
+      this.#onFull(false);
+      if (this.#batch.size >= LINES_AT_ONCE) this.#begin();
+      else if (this.#batch.size > 0)
+        this.#cancel = this.#deps.clock.after(WAIT_MS, () => this.#begin());
+    });
+  }
+
+  /** Tries until it is written: nobody would send these lines again. */
+  async #write(batch: LineBatch): Promise<void> {
+    const { database, store, clock, log, counts } = this.#deps;
+    const lines = batch.size;
+    for (;;) {
+      try {
+        addRefusals(counts.refused, await resolveLines(batch, this.#deps));
+        const append = store.prepare(batch.frames());
+        await database.transaction((sql) => store.journal(sql, append));
+        store.apply(append);
+        counts.samples += append.samples;
+        addRefusals(counts.refused, append.refused);
+        return;
+      } catch (error) {
+        const reason = messageOf(error);
+        log.warn('failed to write Graphite samples', { reason, lines });
+        if (this.#isFinishing) return;
+        await new Promise<void>((resolve) => clock.after(RETRY_MS, resolve));
+      }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import type { SeriesDescription } from '@/common/base/metric';
+import { describeSeries } from '@/common/metrics/promql/describe-series';
+
+/** Of whom a metric is: its first word, as a node is the first word of its metrics. */
+export interface NamedSeries {
+  readonly source: string;
+  readonly series: SeriesDescription;
+}
+
+/** Of metrics that have but one word, or tags. */
+export const NAMELESS = 'lines';
+
+const WORD_LENGTH_MAX = 64;
+const NAME_LENGTH_MAX = 300;
+
+/** Blanks and what ends a reference, which no pattern could name. */
+const FOREIGN = /[\s\p{C}{}"'()*?[\],]|^\.|\.\.|\.$/u;
+
+/**
+ * `web1.cpu.user` is `cpu.user` of `web1`, and so has the same name in Graphite as before. One with tags,
+ * `disk.used;mount=/var`, is what Prometheus would call it.
+ * @returns `undefined` for what is no name
+ */
+export function readLineName(name: string): NamedSeries | undefined {
+  const [path = '', ...tags] = name.split(';');
+  if (path === '' || path.length > NAME_LENGTH_MAX || FOREIGN.test(path)) return undefined;
+  if (tags.length > 0) return tagged(path, tags);
+  const dot = path.indexOf('.');
+  const source = dot === -1 ? NAMELESS : path.slice(0, dot);
+  if (source.length > WORD_LENGTH_MAX) return undefined;
+  const metric = path.slice(dot + 1);
+  const series = {
+    metric,
+    labels: {},
+    path: metric,
+    unit: 'count',
+    kind: 'gauge',
+    help: '',
+  } as const;
+  return { source, series };
+}
+
+function tagged(path: string, tags: readonly string[]): NamedSeries | undefined {
+  const labels = tags.map((tag): [string, string] => {
+    const at = tag.indexOf('=');
+    return [tag.slice(0, at), tag.slice(at + 1)];
+  });
+  const isWrong = ([tag, value]: readonly [string, string]) =>
+    !/^[\w.:-]+$/.test(tag) || /\p{C}/u.test(value);
+  if (labels.some(isWrong) || new Set(labels.map(([tag]) => tag)).size < labels.length) {
+    return undefined;
+  }
+  const series = describeSeries({ name: path, labels });
+  return series && { source: NAMELESS, series };
+}

@@ -1,0 +1,94 @@
+import { createServer, type Socket } from 'node:net';
+import { AppError } from '@/common/base/errors';
+import type { ReceivedCounts } from '../../storage/received-counts';
+import { LineIntake, type LineIntakeDeps } from './line-intake';
+import { LineReader } from './line-reader';
+
+export interface ListenAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface LinePort {
+  /** The port that it has. */
+  readonly port: number;
+  /** Ends all connections, and writes what they brought. */
+  close(): Promise<void>;
+}
+
+const CONNECTIONS_MAX = 1_000;
+/** A relay needs a few; one sender that closes none must leave room for the others. */
+const CONNECTIONS_PER_ADDRESS_MAX = 250;
+
+/** Pickle begins with its length in four bytes, of which the first is zero; no line does. */
+const PICKLE_ANSWER =
+  'The pickle protocol is not supported. Send lines: name value time. In carbon-relay: DESTINATION_PROTOCOL = line.\n';
+
+/**
+ * Listens for lines of Graphite, as carbon does. They know neither password nor encryption.
+ * @throws {AppError} INVALID when the address cannot be had
+ */
+export async function openLinePort(at: ListenAddress, deps: LineIntakeDeps): Promise<LinePort> {
+  /** With the address that each is from. */
+  const sockets = new Map<Socket, string | undefined>();
+  const { refusedConnections } = deps.counts;
+  let isFull = false;
+  const intake = new LineIntake(deps, (isFullNow) => {
+    if (isFull === isFullNow) return;
+    isFull = isFullNow;
+    for (const socket of sockets.keys()) isFull ? socket.pause() : socket.resume();
+  });
+  const server = createServer((socket) => {
+    const surplus = surplusOf([...sockets.values()], socket.remoteAddress);
+    if (surplus !== undefined) {
+      refusedConnections[surplus] += 1;
+      socket.destroy();
+      return;
+    }
+    sockets.set(socket, socket.remoteAddress);
+    socket.on('close', () => sockets.delete(socket));
+    socket.on('error', () => socket.destroy());
+    hear(socket, intake, refusedConnections);
+    if (isFull) socket.pause();
+  });
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', ({ message }) => {
+      reject(new AppError('INVALID', `OPSBRO_LISTEN_GRAPHITE: ${message}.`));
+    });
+    server.listen(at.port, at.host, resolve);
+  });
+  const { port } = server.address() as { readonly port: number };
+  return {
+    port,
+    async close() {
+      server.close();
+      for (const socket of sockets.keys()) socket.destroy();
+      await intake.finish();
+    },
+  };
+}
+
+/** @returns why there is no room for another connection, if there is none */
+function surplusOf(addresses: readonly (string | undefined)[], from: string | undefined) {
+  if (addresses.length >= CONNECTIONS_MAX) return 'too-many';
+  const own = addresses.filter((address) => address === from);
+  return own.length >= CONNECTIONS_PER_ADDRESS_MAX ? 'too-many-of-address' : undefined;
+}
+
+function hear(
+  socket: Socket,
+  intake: LineIntake,
+  refused: ReceivedCounts['refusedConnections'],
+): void {
+  const reader = new LineReader(intake);
+  let isNew = true;
+  socket.on('data', (piece: Buffer) => {
+    const isPickle = isNew && piece[0] === 0;
+    isNew = false;
+    if (!isPickle && reader.read(piece)) return;
+    refused[isPickle ? 'pickle' : 'line-too-long'] += 1;
+    socket.removeAllListeners('data');
+    socket.end(isPickle ? PICKLE_ANSWER : '');
+  });
+  socket.on('end', () => reader.finish());
+}

@@ -1,0 +1,97 @@
+import type { Database, Sql } from '@/server/db/database';
+import type { SampleStore } from '../../storage/sample-store';
+import { NOT_STORED } from '../../storage/series-index';
+import { addGraphiteSources } from '../../storage/source-store';
+import { isStorable } from '../../storage/write-series';
+import type { LineBatch, UnresolvedLine } from './line-batch';
+import { type NamedSeries, readLineName } from './line-name';
+
+export interface ResolveLinesDeps {
+  readonly database: Database;
+  readonly store: Pick<SampleStore, 'resolveAll' | 'signs'>;
+}
+
+/** First words of names, each of which stands beside the nodes. */
+const SOURCES_MAX = 10_000;
+const SERIES_PER_SOURCE_MAX = 100_000;
+
+/** The source of metrics that begin with a word. */
+export function sourceIdOf(word: string): string {
+  return `lines/${word}`;
+}
+
+/**
+ * Gives lines whose series were not known their place in the batch.
+ * @returns how many have none, by why
+ */
+export async function resolveLines(batch: LineBatch, deps: ResolveLinesDeps) {
+  const { strangers } = batch;
+  const refused = { 'bad-name': 0, 'too-many-series': 0 };
+  if (strangers.length === 0) return refused;
+  const { sources, misnamed } = bySource(strangers);
+  const kept = await keepSources(deps.database, [...sources.keys()]);
+  const wanted = new Map([...sources].filter(([word]) => kept.has(sourceIdOf(word))));
+  const ids = await resolveNames(wanted, deps);
+  for (const { name, atMs, value } of strangers.splice(0)) {
+    const id = ids.get(name);
+    if (id !== undefined) batch.add(id, atMs, value);
+    else refused[misnamed.has(name) ? 'bad-name' : 'too-many-series'] += 1;
+  }
+  return refused;
+}
+
+function readName(name: string): NamedSeries | undefined {
+  return readLineName(Buffer.from(name, 'latin1').toString('utf8'));
+}
+
+type Names = Map<string, NamedSeries['series']>;
+
+function bySource(strangers: readonly UnresolvedLine[]) {
+  const sources = new Map<string, Names>();
+  const misnamed = new Set<string>();
+  for (const name of new Set(strangers.map((line) => line.name))) {
+    const read = readName(name);
+    // What the store throws at would be tried again for ever, and hold up all lines.
+    if (read === undefined || !isStorable(read.series)) {
+      misnamed.add(name);
+      continue;
+    }
+    const names = sources.get(read.source) ?? new Map();
+    sources.set(read.source, names.set(name, read.series));
+  }
+  return { sources, misnamed };
+}
+
+/** @returns ids of those that there are now */
+async function keepSources(sql: Sql, words: readonly string[]): Promise<ReadonlySet<string>> {
+  const rows = await addGraphiteSources(sql, words, SOURCES_MAX);
+  return new Set(rows.map(({ id }) => id));
+}
+
+/**
+ * All together: a statement for each source would take three times as long.
+ * @returns ids by name, of those that are kept. The index forgets its signs when another server tells of new
+ *   series, even while this goes on.
+ */
+async function resolveNames(
+  sources: ReadonlyMap<string, Names>,
+  { database, store }: ResolveLinesDeps,
+): Promise<ReadonlyMap<string, number>> {
+  const found = new Map<string, number>();
+  const wanted = Array.from(sources, ([word, names]) => ({
+    nodeId: sourceIdOf(word),
+    descriptions: [...names.values()],
+  }));
+  const ids = await store.resolveAll(database, wanted, SERIES_PER_SOURCE_MAX);
+  for (const [place, [word, names]] of [...sources].entries()) {
+    const signs = store.signs(sourceIdOf(word));
+    for (const [index, name] of [...names.keys()].entries()) {
+      const id = ids[place]?.[index] ?? NOT_STORED;
+      if (id === NOT_STORED) continue;
+      found.set(name, id);
+      // A copy: the name is a part of all that came with it.
+      signs.set(Buffer.from(name, 'latin1').toString('latin1'), id);
+    }
+  }
+  return found;
+}

@@ -1,0 +1,24 @@
+import type { Clock } from '@/common/base/clock';
+import { StepReader } from '@/common/metrics/graphite/step-reader';
+import type { Database } from '@/server/db/database';
+import type { SampleStore } from '../storage/sample-store';
+import { readRollUps } from '../storage/sealed-roll-ups';
+
+export interface MetricReaderDeps {
+  readonly database: Database;
+  readonly store: Pick<SampleStore, 'samples' | 'beginMs'>;
+  readonly clock: Clock;
+}
+
+/** Reads metrics of the fleet in steps, as much as one request may. */
+export class MetricReader extends StepReader {
+  constructor({ database, store, clock }: MetricReaderDeps) {
+    super({
+      clock,
+      beginMs: () => store.beginMs(),
+      samples: (ids, fromMs, toMs) => store.samples(ids, fromMs, toMs),
+      hours: (seriesIds, first, end) =>
+        readRollUps(database, { seriesIds, first, end }, () => undefined),
+    });
+  }
+}

@@ -1,0 +1,91 @@
+import type { Clock } from '@/common/base/clock';
+import type { Log } from '@/common/base/log';
+import type { Database } from '@/server/db/database';
+import type { Claims } from '@/server/platform/jobs/claims';
+import { createExploreService, type ExploreService } from './explore/explore-service';
+import { type ForwardConfig, type Forwarding, openForwarding } from './forwarding/forwarding';
+import { createGraphiteService, type GraphiteService } from './graphite/graphite-service';
+import { type ListenAddress, openLinePort } from './graphite/lines/open-line-port';
+import { createMetricService, type MetricService } from './metric-service';
+import { createPrometheusService, type PrometheusService } from './prometheus/prometheus-service';
+import { createSampleReceiver, type SampleReceiver } from './prometheus/sample-receiver';
+import type { Retention } from './storage/retention';
+import { createSampleStore, type SampleStore } from './storage/sample-store';
+import { startSealer } from './storage/sealer';
+
+export interface MetricsModuleDeps {
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly claims: Claims;
+  readonly retention?: Retention;
+  /** Where lines of Graphite are taken in. */
+  readonly lines?: ListenAddress | undefined;
+  readonly forward?: ForwardConfig | undefined;
+  /** What else is deleted for its age, at the same times. */
+  readonly expireToo: () => Promise<void>;
+}
+
+export interface MetricsModule {
+  readonly samples: SampleStore;
+  readonly metrics: MetricService;
+  readonly services: {
+    readonly metrics: MetricService;
+    readonly explore: ExploreService;
+    readonly forwarding: Forwarding;
+    readonly graphite: GraphiteService;
+    readonly prometheus: PrometheusService;
+    readonly received: SampleReceiver;
+  };
+  stop(): Promise<void>;
+}
+
+/** The samples with what reads them and what keeps them in order. */
+export async function openMetricsModule({
+  claims,
+  expireToo,
+  ...deps
+}: MetricsModuleDeps): Promise<MetricsModule> {
+  const claim = claims.claim('samples');
+  const forwarding = openForwarding(deps);
+  const samples = createSampleStore({
+    ...deps,
+    claim,
+    onForeignFrame: (frame) => metrics.publishForeign(frame),
+  });
+  const metrics = createMetricService({ store: samples, forward: forwarding.take });
+  await samples.open();
+  const store = {
+    seal: (signal?: AbortSignal) => samples.seal(signal),
+    checkpoint: (signal?: AbortSignal) => samples.checkpoint(signal),
+    stats: () => samples.stats(),
+    async expire() {
+      await samples.expire();
+      await expireToo();
+    },
+  };
+  const sealer = startSealer({ ...deps, store, claim });
+  const received = createSampleReceiver({ ...deps, store: samples });
+  const lines =
+    deps.lines &&
+    (await openLinePort(deps.lines, { ...deps, store: samples, counts: received.counts }));
+  const graphite = createGraphiteService({ ...deps, store: samples });
+  return {
+    samples,
+    metrics,
+    services: {
+      metrics,
+      explore: createExploreService({ ...deps, graphite }),
+      forwarding,
+      graphite,
+      prometheus: createPrometheusService({ ...deps, store: samples }),
+      received,
+    },
+    async stop() {
+      forwarding.stop();
+      await lines?.close();
+      await sealer.stop();
+      await samples.close();
+    },
+  };
+}

@@ -1,0 +1,97 @@
+import { AppError } from '@/common/base/errors';
+import type { SeriesDescription } from '@/common/base/metric';
+import { describeSeries } from '@/common/metrics/promql/describe-series';
+import type { Sql } from '@/server/db/database';
+import type { SampleStore } from '../storage/sample-store';
+import { NOT_STORED } from '../storage/series-index';
+import type { SentLabels, SeriesBatch } from './series-batch';
+
+/** Of one source; a Prometheus has as many as a thousand machines with an exporter of a hundred. */
+const SERIES_PER_SOURCE_MAX = 100_000;
+
+/** Whoever sends the labels of a series in another order each time is not remembered for ever. */
+const SIGNS_BYTES_MAX = 1_000 * SERIES_PER_SOURCE_MAX;
+
+export interface IdentifyDeps {
+  readonly database: Sql;
+  readonly store: Pick<SampleStore, 'resolve' | 'byteSigns'>;
+}
+
+export interface Identified {
+  /** In the order of the series; `NOT_STORED` for those that are not. */
+  readonly ids: readonly number[];
+  /** Places of those that are not kept for their names or labels. */
+  readonly misnamed: readonly number[];
+  /** Why some are not kept. */
+  readonly problems: ReadonlySet<string>;
+}
+
+/**
+ * Which series are meant. Those that were sent before are known by their labels as they came, byte by
+ * byte: to read and describe them takes ten times as long as to store a sample.
+ * @throws {AppError} INVALID for a series without a name, or with a label twice
+ */
+export async function identifySeries(
+  batch: SeriesBatch,
+  source: string,
+  { database, store }: IdentifyDeps,
+): Promise<Identified> {
+  const signs = store.byteSigns(source);
+  const ids = batch.ends.map((_, place) => {
+    const sign = batch.signAt(place);
+    return (sign && signs.get(sign)) ?? NOT_STORED;
+  });
+  const { strangers, misnamed } = describeStrangers(batch, ids);
+  const problems = new Set(misnamed.length === 0 ? [] : ['some names or labels are too long']);
+  if (strangers.length === 0) return { ids, misnamed, problems };
+  const descriptions = strangers.map(({ description }) => description);
+  const found = await store.resolve(database, source, descriptions, SERIES_PER_SOURCE_MAX);
+  const known = store.byteSigns(source);
+  for (const [index, { place }] of strangers.entries()) {
+    const id = found[index] ?? NOT_STORED;
+    const sign = batch.signAt(place);
+    ids[place] = id;
+    if (id === NOT_STORED) problems.add(`there are more than ${SERIES_PER_SOURCE_MAX} series`);
+    else if (sign !== undefined && known.sizeBytes < SIGNS_BYTES_MAX) known.set(sign, id);
+  }
+  return { ids, misnamed, problems };
+}
+
+/** Places of those that are `NOT_STORED`. */
+export function droppedOf(ids: readonly number[]): number[] {
+  const places: number[] = [];
+  for (let place = 0; place < ids.length; place++)
+    if (ids[place] === NOT_STORED) places.push(place);
+  return places;
+}
+
+interface Stranger {
+  readonly place: number;
+  readonly description: SeriesDescription;
+}
+
+function describeStrangers(batch: SeriesBatch, ids: readonly number[]) {
+  const strangers: Stranger[] = [];
+  const misnamed: number[] = [];
+  for (const place of droppedOf(ids)) {
+    const description = describe(batch.labelsAt(place));
+    if (description === undefined) misnamed.push(place);
+    else strangers.push({ place, description });
+  }
+  return { strangers, misnamed };
+}
+
+/** @returns `undefined` for one that is too long for the store */
+function describe(labels: SentLabels): SeriesDescription | undefined {
+  const own = labels.filter(([label]) => label !== '__name__');
+  const name = labels.find(([label]) => label === '__name__')?.[1] ?? '';
+  const shown = labels
+    .map((pair) => pair.join('='))
+    .join(', ')
+    .slice(0, 200);
+  if (name === '') throw new AppError('INVALID', `A series has no __name__: {${shown}}.`);
+  if (new Set(labels.map(([label]) => label)).size < labels.length) {
+    throw new AppError('INVALID', `A series has a duplicate label: {${shown}}.`);
+  }
+  return describeSeries({ name, labels: own });
+}

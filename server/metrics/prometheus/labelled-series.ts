@@ -1,0 +1,170 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import { matcherOf } from '@/common/metrics/promql/matcher';
+import { asLabelName, asMetricName } from '@/common/metrics/promql/metric-labels';
+import type {
+  LabelledSeries,
+  MetricDescription,
+  SeriesIndex,
+} from '@/common/metrics/promql/query-source';
+import type { Matcher } from '@/common/metrics/promql/syntax';
+import { keyOf, type Labels } from '@/common/metrics/promql/vector';
+import { type NodeName, readNodeNames } from '../graphite/source-name-queries';
+import { liveDayOf } from '../storage/live-day';
+import {
+  findLabelNames,
+  findLabelValues,
+  findMetricDescriptions,
+  findMetricNames,
+} from '../storage/series-queries';
+import { RULE_SOURCE } from './rule-source';
+import { SeriesCache, type SeriesCacheDeps } from './series-cache';
+
+/** A metric that nobody had before is found after so long. */
+const METRICS_KEPT_MS = 30_000;
+
+/** A node that is new, or has another name, is after this: panels of one page ask at the same time. */
+const NODES_KEPT_MS = 5_000;
+
+/** Series that one selector may name. */
+const SERIES_MAX = 20_000;
+
+export interface SeriesByLabelsDeps extends SeriesCacheDeps {
+  readonly clock: Clock;
+}
+
+interface MetricName {
+  readonly metric: string;
+  readonly labels: { readonly __name__: string };
+}
+
+interface KnownMetrics {
+  readonly names: readonly MetricName[];
+  readonly atMs: number;
+}
+
+/** Finds series by labels, as Prometheus has them: `__name__`, `node`, and those of the collector. */
+export class SeriesByLabels implements SeriesIndex {
+  readonly #deps: SeriesByLabelsDeps;
+  readonly #held: SeriesCache;
+  /** By the day since which they had samples. */
+  readonly #metrics = new Map<number, KnownMetrics>();
+  #nodes: readonly NodeName[] = [];
+  #nodesAtMs = Number.NEGATIVE_INFINITY;
+  #recordedVersion = 0;
+
+  constructor(deps: SeriesByLabelsDeps) {
+    this.#deps = deps;
+    this.#held = new SeriesCache(deps);
+  }
+
+  /**
+   * In the order of their labels.
+   * @throws {AppError} INVALID for too many
+   */
+  async find(matchers: readonly Matcher[], sinceMs: number): Promise<LabelledSeries[]> {
+    this.#noticeRecordedSeries();
+    const liveDay = this.#liveDayOf(sinceMs);
+    const tests = matchers.map(matcherOf);
+    const testOf = (label: string) => {
+      const own = tests.filter((_, at) => matchers[at]?.label === label);
+      return (labels: Labels) => own.every((matches) => matches(labels));
+    };
+    const [isMetric, isNode] = [testOf('__name__'), testOf('node')];
+    const known = await this.#names(liveDay);
+    const metrics = known.filter(({ labels }) => isMetric(labels)).map(({ metric }) => metric);
+    if (metrics.length === 0) return [];
+    const isOfAll = matchers.every(({ label }) => label !== 'node');
+    const all = await this.#nodeNames();
+    const nodes = isOfAll
+      ? all
+      : all.filter(({ id, name }) => id === RULE_SOURCE.id || isNode({ node: name }));
+    const found = (await this.#held.find(metrics, nodes, liveDay)).filter(({ labels }) =>
+      tests.every((matches) => matches(labels)),
+    );
+    if (found.length > SERIES_MAX) {
+      throw new AppError('INVALID', `${found.length} series match: add labels to the selector.`);
+    }
+    return found
+      .map((series) => ({ series, key: keyOf(series.labels) }))
+      .sort((a, b) => (a.key < b.key ? -1 : 1))
+      .map(({ series }) => series);
+  }
+
+  /** Labels that any series has; much cheaper than to find all series. */
+  async labels(sinceMs: number): Promise<string[]> {
+    const own = await this.#ownLabels(this.#liveDayOf(sinceMs));
+    return ['__name__', 'node', ...own.map(asLabelName)];
+  }
+
+  /** Values that a label has in any series. */
+  async values(label: string, sinceMs: number): Promise<string[]> {
+    const liveDay = this.#liveDayOf(sinceMs);
+    if (label === '__name__')
+      return (await this.#names(liveDay)).map(({ labels }) => labels.__name__);
+    if (label === 'node') {
+      const sources = await this.#nodeNames();
+      return sources.filter(({ id }) => id !== RULE_SOURCE.id).map(({ name }) => name);
+    }
+    const own = (await this.#ownLabels(liveDay)).filter((name) => asLabelName(name) === label);
+    const rows = await findLabelValues(this.#deps.database, liveDay, own);
+    return rows.map(({ value }) => value);
+  }
+
+  /** A rule must see the series that the previous rule has just created. */
+  #noticeRecordedSeries(): void {
+    const version = this.#deps.store.seriesVersion(RULE_SOURCE.id);
+    if (version === this.#recordedVersion) return;
+    this.#recordedVersion = version;
+    this.#metrics.clear();
+    this.#nodesAtMs = Number.NEGATIVE_INFINITY;
+  }
+
+  async #ownLabels(liveDay: number): Promise<string[]> {
+    const rows = await findLabelNames(this.#deps.database, liveDay);
+    return rows.map(({ name }) => name);
+  }
+
+  /** What is known of each metric. */
+  async describe(): Promise<Record<string, MetricDescription[]>> {
+    const rows = await findMetricDescriptions(
+      this.#deps.database,
+      this.#liveDayOf(this.#deps.clock.wallMs()),
+    );
+    return Object.fromEntries(
+      rows.map(({ metric, kind, help, unit }) => [
+        asMetricName(metric),
+        [{ type: kind, help, unit }],
+      ]),
+    );
+  }
+
+  async #nodeNames(): Promise<readonly NodeName[]> {
+    const nowMs = this.#deps.clock.nowMs();
+    if (nowMs - this.#nodesAtMs < NODES_KEPT_MS) return this.#nodes;
+    this.#nodes = await readNodeNames(this.#deps.database, (name) => name);
+    this.#nodesAtMs = nowMs;
+    return this.#nodes;
+  }
+
+  #liveDayOf(sinceMs: number): number {
+    return liveDayOf(sinceMs, this.#deps.clock.wallMs());
+  }
+
+  /** Of all metrics that any node has; reading them goes through all series. */
+  async #names(liveDay: number): Promise<readonly MetricName[]> {
+    const nowMs = this.#deps.clock.nowMs();
+    for (const [day, { atMs }] of this.#metrics) {
+      if (nowMs - atMs >= METRICS_KEPT_MS) this.#metrics.delete(day);
+    }
+    const known = this.#metrics.get(liveDay);
+    if (known !== undefined) return known.names;
+    const rows = await findMetricNames(this.#deps.database, liveDay);
+    const names = rows.map(({ metric }) => ({
+      metric,
+      labels: { __name__: asMetricName(metric) },
+    }));
+    this.#metrics.set(liveDay, { names, atMs: nowMs });
+    return names;
+  }
+}

@@ -1,0 +1,138 @@
+import type { Clock } from '@/common/base/clock';
+import { asMetricName, labelsOf } from '@/common/metrics/promql/metric-labels';
+import type { LabelledSeries } from '@/common/metrics/promql/query-source';
+import type { Database } from '@/server/db/database';
+import type { NodeName } from '../graphite/source-name-queries';
+import { LIVE_RETENTION_MS } from '../storage/live-day';
+import type { SampleStore } from '../storage/sample-store';
+import { findSeriesOfMetrics } from '../storage/series-queries';
+import { RULE_SOURCE } from './rule-source';
+
+/** Series held in memory, some 500 bytes each; beyond it the nodes asked for longest ago go. */
+const HELD_MAX = 50_000;
+
+/** Who asks for more metrics than this at once looks around, and will not ask again soon. */
+const METRICS_HELD_AT_ONCE = 16;
+
+/** Series of one node. */
+interface HeldNode extends NodeName {
+  /** Of the node's series when they were read. */
+  readonly version: number;
+  readonly readAtMs: number;
+  askedAtMs: number;
+  /** By `keyOf` what was asked for. */
+  readonly series: Map<string, LabelledSeries[]>;
+}
+
+export interface SeriesCacheDeps {
+  readonly database: Database;
+  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly store: Pick<SampleStore, 'seriesVersion'>;
+}
+
+/**
+ * Series by metric and node. What pages ask for again and again is held in memory until its node has
+ * new series; the rest is found by an index of the table.
+ */
+export class SeriesCache {
+  readonly #deps: SeriesCacheDeps;
+  /** By id. */
+  readonly #nodes = new Map<string, HeldNode>();
+
+  constructor(deps: SeriesCacheDeps) {
+    this.#deps = deps;
+  }
+
+  /** All series of these metrics on these nodes, in no order. @param liveDay see `liveDayOf` */
+  async find(
+    metrics: readonly string[],
+    nodes: readonly NodeName[],
+    liveDay: number,
+  ): Promise<LabelledSeries[]> {
+    const nowMs = this.#deps.clock.nowMs();
+    const isHeld = metrics.length <= METRICS_HELD_AT_ONCE;
+    const wanted = nodes.map((node) =>
+      isHeld ? this.#nodeOf(node, nowMs) : this.#newNode(node, nowMs),
+    );
+    const keys = metrics.map((metric) => keyOf(metric, liveDay));
+    const unread = wanted.filter(({ series }) => keys.some((key) => !series.has(key)));
+    if (unread.length > 0) {
+      await this.#read(metrics, unread, liveDay);
+      this.#letGo();
+    }
+    const found: LabelledSeries[] = [];
+    for (const { series } of wanted) {
+      for (const key of keys) for (const one of series.get(key) ?? []) found.push(one);
+    }
+    return found;
+  }
+
+  #newNode({ id, name }: NodeName, nowMs: number): HeldNode {
+    const version = this.#deps.store.seriesVersion(id);
+    return { id, name, version, readAtMs: nowMs, askedAtMs: nowMs, series: new Map() };
+  }
+
+  /** What is held of another time, or another name, is let go. */
+  #nodeOf(node: NodeName, nowMs: number): HeldNode {
+    const held = this.#nodes.get(node.id);
+    const isGood =
+      held?.name === node.name &&
+      held.version === this.#deps.store.seriesVersion(node.id) &&
+      nowMs - held.readAtMs < LIVE_RETENTION_MS;
+    if (isGood) {
+      held.askedAtMs = nowMs;
+      return held;
+    }
+    const fresh = this.#newNode(node, nowMs);
+    this.#nodes.set(node.id, fresh);
+    return fresh;
+  }
+
+  async #read(
+    metrics: readonly string[],
+    nodes: readonly HeldNode[],
+    liveDay: number,
+  ): Promise<void> {
+    const rows = await findSeriesOfMetrics(
+      this.#deps.database,
+      metrics,
+      nodes.map(({ id }) => id),
+      liveDay,
+    );
+    const nodeOf = new Map(nodes.map((node) => [node.id, node]));
+    const keys = metrics.map((metric) => keyOf(metric, liveDay));
+    for (const { series } of nodes) for (const key of keys) series.set(key, []);
+    for (const { id, nodeId, metric, labels, kind, unit } of rows) {
+      const node = nodeOf.get(nodeId);
+      node?.series.get(keyOf(metric, liveDay))?.push({
+        id,
+        isCounter: kind === 'counter',
+        unit,
+        labels:
+          nodeId === RULE_SOURCE.id
+            ? { __name__: asMetricName(metric), ...labels }
+            : labelsOf(metric, node.name, labels),
+      });
+    }
+  }
+
+  #letGo(): void {
+    const nodes = [...this.#nodes.values()];
+    let count = nodes.reduce((sum, node) => sum + sizeOf(node), 0);
+    if (count <= HELD_MAX) return;
+    for (const node of nodes.sort((a, b) => a.askedAtMs - b.askedAtMs)) {
+      this.#nodes.delete(node.id);
+      count -= sizeOf(node);
+      if (count <= HELD_MAX) return;
+    }
+  }
+}
+
+/** Names the series of a metric that had samples since a day. */
+function keyOf(metric: string, liveDay: number): string {
+  return `${liveDay} ${metric}`;
+}
+
+function sizeOf({ series }: HeldNode): number {
+  return [...series.values()].reduce((sum, { length }) => sum + length, 1);
+}

@@ -1,0 +1,182 @@
+import { PbfReader } from 'pbf';
+import { uncompress } from 'snappyjs';
+import { AppError, messageOf } from '@/common/base/errors';
+import { STALE_MARKER, STALE_NAN_BITS } from '@/common/metrics/series/stale-marker';
+import type { Span } from '../storage/byte-map';
+import type { SentLabels, SeriesBatch } from './series-batch';
+
+const MIB = 1_048_576;
+/** Prometheus sends some hundred kilobytes; its samples shrink to a fifth. */
+const MIB_MAX = 32;
+const SERIES_MAX = 100_000;
+const SAMPLES_MAX = 500_000;
+const LABELS_MAX = 64;
+
+/**
+ * Reads a `WriteRequest` of Prometheus' remote write 1.0, packed with snappy. Exemplars, native
+ * histograms and metadata are left out.
+ * Source: https://prometheus.io/docs/specs/prw/remote_write_spec/
+ * @throws {AppError} INVALID
+ */
+export function readWriteRequest(body: Uint8Array): SeriesBatch {
+  const bytes = unpacked(body);
+  return told(() => new WriteRequest(bytes));
+}
+
+/** Nearly all series of a request are known, so their labels are read only where somebody asks. */
+class WriteRequest implements SeriesBatch {
+  readonly times: number[] = [];
+  readonly values: number[] = [];
+  readonly ends: number[] = [];
+  /** Of each series, from its first label to the end of its last. */
+  readonly #labelStarts: number[] = [];
+  readonly #labelEnds: number[] = [];
+  /** Series with something else between their labels, which will not come again just so. */
+  readonly #scattered = new Set<number>();
+  readonly #reader: PbfReader;
+  readonly #bytes: Uint8Array;
+  readonly #view: DataView;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#reader = new PbfReader(bytes);
+    this.#reader.readFields((field) => {
+      if (field === 1) this.#readSeries();
+    }, undefined);
+    if (this.#reader.pos > bytes.length) throw notOne('it is truncated');
+  }
+
+  labelsAt(place: number): SentLabels {
+    const bytes = this.#bytes.subarray(this.#labelStarts[place], this.#labelEnds[place]);
+    return told(() => new PbfReader(bytes).readFields(readLabel, []));
+  }
+
+  signAt(place: number): Span | undefined {
+    if (this.#scattered.has(place)) return undefined;
+    const start = this.#labelStarts[place] as number;
+    return { view: this.#view, start, end: this.#labelEnds[place] as number };
+  }
+
+  /** Without a call for each field, of which a request has ten thousands. */
+  #readSeries(): void {
+    if (this.ends.length === SERIES_MAX) throw tooMany();
+    const reader = this.#reader;
+    const end = reader.readVarint() + reader.pos;
+    let labelStart = 0;
+    let labelEnd = 0;
+    while (reader.pos < end) {
+      const start = reader.pos;
+      const field = reader.nextField(end);
+      if (field === 0) throw notOne('a field has the number 0');
+      if (field === 2) this.#readSample();
+      else reader.skip(reader.type);
+      if (field !== 1) continue;
+      if (labelEnd === 0) labelStart = start;
+      else if (labelEnd !== start) this.#scattered.add(this.ends.length);
+      labelEnd = reader.pos;
+    }
+    this.#labelStarts.push(labelStart);
+    this.#labelEnds.push(labelEnd);
+    this.ends.push(this.times.length);
+  }
+
+  #readSample(): void {
+    if (this.times.length === SAMPLES_MAX) throw tooMany();
+    const reader = this.#reader;
+    const end = reader.readVarint() + reader.pos;
+    let value = 0;
+    let atMs = 0;
+    while (reader.pos < end) {
+      const field = reader.nextField(end);
+      if (field === 1) value = this.#readValue();
+      else if (field === 2) atMs = reader.readVarint(true);
+      else reader.skip(reader.type);
+    }
+    this.values.push(value);
+    this.times.push(atMs);
+  }
+
+  #readValue(): number {
+    const start = this.#reader.pos;
+    const value = this.#reader.readDouble();
+    const isStale = Number.isNaN(value) && this.#view.getBigUint64(start, true) === STALE_NAN_BITS;
+    return isStale ? STALE_MARKER : value;
+  }
+}
+
+function unpacked(body: Uint8Array): Uint8Array {
+  try {
+    const length = snappyLength(body);
+    if (length === undefined) throw new Error('it is truncated');
+    if (length > MIB_MAX * MIB) throw new Error(`the decompressed size is ${length} bytes`);
+    return uncompress(body, MIB_MAX * MIB);
+  } catch (error) {
+    throw new AppError('INVALID', `The body is not compressed with snappy: ${messageOf(error)}.`);
+  }
+}
+
+function readLabel(field: number, labels: [string, string][], reader: PbfReader): void {
+  if (field !== 1) return;
+  if (labels.length === LABELS_MAX) throw tooMany();
+  labels.push(reader.readMessage(readText, ['', '']));
+}
+
+function readText(field: number, label: [string, string], reader: PbfReader): void {
+  if (field === 1 || field === 2) label[field - 1] = reader.readString();
+}
+
+/** Says in a sentence what the reader of protobuf stumbles over. */
+function told<Result>(read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw AppError.is(error) ? error : notOne(messageOf(error));
+  }
+}
+
+function tooMany(): AppError {
+  return new AppError(
+    'INVALID',
+    `Expected at most ${SERIES_MAX} series of ${LABELS_MAX} labels and ${SAMPLES_MAX} samples in one request.`,
+  );
+}
+
+function notOne(reason: string): AppError {
+  return new AppError('INVALID', `Invalid remote write 1.0 WriteRequest: ${reason}.`);
+}
+
+/** Literals of 60 bytes and more have their length in one to four bytes of their own. */
+const SHORT_LITERAL_MAX = 60;
+/** Bytes behind the tag of a copy, by the tag's lowest two bits. */
+const COPY_BYTES = [0, 1, 2, 4] as const;
+
+/**
+ * How many bytes a snappy block unpacks to, by its elements; undefined when it is none. `snappyjs`
+ * trusts their lengths: it goes round for ever on a literal of 2 GiB, and works on beyond the length
+ * that the block declares.
+ * Source: https://github.com/google/snappy/blob/main/format_description.txt
+ */
+function snappyLength(block: Uint8Array): number | undefined {
+  let at = block.findIndex((byte) => byte < 0x80) + 1;
+  let length = 0;
+  while (at > 0 && at < block.length) {
+    const [elementBytes, unpackedBytes] = elementAt(block, at);
+    at += elementBytes;
+    length += unpackedBytes;
+  }
+  return at === block.length ? length : undefined;
+}
+
+/** @returns how many bytes it has, and how many it stands for */
+function elementAt(block: Uint8Array, at: number): readonly [number, number] {
+  const tag = block[at] ?? 0;
+  const kind = tag & 3;
+  if (kind === 1) return [2, ((tag >>> 2) & 7) + 4];
+  if (kind !== 0) return [1 + (COPY_BYTES[kind] ?? 0), (tag >>> 2) + 1];
+  const short = tag >>> 2;
+  if (short < SHORT_LITERAL_MAX) return [short + 2, short + 1];
+  const bytes = block.subarray(at + 1, at + 2 + short - SHORT_LITERAL_MAX);
+  const literal = bytes.reduceRight((sum, byte) => sum * 256 + byte, 0) + 1;
+  return [1 + bytes.length + literal, literal];
+}

@@ -1,0 +1,342 @@
+import { setImmediate as breathe } from 'node:timers/promises';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Range, RangeQuery, SeriesRow, SeriesSelector } from '@/common/metrics/range';
+import type { Database, Sql } from '@/server/db/database';
+import { type Claim, HELD } from '@/server/platform/jobs/claims';
+import { JournalFollower } from './journal-follower';
+import { packFrames, packRow, packSnapshot, SNAPSHOT } from './journal-row';
+import { withLastSamples } from './last-samples';
+import { migrateLegacyHours } from './migrate-legacy-hours';
+import { HOUR_MS, type OpenSamples } from './open-samples';
+import { RangeReader } from './range-reader';
+import { ReactivatedSeries } from './reactivated-series';
+import { DEFAULT_RETENTION } from './retention';
+import { SampleExpiry } from './sample-expiry';
+import { SampleIntake } from './sample-intake';
+import { SampleJournal } from './sample-journal';
+import { SampleMemory } from './sample-memory';
+import type {
+  PreparedAppend,
+  SampleStore,
+  SampleStoreDeps,
+  SampleStoreStats,
+  SeriesFrame,
+} from './sample-store';
+import { type SealCounts, sealBefore } from './seal';
+import { releaseSealed } from './sealed-elsewhere';
+import type { DamageReport } from './sealed-samples';
+import { SeriesIndex } from './series-index';
+
+/** An hour is sealed this long after its end, so that most late samples still find it open. */
+const SEAL_GRACE_MS = 120_000;
+
+/** Beyond it the hour that is still running is sealed too, and merged with its rest later on. */
+const OPEN_BYTES_MAX = 512_000_000;
+
+/**
+ * Samples in three places: a journal row for each commit, open chunks in memory, and sealed chunks
+ * with hourly roll-ups.
+ *
+ * - **Ingest** writes one journal row and, once that is committed, appends to the open chunks.
+ * - **Seal** writes the open chunks of past hours as one row a group of series and hour. It merges with what
+ *   is sealed of that hour, so that sealing something again changes nothing.
+ * - **Checkpoint** writes all open samples, compressed, as a snapshot into the journal, and in the
+ *   same transaction deletes the rows whose samples are in it or were sealed.
+ * - **Start** reads the snapshot, then the rows after it, into the open chunks.
+ *
+ * A crash before the commit of a journal row loses what nobody acknowledged; after it, `open` finds
+ * the row. A crash between seal and checkpoint brings sealed samples back as open ones; reads and the
+ * next seal merge them by time. At equal times the sample that arrived last wins.
+ *
+ * Several servers on one database share journal and chunks. Each holds all open samples in memory, so
+ * that it can answer for all nodes: it applies the rows of the others as they are told of them (see
+ * `JournalFollower`). The one that holds the claim seals and checkpoints, after it has taken up every
+ * row there is; the others let go of a sample when they find it sealed.
+ */
+export class JournaledSampleStore implements SampleStore {
+  readonly #database: Database;
+  readonly #clock: Clock;
+  readonly #expiry: SampleExpiry;
+  readonly #woken = new ReactivatedSeries();
+  readonly #memory = new SampleMemory((seriesId) => {
+    if (this.#claim.isHeld) this.#woken.add(seriesId);
+  });
+  readonly #open = this.#memory.open;
+  readonly #index: SeriesIndex;
+  readonly #intake: SampleIntake;
+  readonly #journal: SampleJournal;
+  readonly #reader: RangeReader;
+  readonly #follower: JournalFollower;
+  readonly #claim: Claim;
+  readonly #onForeignFrame: (frame: SeriesFrame) => void;
+  #unfollowSeries: Cancel = () => undefined;
+  readonly #sealed: SealCounts = { chunks: 0, samples: 0, sizeBytes: 0, left: 0 };
+  readonly #openBytesMax: number;
+  readonly #damage: ReturnType<typeof createCorruptionLog>;
+  #appendedSamples = 0;
+  /** The end of the queue in which seal, checkpoint and expire wait for one another. */
+  #maintenance: Promise<void> = Promise.resolve();
+
+  constructor({ database, clock, log, ...options }: SampleStoreDeps) {
+    const { retention = DEFAULT_RETENTION, openBytesMax = OPEN_BYTES_MAX } = options;
+    this.#database = database;
+    this.#clock = clock;
+    this.#damage = createCorruptionLog(log);
+    this.#expiry = new SampleExpiry({ database, clock, retention });
+    this.#openBytesMax = openBytesMax;
+    this.#claim = options.claim ?? HELD;
+    this.#onForeignFrame = options.onForeignFrame ?? (() => undefined);
+    this.#index = new SeriesIndex(database, clock);
+    this.#intake = new SampleIntake(clock, retention.samples.ageMsMax);
+    this.#journal = new SampleJournal({
+      database,
+      clock,
+      log,
+      claim: this.#claim,
+      visitor: {
+        frame: (frame) => {
+          if (this.#memory.readBack(frame)) this.#onForeignFrame(frame);
+        },
+        snapshot: (seriesId, samples) => this.#memory.restore(seriesId, samples),
+      },
+    });
+    this.#follower = new JournalFollower({
+      database,
+      journal: this.#journal,
+      clock,
+      log,
+      rebuild: () => this.#rebuild(),
+      exclusive: (work) => this.#exclusive(work),
+      releaseSealed: (hour) =>
+        releaseSealed(hour ?? this.#dueHour(), {
+          open: this.#open,
+          database,
+          onDamage: this.#damage.report,
+        }),
+    });
+    this.#reader = new RangeReader({
+      database,
+      index: this.#index,
+      open: this.#open,
+      cache: this.#memory.sealed,
+      onDamage: this.#damage.report,
+    });
+  }
+
+  async open(): Promise<void> {
+    this.#unfollowSeries = this.#index.follow();
+    this.#follower.start();
+    await this.#exclusive(() => this.#rebuild());
+    await this.#expiry.open();
+    // Another server may have replaced rows between two pages of what was just read.
+    if (this.#database.channel.isShared) await this.#follower.check();
+  }
+
+  async close(): Promise<void> {
+    this.#unfollowSeries();
+    await this.#follower.stop();
+    await this.#maintenance;
+  }
+
+  catchUp(): Promise<void> {
+    return this.#follower.check();
+  }
+
+  resolve(...wanted: Parameters<SampleStore['resolve']>): Promise<number[]> {
+    return this.#index.resolve(...wanted);
+  }
+
+  resolveAll(...wanted: Parameters<SampleStore['resolveAll']>): Promise<number[][]> {
+    return this.#index.resolveAll(...wanted);
+  }
+
+  signs(nodeId: string): Map<string, number> {
+    return this.#index.signs(nodeId);
+  }
+
+  byteSigns(nodeId: string) {
+    return this.#index.byteSigns(nodeId);
+  }
+
+  prepare(frames: readonly SeriesFrame[]): PreparedAppend {
+    const { frames: admitted, refused } = this.#intake.admit(frames);
+    let samples = 0;
+    for (const { seriesIds } of admitted) samples += seriesIds.length;
+    return { samples, refused, frames: admitted, bytes: packFrames(admitted) };
+  }
+
+  journal(sql: Sql, ...appends: readonly PreparedAppend[]): Promise<void> {
+    return this.#journal.write(sql, appends);
+  }
+
+  apply(...appends: readonly PreparedAppend[]): void {
+    for (const append of appends) {
+      if (append.samples === 0) continue;
+      this.#journal.markApplied(append);
+      for (const frame of append.frames) this.#append(frame);
+      this.#appendedSamples += append.samples;
+    }
+  }
+
+  samples(seriesIds: readonly number[], fromMs: number, toMs: number) {
+    return this.#reader.samples(seriesIds, fromMs, toMs);
+  }
+
+  each(seriesIds: readonly number[], fromMs: number, toMs: number) {
+    return this.#reader.each(seriesIds, fromMs, toMs);
+  }
+
+  range(query: RangeQuery): Promise<Range> {
+    return this.#reader.read(query, this.beginMs());
+  }
+
+  async rows(nodeId: string): Promise<SeriesRow[]> {
+    const found = await this.#index.find(nodeId);
+    const nowMs = this.#clock.wallMs();
+    const moments = { nowMs, fineFromMs: this.beginMs() };
+    return withLastSamples(this.#database, this.#open, found, moments);
+  }
+
+  async lookup(nodeId: string, selectors: readonly SeriesSelector[]): Promise<number[]> {
+    return (await this.#index.find(nodeId, selectors)).map(({ id }) => id);
+  }
+
+  beginMs(): number {
+    return this.#expiry.beginMs();
+  }
+
+  last(seriesId: number): { readonly atMs: number; readonly value: number } | undefined {
+    return this.#open.last(seriesId);
+  }
+
+  seriesVersion(nodeId: string): number {
+    return this.#index.version(nodeId);
+  }
+
+  forget(nodeId: string): void {
+    this.#index.forget(nodeId);
+  }
+
+  seal(signal?: AbortSignal): Promise<void> {
+    return this.#exclusive(async () => {
+      const back = await this.#woken.mark(this.#database, this.#open, this.#clock.wallMs());
+      for (const nodeId of back) this.forget(nodeId);
+      const isPressed = this.#open.capacityBytes > this.#openBytesMax;
+      const hour = isPressed ? Number.POSITIVE_INFINITY : this.#dueHour();
+      const chunks = await sealBefore(hour, {
+        open: this.#open,
+        database: this.#database,
+        claim: this.#claim,
+        counts: this.#sealed,
+        onDamage: this.#damage.report,
+        signal,
+      });
+      if (chunks > 0) this.#follower.tellSealed(hour);
+      await migrateLegacyHours(this.#database, this.#claim, this.#damage.report);
+    });
+  }
+
+  checkpoint(signal?: AbortSignal): Promise<void> {
+    return this.#exclusive(async () => {
+      await this.#journal.adopt();
+      // Rows applied from here on may be in the snapshot too; replaying them over it is harmless.
+      const ids = this.#journal.appliedIds();
+      await this.#journal.replace(ids, packOpen(this.#open), signal);
+    });
+  }
+
+  expire(): Promise<void> {
+    return this.#exclusive(async () => {
+      const bereft = await this.#expiry.expire();
+      this.#memory.sealed.clear();
+      for (const nodeId of bereft) this.#index.forget(nodeId);
+    });
+  }
+
+  stats(): SampleStoreStats {
+    const { refused, clamped } = this.#intake.counts;
+    return {
+      openSeries: this.#open.seriesCount,
+      openSamples: this.#open.sampleCount,
+      openBytes: this.#open.capacityBytes,
+      journalRows: this.#journal.rowCount,
+      journalBytes: this.#journal.sizeBytes,
+      appendedSamples: this.#appendedSamples,
+      sealedChunks: this.#sealed.chunks,
+      sealedSamples: this.#sealed.samples,
+      sealedBytes: this.#sealed.sizeBytes,
+      refused: { ...refused, 'too-many': refused['too-many'] + this.#sealed.left },
+      clamped,
+      damagedRows: this.#journal.damagedRows,
+      damagedChunks: this.#damage.count(),
+    };
+  }
+
+  /** Hours before it are over, and their late samples are here. */
+  #dueHour(): number {
+    return Math.floor((this.#clock.wallMs() - SEAL_GRACE_MS) / HOUR_MS);
+  }
+
+  async #rebuild(): Promise<void> {
+    this.#journal.forgetAll();
+    await this.#memory.renew(() => this.#journal.replay());
+  }
+
+  #append(frame: SeriesFrame): void {
+    const refused = this.#memory.append(frame);
+    if (refused > 0) this.#intake.refuse('too-many', refused);
+  }
+
+  #exclusive(work: () => Promise<void>): Promise<void> {
+    const done = this.#maintenance.then(work);
+    this.#maintenance = done.catch(() => {});
+    return done;
+  }
+}
+
+/** Pages read the same chunk again and again; a person needs to hear of its damage once. */
+function createCorruptionLog(log: Log): { report: DamageReport; count(): number } {
+  const told = new Set<string>();
+  return {
+    report({ seriesId, startMs, error }) {
+      const chunk = `${seriesId}/${startMs}`;
+      if (told.has(chunk)) return;
+      told.add(chunk);
+      log.error('skipping damaged chunk', { seriesId, startMs, error: messageOf(error) });
+    },
+    count: () => told.size,
+  };
+}
+
+/** A snapshot is cut into rows of about this size. */
+const ROW_BYTES = 500_000;
+
+/**
+ * Packed between two turns of the event loop, a millisecond's work: each statement of a report or a page
+ * waits for one. A chunk costs as much as a hundred samples in it.
+ */
+const SAMPLES_AT_ONCE = 4_000;
+const CHUNK_SAMPLES = 100;
+
+/** All open samples, compressed, as the rows of a snapshot; each is packed when it is asked for. */
+async function* packOpen(open: OpenSamples): AsyncGenerator<Uint8Array> {
+  const records: Uint8Array[] = [];
+  let sizeBytes = 0;
+  let packed = 0;
+  for (const chunk of open.chunks()) {
+    const record = packSnapshot(chunk.seriesId, open.borrow([chunk]));
+    records.push(record);
+    sizeBytes += record.length;
+    if (sizeBytes >= ROW_BYTES) {
+      yield packRow(SNAPSHOT, records.splice(0));
+      sizeBytes = 0;
+    }
+    packed += CHUNK_SAMPLES + chunk.count;
+    if (packed < SAMPLES_AT_ONCE) continue;
+    packed = 0;
+    await breathe();
+  }
+  if (records.length > 0) yield packRow(SNAPSHOT, records);
+}

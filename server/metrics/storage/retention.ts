@@ -1,0 +1,113 @@
+import { weekOf } from '@/common/metrics/series/week-roll-ups';
+import type { Database } from '@/server/db/database';
+import { expireLegacyChunks } from './legacy-chunks';
+import { HOUR_MS } from './open-samples';
+
+/** How long something is kept, and in how much space. More costs disk in proportion. */
+export interface RetentionLimit {
+  readonly ageMsMax: number;
+  /** Beyond it the oldest goes, however young it is. Default: no bound. */
+  readonly sizeBytesMax?: number | undefined;
+}
+
+export interface Retention {
+  /** Samples as collected; 0.2 to 1 byte each. Default: 7 days. */
+  readonly samples: RetentionLimit;
+  /**
+   * Hourly roll-ups; about 7 bytes each. They go by the week, up to one later. Default: 400 days, so that a year can
+   * be compared.
+   */
+  readonly rollUps: RetentionLimit;
+}
+
+const DAY_MS = 24 * HOUR_MS;
+
+export const DEFAULT_RETENTION: Retention = {
+  samples: { ageMsMax: 7 * DAY_MS },
+  rollUps: { ageMsMax: 400 * DAY_MS },
+};
+
+const SAMPLES = { table: 'SampleGroup', key: 'group', time: 'hour' } as const;
+const ROLL_UPS = { table: 'SampleWeek', key: 'seriesId', time: 'week' } as const;
+
+type Tier = typeof SAMPLES | typeof ROLL_UPS;
+
+/** Rows of one statement: others wait for the connection meanwhile. */
+const ROWS_AT_ONCE = 2_000;
+
+/** Hours, or weeks, that are weighed by one statement. */
+const TIMES_AT_ONCE = 12;
+
+/** What a row takes beside its data: its head, its keys, its places in two indexes. */
+const ROW_BYTES = 80;
+
+/** Deletes samples of hours that ended before their retention, roll-ups of such weeks, and what takes too much space. */
+export async function expireSamples(
+  database: Database,
+  nowMs: number,
+  { samples, rollUps }: Retention,
+): Promise<void> {
+  const hour = Math.floor((nowMs - samples.ageMsMax) / HOUR_MS);
+  const week = weekOf(Math.floor((nowMs - rollUps.ageMsMax) / HOUR_MS));
+  await deleteBefore(database, SAMPLES, hour);
+  await deleteBefore(database, ROLL_UPS, week);
+  await expireLegacyChunks(database, hour);
+  await shrink(database, SAMPLES, samples.sizeBytesMax);
+  await shrink(database, ROLL_UPS, rollUps.sizeBytesMax);
+}
+
+/** When the samples begin that are kept; what is older there are roll-ups of. */
+export async function samplesBeginMs(
+  database: Database,
+  nowMs: number,
+  { samples }: Retention,
+): Promise<number> {
+  const begunMs = nowMs - samples.ageMsMax;
+  if (samples.sizeBytesMax === undefined) return begunMs;
+  const { first } = await timesOf(database, SAMPLES);
+  return Math.max(begunMs, (first ?? 0) * HOUR_MS);
+}
+
+async function deleteBefore(
+  database: Database,
+  { table, key, time }: Tier,
+  before: number,
+): Promise<void> {
+  for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
+    ({ affected } = await database.query(
+      `DELETE FROM "${table}" WHERE ("${key}", "${time}") IN (
+         SELECT "${key}", "${time}" FROM "${table}" WHERE "${time}" < $1 ORDER BY "${time}" LIMIT $2
+       )`,
+      [before, ROWS_AT_ONCE],
+    ));
+  }
+}
+
+/** Deletes the oldest until the rest takes no more than that; the newest hour, or week, stays in any case. */
+async function shrink(database: Database, tier: Tier, sizeBytesMax = Infinity): Promise<void> {
+  if (sizeBytesMax === Infinity) return;
+  const { table, time } = tier;
+  const { first, last } = await timesOf(database, tier);
+  if (first === null || last === null) return;
+  let sizeBytes = 0;
+  for (let end = last + 1; end > first; end -= TIMES_AT_ONCE) {
+    const { rows } = await database.query<{ time: number; bytes: number }>(
+      `SELECT "${time}" AS time, sum(octet_length(data) + $3)::float8 AS bytes FROM "${table}"
+       WHERE "${time}" >= $1 AND "${time}" < $2 GROUP BY "${time}" ORDER BY "${time}" DESC`,
+      [end - TIMES_AT_ONCE, end, ROW_BYTES],
+    );
+    for (const row of rows) {
+      sizeBytes += row.bytes;
+      if (sizeBytes <= sizeBytesMax || row.time === last) continue;
+      await deleteBefore(database, tier, row.time + 1);
+      return;
+    }
+  }
+}
+
+async function timesOf(database: Database, { table, time }: Tier) {
+  const { rows } = await database.query<{ first: number | null; last: number | null }>(
+    `SELECT min("${time}") AS first, max("${time}") AS last FROM "${table}"`,
+  );
+  return rows[0] ?? { first: null, last: null };
+}

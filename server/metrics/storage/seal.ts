@@ -1,0 +1,172 @@
+import { groupOf, placeOf } from '@/common/metrics/series/group-codec';
+import { rollUp } from '@/common/metrics/series/roll-up';
+import {
+  mergeSamples,
+  NO_SAMPLES,
+  type Samples,
+  tidySamples,
+} from '@/common/metrics/series/samples';
+import { SeriesGroup } from '@/common/metrics/series/series-group';
+import { withoutMarkers } from '@/common/metrics/series/stale-marker';
+import type { Database, Sql } from '@/server/db/database';
+import type { Claim } from '@/server/platform/jobs/claims';
+import { dueChunks, stretches } from './due-chunks';
+import { takeLegacyChunks } from './legacy-chunks';
+import type { OpenChunk } from './open-chunk';
+import { HOUR_MS, HOUR_SAMPLES_MAX, type OpenSamples } from './open-samples';
+import { type GroupHour, lockSealed, readGroups, writeGroups } from './sealed-groups';
+import { type SeriesHour, writeRollUps } from './sealed-roll-ups';
+import type { DamageReport } from './sealed-samples';
+
+export interface SealDeps {
+  readonly open: OpenSamples;
+  readonly database: Database;
+  /** Two servers that seal the same hour would undo one another's work. */
+  readonly claim: Claim;
+  readonly counts: SealCounts;
+  /** Told of sealed chunks that cannot be read and are replaced by what there is now. */
+  readonly onDamage: DamageReport;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Since the start of the server. */
+export interface SealCounts {
+  chunks: number;
+  samples: number;
+  sizeBytes: number;
+  /** Samples beyond HOUR_SAMPLES_MAX of a series and hour, which were left out. */
+  left: number;
+}
+
+/** One open chunk as it was when sealing began: `count` of its samples, tidy. */
+interface Taken {
+  readonly chunk: OpenChunk;
+  readonly count: number;
+  readonly samples: Samples;
+}
+
+/** What came of one hour. */
+interface Written {
+  readonly samples: number;
+  readonly left: number;
+  readonly sizeBytes: number;
+}
+
+/**
+ * Writes the open chunks of hours before `hour` as sealed chunks and hourly roll-ups, then lets go
+ * of them. What is sealed of the same series and hour already is merged in, the open samples winning,
+ * and the roll-up is computed anew: sealing the same samples twice changes nothing, so it needs no
+ * transaction together with the journal.
+ *
+ * @returns how many chunks were let go of
+ */
+export async function sealBefore(hour: number, deps: SealDeps): Promise<number> {
+  const due = dueChunks(deps.open, hour);
+  for (const [first, last] of stretches(due)) {
+    deps.signal?.throwIfAborted();
+    await sealTogether(due.slice(first, last), deps);
+  }
+  return due.length;
+}
+
+async function sealTogether(
+  chunks: readonly OpenChunk[],
+  { open, database, claim, counts, onDamage }: SealDeps,
+): Promise<void> {
+  const taken = chunks.map(take);
+  const hour = chunks[0]?.hour ?? 0;
+  const written = await database.transaction(async (sql) => {
+    await claim.assertHeld(sql);
+    return await writeHour(sql, hour, taken, onDamage);
+  });
+  for (const { chunk, count } of taken) open.release(chunk, count);
+  counts.left += written.left;
+  counts.chunks += taken.length;
+  counts.samples += written.samples;
+  counts.sizeBytes += written.sizeBytes;
+}
+
+function take(chunk: OpenChunk): Taken {
+  return { chunk, count: chunk.count, samples: tidySamples(chunk.read()) };
+}
+
+async function writeHour(
+  sql: Sql,
+  hour: number,
+  taken: readonly Taken[],
+  onDamage: DamageReport,
+): Promise<Written> {
+  await lockSealed(sql);
+  const seriesIds = taken.map(({ chunk }) => chunk.seriesId);
+  const known = await knownSeries(sql, seriesIds);
+  const groups = await groupsOf(sql, hour, known, onDamage);
+  const lone = await takeLegacyChunks(sql, seriesIds, hour, onDamage);
+  const rollUps: SeriesHour[] = [];
+  let leftOut = 0;
+  for (const { chunk, samples } of taken) {
+    const { seriesId } = chunk;
+    const group = groups.get(groupOf(seriesId));
+    // Those that were deleted meanwhile take their samples with them.
+    if (group === undefined || !known.has(seriesId)) continue;
+    const before = sealedOf(group, seriesId, onDamage);
+    const sealed = mergeSamples(lone.get(seriesId) ?? NO_SAMPLES, before);
+    const { kept, left } = bounded(mergeSamples(sealed, samples));
+    group.series.set(placeOf(seriesId), kept);
+    const { values } = withoutMarkers(kept);
+    if (values.length > 0) rollUps.push({ seriesId, hour, ...rollUp(values) });
+    leftOut += left;
+  }
+  const sizeBytes = await writeGroups(sql, [...groups.values()]);
+  await writeRollUps(sql, rollUps, onDamage);
+  await markAlive(sql, seriesIds, hour * HOUR_MS);
+  const samples = rollUps.reduce((sum, { count }) => sum + count, 0);
+  return { samples, left: leftOut, sizeBytes };
+}
+
+/** The groups of some series, each as it is sealed or still empty. */
+async function groupsOf(
+  sql: Sql,
+  hour: number,
+  seriesIds: ReadonlySet<number>,
+  onDamage: DamageReport,
+): Promise<Map<number, GroupHour>> {
+  const groups = new Map<number, GroupHour>();
+  for (const group of new Set([...seriesIds].map(groupOf))) {
+    groups.set(group, { group, hour, series: new SeriesGroup() });
+  }
+  const hours = { groups: [...groups.keys()], first: hour, end: hour + 1 };
+  for (const found of await readGroups(sql, hours, onDamage)) groups.set(found.group, found);
+  return groups;
+}
+
+function sealedOf({ series, hour }: GroupHour, seriesId: number, onDamage: DamageReport): Samples {
+  try {
+    return series.get(placeOf(seriesId)) ?? NO_SAMPLES;
+  } catch (error) {
+    onDamage({ seriesId, startMs: hour * HOUR_MS, error });
+    return NO_SAMPLES;
+  }
+}
+
+async function knownSeries(sql: Sql, seriesIds: readonly number[]): Promise<ReadonlySet<number>> {
+  const { rows } = await sql.query<{ id: number }>(
+    'SELECT id FROM "Series" WHERE id = ANY($1::int[])',
+    [seriesIds],
+  );
+  return new Set(rows.map(({ id }) => id));
+}
+
+/** Once a day a series, so that those which are over can be told from the others. */
+async function markAlive(sql: Sql, seriesIds: readonly number[], atMs: number): Promise<void> {
+  await sql.query(
+    'UPDATE "Series" SET "liveDay" = $2 WHERE id = ANY($1::int[]) AND "liveDay" < $2',
+    [seriesIds, Math.floor(atMs / (24 * HOUR_MS))],
+  );
+}
+
+/** Back-fill may bring one hour to its bound again and again; the earliest samples stay. */
+function bounded({ times, values }: Samples): { kept: Samples; left: number } {
+  const count = Math.min(times.length, HOUR_SAMPLES_MAX);
+  const kept = { times: times.subarray(0, count), values: values.subarray(0, count) };
+  return { kept, left: times.length - count };
+}

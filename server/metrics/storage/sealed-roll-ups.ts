@@ -1,0 +1,197 @@
+import type { HourRollUp } from '@/common/metrics/series/roll-up';
+import {
+  firstHourOf,
+  NO_ROLL_UPS,
+  packRollUps,
+  type RollUps,
+  rollUpColumns,
+  rollUpsWithin,
+  type SeriesRollUps,
+  unpackRollUps,
+  weekOf,
+  weekRoom,
+  withRollUp,
+} from '@/common/metrics/series/week-roll-ups';
+import type { Sql } from '@/server/db/database';
+import { joinBytes } from './joined-bytes';
+import { keyRanges } from './key-ranges';
+import { readLastLegacyHours, readLegacyHours } from './legacy-hours';
+import { HOUR_MS } from './open-samples';
+import type { SeriesHours } from './sealed-cache';
+import type { DamageReport } from './sealed-samples';
+
+export interface SeriesHour extends HourRollUp {
+  readonly seriesId: number;
+}
+
+/** Of a series. */
+type LastHour = Pick<SeriesHour, 'seriesId' | 'hour' | 'last'>;
+
+interface WeekRow {
+  readonly seriesId: number;
+  readonly week: number;
+  readonly data: Uint8Array;
+}
+
+/**
+ * Rolled-up hours of some series, a week or less of one at a time, in no order; no hour of a series comes twice, and
+ * each part holds until the next is taken.
+ * A year of a hundred series is 876,000 of them, which is too many for an object each.
+ */
+export async function readRollUps(
+  sql: Sql,
+  hours: SeriesHours,
+  onDamage: DamageReport,
+): Promise<Iterable<SeriesRollUps>> {
+  if (hours.seriesIds.length === 0) return [];
+  // First: one that moves to its week meanwhile is seen twice, not never.
+  const lone = await readLegacyHours(sql, hours);
+  const weeks = await readWeeks(sql, hours);
+  const found = unpacked(weeks, hours, onDamage);
+  return lone.length === 0 ? found : withLone(found, lone);
+}
+
+/** The newest rolled-up hour of each series that has any, and its last value. */
+export async function readLastRollUps(
+  sql: Sql,
+  seriesIds: readonly number[],
+  onDamage: DamageReport,
+): Promise<Iterable<LastHour>> {
+  if (seriesIds.length === 0) return [];
+  const found = new Map<number, LastHour>(
+    (await readLastLegacyHours(sql, seriesIds)).map((one) => [one.seriesId, one]),
+  );
+  const { rows } = await sql.query<WeekRow>(
+    `SELECT w.* FROM unnest($1::int[]) AS s(id) CROSS JOIN LATERAL (
+       SELECT "seriesId", week, data FROM "SampleWeek" WHERE "seriesId" = s.id ORDER BY week DESC LIMIT 1
+     ) w`,
+    [seriesIds],
+  );
+  for (const row of rows) {
+    const { hours, last } = unpackedWeek(row, onDamage);
+    const hour = hours.at(-1) ?? -1;
+    const { seriesId } = row;
+    if (hour >= (found.get(seriesId)?.hour ?? 0)) {
+      found.set(seriesId, { seriesId, hour, last: last.at(-1) as number });
+    }
+  }
+  return found.values();
+}
+
+/**
+ * Adds hours to the weeks of their series, each in place of what there was of it, unless that was of more samples:
+ * those were deleted for their space, and these came late.
+ */
+export async function writeRollUps(
+  sql: Sql,
+  hours: readonly SeriesHour[],
+  onDamage: DamageReport,
+): Promise<void> {
+  if (hours.length === 0) return;
+  const seriesIds = [...new Set(hours.map(({ seriesId }) => seriesId))];
+  const numbers = hours.map(({ hour }) => hour);
+  const [first, end] = [Math.min(...numbers), Math.max(...numbers) + 1];
+  const weeks = new Map<string, { seriesId: number; week: number; rollUps: RollUps }>();
+  for (const row of await readWeeks(sql, { seriesIds, first, end })) {
+    const { seriesId, week } = row;
+    weeks.set(`${seriesId}/${week}`, { seriesId, week, rollUps: unpackedWeek(row, onDamage) });
+  }
+  for (const { seriesId, hour, ...rollUp } of hours) {
+    const week = weekOf(hour);
+    const before = weeks.get(`${seriesId}/${week}`)?.rollUps ?? NO_ROLL_UPS;
+    if (rollUp.count < (before.count[before.hours.indexOf(hour)] ?? 0)) continue;
+    const rollUps = withRollUp(before, hour, rollUp);
+    weeks.set(`${seriesId}/${week}`, { seriesId, week, rollUps });
+  }
+  const rows = [...weeks.values()];
+  const { bytes, starts, lengths } = joinBytes(rows.map(({ rollUps }) => packRollUps(rollUps)));
+  await sql.query(
+    `INSERT INTO "SampleWeek" ("seriesId", week, data)
+     SELECT w."seriesId", w.week, substring($5::bytea FROM w.start FOR w.length)
+     FROM unnest($1::int[], $2::int[], $3::int[], $4::int[]) AS w("seriesId", week, start, length)
+     ON CONFLICT ("seriesId", week) DO UPDATE SET data = excluded.data`,
+    [
+      rows.map(({ seriesId }) => seriesId),
+      rows.map(({ week }) => week),
+      ...[starts, lengths],
+      bytes,
+    ],
+  );
+}
+
+interface JoinedWeeks {
+  readonly seriesIds: readonly number[] | null;
+  readonly weeks: readonly number[];
+  readonly lengths: readonly number[];
+  readonly data: Uint8Array;
+}
+
+/** As one row: thousands of small ones take longer to come here than to be unpacked. */
+async function readWeeks(
+  sql: Sql,
+  { seriesIds, first, end }: SeriesHours,
+): Promise<readonly WeekRow[]> {
+  const { rows } = await sql.query<JoinedWeeks>(
+    `SELECT array_agg("seriesId") AS "seriesIds", array_agg(week) AS weeks,
+       array_agg(octet_length(data)) AS lengths, string_agg(data, '') AS data
+     FROM ${keyRanges('SampleWeek', 'seriesId', 'week')}`,
+    [seriesIds, weekOf(first), weekOf(end - 1)],
+  );
+  const [joined] = rows;
+  if (!joined?.seriesIds) return [];
+  const { weeks, lengths, data } = joined;
+  let start = 0;
+  return joined.seriesIds.map((seriesId, index) => {
+    const part = data.subarray(start, start + (lengths[index] as number));
+    start += part.length;
+    return { seriesId, week: weeks[index] as number, data: part };
+  });
+}
+
+function* unpacked(
+  weeks: readonly WeekRow[],
+  { first, end }: SeriesHours,
+  onDamage: DamageReport,
+): Generator<SeriesRollUps> {
+  const roomFor = weekRoom();
+  for (const row of weeks) {
+    yield {
+      seriesId: row.seriesId,
+      rollUps: rollUpsWithin(unpackedWeek(row, onDamage, roomFor), first, end),
+    };
+  }
+}
+
+function unpackedWeek(
+  { seriesId, week, data }: WeekRow,
+  onDamage: DamageReport,
+  roomFor?: (length: number) => RollUps,
+): RollUps {
+  try {
+    return unpackRollUps(data, roomFor);
+  } catch (error) {
+    onDamage({ seriesId, startMs: firstHourOf(week) * HOUR_MS, error });
+    return NO_ROLL_UPS;
+  }
+}
+
+/** And those that did not move meanwhile. */
+function* withLone(
+  weeks: Iterable<SeriesRollUps>,
+  lone: readonly SeriesHour[],
+): Generator<SeriesRollUps> {
+  const moved = new Set<string>();
+  for (const week of weeks) {
+    for (const hour of week.rollUps.hours) moved.add(`${week.seriesId}/${hour}`);
+    yield week;
+  }
+  const left = new Map<number, SeriesHour[]>();
+  for (const one of lone) {
+    const { seriesId, hour } = one;
+    if (moved.has(`${seriesId}/${hour}`)) continue;
+    const some = left.get(seriesId);
+    if (some === undefined) left.set(seriesId, [one]);
+    else some.push(one);
+  }
+  for (const [seriesId, some] of left) yield { seriesId, rollUps: rollUpColumns(some) };
+}

@@ -1,0 +1,148 @@
+import { decodeChunk } from '@/common/metrics/series/chunk-codec';
+import {
+  GROUP,
+  groupOf,
+  placeOf,
+  splitGroup,
+  unpackSeries,
+  unpackTimes,
+} from '@/common/metrics/series/group-codec';
+import { SampleBuffer } from '@/common/metrics/series/sample-buffer';
+import { copyOfSamples, type Samples, tidySamples } from '@/common/metrics/series/samples';
+import type { Sql } from '@/server/db/database';
+import { keyRanges } from './key-ranges';
+import { readLegacyChunks } from './legacy-chunks';
+import { HOUR_MS } from './open-samples';
+import type { SeriesHours } from './sealed-cache';
+
+/** One hour of one series, compressed. */
+export interface SealedChunk {
+  readonly seriesId: number;
+  /** When the hour began. */
+  readonly startMs: number;
+  /** Of all series of its group; a chunk from before there were groups has its own. */
+  readonly times?: Uint8Array;
+  readonly data: Uint8Array;
+}
+
+/** Told of each chunk that cannot be read; it is left out. */
+export type DamageReport = (damage: { seriesId: number; startMs: number; error: unknown }) => void;
+
+/** Sealed samples of some hours by series. */
+export async function readSealed(
+  sql: Sql,
+  hours: SeriesHours,
+  onDamage: DamageReport,
+): Promise<Map<number, Samples>> {
+  const unpacker = new ChunkUnpacker(onDamage);
+  const chunks = chunksBySeries(await readChunks(sql, hours, onDamage));
+  return new Map(
+    [...chunks].map(([id, some]) => [id, copyOfSamples(tidySamples(unpacker.unpack(some).all()))]),
+  );
+}
+
+interface GroupRow {
+  readonly group: number;
+  readonly hour: number;
+  readonly data: Uint8Array;
+}
+
+/** Those of each series in the order of time, but lone ones before those of groups. */
+export async function readChunks(
+  sql: Sql,
+  hours: SeriesHours,
+  onDamage: DamageReport,
+): Promise<SealedChunk[]> {
+  const { seriesIds, first, end } = hours;
+  if (seriesIds.length === 0) return [];
+  // First: one that moves to its group meanwhile is seen twice, not never.
+  const chunks = await readLegacyChunks(sql, hours);
+  const places = placesByGroup(seriesIds);
+  const { rows } = await sql.query<GroupRow>(
+    `SELECT "group", hour, data FROM ${keyRanges('SampleGroup', 'group', 'hour')} ORDER BY "group", hour`,
+    [[...places.keys()], first, end - 1],
+  );
+  for (const row of rows) takeApart(row, places.get(row.group) ?? [], { chunks, onDamage });
+  return chunks;
+}
+
+function placesByGroup(seriesIds: readonly number[]): Map<number, number[]> {
+  const found = new Map<number, number[]>();
+  for (const id of seriesIds) {
+    const places = found.get(groupOf(id));
+    if (places === undefined) found.set(groupOf(id), [placeOf(id)]);
+    else places.push(placeOf(id));
+  }
+  return found;
+}
+
+function takeApart(
+  { group, hour, data }: GroupRow,
+  places: readonly number[],
+  { chunks, onDamage }: { readonly chunks: SealedChunk[]; readonly onDamage: DamageReport },
+): void {
+  const startMs = hour * HOUR_MS;
+  try {
+    const parts = splitGroup(data);
+    // Copies: a part that is kept would keep the whole row.
+    const times = parts.times.slice();
+    for (const place of places) {
+      const values = parts.values[place];
+      if (values === undefined || values.length === 0) continue;
+      chunks.push({ seriesId: group * GROUP + place, startMs, times, data: values.slice() });
+    }
+  } catch (error) {
+    onDamage({ seriesId: group * GROUP, startMs, error });
+  }
+}
+
+/** Unpacked times that are held for other series of their groups. */
+const TIMES_HELD = 256;
+
+/** Unpacks the chunks of one series after the other into the same memory. */
+export class ChunkUnpacker {
+  readonly #room = new SampleBuffer();
+  readonly #times = new Map<Uint8Array, readonly Float64Array[]>();
+  readonly #onDamage: DamageReport;
+
+  constructor(onDamage: DamageReport) {
+    this.#onDamage = onDamage;
+  }
+
+  /** @param chunks of one series, in whose order its samples will be */
+  unpack(chunks: readonly SealedChunk[]): SampleBuffer {
+    const room = this.#room;
+    room.clear();
+    for (const { seriesId, startMs, times, data } of chunks) {
+      const { count } = room;
+      try {
+        if (times === undefined) decodeChunk(data, room.add);
+        else unpackSeries(data, this.#columns(times), room.add);
+      } catch (error) {
+        room.clear(count);
+        this.#onDamage({ seriesId, startMs, error });
+      }
+    }
+    return room;
+  }
+
+  #columns(times: Uint8Array): readonly Float64Array[] {
+    const known = this.#times.get(times);
+    if (known !== undefined) return known;
+    const columns = unpackTimes(times);
+    if (this.#times.size >= TIMES_HELD) this.#times.clear();
+    this.#times.set(times, columns);
+    return columns;
+  }
+}
+
+/** Those of each series together. */
+export function chunksBySeries(chunks: readonly SealedChunk[]): Map<number, SealedChunk[]> {
+  const found = new Map<number, SealedChunk[]>();
+  for (const chunk of chunks) {
+    const some = found.get(chunk.seriesId);
+    if (some === undefined) found.set(chunk.seriesId, [chunk]);
+    else some.push(chunk);
+  }
+  return found;
+}

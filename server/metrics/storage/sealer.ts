@@ -1,0 +1,112 @@
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { SampleStore, SampleStoreStats } from './sample-store';
+
+export interface SealerDeps {
+  readonly store: Pick<SampleStore, 'seal' | 'checkpoint' | 'expire'> & {
+    stats(): Pick<SampleStoreStats, 'journalBytes' | 'openBytes'>;
+  };
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Only the server that holds it works. */
+  readonly claim: Pick<Claim, 'isHeld'>;
+}
+
+const ROUND_MS = 60_000;
+
+/**
+ * Journal rows pile up for so long, or to that size, before a snapshot replaces them. Of a large fleet the
+ * snapshot itself is larger: then they may be as much again, or there would be one each minute.
+ */
+const CHECKPOINT_MS = 600_000;
+const JOURNAL_BYTES_MAX = 32_000_000;
+
+const EXPIRE_MS = 3_600_000;
+
+/** A clock that was set by more than this may be wrong: a year ahead, everything is too old. */
+const CLOCK_JUMP_MS = 600_000;
+const CLOCK_TRUSTED_AFTER_MS = 86_400_000;
+
+export interface Sealer {
+  /**
+   * Ends the rounds, and the one under way at its next step. Shortens the journal for the next start, unless it is
+   * so long that this would take longer than a stop may.
+   */
+  stop(): Promise<void>;
+}
+
+/**
+ * Seals every minute, and now and then shortens the journal and deletes what is too old. A round
+ * begins a minute after the one before it ended; what fails is logged and tried again in the next.
+ * When the clock was set, nothing is deleted for a day: somebody may have to set it back.
+ */
+export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
+  let cancel: Cancel = () => {};
+  const stopping = new AbortController();
+  let round = Promise.resolve();
+  let checkpointDueMs = clock.nowMs() + CHECKPOINT_MS;
+  let snapshotBytes = 0;
+  let expireDueMs = clock.nowMs() + ROUND_MS;
+  let wallOriginMs = clock.wallMs() - clock.nowMs();
+
+  function lookAtClock(): void {
+    const originMs = clock.wallMs() - clock.nowMs();
+    const jumpMs = originMs - wallOriginMs;
+    wallOriginMs = originMs;
+    if (Math.abs(jumpMs) <= CLOCK_JUMP_MS) return;
+    expireDueMs = clock.nowMs() + CLOCK_TRUSTED_AFTER_MS;
+    log.warn('clock changed, retention paused for a day', { jumpMs });
+  }
+
+  async function attempt(what: 'seal' | 'checkpoint' | 'expire', signal?: AbortSignal) {
+    if (signal?.aborted) return false;
+    try {
+      await store[what](signal);
+      return true;
+    } catch (error) {
+      if (signal?.aborted && error === signal.reason) return false;
+      log.error(`${what} of samples failed`, { error: messageOf(error) });
+      return false;
+    }
+  }
+
+  async function runRound(): Promise<void> {
+    if (claim.isHeld) await work();
+    arm();
+  }
+
+  async function work(): Promise<void> {
+    const { signal } = stopping;
+    await attempt('seal', signal);
+    const nowMs = clock.nowMs();
+    const grownBytes = store.stats().journalBytes - snapshotBytes;
+    const isLong = grownBytes > Math.max(JOURNAL_BYTES_MAX, snapshotBytes);
+    if ((nowMs >= checkpointDueMs || isLong) && (await attempt('checkpoint', signal))) {
+      checkpointDueMs = nowMs + CHECKPOINT_MS;
+      snapshotBytes = store.stats().journalBytes;
+    }
+    lookAtClock();
+    if (nowMs >= expireDueMs && (await attempt('expire', signal))) expireDueMs = nowMs + EXPIRE_MS;
+  }
+
+  function arm(): void {
+    if (stopping.signal.aborted) return;
+    cancel = clock.after(ROUND_MS, () => {
+      round = runRound();
+    });
+  }
+
+  arm();
+  return {
+    async stop() {
+      stopping.abort();
+      cancel();
+      await round;
+      const { journalBytes, openBytes } = store.stats();
+      const isShort = Math.max(journalBytes, openBytes) <= JOURNAL_BYTES_MAX;
+      if (claim.isHeld && isShort) await attempt('checkpoint');
+    },
+  };
+}

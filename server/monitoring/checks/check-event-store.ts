@@ -1,0 +1,53 @@
+import type { Json } from '@/common/base/json';
+import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
+import type { Database, Sql } from '@/server/db/database';
+
+const DAY_MS = 86_400_000;
+
+/** How long it is known what happened to checks; about 200 bytes each. */
+export const CHECK_EVENTS_RETENTION_MS = 90 * DAY_MS;
+
+/** Rows of one statement: others wait for the connection meanwhile. */
+const ROWS_AT_ONCE = 2_000;
+
+export interface ReportedCheckEvents {
+  readonly nodeId: string;
+  readonly events: readonly CheckHistoryEntry[];
+}
+
+/** Writes down what happened to checks of nodes, in this order; attempts are not kept. */
+export async function addCheckEvents(
+  sql: Sql,
+  told: readonly ReportedCheckEvents[],
+): Promise<void> {
+  const rows = told.flatMap(({ nodeId, events }) => events.flatMap((one) => rowOf(nodeId, one)));
+  if (rows.length === 0) return;
+  await sql.query(
+    `INSERT INTO "CheckEvent" ("nodeId", "check", at, kind, "from", "to", output)
+     SELECT "nodeId", "check", at, kind, "from", "to", output
+     FROM ROWS FROM (jsonb_to_recordset($1::jsonb) AS ("nodeId" text, "check" text, at timestamptz,
+       kind text, "from" text, "to" text, output text))
+       WITH ORDINALITY AS told("nodeId", "check", at, kind, "from", "to", output, place)
+     ORDER BY place`,
+    [JSON.stringify(rows)],
+  );
+}
+
+function rowOf(nodeId: string, event: CheckHistoryEntry): Json[] {
+  if (event.kind === 'attempt') return [];
+  const { check, kind, output } = event;
+  const [from, to] = event.kind === 'state' ? [event.from, event.to] : ['', ''];
+  return [{ nodeId, check, at: new Date(event.atMs).toISOString(), kind, from, to, output }];
+}
+
+/** Deletes what happened before; for a chore that runs now and then. */
+export async function expireCheckEvents(database: Database, beforeMs: number): Promise<void> {
+  for (;;) {
+    const { affected } = await database.query(
+      `DELETE FROM "CheckEvent" WHERE id IN (
+         SELECT id FROM "CheckEvent" WHERE at < $1 ORDER BY at LIMIT $2)`,
+      [new Date(beforeMs), ROWS_AT_ONCE],
+    );
+    if (affected < ROWS_AT_ONCE) return;
+  }
+}

@@ -1,0 +1,95 @@
+import { type CheckProblem, PROBLEM_STATES, rankOf, sumOfCounts } from '@/common/base/check-counts';
+import { STALE_AFTER_MS } from '@/common/fleet/node';
+import type { CheckQuery } from '@/common/monitoring/check-query';
+import type { CheckPage } from '@/common/monitoring/check-view';
+import type { Sql, SqlValue } from '@/server/db/database';
+import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { countChecks } from './check-count-queries';
+import { applies, every, filterSql } from './check-filter-sql';
+import { afterSql, cursorOf, orderSql } from './check-order';
+import { CHECK_COLUMNS, checkRow, checkState, type StoredCheck } from './check-row';
+import { findNamed } from './name-search-queries';
+
+/**
+ * A page of the checks that match. Pages go on from a row, not from a number: a check that changes
+ * its state meanwhile moves no other from page to page.
+ * @throws {AppError} INVALID for a group set expression, or a place, that is none
+ */
+export async function searchChecks(sql: Sql, query: CheckQuery, nowMs: number): Promise<CheckPage> {
+  const named = await findNamed(sql, query.query);
+  const { values, ofNode, ofCheck } = filterSql(query, nowMs, named);
+  const conditions = [applies(query), ...ofNode, ...ofCheck];
+  if (query.states.length > 0) conditions.push(rankSql(query.states.map(rankOf), values));
+  if (query.after !== undefined) conditions.push(afterSql(query.sort, query.after, values));
+  const { rows } = await sql.query<StoredCheck>(
+    `SELECT ${CHECK_COLUMNS} FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"
+     WHERE ${every(conditions)} ORDER BY ${orderSql(query.sort)} LIMIT $${values.push(query.limit + 1)}`,
+    values,
+  );
+  const { counts, silent } = await countChecks(sql, query, nowMs, named);
+  const states = query.states.length === 0 ? undefined : query.states;
+  const shown = rows.slice(0, query.limit);
+  const last = shown.at(-1);
+  return {
+    rows: shown.map(checkRow),
+    counts,
+    silent,
+    total: sumOfCounts(counts, states) + sumOfCounts(silent, states),
+    next: rows.length <= query.limit || last === undefined ? null : cursorOf(query.sort, last),
+  };
+}
+
+/** Ranks that follow one another are a range, in which an index has the rows in their order. */
+function rankSql(ranks: readonly number[], values: SqlValue[]): string {
+  const [first, last] = [Math.min(...ranks), Math.max(...ranks)];
+  if (new Set(ranks).size === last - first + 1) return `c.rank BETWEEN ${first} AND ${last}`;
+  return `c.rank = ANY($${values.push(ranks)}::int2[])`;
+}
+
+/** What is told of them at once; the list has the rest. */
+const PROBLEMS_MAX = 50;
+const RANKS = PROBLEM_STATES.map(rankOf);
+
+/** Whether a check applies, of a node that reports. */
+const COUNTS = `c.applies AND c."nodeId" NOT IN (
+  SELECT n.id FROM "Node" n WHERE NOT ${isLiveSql({ node: 'n', staleBefore: '$1' })})`;
+
+interface Row extends Omit<CheckProblem, 'state' | 'sinceMs'> {
+  readonly state: string;
+  readonly since: Date;
+}
+
+/**
+ * What is wrong on nodes that report, one row a check: a check of many nodes is one thing to read.
+ *
+ * When a switch dies there are a thousand times as many problems as PostgreSQL's statistics know of, and
+ * it would look up the problems of each node by itself. `NOT IN` leaves it no choice: it reads the nodes
+ * that are silent once, into a hash table.
+ */
+export async function findProblems(sql: Sql, nowMs: number): Promise<CheckProblem[]> {
+  const { rows } = await sql.query<Row>(
+    `WITH stands AS (
+       SELECT c."check", c.rank, count(*) AS nodes, max(c.since) AS since FROM "NodeCheck" c
+       WHERE c.rank = ANY($2::int2[]) AND ${COUNTS} GROUP BY 1, 2
+     ), worst AS (
+       SELECT DISTINCT ON ("check") "check", rank, since,
+         (sum(nodes) OVER (PARTITION BY "check"))::int4 AS nodes
+       FROM stands ORDER BY "check", rank
+     ), first AS (
+       SELECT * FROM worst ORDER BY rank, nodes DESC, since DESC, "check" LIMIT ${PROBLEMS_MAX}
+     )
+     SELECT first."check", one.state, first.since, one.output, one."nodeId", n.name AS "nodeName",
+       first.nodes
+     FROM first, LATERAL (
+       SELECT c.state, c.output, c."nodeId" FROM "NodeCheck" c
+       WHERE c."check" = first."check" AND c.rank = first.rank AND c.since = first.since AND ${COUNTS}
+       ORDER BY c."nodeId" LIMIT 1) one JOIN "Node" n ON n.id = one."nodeId"
+     ORDER BY first.rank, first.nodes DESC, first.since DESC, first."check"`,
+    [new Date(nowMs - STALE_AFTER_MS), RANKS],
+  );
+  return rows.map(({ since, state, ...row }) => ({
+    ...row,
+    state: checkState(state) ?? 'unknown',
+    sinceMs: since.getTime(),
+  }));
+}

@@ -1,0 +1,98 @@
+import { z } from 'zod';
+import { CHECK_STATES, type ResultState } from '@/common/base/check-state';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { CheckWhy } from '@/common/monitoring/check-view';
+import { readExplanationParts } from '@/common/monitoring/reported-explanation';
+import type { AgentRequest } from '@/common/protocol/agent-request';
+import type { AskNode } from '@/server/platform/requests/request-service';
+import type { CheckStore, StoredCheckDetail } from './check-store';
+
+export interface CheckRequestDeps {
+  readonly checks: CheckStore;
+  readonly clock: Clock;
+  readonly ask: AskNode;
+}
+
+/** What somebody else found out about a check. */
+export interface SubmittedCheck {
+  readonly state: ResultState;
+  readonly output: string;
+}
+
+/** Of a `CheckReport` what is looked at here; the rest is for others. */
+const told = z.object({ state: z.enum(CHECK_STATES), output: z.string() });
+type Told = z.output<typeof told>;
+const explained = z.object({ report: told, parts: z.unknown() });
+
+/** What only the agent of a node can say. */
+export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
+  async function kept(nodeId: string, check: string): Promise<StoredCheckDetail> {
+    const found = await checks.find(nodeId, check);
+    if (found !== undefined) return found;
+    throw new AppError('NOT_FOUND', `Check ${check} not found on node ${nodeId}.`);
+  }
+
+  return {
+    /**
+     * Why a check is as it is: evaluated now on its node; where that gives no answer, as it was
+     * kept when the check became a problem.
+     * @throws {AppError} NOT_FOUND
+     */
+    async explain(nodeId: string, check: string): Promise<CheckWhy> {
+      const found = await kept(nodeId, check);
+      try {
+        const answer = explained.safeParse(await ask(nodeId, { ask: 'explain-check', check }));
+        const parts = readExplanationParts(answer.data?.parts);
+        if (answer.success && parts !== undefined) {
+          const { state, output } = answer.data.report;
+          return { state, output, parts, atMs: clock.wallMs(), isLive: true, note: '' };
+        }
+        return keptWhy(found, 'The agent returned an invalid response.');
+      } catch (error) {
+        if (!AppError.is(error)) throw error;
+        return keptWhy(found, error.message);
+      }
+    },
+
+    /**
+     * Runs a check that would run anyway, now. What it comes to arrives as it always does.
+     * @throws {AppError} NOT_FOUND, or whatever keeps the node from answering
+     */
+    run: (nodeId: string, check: string): Promise<Told> =>
+      done(nodeId, { ask: 'run-check', check }),
+
+    /**
+     * Hands a result to a passive check. Its agent takes it, since how a check stands is its own: of
+     * a node that is away a result is refused, and not kept.
+     * @returns how it stands then, which a first bad result need not change
+     * @throws {AppError} NOT_FOUND; CONFLICT for a check that is not passive, or not for that node;
+     * or whatever keeps the node from answering
+     */
+    tell: (nodeId: string, check: string, result: SubmittedCheck): Promise<Told> =>
+      done(nodeId, { ask: 'tell-check', check, ...result }),
+  };
+
+  async function done(
+    nodeId: string,
+    question: Extract<AgentRequest, { ask: 'run-check' | 'tell-check' }>,
+  ): Promise<Told> {
+    await kept(nodeId, question.check);
+    const answer = told.safeParse(await ask(nodeId, question));
+    if (answer.success) return answer.data;
+    const text = 'The agent returned an invalid response.';
+    throw new AppError('UNREACHABLE', text);
+  }
+}
+
+function keptWhy({ row, explanation }: StoredCheckDetail, note: string): CheckWhy {
+  const parts = readExplanationParts(explanation) ?? [];
+  return {
+    state: row.state,
+    output: row.output,
+    parts,
+    atMs: row.sinceMs,
+    isLive: false,
+    note,
+  };
+}

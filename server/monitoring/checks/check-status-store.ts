@@ -1,0 +1,147 @@
+import { CHECK_STATES_BY_RANK, rankOf } from '@/common/base/check-counts';
+import type { Json } from '@/common/base/json';
+import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
+import { ALL_KEYS } from '@/common/protocol/node-document';
+import type { Sql } from '@/server/db/database';
+import { isNewer, type Origin } from '@/server/platform/report-origin';
+import { storedExplanation } from '../stored-explanation';
+
+const COUNTS = CHECK_STATES_BY_RANK.map(
+  (_, rank) => `(count(*) FILTER (WHERE c.rank = ${rank}))::int4`,
+).join(', ');
+
+/** The same for nodes to which checks of the same names apply. */
+const SET = `left(encode(sha256(convert_to(
+  string_agg(c."check", E'\\n' ORDER BY c."check" COLLATE "C"), 'UTF8')), 'hex'), 32)`;
+
+/**
+ * Adds up the checks of nodes in their rows, within the transaction that changed them: so that
+ * lists, counts and cells of thousands of nodes need not read their checks.
+ */
+export async function refreshCheckCounts(sql: Sql, nodeIds: readonly string[]): Promise<void> {
+  await sql.query(
+    `UPDATE "Node" node SET "checkCounts" = counted.counts, "checkSet" = counted.set
+     FROM (
+       SELECT wanted.id, ARRAY[${COUNTS}] AS counts, coalesce(${SET}, '') AS set
+       FROM unnest($1::text[]) AS wanted(id)
+       LEFT JOIN "NodeCheck" c ON c."nodeId" = wanted.id AND c.applies
+       GROUP BY wanted.id
+     ) counted
+     WHERE node.id = counted.id
+       AND (node."checkCounts", node."checkSet") IS DISTINCT FROM (counted.counts, counted.set)`,
+    [nodeIds],
+  );
+}
+
+export interface ReportedStatuses {
+  readonly origin: Origin;
+  readonly standings: readonly ReportedCheckStatus[];
+}
+
+/**
+ * Takes how checks stand, unless that is older than what is here or of a check that is gone.
+ * @param told of each node once: when a switch dies hundreds tell at once, and go in one statement
+ */
+export async function saveStatuses(sql: Sql, told: readonly ReportedStatuses[]): Promise<void> {
+  const some = told.filter(({ standings }) => standings.length > 0);
+  if (some.length === 0) return;
+  await sql.query(SAVE, [
+    some.map(({ origin }) => origin.nodeId),
+    some.map(({ origin }) => origin.epoch),
+    some.map(({ origin }) => origin.sequence),
+    some.map(({ origin }) => origin.currentEpoch),
+    some.map(({ standings }) => {
+      const newest = new Map(standings.map((one) => [one.check, one]));
+      return JSON.stringify([...newest.values()].map(rowOf));
+    }),
+  ]);
+}
+
+function rowOf(standing: ReportedCheckStatus): Json {
+  const { check, state, soft, durationMs } = standing;
+  return {
+    check,
+    pack: check.split('.', 1)[0] ?? '',
+    state,
+    rank: rankOf(state),
+    since: new Date(standing.sinceMs).toISOString(),
+    applies: standing.applies,
+    reason: standing.reason,
+    output: standing.output,
+    isFlapping: standing.isFlapping,
+    changePercent: rounded(standing.changePercent),
+    softState: soft?.state ?? null,
+    softAttempt: soft === null ? null : Math.min(soft.attempt, ATTEMPT_MAX),
+    lastResultAt:
+      standing.lastResultMs === null ? null : new Date(standing.lastResultMs).toISOString(),
+    durationMs: durationMs === null ? null : rounded(durationMs),
+    explanation: storedExplanation(standing.explanationJson),
+  };
+}
+
+const ATTEMPT_MAX = 1_000_000;
+
+/** A `real` holds neither the largest nor the smallest of numbers. */
+function rounded(value: number): number {
+  return Math.round(Math.min(value, 1e12) * 1_000) / 1_000;
+}
+
+/** Those that are set; the key of the row is its node and its check. */
+const COLUMNS = [
+  ['pack', 'text'],
+  ['state', 'text'],
+  ['rank', 'int2'],
+  ['since', 'timestamptz'],
+  ['applies', 'boolean'],
+  ['reason', 'text'],
+  ['output', 'text'],
+  ['isFlapping', 'boolean'],
+  ['changePercent', 'float4'],
+  ['softState', 'text'],
+  ['softAttempt', 'int4'],
+  ['lastResultAt', 'timestamptz'],
+  ['durationMs', 'float4'],
+  ['explanation', 'jsonb'],
+] as const;
+
+const NAMES = COLUMNS.map(([name]) => `"${name}"`);
+
+/** An agent that has started again tells a problem before it can say why: it is the one it explained. */
+const EXPLANATION = `COALESCE(excluded.explanation, CASE
+    WHEN "NodeCheck".state = excluded.state AND "NodeCheck".since = excluded.since
+    THEN "NodeCheck".explanation END)`;
+
+const newValueOf = (name: string) =>
+  `${name} = ${name === '"explanation"' ? EXPLANATION : `excluded.${name}`}`;
+
+const CURRENT = 'ANY($4::text[])';
+
+/** As in `isListOf`: the lists of these nodes, found by their nodes. */
+const SAVE = `WITH said AS (
+    SELECT * FROM unnest($1::text[], $2::text[], $3::int8[], $5::text[])
+      AS said("nodeId", epoch, sequence, standings)
+  ), list AS MATERIALIZED (
+    SELECT "nodeId", epoch, sequence, json FROM "NodeDocument"
+    WHERE "nodeId" = ANY($1) AND kind IS NOT DISTINCT FROM 'check' AND key = '${ALL_KEYS}'
+  )
+  INSERT INTO "NodeCheck" ("nodeId", "check", ${NAMES.join(', ')}, "softSince", epoch, sequence)
+  SELECT said."nodeId", told."check", ${NAMES.map((name) => `told.${name}`).join(', ')},
+    CASE WHEN told."softState" IS NULL THEN NULL ELSE told."lastResultAt" END,
+    said.epoch, said.sequence
+  FROM said, jsonb_to_recordset(said.standings::jsonb)
+    AS told("check" text, ${COLUMNS.map(([name, type]) => `"${name}" ${type}`).join(', ')})
+  WHERE NOT EXISTS (
+    SELECT FROM list WHERE list."nodeId" = said."nodeId" AND NOT list.json ? told."check"
+      AND NOT (${isNewer(
+        { epoch: 'list.epoch', sequence: 'list.sequence' },
+        { epoch: 'said.epoch', sequence: 'said.sequence', current: CURRENT },
+      )}))
+  ON CONFLICT ("nodeId", "check") DO UPDATE
+  SET ${NAMES.map(newValueOf).join(', ')},
+    "softSince" = CASE WHEN excluded."softAttempt" > "NodeCheck"."softAttempt"
+      THEN "NodeCheck"."softSince" ELSE excluded."softSince" END,
+    epoch = excluded.epoch, sequence = excluded.sequence
+  WHERE ${isNewer(
+    { epoch: '"NodeCheck".epoch', sequence: '"NodeCheck".sequence' },
+    { epoch: 'excluded.epoch', sequence: 'excluded.sequence', current: CURRENT },
+  )}`;

@@ -1,0 +1,46 @@
+import { z } from 'zod';
+import { machineText } from '@/common/base/text';
+import { COLLECTOR_STATES } from '@/common/fleet/collector';
+import type { CollectorView } from '@/common/fleet/node';
+import type { Bus } from '@/server/platform/live/bus';
+import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
+import type { AskNode } from '@/server/platform/requests/request-service';
+import type { CollectorStore } from './collector-store';
+
+export interface CollectorServiceDeps {
+  readonly collectors: CollectorStore;
+  readonly bus: Bus;
+  readonly ask: AskNode;
+}
+
+export type CollectorService = ReturnType<typeof createCollectorService>;
+
+/** Of a `CollectorDetail` what is looked at here. */
+const ran = z.object({ state: z.enum(COLLECTOR_STATES), reason: machineText(4_096) });
+
+type CollectorRan = z.output<typeof ran>;
+
+export function createCollectorService({ collectors, bus, ask }: CollectorServiceDeps) {
+  return {
+    list: (nodeId: string): Promise<CollectorView[]> => collectors.list(nodeId),
+
+    /**
+     * Runs a collector that would run anyway, now. What it gave arrives as it always does.
+     * @throws {AppError} whatever keeps the node from answering
+     */
+    async run(nodeId: string, collector: string): Promise<CollectorRan> {
+      const answer = await ask(nodeId, { ask: 'run-collector', collector });
+      return parseResponse(answer, bySchema(ran));
+    },
+
+    /** All collectors of a node again, whenever one of them said something new. */
+    async *watch(
+      nodeId: string,
+      signal: AbortSignal | undefined,
+    ): AsyncGenerator<readonly CollectorView[], void> {
+      for await (const events of bus.follow('collectors', signal)) {
+        if (events.some((event) => event.nodeId === nodeId)) yield await collectors.list(nodeId);
+      }
+    },
+  };
+}

@@ -1,0 +1,44 @@
+import { AppError } from '@/common/base/errors';
+import type { NodeConfiguration, PackDetail, PackRow } from '@/common/packs/configuration-view';
+import type { Database } from '@/server/db/database';
+import type { DocumentStore } from '@/server/fleet/nodes/document-store';
+import { findPackDetail, listPacks } from './pack-store';
+
+export interface ConfigurationServiceDeps {
+  readonly database: Database;
+  readonly documents: DocumentStore;
+}
+
+/** How nodes are set up: packs, parameters, files, groups. */
+export function createConfigurationService({ database, documents }: ConfigurationServiceDeps) {
+  return {
+    packs: (): Promise<PackRow[]> => listPacks(database),
+
+    /** @throws {AppError} NOT_FOUND for a pack that no node has */
+    async pack(name: string): Promise<PackDetail> {
+      const found = await findPackDetail(database, name);
+      if (found.forms.length > 0 || found.faults.length > 0) return found;
+      throw new AppError('NOT_FOUND', `No node has reported pack ${name}.`);
+    },
+
+    async onNode(nodeId: string): Promise<NodeConfiguration> {
+      const [packs, faults, groups, detectors, roles, told] = await Promise.all([
+        documents.list(nodeId, 'pack'),
+        documents.find(nodeId, 'pack-faults', ''),
+        documents.find(nodeId, 'groups', ''),
+        documents.list(nodeId, 'detector'),
+        documents.list(nodeId, 'role'),
+        database.prisma.nodeDocument.aggregate({ where: { nodeId }, _max: { at: true } }),
+      ]);
+      const memberships = [...(groups?.memberships ?? [])];
+      return {
+        packs,
+        faults: faults?.faults ?? [],
+        memberships: memberships.sort((a, b) => a.group.localeCompare(b.group)),
+        detectors,
+        roles,
+        toldMs: told._max.at?.getTime() ?? null,
+      };
+    },
+  };
+}

@@ -1,0 +1,104 @@
+import type { Clock } from '@/common/base/clock';
+import {
+  DEPLOYMENT_VALID_MS,
+  type PackDeployment,
+  packDeploymentTranscript,
+  type SignedPackDeployment,
+} from '@/common/protocol/pack-deployments';
+import type { ServerIdentity } from '@/server/access/identity/server-identity';
+import type { Database } from '@/server/db/database';
+import { findRevision } from './revision-store';
+import { revisionFor, undoneBefore } from './rollouts/rollout-store';
+
+export interface DeploymentSignerDeps {
+  readonly database: Database;
+  readonly identity: Pick<ServerIdentity, 'sign' | 'fingerprint'>;
+  readonly clock: Clock;
+}
+
+/** A revision of a scope, ready for agents. */
+interface HandedOut {
+  readonly keyId: string;
+  readonly issuedMs: number;
+  readonly order: SignedPackDeployment;
+  /** Of its files. */
+  readonly hashes: ReadonlySet<string>;
+}
+
+/** An order is signed anew when a quarter of its time is over. */
+export const RENEWED_MS = DEPLOYMENT_VALID_MS / 4;
+const KEPT_MAX = 4;
+
+/** Who is to be handed packs. */
+export interface PackReceiver {
+  readonly nodeId: string;
+  /** It knows what others may have, and hands that on. */
+  readonly handsOn: boolean;
+}
+
+/**
+ * Signs a revision when it is handed out: revisions are kept for ever, while the key that signs may
+ * be another by the time that a node comes back.
+ */
+export class DeploymentSigner {
+  readonly #deps: DeploymentSignerDeps;
+  /** By scope, number and who may have it; of a scope two are handed out while one is rolled out. */
+  readonly #handedOut = new Map<string, Promise<HandedOut | undefined>>();
+
+  constructor(deps: DeploymentSignerDeps) {
+    this.#deps = deps;
+  }
+
+  /** What a node is to run of a scope; nothing where nobody wrote any, or its turn has not come. */
+  async find(scope: string, receiver: PackReceiver): Promise<HandedOut | undefined> {
+    const { revision, isForAll } = await revisionFor(this.#deps.database, scope, receiver.nodeId);
+    if (revision === 0) return undefined;
+    // An agent of an earlier version refuses a word that it does not know.
+    const maySay = isForAll && receiver.handsOn;
+    const key = `${scope} ${revision} ${maySay}`;
+    const before = this.#handedOut.get(key);
+    const known = await before;
+    if (known !== undefined && this.#isGood(known)) return known;
+    // Many ask at once after a change; the first of them has it signed.
+    const isBegun = this.#handedOut.get(key) !== before;
+    const signing = (isBegun && this.#handedOut.get(key)) || this.#sign(scope, revision, maySay);
+    this.#handedOut.set(key, signing);
+    signing.catch(() => this.#handedOut.delete(key));
+    this.#forget(scope);
+    return signing;
+  }
+
+  #isGood({ keyId, issuedMs }: HandedOut): boolean {
+    const { identity, clock } = this.#deps;
+    const ageMs = Math.abs(clock.wallMs() - issuedMs);
+    return keyId === identity.fingerprint && ageMs < RENEWED_MS;
+  }
+
+  /** All but the last few of a scope: nobody asks for those any more. */
+  #forget(scope: string): void {
+    const keys = [...this.#handedOut.keys()].filter((key) => key.startsWith(`${scope} `));
+    for (const key of keys.slice(0, -KEPT_MAX)) this.#handedOut.delete(key);
+  }
+
+  async #sign(scope: string, wanted: number, isForAll: boolean): Promise<HandedOut | undefined> {
+    const { database, identity, clock } = this.#deps;
+    const revision = await findRevision(database, scope, wanted);
+    if (revision === undefined) return undefined;
+    const { number, files } = revision;
+    const issuedMs = clock.wallMs();
+    const expiresMs = issuedMs + DEPLOYMENT_VALID_MS;
+    const undone = await undoneBefore(database, scope, number);
+    const order: PackDeployment = {
+      ...{ scope, revision: number, issuedMs, expiresMs, files: [...files] },
+      ...(undone.length > 0 && { undone }),
+      ...(isForAll && { isForAll }),
+    };
+    const text = JSON.stringify(order);
+    return {
+      keyId: identity.fingerprint,
+      issuedMs,
+      order: { text, ...identity.sign(packDeploymentTranscript(text)) },
+      hashes: new Set(files.map(({ sha256 }) => sha256)),
+    };
+  }
+}

@@ -1,0 +1,98 @@
+import { parseDocument, stringify } from 'yaml';
+import { createPath, pathText } from '@/common/expression/path';
+import type { CustomCheck } from '@/common/monitoring/custom-check';
+import type { PackTexts } from '@/common/packs/edits/pack-edit';
+import type { PackFileChange } from '@/common/packs/pack-revision';
+import { overridesIn, withOverride } from './threshold-files';
+
+export const CUSTOM_PACK = 'custom';
+const PARAMETERS_PATH = `${CUSTOM_PACK}/parameters.yaml`;
+const SEVERITIES = ['critical', 'warning'] as const;
+
+export function customCheckPath({ kind, name }: Pick<CustomCheck, 'kind' | 'name'>): string {
+  return `${CUSTOM_PACK}/${kind === 'node' ? 'checks' : 'rules'}/${name}.yaml`;
+}
+
+function parameterOf(name: string, severity: string): string {
+  return `${name.replaceAll('-', '_')}_${severity}`;
+}
+
+function thresholdsOf(check: CustomCheck) {
+  return SEVERITIES.flatMap((severity) => {
+    const value = check[severity];
+    return value === null ? [] : [{ severity, value }];
+  });
+}
+
+/** A check whose thresholds are parameters, so that they can be overridden and backtested. */
+export function nodeCheckFiles(
+  check: Extract<CustomCheck, { kind: 'node' }>,
+  files: PackTexts,
+): PackFileChange[] {
+  const { name, summary, direction, path, group } = check;
+  const reference = `{{${pathText(createPath('collector', path))}}}`;
+  const value = path.includes('*')
+    ? `${direction === 'above' ? 'max' : 'min'}(${reference})`
+    : reference;
+  const parameters = parseDocument(files.get(PARAMETERS_PATH) ?? '');
+  const conditions = thresholdsOf(check).flatMap(({ severity, value: threshold }) => {
+    const parameter = parameterOf(name, severity);
+    const help = `The state is ${severity} if the value is ${direction} this threshold.`;
+    parameters.set(parameter, parameters.createNode({ type: 'float', default: threshold, help }));
+    return [
+      [
+        `${severity}_if`,
+        `{{variables.value}} ${direction === 'above' ? '>' : '<'} {{parameters.${parameter}}}`,
+      ],
+      [
+        `${severity}_output`,
+        `value is {{variables.shown}} (threshold {{parameters.${parameter}}})`,
+      ],
+    ];
+  });
+  const definition = {
+    summary,
+    ...(group !== '' && { if_group: group }),
+    ...(check.skipsMissing && { if: `not is_missing(${reference})` }),
+    variables: { value, shown: 'round({{variables.value}}, 2)' },
+    ...Object.fromEntries(conditions),
+    ok_output: 'value is {{variables.shown}}',
+    for: check.for,
+  };
+  return [
+    { path: customCheckPath(check), text: stringify(definition, { lineWidth: 0 }) },
+    { path: PARAMETERS_PATH, text: parameters.toString({ lineWidth: 0 }) },
+  ];
+}
+
+/** A Prometheus rule file with one rule per severity. */
+export function queryRuleText(check: Extract<CustomCheck, { kind: 'query' }>): string {
+  const { name, summary, direction, critical } = check;
+  // A trailing comment would swallow the closing parenthesis.
+  const query = check.query.includes('#') ? `(${check.query}\n)` : `(${check.query})`;
+  const [beyond, within] = direction === 'above' ? ['>', '<='] : ['<', '>='];
+  const rules = thresholdsOf(check).map(({ severity, value }) => ({
+    alert: name,
+    expr: `${query} ${beyond} ${value}${severity === 'warning' && critical !== null ? ` ${within} ${critical}` : ''}`,
+    for: check.for,
+    labels: { severity },
+    annotations: {
+      summary: summary.replaceAll('{{', '{ {'),
+      description: `value is {{ $value | humanize }} (threshold ${value})`,
+    },
+  }));
+  return stringify({ groups: [{ name, interval: '15s', rules }] }, { lineWidth: 0 });
+}
+
+/** Removes a node check's parameters and overrides. */
+export function withoutCheckParameters(name: string, files: PackTexts): PackFileChange[] {
+  let text = files.get(PARAMETERS_PATH) ?? '';
+  for (const override of overridesIn(text, 'global').filter(({ check }) => check === name)) {
+    text = withOverride(text, 'global', { ...override, enabled: null, values: {} });
+  }
+  if (text === '') return [{ path: PARAMETERS_PATH, text: null }];
+  const parameters = parseDocument(text);
+  for (const severity of SEVERITIES) parameters.delete(parameterOf(name, severity));
+  const isEmpty = Object.keys(parameters.toJS()).length === 0;
+  return [{ path: PARAMETERS_PATH, text: isEmpty ? null : parameters.toString({ lineWidth: 0 }) }];
+}

@@ -1,0 +1,53 @@
+import { parse, parseDocument, stringify } from 'yaml';
+import {
+  type CheckOverride,
+  OVERRIDE_PARAMETERS,
+  overrideLine,
+  overrideLines,
+  parseOverride,
+} from '@/common/monitoring/check-override';
+import { withParameters } from '@/common/packs/edits/level-parameters';
+import { withoutValues } from '@/common/packs/edits/set-values';
+import type { PushedLevel } from '@/common/packs/pack-revision';
+
+const HELP = 'Check settings for groups, nodes and mounts. Edit them on the page of the check.';
+
+export function overridesIn(text: string, level: PushedLevel): CheckOverride[] {
+  return overrideLines(Object(parse(text))[OVERRIDE_PARAMETERS[level]]).map(parseOverride);
+}
+
+/** The numeric values that a parameters file sets or defines. */
+export function valuesIn(text: string, names: readonly string[]): Record<string, number> {
+  const written = Object(parse(text));
+  const values = names.map(
+    (name) => [name, Number.parseFloat(written[name]?.default ?? written[name])] as const,
+  );
+  return Object.fromEntries(values.filter(([, value]) => Number.isFinite(value)));
+}
+
+/** Sets `values`, and unsets the other `names`. */
+export function withThresholds(
+  text: string,
+  names: readonly string[],
+  values: Readonly<Record<string, number>>,
+): string {
+  const unset = names.filter((name) => !(name in values));
+  const set = Object.keys(values).length === 0 ? text : withParameters(text, stringify(values));
+  return set === '' ? '' : (withoutValues(set, unset) ?? '');
+}
+
+/** Replaces the entry with the same check and selectors. An empty override removes it. */
+export function withOverride(text: string, level: PushedLevel, override: CheckOverride): string {
+  const keyOf = ({ check, group, node, mount }: CheckOverride) =>
+    JSON.stringify([check, group, node, mount]);
+  const before = overridesIn(text, level);
+  const others = before.filter((one) => keyOf(one) !== keyOf(override));
+  const isEmpty = override.enabled === null && Object.keys(override.values).length === 0;
+  if (isEmpty && others.length === before.length) return text;
+  const lines = [...others, ...(isEmpty ? [] : [override])].map(overrideLine);
+  const document = parseDocument(text);
+  const name = OVERRIDE_PARAMETERS[level];
+  if (lines.length === 0) document.delete(name);
+  else document.set(name, document.createNode({ type: 'strings', help: HELP, default: lines }));
+  return Object.keys(document.toJS()).length === 0 ? '' : document.toString({ lineWidth: 0 });
+}

@@ -1,0 +1,233 @@
+import { AppError } from '@/common/base/errors';
+import { parameterMismatch } from '@/common/base/parameter';
+import {
+  byPriority,
+  type CheckOverride,
+  matchingOverrides,
+  overrideLabel,
+} from '@/common/monitoring/check-override';
+import type { CheckDetail } from '@/common/monitoring/check-view';
+import type { ThresholdEdit, ThresholdLevel, Thresholds } from '@/common/monitoring/threshold';
+import type { PackTexts } from '@/common/packs/edits/pack-edit';
+import type { ParameterField } from '@/common/packs/edits/parameter-fields';
+import {
+  GLOBAL_SCOPE,
+  levelOfScope,
+  type SavedRevision,
+  scopeOfZone,
+} from '@/common/packs/pack-revision';
+import type { Database } from '@/server/db/database';
+import { listZones } from '@/server/fleet/zones/zone-store';
+import { findDefinitions } from '@/server/monitoring/checks/check-definitions';
+import type { Actor } from '@/server/platform/actor';
+import type { WriteForm } from '../form-writer';
+import type { PackEditor } from '../pack-editor';
+import type { RevisionService } from '../revision-service';
+import { shippedPacks } from '../shipped-packs';
+import { overridesIn, valuesIn, withOverride, withThresholds } from './threshold-files';
+
+export interface ThresholdServiceDeps {
+  readonly database: Database;
+  readonly revisions: RevisionService;
+  readonly editor: PackEditor;
+  readonly writeForm: WriteForm;
+}
+
+export interface ThresholdService {
+  /** @param nodeId marks the levels that apply to this node */
+  get(check: string, nodeId: string | undefined): Promise<Thresholds>;
+  set(edit: ThresholdEdit, by: Actor): Promise<SavedRevision>;
+}
+
+interface CheckInfo {
+  readonly name: string;
+  readonly pack: string;
+  /** Of the pack's parameters file. */
+  readonly path: string;
+  readonly hasMounts: boolean;
+  readonly parameters: CheckDetail['parameters'];
+}
+
+interface ZonedOverride extends CheckOverride {
+  readonly zone: string;
+}
+
+const NO_SELECTORS = { group: '', node: '', mount: '' };
+
+/** A check's thresholds at each level. */
+export function createThresholdService(deps: ThresholdServiceDeps): ThresholdService {
+  return {
+    get: (check, nodeId) => readThresholds(deps, check, nodeId),
+    set: (edit, by) => setThresholds(deps, edit, by),
+  };
+}
+
+async function findCheck(database: Database, check: string, nodeId?: string): Promise<CheckInfo> {
+  const { definitions, parameters } = await findDefinitions(database, check, nodeId);
+  const card = definitions[0]?.card;
+  if (card === undefined) throw new AppError('NOT_FOUND', `No node has reported check ${check}.`);
+  const hasMounts = card.expressions.some(({ text }) => text.includes('collector.diskusage.*'));
+  return {
+    name: card.name,
+    pack: card.pack,
+    path: `${card.pack}/parameters.yaml`,
+    hasMounts,
+    parameters,
+  };
+}
+
+async function numericFields(
+  editor: PackEditor,
+  scope: string,
+  { pack, parameters }: CheckInfo,
+): Promise<ParameterField[]> {
+  const used = new Set(parameters.map(({ parameter }) => parameter.name));
+  const fields = await editor.parameters(scope, pack);
+  return fields.filter(
+    ({ name, type, isSecret }) =>
+      used.has(name) && !isSecret && (type === 'int' || type === 'float'),
+  );
+}
+
+async function readThresholds(
+  { database, revisions, editor }: ThresholdServiceDeps,
+  check: string,
+  nodeId: string | undefined,
+): Promise<Thresholds> {
+  const info = await findCheck(database, check, nodeId);
+  const fields = await numericFields(editor, GLOBAL_SCOPE, info);
+  const names = fields.map(({ name }) => name);
+  const zones = (await listZones(database)).map(({ name }) => name);
+  const overrides: ZonedOverride[] = [];
+  for (const zone of ['', ...zones]) {
+    const scope = zone === '' ? GLOBAL_SCOPE : scopeOfZone(zone);
+    const text =
+      (await revisions.files(scope)).files.find(({ path }) => path === info.path)?.text ?? '';
+    overrides.push(
+      ...overridesOfLevel(text, scope, info.name, names).map((one) => ({ ...one, zone })),
+    );
+  }
+  const nodes = await database.prisma.node.findMany({
+    where: { id: { in: [nodeId ?? '', ...overrides.map(({ node }) => node)] } },
+    select: { id: true, name: true, zone: true, memberOf: true },
+  });
+  const node = nodes.find(({ id }) => id === nodeId);
+  const target = { id: node?.id ?? '', groups: new Set(node?.memberOf) };
+  const levelOf = (override: ZonedOverride): ThresholdLevel => {
+    const { zone, group, mount, values, enabled } = override;
+    const nodeName = nodes.find(({ id }) => id === override.node)?.name ?? override.node;
+    const label =
+      [zone && `zone ${zone}`, overrideLabel({ group, mount, node: nodeName })]
+        .filter(Boolean)
+        .join(', ') || 'all nodes';
+    const isInZone = zone === '' || (node !== undefined && zone === (node.zone || 'default'));
+    return {
+      label: label.charAt(0).toUpperCase() + label.slice(1),
+      scope: { zone, group, nodeId: override.node, mount },
+      values,
+      enabled,
+      applies: isInZone && matchingOverrides([override], target, '').length > 0,
+    };
+  };
+  const fixed = (label: string, values: Record<string, number>): ThresholdLevel[] =>
+    Object.keys(values).length === 0
+      ? []
+      : [{ label, scope: null, values, enabled: null, applies: true }];
+  const local = info.parameters
+    .filter(
+      ({ parameter }) =>
+        node !== undefined && parameter.level === 'local' && names.includes(parameter.name),
+    )
+    .map(({ parameter }) => [parameter.name, Number(parameter.value)] as const);
+  return {
+    fields: fields.map(({ name, help, unit = '' }) => ({ name, help, unit })),
+    hasMounts: info.hasMounts,
+    zones,
+    levels: [
+      ...fixed('Default', valuesIn(shippedPacks().get(info.path) ?? '', names)),
+      ...overrides.sort(byPriority).map(levelOf),
+      ...fixed('File on the host', Object.fromEntries(local)),
+    ],
+  };
+}
+
+/** The level's plain values count as an override without selectors. */
+function overridesOfLevel(
+  text: string,
+  scope: string,
+  check: string,
+  names: readonly string[],
+): CheckOverride[] {
+  const own = overridesIn(text, levelOfScope(scope)).filter((one) => one.check === check);
+  const plain = own.find((one) => overrideLabel(one) === '');
+  const whole = {
+    check,
+    ...NO_SELECTORS,
+    enabled: plain?.enabled ?? null,
+    values: { ...valuesIn(text, names), ...plain?.values },
+  };
+  const isSet = whole.enabled !== null || Object.keys(whole.values).length > 0;
+  return [...(isSet ? [whole] : []), ...own.filter((one) => one !== plain)];
+}
+
+async function setThresholds(
+  { database, editor, writeForm }: ThresholdServiceDeps,
+  edit: ThresholdEdit,
+  by: Actor,
+): Promise<SavedRevision> {
+  const { zone, group, nodeId: node, mount } = edit.scope;
+  const scope = zone === '' ? GLOBAL_SCOPE : scopeOfZone(zone);
+  const info = await findCheck(database, edit.check);
+  const fields = await numericFields(editor, scope, info);
+  validateValues(edit, fields);
+  await validateScope(database, edit, info);
+  const label = overrideLabel({ group, node, mount });
+  const changes = (files: PackTexts) => {
+    const before = files.get(info.path) ?? '';
+    const isPlain = label === '';
+    const withValues = isPlain
+      ? withThresholds(
+          before,
+          fields.map(({ name }) => name),
+          edit.values,
+        )
+      : before;
+    const override = {
+      check: info.name,
+      group,
+      node,
+      mount,
+      enabled: edit.enabled,
+      values: isPlain ? {} : edit.values,
+    };
+    return [
+      { path: info.path, text: withOverride(withValues, levelOfScope(scope), override) || null },
+    ];
+  };
+  const reason = `Edit ${edit.check} for ${label || 'all nodes'}`.slice(0, 500);
+  return writeForm({ scope, reason, isForAgents: true, changes }, by);
+}
+
+function validateValues({ check, values }: ThresholdEdit, fields: readonly ParameterField[]): void {
+  for (const [name, value] of Object.entries(values)) {
+    const field = fields.find((one) => one.name === name);
+    if (field === undefined)
+      throw new AppError('INVALID', `${name} is not a threshold of ${check}.`);
+    const expected = parameterMismatch(field, value);
+    if (expected !== undefined)
+      throw new AppError('INVALID', `${name}: expected ${expected}, found ${value}.`);
+  }
+}
+
+async function validateScope(
+  database: Database,
+  { check, scope, values, enabled }: ThresholdEdit,
+  { hasMounts }: CheckInfo,
+): Promise<void> {
+  const { nodeId, mount } = scope;
+  if (enabled === null && Object.keys(values).length === 0) return;
+  if (mount !== '' && !hasMounts) throw new AppError('INVALID', `${check} does not check mounts.`);
+  if (nodeId !== '' && (await database.prisma.node.count({ where: { id: nodeId } })) === 0) {
+    throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+  }
+}

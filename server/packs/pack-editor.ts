@@ -1,0 +1,145 @@
+import { AppError } from '@/common/base/errors';
+import { packManifest } from '@/common/base/pack';
+import { parseYamlValue } from '@/common/base/parse-yaml';
+import { hashOfText } from '@/common/node/text-hash';
+import { modifiesHosts } from '@/common/packs/change-kind';
+import { editPack, type PackEdit, type PackTexts } from '@/common/packs/edits/pack-edit';
+import { type ParameterField, parameterFields } from '@/common/packs/edits/parameter-fields';
+import {
+  type CatalogueFile,
+  type CatalogueLevel,
+  type CatalogueRow,
+  GLOBAL_SCOPE,
+  type PackEditDraft,
+  scopeOfZone,
+} from '@/common/packs/pack-revision';
+import type { Database, Sql } from '@/server/db/database';
+import { listZones } from '@/server/fleet/zones/zone-store';
+import { revisionOf } from './commit-revision';
+import { listPacks } from './configuration/pack-store';
+import { findOrigins, findTexts } from './revision-store';
+import { findRulePacks } from './rule-packs';
+
+export interface PackEditorDeps {
+  readonly database: Database;
+  /** The packs that came with this server. */
+  readonly shipped: () => PackTexts;
+}
+
+export type PackEditor = ReturnType<typeof createPackEditor>;
+
+/** What people do with packs as a whole: every edit is worked out here, and pushed as any other change. */
+export function createPackEditor({ database, shipped }: PackEditorDeps) {
+  async function lineages(scope: string): Promise<readonly CatalogueFile[]> {
+    const { files } = await revisionOf(database, scope);
+    if (files.length === 0) return [];
+    const origins = await findOrigins(database, scope);
+    return files.map(({ path }) => {
+      const text = shipped().get(path);
+      const origin = origins.get(path);
+      if (text === undefined) return { path, lineage: 'own' };
+      if (origin === undefined) return { path, lineage: 'unknown' };
+      // Parameters are laid over one another by name, so that they never fall behind.
+      const isCurrent = path.endsWith('/parameters.yaml') || origin === hashOfText(text);
+      return { path, lineage: isCurrent ? 'current' : 'behind' };
+    });
+  }
+
+  async function levelsOf(scope: string) {
+    const { number: base, texts: present } = await textsOf(database, scope);
+    const below: [PackTexts, ...PackTexts[]] = [shipped()];
+    if (scope !== GLOBAL_SCOPE) below.push((await textsOf(database, GLOBAL_SCOPE)).texts);
+    return { base, present, below };
+  }
+
+  return {
+    /** What may be set of a pack for a scope, for a form; no secrets. */
+    async parameters(scope: string, pack: string): Promise<readonly ParameterField[]> {
+      return parameterFields(pack, await levelsOf(scope));
+    },
+
+    /**
+     * What an edit of a level would change; nothing is in force until it is pushed.
+     * @throws {AppError} NOT_FOUND, CONFLICT in a sentence
+     */
+    async edit(scope: string, edit: PackEdit): Promise<PackEditDraft> {
+      const { base, present, below } = await levelsOf(scope);
+      const edited = editPack(edit, {
+        ...{ present, below },
+        origins: edit.does === 'update' ? await originsOf(database, scope) : new Map(),
+        ...(edit.does === 'promote' && { from: await promotedFrom(database, edit.from, scope) }),
+      });
+      const before = edited.changes.map(({ path }) => [path, present.get(path) ?? ''] as const);
+      const rulePacks = await findRulePacks(database);
+      return {
+        scope,
+        base,
+        before: Object.fromEntries(before),
+        modifiesHosts: edited.changes.some(({ path }) => modifiesHosts(path, rulePacks)),
+        ...edited,
+      };
+    },
+
+    /** Every pack that is shipped, pushed or on a node, with what this server lays over it. */
+    async catalogue(): Promise<readonly CatalogueRow[]> {
+      const zones = await listZones(database);
+      const scopes = [GLOBAL_SCOPE, ...zones.map(({ name }) => scopeOfZone(name))];
+      const levels: CatalogueLevel[] = [];
+      for (const scope of scopes) levels.push({ scope, files: await lineages(scope) });
+      const onNodes = new Map((await listPacks(database)).map((row) => [row.name, row]));
+      const manifests = manifestsOf(shipped());
+      const pushed = levels.flatMap(({ files }) => files.map(({ path }) => packOf(path)));
+      const names = [...new Set([...manifests.keys(), ...onNodes.keys(), ...pushed])].sort();
+      return names.map((name) => ({
+        name,
+        summary: manifests.get(name)?.summary ?? onNodes.get(name)?.summary ?? '',
+        version: manifests.get(name)?.version ?? '',
+        nodes: onNodes.get(name)?.nodes ?? 0,
+        levels: levels
+          .map(({ scope, files }) => ({
+            scope,
+            files: files.filter(({ path }) => packOf(path) === name),
+          }))
+          .filter(({ files }) => files.length > 0),
+      }));
+    },
+  };
+}
+
+async function textsOf(sql: Sql, scope: string) {
+  const { number, files } = await revisionOf(sql, scope);
+  const texts = await findTexts(
+    sql,
+    files.map(({ sha256 }) => sha256),
+  );
+  return { number, texts: new Map(files.map((file) => [file.path, texts.get(file.sha256) ?? ''])) };
+}
+
+async function originsOf(sql: Sql, scope: string): Promise<PackTexts> {
+  const origins = await findOrigins(sql, scope);
+  const texts = await findTexts(sql, [...origins.values()]);
+  return new Map([...origins].map(([path, hash]) => [path, texts.get(hash) ?? '']));
+}
+
+/** All nodes may get what a zone has; a zone has what all nodes get already. */
+async function promotedFrom(sql: Sql, from: string, to: string): Promise<PackTexts> {
+  if (to === GLOBAL_SCOPE && from !== GLOBAL_SCOPE) return (await textsOf(sql, from)).texts;
+  throw new AppError(
+    'INVALID',
+    'Specify a zone, such as zone:lyon, to promote the pack to global.',
+  );
+}
+
+function manifestsOf(texts: PackTexts) {
+  const found = [...texts].flatMap(([path, text]) => {
+    const manifest = path.endsWith('/pack.yaml')
+      ? packManifest.safeParse(parseYamlValue(path, text)).data
+      : null;
+    return manifest ? [[manifest.name, manifest] as const] : [];
+  });
+  return new Map(found);
+}
+
+function packOf(path: string): string {
+  return path.split('/', 1)[0] ?? '';
+}

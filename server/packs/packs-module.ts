@@ -1,0 +1,30 @@
+import type { Log } from '@/common/base/log';
+import { type AgentPacksDeps, createAgentPacks } from './agent-packs';
+import { createPackEditor } from './pack-editor';
+import { renewDeployments } from './renew-deployments';
+import { createRevisionService, type RevisionServiceDeps } from './revision-service';
+import { RolloutDriver } from './rollouts/rollout-driver';
+import { createRolloutService } from './rollouts/rollout-service';
+import { shippedPacks } from './shipped-packs';
+
+export type PacksModuleDeps = AgentPacksDeps &
+  Omit<RevisionServiceDeps, 'shipped'> & { readonly log: Log };
+
+/** The packs that the server owns: how people change them, how they go out, how agents get them. */
+export function openPacksModule(given: PacksModuleDeps) {
+  const deps = { ...given, shipped: shippedPacks };
+  const stopDriver = new RolloutDriver(deps).start();
+  const stopRenewing = renewDeployments(deps);
+  return {
+    services: {
+      revisions: createRevisionService(deps),
+      rollouts: createRolloutService(deps),
+      packDesk: createPackEditor(deps),
+    },
+    agents: createAgentPacks(deps),
+    stop(): Promise<void> {
+      stopRenewing();
+      return stopDriver();
+    },
+  };
+}

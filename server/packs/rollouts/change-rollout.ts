@@ -1,0 +1,67 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import type { Database, Sql } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { lockOpenRollout, type StoredRollout, saveRollout } from './rollout-store';
+
+export interface ChangeTools {
+  readonly database: Database;
+  readonly audit: AuditService;
+  readonly timeline: TimelineService;
+  readonly bus: Bus;
+  readonly clock: Clock;
+}
+
+/** As the timeline tells it. */
+const WORDS = {
+  pause: 'paused',
+  resume: 'resumed',
+  abort: 'rolled back',
+  approve: 'approved',
+  edit: 'changed the waves of',
+} as const;
+
+export type RolloutAction = keyof typeof WORDS;
+
+/** What becomes of it, within the transaction. */
+export type MakeChange = (rollout: StoredRollout, sql: Sql) => Change | Promise<Change>;
+
+type Change = Partial<Pick<StoredRollout, 'state' | 'reason' | 'plan'>>;
+
+interface Asked {
+  readonly scope: string;
+  readonly act: RolloutAction;
+  readonly by: Actor;
+}
+
+/**
+ * What a person does with the roll-out of a scope that is open.
+ * @throws {AppError} NOT_FOUND where there is none
+ */
+export async function changeRollout(
+  { database, audit, bus, timeline }: ChangeTools,
+  { scope, act, by }: Asked,
+  make: MakeChange,
+): Promise<void> {
+  const changed = await database.transaction(async (sql) => {
+    const before = await lockOpenRollout(sql, scope);
+    if (before === undefined) {
+      throw new AppError('NOT_FOUND', `No rollout is in progress for ${scope}.`);
+    }
+    const after = { ...before, ...(await make(before, sql)) };
+    await saveRollout(sql, before, after);
+    await audit.record(sql, {
+      ...{ by, action: `rollout.${act}`, target: `packs:${scope}`, targetName: scope },
+      before: { state: before.state, plan: before.plan },
+      after: { state: after.state, plan: after.plan, revision: after.revision },
+    });
+    return after;
+  });
+  bus.publish({ kind: 'packs', scope });
+  const text = `${WORDS[act]} revision ${changed.revision} of the packs for ${scope}`;
+  const kind = 'configuration-pushed';
+  await timeline.record({ kind, nodeId: null, actor: by.user.name, text });
+}

@@ -1,0 +1,114 @@
+import {
+  FLEET_IS_PAUSED,
+  IS_WAIVED,
+  LEGACY_IS_WAIVED,
+  LEGACY_WAITS_FOR_TURN,
+  WAITS_FOR_TURN,
+} from '@/common/compliance/compliance';
+import { STALE_AFTER_MS } from '@/common/fleet/node';
+import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
+import {
+  type HealthSignal,
+  type ObservedNode,
+  RANK_OF_NO_RESULT,
+} from '@/common/packs/rollout-progress';
+import type { Sql } from '@/server/db/database';
+import { ZONE_OF_NODE } from '@/server/db/node-sql';
+import { isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
+
+export interface Observed {
+  readonly scope: string;
+  /** Those only; every node that the packs are for where it is left out. */
+  readonly nodeIds?: readonly string[] | null;
+  /** Rules that drifted before are no news. */
+  readonly sinceMs: number;
+  readonly nowMs: number;
+}
+
+/** A generator whose values are not there at first, since collectors have to run, is no fault yet. */
+const FIRST_VALUES_MS = 60_000;
+
+/** Nodes as they stand, in an order that spreads the first waves over the fleet. */
+export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly ObservedNode[]> {
+  const { scope, nodeIds = null, nowMs } = asked;
+  const { rows } = await sql.query<
+    Omit<ObservedNode, 'groups' | 'signs'> & { memberOf: string[]; zone: string }
+  >(
+    `SELECT "Node".id AS "nodeId", name, "memberOf", ${ZONE_OF_NODE} AS zone,
+       COALESCE(taken.revision, 0) AS revision, COALESCE(taken.refused, 0) AS refused,
+       COALESCE(taken.reason, '') AS refusal,
+       CASE WHEN ${isLiveSql({ staleBefore: '$2' })} THEN 'here'
+            WHEN "lastReportAt" IS NULL OR "silentToldAt" IS NOT NULL OR ${isGone('dead')}
+              OR ${isGone('left')} THEN 'gone'
+            ELSE 'unsure' END AS presence
+     FROM "Node" LEFT JOIN "NodePacks" taken ON taken."nodeId" = "Node".id AND taken.scope = $1
+     WHERE admission = 'active' AND ($1 = $4 OR $1 = $5 || ${ZONE_OF_NODE})
+       AND ($3::text[] IS NULL OR "Node".id = ANY($3::text[]))
+     ORDER BY md5("Node".id)`,
+    [scope, new Date(nowMs - STALE_AFTER_MS), nodeIds, GLOBAL_SCOPE, scopeOfZone('')],
+  );
+  const signs = await signsOf(sql, asked);
+  return rows.map(({ memberOf, zone, ...node }) => ({
+    ...node,
+    groups: new Set([...memberOf, scopeOfZone(zone)]),
+    signs: signs.get(node.nodeId) ?? [],
+  }));
+}
+
+/** Why a rule has not mended what it found lately, as its node told of it last. */
+const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
+  SELECT told ->> 'reason' FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS told
+  WHERE file."nodeId" = rule."nodeId" AND file.kind = 'rules' AND file.key = rule.rules
+    AND told ->> 'name' = rule.rule LIMIT 1) END`;
+
+/**
+ * Checks that are no good, or may not be; rules that cannot be kept, those that were kept and are not
+ * any more, and those that are about to change their node. What a new rule finds is what it was written
+ * for, and no fault of the revision; but a generator that finds no value for its template writes nothing.
+ */
+async function signsOf(sql: Sql, { nodeIds = null, sinceMs, nowMs }: Observed) {
+  const { rows } = await sql.query<HealthSignal & { nodeId: string }>(
+    `SELECT "nodeId", 'check:' || "check" AS key, rank::int4 AS rank,
+       rank < ${RANK_OF_NO_RESULT} AS "isSure", false AS "isAhead",
+       "check" || ' is ' || state || ': ' || left(output, 200) AS text
+     FROM "NodeCheck" WHERE applies AND rank <= ${RANK_OF_NO_RESULT}
+       AND ($1::text[] IS NULL OR "nodeId" = ANY($1::text[]))
+     UNION ALL
+     SELECT "nodeId", 'check:' || "check", array_position(ARRAY['critical', 'warning', 'unknown'], "softState") - 1,
+       false, false, "check" || ' may be ' || "softState" || ': rechecking'
+     FROM "NodeCheck" WHERE applies AND "softState" IN ('critical', 'warning', 'unknown')
+       AND ($1::text[] IS NULL OR "nodeId" = ANY($1::text[]))
+     UNION ALL
+     SELECT rule."nodeId", 'rule:' || rule.rules || '.' || rule.rule,
+       CASE rule.state WHEN 'error' THEN 0 WHEN 'drifted' THEN 1 ELSE 2 END,
+       NOT "isAhead" AND (rule.state <> 'unknown' OR rule.since < $3), "isAhead",
+       'the rule “' || rule.rule || '” of ' || rule.rules || CASE WHEN "isAhead" THEN ': ' || left(why.reason, 300)
+         ELSE CASE rule.state WHEN 'error' THEN ' fails: ' WHEN 'drifted' THEN ' has drifted: '
+           ELSE ' writes nothing: ' END || left(COALESCE(event.text, ''), 300) END
+     FROM "NodeRule" rule LEFT JOIN LATERAL (
+       SELECT text, "from", at FROM "RuleEvent" event
+       WHERE event.rules = rule.rules AND event.rule = rule.rule AND event."nodeId" = rule."nodeId"
+       ORDER BY at DESC, id DESC LIMIT 1) event ON true
+       CROSS JOIN LATERAL (SELECT COALESCE(${REASON}, '') AS reason) why
+       CROSS JOIN LATERAL (SELECT why.reason IN ($4, $7) OR starts_with(why.reason, $5) AS "isAhead") ahead
+     WHERE ($1::text[] IS NULL OR rule."nodeId" = ANY($1::text[])) AND (rule.state = 'error' OR "isAhead"
+       OR (rule.state = 'unknown' AND split_part(rule.rules, '.', 2) = 'generators')
+       OR (rule.state = 'drifted' AND event."from" IN ('compliant', 'fixed') AND event.at > $2
+         AND NOT starts_with(why.reason, $6) AND NOT starts_with(why.reason, $8)))`,
+    [
+      nodeIds,
+      new Date(sinceMs),
+      new Date(nowMs - FIRST_VALUES_MS),
+      WAITS_FOR_TURN,
+      FLEET_IS_PAUSED,
+      IS_WAIVED,
+      LEGACY_WAITS_FOR_TURN,
+      LEGACY_IS_WAIVED,
+    ],
+  );
+  const byNode = new Map<string, HealthSignal[]>();
+  for (const { nodeId, ...sign } of rows) {
+    byNode.set(nodeId, [...(byNode.get(nodeId) ?? []), sign]);
+  }
+  return byNode;
+}

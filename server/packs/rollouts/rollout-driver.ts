@@ -1,0 +1,121 @@
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { repeat } from '@/common/base/repeat';
+import { isOpen } from '@/common/packs/rollout';
+import { frozenBy } from '@/common/packs/rollout-policy';
+import { evaluateRollout, isDue, type Rollout, release } from '@/common/packs/rollout-progress';
+import type { Sql } from '@/server/db/database';
+import { findChanged } from '../revision-store';
+import type { ChangeTools } from './change-rollout';
+import { withoutNewFindings } from './new-findings';
+import { observeNodes } from './node-health-queries';
+import { rollBack } from './roll-back';
+import {
+  lockOpenRollout,
+  movingScopes,
+  readPolicy,
+  type StoredRollout,
+  saveRollout,
+} from './rollout-store';
+
+export interface RolloutDriverDeps extends ChangeTools {
+  readonly log: Log;
+}
+
+const LOOK_MS = 2_000;
+const TOLD_AGAIN_MS = 30_000;
+
+interface Step {
+  readonly before: StoredRollout;
+  readonly after: Rollout;
+}
+
+/**
+ * Takes roll-outs further, every two seconds. Each look is one transaction that reads all it knows
+ * from the database: a server that is killed loses nothing by it, and any server may go on.
+ */
+export class RolloutDriver {
+  readonly #deps: RolloutDriverDeps;
+
+  constructor(deps: RolloutDriverDeps) {
+    this.#deps = deps;
+  }
+
+  /** @returns how to stop */
+  start(): () => Promise<void> {
+    const { clock, log } = this.#deps;
+    const onError = (error: unknown) => {
+      log.warn('failed to check rollouts', { reason: messageOf(error) });
+    };
+    return repeat(() => this.look(), { clock, onError, pauseMs: LOOK_MS });
+  }
+
+  async look(): Promise<void> {
+    const { database, log } = this.#deps;
+    for (const scope of await movingScopes(database)) {
+      try {
+        const step = await database.transaction((sql) => this.#advance(sql, scope));
+        if (step !== undefined) await this.#tell(scope, step);
+      } catch (error) {
+        // The others go on, and what goes wrong there is taken back.
+        log.warn('failed to check a rollout', { scope, reason: messageOf(error) });
+      }
+    }
+  }
+
+  async #advance(sql: Sql, scope: string): Promise<Step | undefined> {
+    const before = await lockOpenRollout(sql, scope);
+    if (before === undefined) return undefined;
+    const nowMs = this.#deps.clock.wallMs();
+    const asked = { scope, sinceMs: before.createdMs, nowMs };
+    const nodeIds = before.nodes.map(({ nodeId }) => nodeId);
+    const touched = withoutNewFindings(
+      await observeNodes(sql, { ...asked, nodeIds }),
+      await findChanged(sql, scope, before.revision),
+    );
+    let after = evaluateRollout(before, new Map(touched.map((node) => [node.nodeId, node])), nowMs);
+    if (isDue(after)) {
+      const frozen = frozenBy(await readPolicy(sql), nowMs);
+      after =
+        frozen === undefined
+          ? release(after, await observeNodes(sql, asked), nowMs)
+          : { ...after, reason: frozen };
+    }
+    await saveRollout(sql, before, after);
+    if (after.state === 'undone') {
+      const undoing = { reason: after.reason, by: 'server' } as const;
+      await rollBack(sql, this.#deps, before, undoing);
+    }
+    return { before, after };
+  }
+
+  async #tell(scope: string, { before, after }: Step): Promise<void> {
+    const { bus, timeline, log } = this.#deps;
+    if (turnsOf(before) !== turnsOf(after) || before.state !== after.state) {
+      bus.publish({ kind: 'packs', scope });
+    }
+    if (after.state === 'undone') bus.publish({ kind: 'alerts', what: 'outside', id: '' });
+    const words = wordsOf(before, after);
+    if (words === undefined) return;
+    const text = `revision ${after.revision} of the packs for ${scope} ${words}`;
+    log.info('rollout advanced', { text });
+    await timeline.record({ kind: 'configuration-pushed', nodeId: null, actor: 'server', text });
+  }
+}
+
+/**
+ * How nodes stand to it, as far as agents have to hear of it. Whoever has not taken it is told once more
+ * from time to time: a server may have ended between its look and what it was to tell.
+ */
+function turnsOf({ nodes, lookedMs }: Rollout): string {
+  const told = (sinceMs: number) => Math.floor((lookedMs - sinceMs) / TOLD_AGAIN_MS);
+  return nodes.map(({ state, sinceMs }) => (state === 'handed' ? told(sinceMs) : state)).join();
+}
+
+function wordsOf(before: Rollout, after: Rollout): string | undefined {
+  if (after.state === 'undone') return `was rolled back automatically: ${after.reason}`;
+  if (!isOpen(after.state)) return 'is fully deployed';
+  if (after.wave === before.wave) return undefined;
+  const reached = after.nodes.filter(({ wave }) => wave === after.wave).length;
+  return `advanced to wave ${after.wave} of ${after.plan.waves.length}: ${reached} of its nodes`;
+}

@@ -1,0 +1,132 @@
+import { isDeepStrictEqual } from 'node:util';
+import { AppError } from '@/common/base/errors';
+import {
+  ROLLOUT_STATE_LABELS,
+  type RolloutPlan,
+  type RolloutState,
+  type RolloutView,
+} from '@/common/packs/rollout';
+import type { RolloutPolicyChange } from '@/common/packs/rollout-policy';
+import type { Actor } from '@/server/platform/actor';
+import { authoriseRules } from '../authorise-rules';
+import { findChanged, packsWithRules } from '../revision-store';
+import {
+  type ChangeTools,
+  changeRollout,
+  type MakeChange,
+  type RolloutAction,
+} from './change-rollout';
+import { rollBack } from './roll-back';
+import { lockPolicy, readPolicy, type StoredRollout, savePolicy } from './rollout-store';
+import { viewRollouts } from './rollout-view-queries';
+
+/** What somebody looked at before agreeing to it. */
+export interface SeenRollout {
+  readonly revision: number;
+  /** Where the waves were shown. */
+  readonly plan?: RolloutPlan | undefined;
+}
+
+export type RolloutService = ReturnType<typeof createRolloutService>;
+
+const SHOWN = 5;
+
+/** What people do with revisions that are on their way. */
+export function createRolloutService(deps: ChangeTools) {
+  const { database, clock } = deps;
+  const change = (scope: string, act: RolloutAction, by: Actor, make: MakeChange) =>
+    changeRollout(deps, { scope, act, by }, make);
+  return {
+    /** The newest first. */
+    list: (scope: string): Promise<readonly RolloutView[]> => viewRollouts(database, scope, SHOWN),
+
+    /** Nobody else gets it until it goes on; what goes wrong is undone all the same. */
+    pause: (scope: string, by: Actor) =>
+      change(scope, 'pause', by, (rollout) => {
+        requireState(rollout, 'running');
+        return { state: 'paused', reason: `paused by ${by.user.name}` };
+      }),
+
+    resume: (scope: string, by: Actor) =>
+      change(scope, 'resume', by, (rollout) => {
+        requireState(rollout, 'paused');
+        return { state: 'running', reason: '' };
+      }),
+
+    /** Takes it back from whoever has it. */
+    abort: (scope: string, reason: string, by: Actor) =>
+      change(scope, 'abort', by, async (rollout, sql) => {
+        const why = `aborted by ${by.user.name}: ${reason}`;
+        await rollBack(sql, deps, rollout, { reason: why, by });
+        return { state: 'undone', reason: why };
+      }),
+
+    /**
+     * @param seen what was looked at: the revision, and the waves where they were shown
+     * @throws {AppError} FORBIDDEN for whoever pushed it; CONFLICT where another one took its place
+     */
+    approve: (scope: string, { revision, plan }: SeenRollout, by: Actor) =>
+      change(scope, 'approve', by, async (rollout, sql) => {
+        if (rollout.revision !== revision) {
+          const message = `You approved revision ${revision}, but the current rollout is revision ${rollout.revision}. Review it first.`;
+          throw new AppError('CONFLICT', message);
+        }
+        requireState(rollout, 'waiting');
+        if (plan !== undefined && !isDeepStrictEqual(plan, rollout.plan)) {
+          const message = `The waves changed to ${rollout.plan.waves.join(', ')}. Review them again.`;
+          throw new AppError('CONFLICT', message);
+        }
+        if (rollout.authorId === by.user.id) {
+          throw new AppError('FORBIDDEN', 'You cannot approve your own push.');
+        }
+        const changed = await findChanged(sql, scope, revision);
+        authoriseRules(changed, by, clock.wallMs(), await packsWithRules(sql));
+        return { state: 'running', reason: '' };
+      }),
+
+    /** Other waves, or other times, for what has not happened yet. */
+    edit: (scope: string, plan: RolloutPlan, by: Actor) =>
+      change(scope, 'edit', by, async ({ wave, plan: before, state, authorId }, sql) => {
+        const isAgreed = state !== 'waiting' && (await readPolicy(sql)).needsApproval;
+        if (isAgreed && authorId === by.user.id) {
+          const message = 'These waves are approved. Only another user can change them.';
+          throw new AppError('FORBIDDEN', message);
+        }
+        const isKept = before.waves.slice(0, wave).every((text, at) => plan.waves[at] === text);
+        if (isKept) return { plan };
+        const message = `The first ${wave} waves are deployed and cannot be changed: ${before.waves.slice(0, wave).join(', ')}.`;
+        throw new AppError('CONFLICT', message);
+      }),
+
+    policy: () => readPolicy(database),
+
+    savePolicy: (wanted: RolloutPolicyChange, by: Actor) => changePolicy(deps, wanted, by),
+  };
+}
+
+/** @throws {AppError} CONFLICT where it is another by now than the one that was changed */
+function changePolicy(
+  { database, audit }: Pick<ChangeTools, 'database' | 'audit'>,
+  { before: seen, ...policy }: RolloutPolicyChange,
+  by: Actor,
+): Promise<void> {
+  return database.transaction(async (sql) => {
+    await lockPolicy(sql);
+    const before = await readPolicy(sql);
+    if (seen !== undefined && JSON.stringify(seen) !== JSON.stringify(before)) {
+      const message = 'Another user changed the deployment policy. Review it and try again.';
+      throw new AppError('CONFLICT', message);
+    }
+    await savePolicy(sql, policy);
+    const target = { target: 'packs:policy', targetName: 'deployment policy' };
+    await audit.record(sql, { by, action: 'rollout.policy', ...target, before, after: policy });
+  });
+}
+
+function requireState({ state, revision }: StoredRollout, wanted: RolloutState): void {
+  if (state === wanted) return;
+  throw new AppError(
+    'CONFLICT',
+    `Revision ${revision} is ${ROLLOUT_STATE_LABELS[state]}, not ${ROLLOUT_STATE_LABELS[wanted]}.`,
+  );
+}

@@ -1,0 +1,231 @@
+import type { RolloutPlan, RolloutState } from '@/common/packs/rollout';
+import { type RolloutPolicy, rolloutPolicy } from '@/common/packs/rollout-policy';
+import type { Rollout, RolloutNode } from '@/common/packs/rollout-progress';
+import { UNDONE_MAX } from '@/common/protocol/pack-deployments';
+import type { Sql } from '@/server/db/database';
+
+export interface StoredRollout extends Rollout {
+  readonly scope: string;
+  /** The previous revision; 0 for none. */
+  readonly base: number;
+  readonly author: string;
+  readonly authorId: string;
+  readonly createdMs: number;
+  /** Earlier numbers of this rollout. */
+  readonly superseded: readonly number[];
+}
+
+type Row = Omit<StoredRollout, 'nodes' | 'createdMs' | 'lookedMs'> & {
+  readonly createdAt: Date;
+  readonly lookedAt: Date;
+};
+
+const COLUMNS =
+  'scope, revision, base, plan, state, reason, wave, "heldMs", author, "authorId", "createdAt", "lookedAt"';
+const OPEN = `state NOT IN ('done', 'undone')`;
+
+export interface NewRollout
+  extends Pick<StoredRollout, 'scope' | 'revision' | 'base' | 'author' | 'authorId' | 'createdMs'> {
+  readonly plan: RolloutPlan;
+  readonly state: RolloutState;
+}
+
+export async function addRollout(sql: Sql, rollout: NewRollout): Promise<void> {
+  const { scope, revision, base, plan, state, author, authorId, createdMs } = rollout;
+  await sql.query(
+    `INSERT INTO "PackRollout" (${COLUMNS})
+     VALUES ($1, $2, $3, $4::jsonb, $5, '', 0, 0, $6, $7, $8, $8)`,
+    [scope, revision, base, JSON.stringify(plan), state, author, authorId, new Date(createdMs)],
+  );
+}
+
+/** Scopes with a roll-out that somebody has to look at. */
+export async function movingScopes(sql: Sql): Promise<readonly string[]> {
+  const { rows } = await sql.query<{ scope: string }>(
+    `SELECT scope FROM "PackRollout" WHERE state IN ('running', 'paused') ORDER BY scope`,
+  );
+  return rows.map(({ scope }) => scope);
+}
+
+/** The one that is open, held for this transaction: no other server takes it further meanwhile. */
+export async function lockOpenRollout(sql: Sql, scope: string): Promise<StoredRollout | undefined> {
+  const { rows } = await sql.query<Row>(
+    `SELECT ${COLUMNS}, superseded FROM "PackRollout" WHERE scope = $1 AND ${OPEN} FOR UPDATE`,
+    [scope],
+  );
+  return (await withNodes(sql, scope, rows))[0];
+}
+
+/** The newest first. */
+export async function listRollouts(
+  sql: Sql,
+  scope: string,
+  limit: number,
+): Promise<readonly StoredRollout[]> {
+  const { rows } = await sql.query<Row>(
+    `SELECT ${COLUMNS}, superseded FROM "PackRollout" WHERE scope = $1 ORDER BY revision DESC LIMIT $2`,
+    [scope, limit],
+  );
+  return withNodes(sql, scope, rows);
+}
+
+async function withNodes(
+  sql: Sql,
+  scope: string,
+  rollouts: readonly Row[],
+): Promise<readonly StoredRollout[]> {
+  if (rollouts.length === 0) return [];
+  const { rows } = await sql.query<
+    Omit<RolloutNode, 'sinceMs'> & { readonly revision: number; readonly since: Date }
+  >(
+    `SELECT revision, "nodeId", wave, state, since, reason, known, pinned FROM "PackRolloutNode"
+     WHERE scope = $1 AND revision = ANY($2::int4[]) ORDER BY wave, "nodeId"`,
+    [scope, rollouts.map(({ revision }) => revision)],
+  );
+  return rollouts.map(({ createdAt, lookedAt, ...rollout }) => ({
+    ...rollout,
+    createdMs: createdAt.getTime(),
+    lookedMs: lookedAt.getTime(),
+    nodes: rows
+      .filter(({ revision }) => revision === rollout.revision)
+      .map(({ revision: _, since, ...node }) => ({ ...node, sinceMs: since.getTime() })),
+  }));
+}
+
+/** Writes what has become of it; nodes only where they are others than before. */
+export async function saveRollout(
+  sql: Sql,
+  before: StoredRollout,
+  { plan, state, reason, wave, heldMs, lookedMs, nodes }: Rollout,
+): Promise<void> {
+  const { scope, revision } = before;
+  await sql.query(
+    `UPDATE "PackRollout" SET plan = $3::jsonb, state = $4, reason = $5, wave = $6, "heldMs" = $7,
+       "lookedAt" = $8 WHERE scope = $1 AND revision = $2`,
+    [
+      ...[scope, revision, JSON.stringify(plan), state],
+      ...[reason, wave, Math.round(heldMs), new Date(lookedMs)],
+    ],
+  );
+  const known = new Map(before.nodes.map((node) => [node.nodeId, JSON.stringify(node)]));
+  const changed = nodes.filter((node) => known.get(node.nodeId) !== JSON.stringify(node));
+  if (changed.length === 0) return;
+  await sql.query(
+    `INSERT INTO "PackRolloutNode" (scope, revision, "nodeId", wave, state, since, reason, known)
+     SELECT $1, $2, one."nodeId", one.wave, one.state, to_timestamp(one."sinceMs" / 1000.0),
+       one.reason, one.known
+     FROM jsonb_to_recordset($3::jsonb)
+       AS one("nodeId" text, wave int4, state text, "sinceMs" float8, reason text, known jsonb)
+     ON CONFLICT (scope, revision, "nodeId") DO UPDATE SET state = excluded.state,
+       since = excluded.since, reason = excluded.reason, known = excluded.known,
+       pinned = CASE WHEN excluded.state <> 'queued' THEN "PackRolloutNode".pinned END`,
+    [scope, revision, JSON.stringify(changed)],
+  );
+}
+
+interface Rebase {
+  readonly base: number;
+  readonly revision: number;
+  /** Whether updated nodes keep their revision until the rollout ends. */
+  readonly pinsNodes: boolean;
+}
+
+/** Continues an open rollout between two newer revisions. */
+export async function rebaseRollout(
+  sql: Sql,
+  { scope, revision: former }: StoredRollout,
+  { base, revision, pinsNodes }: Rebase,
+): Promise<void> {
+  if (pinsNodes) {
+    await sql.query(
+      `UPDATE "PackRolloutNode" SET pinned = COALESCE(pinned, revision)
+       WHERE scope = $1 AND revision = $2 AND state IN ('handed', 'taken')`,
+      [scope, former],
+    );
+  }
+  await sql.query(
+    `UPDATE "PackRollout" SET superseded = superseded || revision, revision = $3, base = $4
+     WHERE scope = $1 AND revision = $2`,
+    [scope, former, revision, base],
+  );
+}
+
+export interface Rollback extends Pick<StoredRollout, 'scope' | 'revision' | 'reason'> {
+  readonly at: Date;
+}
+
+/** Automatic rollbacks since a time. */
+export async function findRollbacks(sql: Sql, sinceMs: number): Promise<readonly Rollback[]> {
+  const { rows } = await sql.query<Rollback>(
+    `SELECT scope, revision, reason, "lookedAt" AS at FROM "PackRollout" rollout
+     WHERE state = 'undone' AND "lookedAt" > $1 AND EXISTS (
+       SELECT FROM "PackRolloutNode" node
+       WHERE node.scope = rollout.scope AND node.revision = rollout.revision AND node.state = 'failed')
+     ORDER BY scope, revision`,
+    [new Date(sinceMs)],
+  );
+  return rows;
+}
+
+export interface DeployTarget {
+  /** 0 for none. */
+  readonly revision: number;
+  /** Nobody's turn is yet to come. */
+  readonly isForAll: boolean;
+}
+
+/**
+ * Which revision a node is to run: while one is rolled out, that one once the node's turn has come,
+ * and the one before until then.
+ */
+export async function revisionFor(sql: Sql, scope: string, nodeId: string): Promise<DeployTarget> {
+  const { rows } = await sql.query<DeployTarget>(
+    `SELECT CASE WHEN rollout.scope IS NULL THEN newest.number WHEN turn.is_new THEN COALESCE(node.pinned, rollout.revision) ELSE rollout.base END AS revision, NOT turn.is_new AS "isForAll"
+     FROM (SELECT COALESCE(max(number), 0)::int4 AS number FROM "PackRevision" WHERE scope = $1) newest
+     LEFT JOIN "PackRollout" rollout ON rollout.scope = $1 AND rollout.${OPEN}
+     LEFT JOIN "PackRolloutNode" node ON node.scope = rollout.scope
+       AND node.revision = rollout.revision AND node."nodeId" = $2
+     CROSS JOIN LATERAL
+       (SELECT COALESCE(node.state IN ('handed', 'taken', 'failed'), false) AS is_new) turn`,
+    [scope, nodeId],
+  );
+  return rows[0] ?? { revision: 0, isForAll: false };
+}
+
+/** Revisions before this one that were taken back, the newest first; as many as an agent is told. */
+export async function undoneBefore(sql: Sql, scope: string, revision: number): Promise<number[]> {
+  const { rows } = await sql.query<{ revision: number }>(
+    `SELECT number AS revision FROM "PackRollout", unnest(superseded || revision) AS number
+     WHERE scope = $1 AND revision < $2 AND state = 'undone'
+     ORDER BY number DESC LIMIT ${UNDONE_MAX}`,
+    [scope, revision],
+  );
+  return rows.map((row) => row.revision);
+}
+
+/** Whether a revision was handed out to all: at once, or at the end of its roll-out. */
+export async function wasEverywhere(sql: Sql, scope: string, revision: number): Promise<boolean> {
+  const { rows } = await sql.query(
+    `SELECT FROM "PackRollout" WHERE scope = $1 AND $2 = ANY(superseded || revision) AND state <> 'done'`,
+    [scope, revision],
+  );
+  return rows.length === 0;
+}
+
+/** One who changes the policy at a time, so that each knows what it was. */
+export async function lockPolicy(sql: Sql): Promise<void> {
+  await sql.query('LOCK TABLE "PackPolicy" IN EXCLUSIVE MODE');
+}
+
+export async function readPolicy(sql: Sql): Promise<RolloutPolicy> {
+  const { rows } = await sql.query<{ policy: unknown }>('SELECT policy FROM "PackPolicy"');
+  return rolloutPolicy.parse(rows[0]?.policy ?? {});
+}
+
+export async function savePolicy(sql: Sql, policy: RolloutPolicy): Promise<void> {
+  await sql.query(
+    `INSERT INTO "PackPolicy" (id, policy) VALUES ('packs', $1::jsonb)
+     ON CONFLICT (id) DO UPDATE SET policy = excluded.policy`,
+    [JSON.stringify(policy)],
+  );
+}

@@ -1,0 +1,27 @@
+import { AppError } from '@/common/base/errors';
+import { parseYamlValue } from '@/common/base/parse-yaml';
+import { isRuleFile, parseRuleFile } from '@/common/metrics/rules/rule-file';
+import { validateOverrides } from '@/common/monitoring/check-override';
+import { monitorNameOf, parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { GLOBAL_SCOPE, type PackFileChange } from '@/common/packs/pack-revision';
+
+/**
+ * What a node would refuse anyway is said before it is sent to all of them.
+ * @throws {AppError} INVALID with the place
+ */
+export function validateText({ path, text }: PackFileChange, scope: string): void {
+  if (text === null || !/\.ya?ml$/.test(path)) return;
+  if (monitorNameOf(path) !== undefined) {
+    if (scope === GLOBAL_SCOPE) return void parseMonitorFile(path, text);
+    throw new AppError('INVALID', `${path}: deploy monitors to the global scope.`);
+  }
+  if (isRuleFile(path)) {
+    if (scope === GLOBAL_SCOPE) return void parseRuleFile(path, text);
+    throw new AppError(
+      'INVALID',
+      `${path}: rule files apply to the whole fleet; deploy them to the global scope.`,
+    );
+  }
+  const value = parseYamlValue(path, text);
+  if (path.endsWith('/parameters.yaml')) validateOverrides(path, value);
+}

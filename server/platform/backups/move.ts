@@ -1,0 +1,95 @@
+import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import { syncTree } from '@/server/db/create-data-directory';
+import { syncDirectory } from '@/server/db/durable-node-fs';
+import { type MoveOptions, moveDatabase } from '@/server/db/transfer/copy-database';
+import type { Filled } from '@/server/db/transfer/fill-database';
+import { openFreshDatabase } from '@/server/db/transfer/fresh-database';
+import { rowsOf, type TransferSession } from '@/server/db/transfer/transfer-session';
+import type { AuditLink } from '../audit/audit-chain';
+import type { AuditAuthor } from '../audit/audit-change';
+import { recordTransfer, replaceHead } from './transfer-record';
+
+export interface RecordedMoveOptions extends MoveOptions {
+  /** Who moves it, for the audit log of what was moved. */
+  readonly by: AuditAuthor;
+  readonly clock: Clock;
+  /** The server's part of the data directory. */
+  readonly folder: string;
+}
+
+/** The same into a PostgreSQL, and written down there. */
+export async function moveToPostgres(
+  source: TransferSession,
+  target: TransferSession,
+  options: RecordedMoveOptions,
+): Promise<Filled> {
+  const filled = await moveDatabase(source, target, options);
+  const link = await record(source, target, options);
+  replaceHead(options.folder, link, options.clock.wallMs());
+  return filled;
+}
+
+function record(
+  source: TransferSession,
+  target: TransferSession,
+  { by, clock }: RecordedMoveOptions,
+): Promise<AuditLink> {
+  const after = { from: source.name, to: target.kind };
+  return recordTransfer(target, { by, action: 'server.move', after, atMs: clock.wallMs() });
+}
+
+/**
+ * The same into a directory that holds no database yet; it appears there complete, or not at all.
+ *
+ * @param directory resolved; the caller holds its lock
+ */
+export async function moveToDirectory(
+  source: TransferSession,
+  directory: string,
+  options: RecordedMoveOptions & { readonly template?: string },
+): Promise<Filled> {
+  assertNoDatabase(directory);
+  const draft = `${directory}.moving`;
+  const target = await openFreshDatabase(draft, options.template);
+  let filled: Filled;
+  let link: AuditLink;
+  try {
+    filled = await moveDatabase(source, target, options);
+    link = await record(source, target, options);
+  } finally {
+    await target.close();
+  }
+  syncTree(draft);
+  rmSync(directory, { recursive: true, force: true });
+  renameSync(draft, directory);
+  syncDirectory(dirname(directory));
+  replaceHead(options.folder, link, options.clock.wallMs());
+  return filled;
+}
+
+/** @throws {AppError} CONFLICT when `directory` is there and not empty. */
+function assertNoDatabase(directory: string): void {
+  if (!existsSync(directory) || readdirSync(directory).length === 0) return;
+  throw new AppError(
+    'CONFLICT',
+    `${directory} already contains a database; move it aside, or specify another data directory with --data.`,
+  );
+}
+
+/** @throws {AppError} CONFLICT while servers work on the PostgreSQL that is to be moved. */
+export async function assertNoServers(session: TransferSession): Promise<void> {
+  const [row] = await rowsOf(session, SERVERS);
+  if (row?.[0] === '0') return;
+  throw new AppError(
+    'CONFLICT',
+    `OpsBro servers are using ${session.name} (${row?.[0]} connections); stop them first, or their new writes will not be migrated.`,
+  );
+}
+
+/** A server whose pool is empty still has the channel by which it hears of others, `opsbro server …`. */
+const SERVERS = `SELECT count(*) FROM pg_stat_activity
+  WHERE datname = current_database() AND pid <> pg_backend_pid()
+    AND (application_name = 'opsbro' OR starts_with(application_name, 'opsbro '))`;

@@ -1,0 +1,152 @@
+import type { EnrolmentChange } from '@/common/fleet/enrolment';
+import type { TimelineEntry } from '@/common/fleet/timeline';
+import { Mailbox } from './mailbox';
+
+/** Something that a page or an agent may be waiting for. Small: who wants more asks for it. */
+export type LiveEvent =
+  | { readonly kind: 'node'; readonly nodeId: string }
+  | { readonly kind: 'collectors'; readonly nodeId: string }
+  | { readonly kind: 'desired'; readonly nodeId: string }
+  /** What agents are told of zones; of one, or of all where it is empty. */
+  | { readonly kind: 'zones'; readonly nodeId: string }
+  /** The packs of a scope have another revision. */
+  | { readonly kind: 'packs'; readonly scope: string }
+  /** How checks stand, what happened to them, or what defines them: packs too. */
+  | { readonly kind: 'checks'; readonly nodeId: string }
+  /** How a node stands with its rules, or what happened to them. */
+  | { readonly kind: 'rules'; readonly nodeId: string }
+  /** The kill switch has moved, or waivers are others. */
+  | { readonly kind: 'enforcement' }
+  /** An agent is asked, by a server that it is not connected to. */
+  | { readonly kind: 'question'; readonly nodeId: string; readonly id: string }
+  /** Its question was taken to the agent, or answered. */
+  | {
+      readonly kind: 'answer';
+      readonly nodeId: string;
+      readonly id: string;
+      readonly isTaken: boolean;
+    }
+  /** The groups of a node, what detects them, or its roles. */
+  | { readonly kind: 'groups'; readonly nodeId: string }
+  /** What a node tells of the cluster: its members, what happened to them, how far they are. */
+  | { readonly kind: 'members'; readonly nodeId: string }
+  /** Somebody's rights ended or changed: of a person, of one session, or of one token. */
+  | {
+      readonly kind: 'access';
+      readonly userId?: string;
+      readonly sessionId?: string;
+      readonly tokenId?: string;
+    }
+  /** News of other servers may have been missed: whoever relies on them looks for himself. */
+  | { readonly kind: 'resync' }
+  /** Sessions of a node end, all but the holder's; empty for all. */
+  | {
+      readonly kind: 'agent-session';
+      readonly nodeId: string;
+      readonly holder: string;
+      readonly reason: string;
+    }
+  /** A machine came to the door, or what stands there was decided about. */
+  | {
+      readonly kind: 'enrolment';
+      readonly what: EnrolmentChange;
+      readonly nodeId: string;
+      readonly name: string;
+      readonly tokenId: string;
+    }
+  /**
+   * Of alerting: an incident, or what was sent of it; what people decided about one; silences, routes
+   * and channels; what another monitor said; what an agent told people, and that others may do that.
+   * `id`: of which one, or nothing.
+   */
+  | {
+      readonly kind: 'alerts';
+      readonly what:
+        | 'incident'
+        | 'delivery'
+        | 'acknowledgement'
+        | 'settings'
+        | 'outside'
+        | 'told'
+        | 'tellers';
+      readonly id: string;
+    }
+  | { readonly kind: 'timeline'; readonly entry: TimelineEntry };
+
+export type LiveEventOf<Kind extends LiveEvent['kind']> = Extract<LiveEvent, { kind: Kind }>;
+
+type Listener = (key: string, event: LiveEvent) => void;
+
+export type Bus = ReturnType<typeof createBus>;
+
+/** What happens, told to whoever listens now. */
+export function createBus() {
+  /** By kind: each agent follows several things, and each report is an event that none of them is for. */
+  const listeners = new Map<LiveEvent['kind'], Set<Listener>>();
+  let forward: ((event: LiveEvent) => void) | undefined;
+
+  function deliver(event: LiveEvent): void {
+    const key = keyOf(event);
+    for (const listener of listeners.get(event.kind) ?? []) listener(key, event);
+  }
+
+  return {
+    /** Tells who listens here, and on the other servers. */
+    publish(event: LiveEvent): void {
+      deliver(event);
+      forward?.(event);
+    },
+
+    /** Tells who listens here: another server has published it. */
+    deliver,
+
+    /** Where published events go beside this server, see `shareBus`. */
+    forwardTo(next: ((event: LiveEvent) => void) | undefined): void {
+      forward = next;
+    },
+
+    get listenerCount(): number {
+      return new Set([...listeners.values()].flatMap((some) => [...some])).size;
+    },
+
+    /**
+     * Events of one kind, or of some, in batches, from this call on (not from the first `next`), until `signal`
+     * ends or the reader does. A reader that is slow gets the newest event of each node only.
+     * Whoever does something else before the first `next` takes it with `using`, lest a failure
+     * there leave a listener behind.
+     * @param isWanted asked as an event is published: what is for one of 5,000 readers need not wake them all
+     */
+    follow<Kind extends LiveEvent['kind']>(
+      kinds: Kind | readonly Kind[],
+      signal: AbortSignal | undefined,
+      isWanted?: (event: LiveEventOf<Kind>) => boolean,
+    ): AsyncIterable<readonly LiveEventOf<Kind>[]> & Disposable {
+      const wanted: readonly Kind[] = typeof kinds === 'string' ? [kinds] : kinds;
+      const mailbox = new Mailbox<LiveEventOf<Kind>>(signal, {
+        onClose() {
+          for (const kind of wanted) listeners.get(kind)?.delete(listener);
+        },
+      });
+      const listener: Listener = (key, event) => {
+        const own = event as LiveEventOf<Kind>;
+        if (isWanted?.(own) ?? true) mailbox.put(key, own);
+      };
+      for (const kind of mailbox.isClosed ? [] : wanted) {
+        listeners.set(kind, (listeners.get(kind) ?? new Set<Listener>()).add(listener));
+      }
+      return mailbox;
+    },
+  };
+}
+
+function keyOf(event: LiveEvent): string {
+  if (event.kind === 'timeline') return event.entry.id;
+  if (event.kind === 'resync' || event.kind === 'enforcement') return '';
+  if (event.kind === 'enrolment') return `${event.nodeId} ${event.tokenId} ${event.what}`;
+  if (event.kind === 'question') return event.id;
+  if (event.kind === 'alerts') return `${event.what} ${event.id}`;
+  if (event.kind === 'packs') return event.scope;
+  if (event.kind === 'answer') return `${event.id} ${event.isTaken}`;
+  if (event.kind !== 'access') return event.nodeId;
+  return `${event.userId ?? ''} ${event.sessionId ?? ''} ${event.tokenId ?? ''}`;
+}

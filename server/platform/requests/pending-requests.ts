@@ -1,0 +1,115 @@
+import type { Clock } from '@/common/base/clock';
+import { formatDuration } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
+import type { AgentResponse, RequestEnvelope } from '@/common/protocol/agent-request';
+
+export type AgentResult = AgentResponse['answer'];
+
+/** Questions that an agent is asked at a time, and all agents of this server together. */
+const PER_NODE_MAX = 16;
+const ALL_MAX = 512;
+
+interface Listener {
+  readonly hear: (asked: RequestEnvelope) => void;
+}
+
+interface Pending {
+  readonly nodeId: string;
+  readonly listener: Listener;
+  readonly settle: (answer: AgentResult | AppError) => void;
+}
+
+/** Questions to the agents whose connection is with this server, until each was answered. */
+export class PendingRequests {
+  readonly #clock: Clock;
+  readonly #listeners = new Map<string, Listener>();
+  readonly #pending = new Map<string, Pending>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Whether the agent of a node listens here. */
+  has(nodeId: string): boolean {
+    return this.#listeners.has(nodeId);
+  }
+
+  /** What a node is asked, from now on until `signal`: its agent listens. */
+  async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<RequestEnvelope, void> {
+    const waiting: RequestEnvelope[] = [];
+    let wake = () => {};
+    const listener: Listener = {
+      hear(asked) {
+        waiting.push(asked);
+        wake();
+      },
+    };
+    this.#listeners.set(nodeId, listener);
+    const aborted = () => wake();
+    signal.addEventListener('abort', aborted, { once: true });
+    try {
+      while (!signal.aborted) {
+        const asked = waiting.shift();
+        if (asked !== undefined) yield asked;
+        else await new Promise<void>((resolve) => (wake = resolve));
+      }
+    } finally {
+      signal.removeEventListener('abort', aborted);
+      this.#leave(nodeId, listener);
+    }
+  }
+
+  /**
+   * @throws {AppError} UNREACHABLE when it does not listen here, goes, or takes too long; BUSY when
+   * it is asked too much
+   */
+  async ask(nodeId: string, asked: RequestEnvelope, timeoutMs: number): Promise<AgentResult> {
+    const listener = this.#listeners.get(nodeId);
+    if (listener === undefined) throw new AppError('UNREACHABLE', 'The agent is not connected.');
+    this.#checkRoom(nodeId);
+    return new Promise((resolve, reject) => {
+      const settle = (answer: AgentResult | AppError) => {
+        this.#pending.delete(asked.id);
+        cancel();
+        if (AppError.is(answer)) reject(answer);
+        else resolve(answer);
+      };
+      const cancel = this.#clock.after(timeoutMs, () => settle(noResponse(timeoutMs)));
+      this.#pending.set(asked.id, { nodeId, listener, settle });
+      listener.hear(asked);
+    });
+  }
+
+  /** @returns false for what this node was not asked, or not any more */
+  answer(nodeId: string, { id, answer }: AgentResponse): boolean {
+    const pending = this.#pending.get(id);
+    if (pending === undefined || pending.nodeId !== nodeId) return false;
+    pending.settle(answer);
+    return true;
+  }
+
+  #checkRoom(nodeId: string): void {
+    if (this.#pending.size >= ALL_MAX) {
+      throw new AppError('BUSY', 'Too many pending agent requests; try again in a moment.');
+    }
+    const own = [...this.#pending.values()].filter((one) => one.nodeId === nodeId);
+    if (own.length < PER_NODE_MAX) return;
+    throw new AppError(
+      'BUSY',
+      `The agent already has ${PER_NODE_MAX} pending requests; try again in a moment.`,
+    );
+  }
+
+  #leave(nodeId: string, listener: Listener): void {
+    if (this.#listeners.get(nodeId) === listener) this.#listeners.delete(nodeId);
+    for (const pending of [...this.#pending.values()]) {
+      if (pending.listener !== listener) continue;
+      pending.settle(new AppError('UNREACHABLE', 'The agent disconnected before responding.'));
+    }
+  }
+}
+
+export function noResponse(timeoutMs: number): AppError {
+  const waited = formatDuration(timeoutMs);
+  return new AppError('UNREACHABLE', `The agent did not respond within ${waited}.`);
+}

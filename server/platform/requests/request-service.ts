@@ -1,0 +1,122 @@
+import { randomBytes } from 'node:crypto';
+import type { Clock } from '@/common/base/clock';
+import { formatAgo } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
+import { type Json, parseJson } from '@/common/base/json';
+import type { Log } from '@/common/base/log';
+import { STALE_AFTER_MS } from '@/common/fleet/node';
+import type { AgentRequest, AgentResponse, RequestEnvelope } from '@/common/protocol/agent-request';
+import type { Database } from '@/server/db/database';
+import type { Bus } from '../live/bus';
+import { type AgentResult, PendingRequests } from './pending-requests';
+import { RequestRelay } from './request-relay';
+import { createRequestStore } from './request-store';
+
+export interface RequestServiceDeps {
+  readonly database: Database;
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+export interface RequestService {
+  /**
+   * Asks the agent of a node, wherever it is connected.
+   * @returns what `AgentRequest` says of each question: data of a stranger, to be checked
+   * @throws {AppError} in words for people: NOT_FOUND for an unknown node, UNREACHABLE for one that
+   * is not connected or does not answer, BUSY while too much is asked; or as the agent refuses it
+   */
+  ask(nodeId: string, question: AgentRequest, options?: RequestOptions): Promise<Json>;
+}
+
+export interface RequestOptions {
+  /** Default 20 s: the agent itself gives up on nearly everything after 5. */
+  readonly timeoutMs?: number;
+}
+
+/** What the ingest does with questions. */
+export interface RequestEndpoint {
+  /** What the agent of a node is asked, until `signal`. */
+  follow(nodeId: string, signal: AbortSignal): AsyncGenerator<RequestEnvelope, void>;
+  /** @throws {AppError} INVALID for an answer to what this node was not asked, or not any more */
+  answer(nodeId: string, answer: AgentResponse): void;
+}
+
+export interface RequestModule {
+  readonly questions: RequestService;
+  readonly door: RequestEndpoint;
+  stop(): void;
+}
+
+const TIMEOUT_MS = 20_000;
+const TIMEOUT_MS_MAX = 50_000;
+
+/** Questions to agents, and the way of their answers. */
+export function openRequestModule(deps: RequestServiceDeps): RequestModule {
+  const { database, clock } = deps;
+  const desk = new PendingRequests(clock);
+  const store = createRequestStore(database);
+  const relay = new RequestRelay({ ...deps, desk, store });
+  const { isShared } = database.channel;
+  if (isShared) relay.start();
+
+  async function ask(nodeId: string, question: AgentRequest, { timeoutMs }: RequestOptions = {}) {
+    const node = await store.nodeOf(nodeId);
+    if (node === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+    const asked = { id: randomBytes(12).toString('hex'), question };
+    const limitMs = Math.min(timeoutMs ?? TIMEOUT_MS, TIMEOUT_MS_MAX);
+    const answer = await answerOf(nodeId, asked, limitMs);
+    if (answer === undefined) throw notConnected(node, clock.wallMs());
+    return read(answer, node.name);
+  }
+
+  async function answerOf(nodeId: string, asked: RequestEnvelope, limitMs: number) {
+    if (desk.has(nodeId)) return desk.ask(nodeId, asked, limitMs);
+    return isShared ? relay.ask(nodeId, asked, limitMs) : undefined;
+  }
+
+  return {
+    questions: { ask },
+    door: {
+      follow: (nodeId, signal) => desk.follow(nodeId, signal),
+      answer(nodeId, answer) {
+        if (desk.answer(nodeId, answer)) return;
+        throw new AppError('INVALID', 'Unknown or expired request.');
+      },
+    },
+    stop: () => relay.stop(),
+  };
+}
+
+function read(answer: AgentResult, name: string): Json {
+  if (answer.is === 'refused') {
+    const { code, message } = answer;
+    if (code !== 'FAILED') throw new AppError(code, message);
+    throw new AppError('UNREACHABLE', `Request to ${name} failed: ${message}`);
+  }
+  const json = parseJson(answer.json);
+  if (json !== undefined) return json as Json;
+  throw new AppError('UNREACHABLE', `${name} returned an invalid response.`);
+}
+
+interface Away {
+  readonly name: string;
+  readonly lastReportMs: number | null;
+}
+
+function notConnected({ name, lastReportMs }: Away, nowMs: number): AppError {
+  if (lastReportMs === null) {
+    return new AppError('UNREACHABLE', `${name} is not connected: it has never reported.`);
+  }
+  if (nowMs - lastReportMs > STALE_AFTER_MS) {
+    const ago = formatAgo(lastReportMs, nowMs);
+    return new AppError('UNREACHABLE', `${name} is not connected: it last reported ${ago}.`);
+  }
+  return new AppError(
+    'UNREACHABLE',
+    `${name} is reporting but not accepting requests. It is still connecting, or its agent must be updated.`,
+  );
+}
+
+/** Asks the agent of a node something, and waits for its answer. */
+export type AskNode = RequestService['ask'];

@@ -1,0 +1,105 @@
+import type { Clock } from '@/common/base/clock';
+import type { TimelineEntry, TimelineFilter, TimelineKind } from '@/common/fleet/timeline';
+import type { Database } from '@/server/db/database';
+import type { Bus } from '../live/bus';
+import { CHANGE_KINDS, RUN_KINDS } from './change-kinds';
+import type { TimelineQuery, TimelineStore } from './timeline-store';
+
+export interface TimelineServiceDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly bus: Bus;
+  readonly clock: Clock;
+}
+
+export type TimelineService = ReturnType<typeof createTimelineService>;
+
+interface ChangeQuery {
+  /** What happened to all is told too. */
+  readonly nodeIds: readonly string[];
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** More marks than this cannot be told apart on a chart. */
+const CHANGES_MAX = 200;
+
+/** Entries that are read at once for a page that comes back. */
+const MISSED_AT_ONCE = 500;
+
+export function createTimelineService({ database, entries, bus, clock }: TimelineServiceDeps) {
+  async function* missedSince(
+    lastId: string | null,
+    filter: TimelineFilter,
+  ): AsyncGenerator<TimelineEntry> {
+    let after = lastId !== null && /^\d{1,18}$/.test(lastId) ? lastId : undefined;
+    while (after !== undefined) {
+      const missed = await entries.since(after, filter, MISSED_AT_ONCE);
+      yield* missed;
+      after = missed.length < MISSED_AT_ONCE ? undefined : missed.at(-1)?.id;
+    }
+  }
+
+  /** Of which groups and zone a node is, and what an entry is about, only the database knows. */
+  async function matching(
+    arrived: readonly TimelineEntry[],
+    { nodeId, ...more }: TimelineFilter,
+  ): Promise<readonly TimelineEntry[]> {
+    const own = arrived.filter((entry) => nodeId === undefined || entry.nodeId === nodeId);
+    const isWhole = Object.values(more).every((wanted) => wanted === undefined);
+    if (isWhole || own.length === 0) return own;
+    return entries.find(
+      own.map(({ id }) => id),
+      more,
+    );
+  }
+
+  return {
+    list: (query: TimelineQuery) => entries.list(query),
+
+    /** What may have moved the charts of some nodes within a time, oldest first; the last of many. */
+    async changes({ nodeIds, fromMs, toMs }: ChangeQuery): Promise<readonly TimelineEntry[]> {
+      // Apart, so that a handler that runs every minute does not push out the one push of the day.
+      const found = await Promise.all(
+        [CHANGE_KINDS, RUN_KINDS].map((kinds) =>
+          entries.within({ kinds, nodeIds, fromMs, untilMs: toMs, limit: CHANGES_MAX }),
+        ),
+      );
+      return found.flat().sort((a, b) => a.atMs - b.atMs);
+    },
+
+    /** Writes down what the server itself saw or somebody did, and tells the pages. */
+    async record(entry: {
+      readonly kind: TimelineKind;
+      readonly nodeId: string | null;
+      readonly actor: string;
+      readonly text: string;
+    }): Promise<void> {
+      const added = await database.transaction((sql) =>
+        entries.add(sql, [{ ...entry, atMs: clock.wallMs() }]),
+      );
+      for (const written of added) bus.publish({ kind: 'timeline', entry: written });
+    },
+
+    /**
+     * Entries from now on; first those that were written after `lastId`, if one is given.
+     * @param lastId as `TimelineEntry.id`; anything else is taken as none.
+     */
+    async *watch(
+      filter: TimelineFilter,
+      lastId: string | null,
+      signal: AbortSignal | undefined,
+    ): AsyncIterable<TimelineEntry> {
+      using arriving = bus.follow('timeline', signal);
+      const sent = new Set<string>();
+      for await (const entry of missedSince(lastId, filter)) {
+        sent.add(entry.id);
+        yield entry;
+      }
+      for await (const events of arriving) {
+        const arrived = events.map(({ entry }) => entry).filter(({ id }) => !sent.has(id));
+        yield* await matching(arrived, filter);
+      }
+    },
+  };
+}

@@ -1,0 +1,194 @@
+import type { TimelineEntry, TimelineFilter, TimelineKind } from '@/common/fleet/timeline';
+import type { Database, Sql, SqlValue } from '@/server/db/database';
+import { timelineFilterSql } from './timeline-filter-sql';
+
+export interface NewEntry {
+  readonly atMs: number;
+  readonly kind: TimelineKind;
+  readonly nodeId: string | null;
+  readonly actor: string;
+  readonly text: string;
+  /** What it is about besides its node, where it is looked for by that: see `groupSubject`. */
+  readonly subject?: string;
+}
+
+export interface TimelineQuery extends TimelineFilter {
+  readonly before?: string | undefined;
+  readonly limit: number;
+}
+
+/** What happened on some nodes, or for all, within a time. */
+export interface TimelineSpan {
+  readonly kinds: readonly TimelineKind[];
+  readonly nodeIds: readonly string[];
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly limit: number;
+}
+
+interface Row {
+  readonly id: bigint;
+  readonly at: Date;
+  readonly kind: TimelineKind;
+  readonly nodeId: string | null;
+  readonly nodeName: string | null;
+  readonly actor: string;
+  readonly text: string;
+}
+
+export type TimelineStore = ReturnType<typeof createTimelineStore>;
+
+/** What entries are about that tell of joins, deaths and leaves of members. */
+export const CLUSTER_SUBJECT = 'cluster';
+
+/** Rows of one statement: others wait for the connection meanwhile. */
+const ROWS_AT_ONCE = 2_000;
+
+const COLUMNS = `entry.id, entry.at, entry.kind, entry."nodeId", node.name AS "nodeName", entry.actor, entry.text`;
+
+/** What happened, one row an entry, in PostgreSQL. */
+export function createTimelineStore(database: Database) {
+  return { ...entryWrites, ...entryReads(database) };
+}
+
+const entryWrites = {
+  /** Writes within the caller's transaction, so that an entry stands or falls with its cause. */
+  async add(sql: Sql, entries: readonly NewEntry[]): Promise<readonly TimelineEntry[]> {
+    if (entries.length === 0) return [];
+    const { rows } = await sql.query<Row>(
+      `WITH entry AS (
+         INSERT INTO "TimelineEntry" (at, kind, "nodeId", actor, text, subject)
+         SELECT * FROM unnest($1::timestamptz[], $2::text[], $3::text[], $4::text[], $5::text[],
+           $6::text[])
+         RETURNING *
+       )
+       SELECT ${COLUMNS} FROM entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+       ORDER BY entry.id`,
+      [
+        entries.map(({ atMs }) => new Date(atMs)),
+        entries.map(({ kind }) => kind),
+        entries.map(({ nodeId }) => nodeId),
+        entries.map(({ actor }) => actor),
+        entries.map(({ text }) => text),
+        entries.map(({ subject }) => subject ?? ''),
+      ],
+    );
+    return rows.map(entryOf);
+  },
+
+  /** Puts other words in place of those that stand: more has become known. */
+  async reword(sql: Sql, words: readonly { readonly id: string; readonly text: string }[]) {
+    if (words.length === 0) return [];
+    const { rows } = await sql.query<Row>(
+      `WITH entry AS (
+         UPDATE "TimelineEntry" earlier SET text = said.text
+         FROM unnest($1::int8[], $2::text[]) AS said(id, text)
+         WHERE earlier.id = said.id AND earlier.text <> said.text RETURNING earlier.*
+       )
+       SELECT ${COLUMNS} FROM entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+       ORDER BY entry.id`,
+      [words.map(({ id }) => BigInt(id)), words.map(({ text }) => text)],
+    );
+    return rows.map(entryOf);
+  },
+};
+
+function entryReads(database: Database) {
+  return {
+    /** Newest first. An entry may arrive long after it happened, so order is by time, then by id. */
+    async list({ before, limit, ...filter }: TimelineQuery): Promise<readonly TimelineEntry[]> {
+      const values: SqlValue[] = [limit, before === undefined ? null : BigInt(before)];
+      const { rows } = await database.query<Row>(
+        `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+         WHERE ($2::int8 IS NULL
+             OR (entry.at, entry.id) < (SELECT at, id FROM "TimelineEntry" WHERE id = $2))
+           AND ${timelineFilterSql(filter, values)}
+         ORDER BY entry.at DESC, entry.id DESC LIMIT $1`,
+        values,
+      );
+      return rows.map(entryOf);
+    },
+
+    within: (span: TimelineSpan) => findWithin(database, span),
+
+    /** Who joined a group and who left it, newest first. */
+    async ofGroup(group: string, limit: number): Promise<readonly TimelineEntry[]> {
+      const { rows } = await database.query<Row>(
+        `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+         WHERE entry.subject = $1 ORDER BY entry.at DESC, entry.id DESC LIMIT $2`,
+        [groupSubject(group), limit],
+      );
+      return rows.map(entryOf);
+    },
+
+    /** Those of the ids that are there, oldest first. */
+    async find(ids: readonly string[], filter: TimelineFilter = {}) {
+      const values: SqlValue[] = [ids.map(BigInt)];
+      const { rows } = await database.query<Row>(
+        `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+         WHERE entry.id = ANY($1::int8[]) AND ${timelineFilterSql(filter, values)}
+         ORDER BY entry.id`,
+        values,
+      );
+      return rows.map(entryOf);
+    },
+
+    /** What was written after an entry, oldest first: for a page that lost its socket. */
+    async since(id: string, filter: TimelineFilter, limit: number) {
+      const values: SqlValue[] = [BigInt(id), limit];
+      const { rows } = await database.query<Row>(
+        `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+         WHERE entry.id > $1 AND ${timelineFilterSql(filter, values)}
+         ORDER BY entry.id LIMIT $2`,
+        values,
+      );
+      return rows.map(entryOf);
+    },
+  };
+}
+
+/** The last of a time, oldest first. */
+async function findWithin(
+  sql: Sql,
+  { kinds, nodeIds, fromMs, untilMs, limit }: TimelineSpan,
+): Promise<readonly TimelineEntry[]> {
+  const { rows } = await sql.query<Row>(
+    `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+     WHERE entry.at BETWEEN $1 AND $2 AND entry.kind = ANY($3::text[])
+       AND (entry."nodeId" IS NULL OR entry."nodeId" = ANY($4::text[]))
+     ORDER BY entry.at DESC, entry.id DESC LIMIT $5`,
+    [new Date(fromMs), new Date(untilMs), kinds, nodeIds, limit],
+  );
+  return rows.map(entryOf).reverse();
+}
+
+/** How long it is known what happened: a year, and its comparison. */
+export const ENTRIES_RETENTION_MS = 400 * 86_400_000;
+
+/** Deletes what happened before; for a chore that runs now and then. */
+export async function expireEntries(database: Database, beforeMs: number): Promise<void> {
+  for (;;) {
+    const { affected } = await database.query(
+      `DELETE FROM "TimelineEntry" WHERE id IN (
+         SELECT id FROM "TimelineEntry" WHERE at < $1 ORDER BY at LIMIT $2)`,
+      [new Date(beforeMs), ROWS_AT_ONCE],
+    );
+    if (affected < ROWS_AT_ONCE) return;
+  }
+}
+
+/** What an entry about a group has as its subject. */
+export function groupSubject(group: string): string {
+  return `group ${group}`;
+}
+
+function entryOf({ id, at, ...row }: Row): TimelineEntry {
+  return { ...row, id: String(id), atMs: at.getTime() };
+}
+
+export async function findLastEntryId(sql: Sql) {
+  const { rows } = await sql.query<{ last: bigint | null }>(
+    'SELECT max(id) AS last FROM "TimelineEntry"',
+  );
+  return rows;
+}

@@ -1,0 +1,155 @@
+import { afterEach, expect, test } from 'vitest';
+import { alertRole } from '@/agent/alerting/fallback/alert-role';
+import { HOUR, silenceOf } from '../../../common/alerting/engine/fleet';
+import { memberIdOf, viewOf } from '../../../support/member-view';
+import { AwayZone, Reader } from './fallback-zone';
+
+let zone: AwayZone;
+afterEach(() => zone.end());
+
+test('while the server answers, no agent tells anybody anything', async () => {
+  zone = new AwayZone(4);
+  zone.agent(3).fail('linux.disks');
+  zone.agent(4).kill();
+  await zone.pass(600);
+  expect(zone.take()).toEqual([]);
+});
+
+test('when it is away for a minute, exactly one agent tells what is wrong anywhere', async () => {
+  zone = new AwayZone(4);
+  await zone.pass(10);
+  zone.isServerUp = false;
+  zone.agent(3).fail('linux.disks');
+  zone.agent(4).kill();
+  await zone.pass(59);
+  expect(zone.tellers).toEqual([]);
+  await zone.pass(120);
+  expect(zone.tellers).toHaveLength(1);
+  const told = zone.take();
+  expect(told).toHaveLength(1);
+  expect(told[0]).toMatch(/problem: .*linux.disks is critical on web-3/);
+  expect(told[0]).toMatch(/web-4 is down/);
+});
+
+test('another goes on when it dies, repeats nothing, and tells its death', async () => {
+  zone = new AwayZone(4);
+  await zone.pass(10);
+  zone.isServerUp = false;
+  zone.agent(3).fail('linux.disks');
+  await zone.pass(180);
+  const [first] = zone.tellers;
+  expect(zone.take()).toEqual([`${first?.name} problem: linux.disks is critical on web-3`]);
+  first?.kill();
+  await zone.pass(120);
+  const [second] = zone.tellers;
+  expect(second?.name).not.toBe(first?.name);
+  expect(zone.take()).toEqual([`${second?.name} problem: ${first?.name} is down`]);
+  zone.agent(3).heal('linux.disks');
+  await zone.pass(120);
+  expect(zone.take()).toEqual([`${second?.name} recovery: linux.disks is OK again on web-3`]);
+});
+
+test('a silence that ended because all was well holds nothing back again, whoever goes on', async () => {
+  zone = new AwayZone(4);
+  const startsMs = zone.clock.wallMs();
+  const silence = silenceOf({ startsMs, durationMs: 24 * HOUR, endsWhenWell: true });
+  zone.silence({ ...silence, createdMs: startsMs });
+  await zone.pass(10);
+  zone.isServerUp = false;
+  zone.agent(3).fail('linux.disks');
+  await zone.pass(180);
+  zone.agent(3).heal('linux.disks');
+  await zone.pass(180);
+  expect(zone.take()).toEqual([]);
+  const [first] = zone.tellers;
+  first?.kill();
+  await zone.pass(120);
+  expect(zone.take()).toEqual([`${zone.tellers[0]?.name} problem: ${first?.name} is down`]);
+});
+
+test('what an agent tells of an incident is one conversation', async () => {
+  zone = new AwayZone(3);
+  await zone.pass(10);
+  zone.isServerUp = false;
+  zone.agent(3).fail('linux.disks');
+  await zone.pass(180);
+  zone.agent(3).heal('linux.disks');
+  await zone.pass(120);
+  const [problem, recovery] = zone.sent;
+  expect(problem?.threads).toEqual([]);
+  expect(recovery?.threads).toEqual([`since ${problem?.atMs}`]);
+});
+
+test('when the server is back it knows what people know', async () => {
+  zone = new AwayZone(3);
+  await zone.pass(10);
+  zone.isServerUp = false;
+  zone.agent(3).fail('linux.disks');
+  await zone.pass(180);
+  expect(zone.take()).toHaveLength(1);
+  zone.isServerUp = true;
+  await zone.pass(30);
+  expect(zone.tellers).toEqual([]);
+  const [told] = zone.told.told;
+  expect(Object.values(told?.subjects ?? {})).toEqual([
+    { severity: 'critical', isFlapping: false },
+  ]);
+  // And away again: what was told by then is not told anew.
+  zone.isServerUp = false;
+  await zone.pass(300);
+  expect(zone.take()).toEqual([]);
+  zone.agent(3).heal('linux.disks');
+  await zone.pass(120);
+  expect(zone.take()).toEqual([expect.stringMatching(/recovery: linux.disks is OK again/)]);
+});
+
+test('what could not be delivered was not told: it is told as it stands by then', async () => {
+  zone = new AwayZone(3);
+  await zone.pass(10);
+  zone.isServerUp = false;
+  zone.receiver = () => 'failed';
+  zone.agent(2).fail('linux.memory');
+  zone.agent(3).fail('linux.disks');
+  await zone.pass(300);
+  zone.agent(2).heal('linux.memory');
+  await zone.pass(60);
+  zone.receiver = () => 'delivered';
+  await zone.pass(900);
+  expect(zone.take()).toEqual([
+    expect.stringMatching(/problem: linux.disks is critical on web-3$/),
+  ]);
+});
+
+test('halves that do not see one another both tell, say that this may come twice, and agree again', async () => {
+  zone = new AwayZone(4);
+  await zone.pass(10);
+  zone.isServerUp = false;
+  zone.agent(4).fail('linux.disks');
+  await zone.pass(180);
+  const reader = new Reader();
+  reader.read(zone.sent.splice(0));
+  const isOdd = (name: string) => /[13]$/.test(name);
+  zone.connects = (from, to) => isOdd(from.name) === isOdd(to.name);
+  await zone.pass(300);
+  expect(new Set(zone.sent.map(({ by }) => by)).size).toBe(2);
+  for (const { message } of zone.sent) expect(message.notes.join()).toMatch(/possible duplicate/);
+  reader.read(zone.sent.splice(0));
+  expect([...reader.wrong.keys()].sort()).toEqual([
+    ...['web-1 ', 'web-2 ', 'web-3 ', 'web-4 ', 'web-4 linux.disks'],
+  ]);
+  zone.connects = () => true;
+  zone.agent(4).heal('linux.disks');
+  await zone.pass(900);
+  expect(zone.tellers).toHaveLength(1);
+  reader.read(zone.sent.splice(0));
+  expect(reader.faults).toEqual([]);
+  expect([...reader.wrong]).toEqual([]);
+});
+
+test('an agent without a server beside others that have one tells of itself alone', () => {
+  const members = [1, 2, 3].map((number) => viewOf(number, { card: { teller: 'served' } }));
+  const signs = { isAlone: true, hasServer: false, canTell: true, selfId: memberIdOf(1), members };
+  expect(alertRole(signs)).toEqual({ is: 'tell', isWhole: false });
+  expect(alertRole({ ...signs, canTell: false })).toEqual({ is: 'rest' });
+  expect(alertRole({ ...signs, hasServer: true })).toEqual({ is: 'rest' });
+});

@@ -1,0 +1,26 @@
+import { createElement } from 'react';
+import { renderToStaticMarkup } from 'react-dom/server';
+import { expect, test } from 'vitest';
+import { checkDescriptorOf } from '@/agent/api/reporting/check-descriptor';
+import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
+import { CheckDefinitions } from '@/app/(dashboard)/checks/[check]/_components/check-definitions';
+import { checkDescriptor } from '@/common/monitoring/check-status';
+import type { CheckDetail } from '@/common/monitoring/check-view';
+import { checkFile, language } from '../../monitoring/checks/check-file';
+
+const file = checkFile('memory', 'summary: Memory\ncritical_if: "1 > 2"');
+const core = { level: 'core' as const, path: '/packs/linux/checks/memory.yaml' };
+
+test('a check tells, and its page shows, which files of weaker levels it stands before', () => {
+  const check = compileCheck({ ...file, level: 'local', hides: [core] }, language);
+  const card = checkDescriptor.parse(checkDescriptorOf(check));
+  expect(card.hides).toEqual([core]);
+  const detail = { definitions: [{ card, nodes: 1 }], nodesLookedAt: 1 } as unknown as CheckDetail;
+  const page = renderToStaticMarkup(createElement(CheckDefinitions, { detail }));
+  expect(page.replace(/<[^>]+>/g, '')).toContain(`overrides level core ${core.path}`);
+});
+
+test('what an agent told that says nothing of them is taken as before', () => {
+  const { hides: _, ...earlier } = checkDescriptorOf(compileCheck(file, language));
+  expect(checkDescriptor.parse(earlier).hides).toEqual([]);
+});

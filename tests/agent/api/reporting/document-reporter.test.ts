@@ -1,0 +1,126 @@
+import { beforeEach, describe, expect, test } from 'vitest';
+import { DocumentReporter, type DocumentSources } from '@/agent/api/reporting/document-reporter';
+import type { RulesDescriptor } from '@/common/compliance/reported-rules';
+import type { CheckDescriptor } from '@/common/monitoring/check-status';
+import type { GroupMembership } from '@/common/monitoring/detection';
+import { type NodeDocument, nodeDocument, readDocument } from '@/common/protocol/node-document';
+import { QuietLog } from '@/tests/support/quiet-log';
+import { cardOf } from '../../../server/monitoring/reported';
+
+const log = new QuietLog();
+let checks: CheckDescriptor[];
+let files: RulesDescriptor[];
+let memberships: GroupMembership[];
+let told: NodeDocument[];
+let teller: DocumentReporter;
+
+beforeEach(() => {
+  checks = [cardOf('linux.cpu'), cardOf('linux.disk')];
+  files = [];
+  memberships = [];
+  told = [];
+  log.lines.length = 0;
+  const none = () => [];
+  const sources: DocumentSources = {
+    check: () => checks,
+    dashboard: none,
+    detector: none,
+    role: none,
+    rules: () => files,
+    pack: none,
+    groups: () => ({ memberships }),
+    'pack-faults': () => ({ faults: [] }),
+    membership: () => ({ gossip: 'off' }),
+    'round-trips': () => ({ ms: {} }),
+  };
+  teller = new DocumentReporter({
+    sink: { add: (_, ...items) => void told.push(...items) },
+    sources,
+    log,
+  });
+});
+
+/** What is told when somebody looks at the checks. */
+function checksTold(): string[] {
+  told = [];
+  teller.tell('check');
+  return told.map(({ key, json }) => (key === '*' ? `all: ${json}` : key));
+}
+
+describe('what the agent is set up to is told', () => {
+  test('when it has changed, with the list of all keys when that has', () => {
+    expect(checksTold()).toEqual(['linux.cpu', 'linux.disk', 'all: ["linux.cpu","linux.disk"]']);
+    expect(checksTold()).toEqual([]);
+    checks = [cardOf('linux.cpu', { summary: 'another' }), cardOf('linux.disk')];
+    expect(checksTold()).toEqual(['linux.cpu']);
+    checks = [cardOf('linux.disk')];
+    expect(checksTold()).toEqual(['all: ["linux.disk"]']);
+    checks = [cardOf('linux.disk'), cardOf('linux.cpu', { summary: 'another' })];
+    expect(checksTold()).toEqual(['linux.cpu', 'all: ["linux.cpu","linux.disk"]']);
+  });
+
+  test('as an empty list where there is nothing, so that nothing old stays', () => {
+    teller.tell('detector');
+    expect(told).toEqual([{ kind: 'detector', key: '*', json: '[]' }]);
+  });
+
+  test('whole, where it is a single thing', () => {
+    teller.tell('groups');
+    memberships = [{ group: 'redis', source: 'detected', detector: 'redis.redis', sinceMs: 1 }];
+    teller.tell('groups');
+    teller.tell('groups');
+    expect(told.map(({ key, json }) => [key, JSON.parse(json).memberships.length])).toEqual([
+      ['', 0],
+      ['', 1],
+    ]);
+  });
+
+  test('again to somebody who has forgotten', () => {
+    checksTold();
+    teller.forget();
+    expect(checksTold()).toHaveLength(3);
+  });
+
+  test('with long texts cut, so that the server takes it', () => {
+    const expressions = Array.from({ length: 64 }, (_, index) => {
+      return { key: `variables.v${index}`, text: 'x'.repeat(15_000) };
+    });
+    checks = [cardOf('linux.long', { expressions })];
+    checksTold();
+    const [long] = told;
+    expect(nodeDocument.safeParse(long).success).toBe(true);
+    const card = readDocument('check', long?.json ?? '');
+    expect(card?.expressions).toHaveLength(64);
+    expect(card?.expressions[0]?.text).toMatch(/^x{200,}…$/);
+  });
+
+  test('with its id whole, however short its texts have to be', () => {
+    const expressions = Array.from({ length: 64 }, () => {
+      return { key: 'if', text: '\u0001'.repeat(1_000) };
+    });
+    const id = `linux.${'long'.repeat(20)}`;
+    checks = [cardOf(id, { expressions })];
+    checksTold();
+    expect(readDocument('check', told[0]?.json ?? '')?.id).toBe(id);
+  });
+
+  test('not at all when no cut makes it short enough, since its report would be refused', () => {
+    const rule = { type: 'user', why: '', state: 'pending', sinceMs: 1, reason: '' } as const;
+    const rules = Array.from({ length: 512 }, (_, at) => {
+      return { ...rule, name: `${at}`.padEnd(100, 'x'), version: '', differences: [] };
+    });
+    const file = { id: 'site.all', pack: 'site', path: '/all.yaml', summary: '', intervalMs: 1 };
+    files = [{ ...file, level: 'local', mode: 'audit', rules }];
+    teller.tell('rules');
+    expect(told.map(({ key }) => key)).toEqual(['*']);
+    expect(log.lines).toMatchObject([{ message: 'failed to report a document' }]);
+  });
+
+  test('not at all when it is beyond what the server takes, which is logged', () => {
+    checks = [cardOf('linux.bad', { attempts: 0 }), cardOf('linux.cpu')];
+    expect(checksTold()).toEqual(['linux.cpu', 'all: ["linux.bad","linux.cpu"]']);
+    expect(log.lines.map(({ message, fields }) => [message, fields.key])).toEqual([
+      ['failed to report a document', 'linux.bad'],
+    ]);
+  });
+});

@@ -1,0 +1,168 @@
+import { beforeEach, describe, expect, test } from 'vitest';
+import {
+  membershipDocument,
+  membersSeenBy,
+  roundTripsDocument,
+} from '@/agent/api/reporting/membership-documents';
+import { MembershipReporter } from '@/agent/api/reporting/membership-reporter';
+import { seededRandom } from '@/common/base/random';
+import type { MemberChange, MemberState } from '@/common/fleet/member';
+import {
+  type MembershipOn,
+  membersSeen,
+  reportedMembership,
+  reportedRoundTrips,
+} from '@/common/fleet/reported-membership';
+import { RESPONSE_LENGTH_MAX } from '@/common/protocol/agent-request';
+import { DOCUMENT_LENGTH_MAX } from '@/common/protocol/node-document';
+import { FakeClock } from '../../../support/fake-clock';
+import { idOf, SmallCluster, viewOf } from './small-cluster';
+
+let cluster: SmallCluster;
+beforeEach(() => {
+  cluster = new SmallCluster();
+});
+
+/** Accusations as long as they may be. */
+function accusationsOf(subject: string) {
+  const helpers = Array.from({ length: 8 }, (_, index) => idOf(`helper${'abcdefgh'[index]}`));
+  return Array.from({ length: 8 }, (_, index) => ({
+    ...{ subject: idOf(subject), incarnation: 3, accuser: idOf(`by${'abcdefgh'[index]}`) },
+    ...{ atMs: 1_800_000_000_000, failure: 'no-answer' as const, helpers },
+  }));
+}
+
+/** `qqqq`, `qqqr` … */
+const NAMES = Array.from({ length: 1_500 }, (_, index) =>
+  `${10_000 + index}`.replace(/\d/g, (digit) => 'qrstuvwxyz'[Number(digit)] ?? ''),
+);
+
+describe('how an agent sees the cluster', () => {
+  test('is told with the evidence against all that are not alive, the newest first', () => {
+    cluster.views.push(
+      viewOf('db', 'dead', { sinceMs: 5_000, accusations: accusationsOf('db') }),
+      viewOf('web', 'alive'),
+      viewOf('cache', 'suspect', { sinceMs: 9_000 }),
+    );
+    const told = reportedMembership.parse(membershipDocument(cluster));
+    expect(told).toMatchObject({
+      ...{ gossip: 'on', zone: 'lan', incarnation: 3, digest: 'abc' },
+      counts: { alive: 2, suspect: 1, dead: 1, left: 0 },
+      gone: [
+        { name: 'cache', state: 'suspect' },
+        { name: 'db', accusations: { length: 4 } },
+      ],
+      states: { suspect: [idOf('cache')], dead: [idOf('db')], left: [] },
+    });
+  });
+
+  test('of other zones tells the dead alone, since who left one may be in the next', () => {
+    const ofZone = (name: string, state: MemberState) => {
+      const view = viewOf(name, state);
+      return { ...view, card: { ...view.card, zone: 'below' } };
+    };
+    cluster.views.push(ofZone('db', 'dead'), ofZone('web', 'left'), ofZone('cache', 'alive'));
+    expect(reportedMembership.parse(membershipDocument(cluster))).toMatchObject({
+      counts: { alive: 1, suspect: 0, dead: 0, left: 0 },
+      states: { suspect: [], dead: [idOf('db')], left: [] },
+    });
+  });
+
+  test('is told as off by one that does not gossip', () => {
+    expect(membershipDocument(undefined)).toEqual({ gossip: 'off' });
+    expect(roundTripsDocument(undefined, 0)).toEqual({ ms: {} });
+  });
+
+  test('fits into what a server takes, when half of a large zone died', () => {
+    for (const name of NAMES) {
+      cluster.views.push(viewOf(name, 'dead', { accusations: accusationsOf(name) }));
+    }
+    const told = membershipDocument(cluster);
+    const { states, gone } = reportedMembership.parse(told) as MembershipOn;
+    expect([states.dead.length, gone.length > 15]).toEqual([1_000, true]);
+    expect(JSON.stringify(told).length).toBeLessThan(DOCUMENT_LENGTH_MAX);
+  });
+
+  test('is answered whole to who asks, within what an answer may hold', () => {
+    for (const name of NAMES) {
+      cluster.views.push(viewOf(name, 'dead', { accusations: accusationsOf(name) }));
+    }
+    const seen = membersSeenBy(cluster);
+    expect(membersSeen.parse(seen)).toMatchObject({ digest: 'abc' });
+    expect(seen.members.length + seen.leftOut).toBe(1_501);
+    expect(JSON.stringify(seen).length).toBeLessThan(RESPONSE_LENGTH_MAX);
+  });
+});
+
+test('round trips are of those that answered within the minute, the last ones', () => {
+  cluster.views.push(
+    viewOf('near', 'alive', { heardMs: 90_000, roundTripMs: 0.123_4 }),
+    viewOf('old', 'alive', { heardMs: 10_000, roundTripMs: 1 }),
+    viewOf('gone', 'suspect', { heardMs: 95_000, roundTripMs: 1 }),
+    viewOf('never', 'alive'),
+  );
+  const told = reportedRoundTrips.parse(roundTripsDocument(cluster, 40_000));
+  expect(told).toEqual({ ms: { [idOf('near')]: 0.12 } });
+  for (const name of NAMES) {
+    cluster.views.push(viewOf(name, 'alive', { heardMs: 99_000, roundTripMs: 1 }));
+  }
+  expect(
+    Object.keys(reportedRoundTrips.parse(roundTripsDocument(cluster, 40_000)).ms),
+  ).toHaveLength(64);
+});
+
+describe('what happens in the cluster', () => {
+  let clock: FakeClock;
+  let told: string[];
+  let teller: MembershipReporter;
+  beforeEach(() => {
+    clock = new FakeClock();
+    told = [];
+    teller = new MembershipReporter({
+      ...{ clock, random: seededRandom(1), cluster },
+      sink: {
+        add: (_, { name, change }: MemberChange) => void told.push(`${name} ${change}`),
+      },
+      changed: (kind) => void told.push(kind),
+    });
+    teller.start();
+  });
+
+  test('is told at once, with what the agent sees after it', () => {
+    cluster.happens('db', 'died');
+    expect(told).toEqual(['db died', 'membership']);
+  });
+
+  test('in another zone is told by those who are there', () => {
+    cluster.zone = 'top';
+    cluster.happens('db', 'died');
+    expect(told).toEqual(['membership']);
+  });
+
+  test('is not told any more once it has stopped', async () => {
+    teller.stop();
+    cluster.happens('db', 'died');
+    await clock.advance(120_000);
+    expect([told, clock.pendingTimers]).toEqual([[], 0]);
+  });
+
+  test('has round trips told once more when a member that came back was reached', async () => {
+    const toldWithin = async (durationMs: number) => {
+      told = [];
+      await clock.advance(durationMs);
+      return told.includes('round-trips');
+    };
+    await clock.advance(20_000);
+    cluster.views = [viewOf('db', 'alive', { heardMs: clock.wallMs() - 15_000 })];
+    cluster.happens('db', 'returned');
+    expect(await toldWithin(10_000)).toBe(false);
+    cluster.views = [viewOf('db', 'alive', { heardMs: clock.wallMs() })];
+    expect([await toldWithin(10_000), await toldWithin(10_000)]).toEqual([true, false]);
+  });
+
+  test('is looked for every ten seconds, and round trips once a minute', async () => {
+    await clock.advance(10 * 60_000);
+    const count = (kind: string) => told.filter((one) => one === kind).length;
+    expect([count('membership'), count('round-trips')]).toEqual([60, 10]);
+  });
+});

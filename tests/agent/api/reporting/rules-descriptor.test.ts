@@ -1,0 +1,42 @@
+import { afterEach, expect, test } from 'vitest';
+import { rulesDescriptorOf } from '@/agent/api/reporting/rules-descriptor';
+import { DOCUMENT_LENGTH_MAX, readDocument } from '@/common/protocol/node-document';
+import { ComplianceRig } from '../../compliance/compliance-rig';
+
+let rig: ComplianceRig;
+afterEach(() => rig.stop());
+
+/** Of a file with so many rules, none of which is kept. */
+async function cardOf(count: number) {
+  rig = new ComplianceRig();
+  const rules = Array.from({ length: count }, (_, at) => {
+    const wanted = { file: `/etc/${'long'.repeat(40)}${at}`, content: 'a' };
+    return { name: `rule ${at}`, why: 'It matters. '.repeat(20), 'file-content': wanted };
+  });
+  rig.load({ all: JSON.stringify({ summary: 'x', rules }) });
+  const { compliance } = rig.open;
+  const [compiled = { rules: [] }] = compliance.definitions();
+  return rulesDescriptorOf(await compliance.run('all'), compiled);
+}
+
+test.each([
+  [10, { why: expect.stringContaining('It matters.'), differences: [{ found: 'nothing' }] }],
+  [150, { why: '', reason: '', differences: [{ found: 'nothing' }] }],
+  [256, { why: '', reason: 'see the node for details', differences: [] }],
+])('a file of %i rules tells as much of each as a document holds', async (count, told) => {
+  const card = await cardOf(count);
+  expect(JSON.stringify(card).length).toBeLessThanOrEqual(DOCUMENT_LENGTH_MAX);
+  expect(card.rules.at(-1)).toMatchObject({ name: `rule ${count - 1}`, state: 'drifted', ...told });
+});
+
+test('a file with more rules than can be told is refused when it is read', async () => {
+  await expect(cardOf(257)).rejects.toThrow('Unknown rule set');
+  expect(rig.log.lines[0]?.fields.reason).toContain('at most 256 rules');
+});
+
+test('a rule is told with its version, and one that was told without is still read', async () => {
+  const card = await cardOf(1);
+  expect(card.rules[0]?.version).toMatch(/^[0-9a-f]{12}$/);
+  const rules = card.rules.map(({ version: _version, ...rule }) => rule);
+  expect(readDocument('rules', JSON.stringify({ ...card, rules }))?.rules[0]?.version).toBe('');
+});

@@ -1,0 +1,162 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { IncidentRow } from '@/common/alerting/incident';
+import { AlertReceiver } from '../../server/alerting/alert-receiver';
+import { addNodes } from '../../server/fleet/nodes/fleet';
+import { apiToken } from '../../support/api-token';
+import { admin, startTestServer, type TestServer } from '../../support/test-server';
+import { BuiltAgent, type Ended } from './built-agent';
+
+const SCOPES = ['*:read', 'alerts:write', 'silences:write', 'channels:write'];
+
+let built: BuiltAgent;
+let server: TestServer;
+let receiver: AlertReceiver;
+let token: string;
+beforeAll(async () => {
+  [server, receiver] = await Promise.all([startTestServer(), AlertReceiver.start()]);
+  built = new BuiltAgent().build();
+  token = await apiToken(server, SCOPES);
+  await addNodes(server, [{ id: 'web-1' }, { id: 'web-10' }], Date.now());
+}, 180_000);
+afterAll(async () => {
+  built.end();
+  await Promise.all([server, receiver].map((one) => one[Symbol.asyncDispose]()));
+});
+
+/** `opsbro alerts …` as somebody with a token types it. */
+function alerts(...words: string[]): Promise<Ended> {
+  return built.run(['alerts', ...words], { OPSBRO_URL: server.url, OPSBRO_TOKEN: token });
+}
+
+function fire(status: 'firing' | 'resolved') {
+  const labels = { alertname: 'DiskFull', severity: 'critical' };
+  const alert = { status, labels, annotations: {}, startsAt: '', fingerprint: 'f1' };
+  return server.as(admin).alertmanager.receive({ alerts: [alert] });
+}
+
+async function open(): Promise<readonly IncidentRow[]> {
+  return (await server.as(admin).alerts.list({})).rows;
+}
+
+test('an alert is listed, taken, given back, and is history once it is over', async () => {
+  expect(await alerts('list')).toEqual({ code: 0, stdout: 'No open incidents.\n', stderr: '' });
+  await fire('firing');
+  await expect.poll(open).toHaveLength(1);
+  expect((await alerts('list')).code).toBe(2);
+  const [{ id } = { id: '' }] = await open();
+  expect(await alerts('note', id, 'ask', 'Bo')).toMatchObject({ code: 0 });
+  expect(await alerts('ack', id, '--for', '2h', 'making', 'room')).toMatchObject({ code: 0 });
+  const shown = await alerts('show', id);
+  expect(shown).toMatchObject({ code: 0, stderr: '' });
+  expect(shown.stdout).toMatch(/DiskFull.*\ncritical for .*; acknowledged by Ada\n.*Ada: ask Bo/s);
+  const ack = { by: admin.name, comment: 'making room', untilMs: expect.any(Number) };
+  expect((await open())[0]?.ack).toMatchObject(ack);
+  expect(await alerts('unack', id)).toMatchObject({ code: 0 });
+  expect((await open())[0]?.ack).toBeNull();
+  await fire('resolved');
+  await expect.poll(open).toEqual([]);
+  expect((await alerts('history')).stdout).toContain('DiskFull');
+});
+
+test('a node is silenced by its name, and heard again', async () => {
+  const made = await alerts('silence', '--node', 'web-1', '--check', 'own.*', '--json', 'new disk');
+  expect(made).toMatchObject({ code: 0, stderr: '' });
+  const { id } = JSON.parse(made.stdout);
+  const [silence] = JSON.parse((await alerts('silences', '--json')).stdout);
+  expect(silence).toMatchObject({ id, reason: 'new disk', nodeNames: ['web-1'] });
+  expect(await alerts('unsilence', id)).toMatchObject({ code: 0 });
+  expect((await alerts('silences')).stdout).toBe('No active or scheduled silences.\n');
+});
+
+test('a whole group is silenced', async () => {
+  const made = await alerts('silence', '--group', 'web & !db', '--for', '30m', 'new switch');
+  expect(made.stdout).toMatch(/^Silenced nodes in web & !db for 30 min/);
+  const [silence] = await server.as(admin).silences.list({});
+  expect(silence?.matcher).toMatchObject({ group: 'web & !db', nodeIds: [] });
+  await server.as(admin).silences.end({ id: silence?.id ?? '' });
+});
+
+test('a silence begins later, and comes repeating the clocks of a place', async () => {
+  const times = ['--from', '2031-03-29 22:00', '--repeat', 'weekly', '--time-zone', 'Europe/Paris'];
+  const made = await alerts('silence', '--node', 'web-1', '--for', '8h', ...times, 'backups');
+  expect(made).toMatchObject({ code: 0, stderr: '' });
+  expect(made.stdout).toContain('for 8 h from 2031-03-29 22:00, repeating weekly');
+  const [silence] = await server.as(admin).silences.list({});
+  expect(silence).toMatchObject({
+    startsMs: Date.UTC(2031, 2, 29, 21),
+    recurrence: { rule: 'FREQ=WEEKLY', timeZone: 'Europe/Paris' },
+  });
+  await server.as(admin).silences.end({ id: silence?.id ?? '' });
+});
+
+test('a line in a script puts a node into maintenance', async () => {
+  const made = await alerts(
+    'silence',
+    '--node',
+    'web-1',
+    '--for',
+    '30m',
+    '--json',
+    '--',
+    'upgrade',
+  );
+  const standing = () => alerts('maintenance', '--node', 'web-1');
+  expect(await standing()).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^In maintenance, ends in \d\d min: upgrade \(Ada\)\n$/),
+  });
+  await server.as(admin).silences.end(JSON.parse(made.stdout));
+  expect(await standing()).toMatchObject({ code: 2, stdout: 'Not in maintenance.\n' });
+});
+
+test('a channel is tried by its name', async () => {
+  const values = { address: receiver.url };
+  const terms = { severity: 'warning', tellsRecovery: true, hourlyMax: 60 } as const;
+  await server.as(admin).channels.save({ name: 'Ops room', kind: 'webhook', values, terms });
+  expect(await alerts('test', 'Ops room')).toMatchObject({ code: 0 });
+  expect(receiver.messages.map(({ kind }) => kind)).toEqual(['test']);
+  const [{ id } = { id: '' }] = (await server.as(admin).alerts.history({})).rows;
+  expect(await alerts('test', '--like', id, 'Ops room')).toMatchObject({ code: 0 });
+  expect(receiver.messages[1]?.incidents[0]?.title).toMatch(/^a test: .*DiskFull/);
+  receiver.status = 500;
+  expect(await alerts('test', 'Ops room')).toMatchObject({ code: 2 });
+});
+
+const nightly = ['--from', '2027-03-28 02:30', '--repeat', 'daily'];
+
+test.each([
+  [['ack'], 2, /Missing required argument 'number'/],
+  [['ack', 'disk'], 1, /expected an incident ID/],
+  [['ack', '999'], 1, /Open incident 999 not found/],
+  [['silence'], 2, /Missing required argument 'reason'/],
+  [['silence', '--for', '10s', 'why'], 2, /--for: expected a minute or more, such as 30m/],
+  [['silence', '--from', 'Monday', 'why'], 2, /--from: expected a date and a time such as/],
+  [
+    ['silence', ...nightly, '--time-zone', 'Europe/Paris', 'why'],
+    2,
+    /--from: 02:30 on 2027-03-28 does not exist in Europe\/Paris/,
+  ],
+  [['silence', '--node', 'web', 'why'], 1, /Node web not found\./],
+  [['unsilence', 'xyz'], 1, /silence xyz not found/],
+  [['test', 'nobody'], 1, /Channel nobody not found\./],
+])('%j is refused in a sentence', async (words, code, sentence) => {
+  expect(await alerts(...words)).toEqual({
+    code,
+    stdout: '',
+    stderr: expect.stringMatching(sentence),
+  });
+});
+
+test('a token does not cross a network in the clear', async () => {
+  const variables = { OPSBRO_URL: 'http://ops.example.org:7788', OPSBRO_TOKEN: token };
+  const { code, stderr } = await built.run(['alerts', 'list'], variables);
+  expect([code, stderr]).toEqual([
+    1,
+    expect.stringMatching(/Invalid server address .*: expected https:\/\//),
+  ]);
+});
+
+test('a server that does not answer is told apart from alerts that are open', async () => {
+  const variables = { OPSBRO_URL: 'http://127.0.0.1:9', OPSBRO_TOKEN: token };
+  expect((await built.run(['alerts', 'list'], variables)).code).toBe(1);
+});

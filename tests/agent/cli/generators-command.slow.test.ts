@@ -1,0 +1,44 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { BuiltAgent } from './built-agent';
+
+let built: BuiltAgent;
+let file: string;
+beforeAll(() => {
+  built = new BuiltAgent().build();
+  file = join(built.directory, 'greeting');
+  writeFileSync(file, 'hello linux\n');
+  const generator = {
+    summary: 'People are greeted.',
+    path: file,
+    template: 'greeting',
+  };
+  built.definition('generators', 'greeting', JSON.stringify(generator));
+  const templates = join(built.packs, 'test/generators/templates');
+  mkdirSync(templates);
+  writeFileSync(join(templates, 'greeting'), 'hello {{ system_get_os() }}\n');
+});
+afterAll(() => built.end());
+
+const on = (...words: string[]) => built.on('generators', ...words);
+
+test('an agent says how its generated files stand, what it would write, and what happened', async () => {
+  await built.start();
+  expect(await on('wait-compliant', 'greeting')).toMatchObject({ code: 0, stderr: '' });
+  expect((await on('state')).stdout).toContain('● compliant');
+  writeFileSync(file, 'bye\n');
+  await expect
+    .poll(async () => (await on('state')).stdout, { timeout: 30_000 })
+    .toContain('drifted');
+  const { stdout: diff } = await on('state', '--show-diff');
+  expect(diff).toMatch(/-bye\n +\+hello linux\n/);
+  const late = await on('wait-compliant', 'greeting', '--timeout', '100ms');
+  expect(late).toMatchObject({ code: 1, stderr: expect.stringContaining('test.greeting') });
+  expect((await on('wait-compliant', 'none')).stderr).toContain('Unknown generator none.');
+  const [last] = JSON.parse((await on('history', '--json')).stdout).slice(-1);
+  expect(last).toMatchObject({ rules: 'test.greeting', from: 'compliant', to: 'drifted' });
+  expect((await on('history')).stdout).toContain('greeting');
+  // Nobody allowed the agent to write it.
+  expect(readFileSync(file, 'utf8')).toBe('bye\n');
+});

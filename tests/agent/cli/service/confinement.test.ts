@@ -1,0 +1,46 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { confinementOf, FILE_TYPES } from '@/agent/cli/service/confinement';
+import { systemdUnit } from '@/agent/cli/service/systemd-unit';
+import { RULE_TYPE_NAMES } from '@/agent/compliance/rule-types';
+
+const ceiling = { enforce: ['motd', 'file-line'], files: ['/etc/motd', '/srv/a b/'], exec: [] };
+const unitFor = (allowed: Parameters<typeof confinementOf>[0]) =>
+  systemdUnit({
+    words: ['/usr/bin/opsbro'],
+    environment: {},
+    dataDirectory: '/var/lib/opsbro',
+    confinement: confinementOf(allowed),
+  });
+
+test('a machine whose owner allows nothing has a service that writes its own directory', () => {
+  const unit = unitFor({ enforce: [], files: ['/'], exec: ['*'] });
+  expect(unit).toContain('\nReadWritePaths=/var/lib/opsbro\n');
+  expect(unit).toContain('\nCapabilityBoundingSet=CAP_DAC_READ_SEARCH CAP_SYS_PTRACE\n');
+  expect(unit).toContain('\nProtectSystem=strict\n');
+});
+
+test('rules that write files get the directories of those, and no program more rights', () => {
+  const unit = unitFor(ceiling);
+  expect(unit).toContain('\nReadWritePaths=/var/lib/opsbro -/etc "-/srv/a b/"\n');
+  expect(unit).toContain('\nNoNewPrivileges=yes\n');
+});
+
+test.each([
+  ['a type of rule that runs programs', { ...ceiling, enforce: ['motd', 'package'] }],
+  ['all types', { ...ceiling, enforce: ['*'] }],
+  ['a command after a change', { ...ceiling, exec: ['systemctl reload nginx'] }],
+  ['every file', { ...ceiling, files: ['/'] }],
+  ['settings of the kernel', { ...ceiling, files: ['/proc/sys/vm/'] }],
+])('%s takes a service that holds nothing back', (_, allowed) => {
+  expect(unitFor(allowed)).not.toMatch(/^(?:Protect|Restrict|Capab|NoNew|SystemCall|ReadWrite)/m);
+});
+
+test('types that count as writing files alone run no program', () => {
+  for (const name of FILE_TYPES.filter((type) => type !== 'generator')) {
+    expect(RULE_TYPE_NAMES).toContain(name);
+    const path = join('agent/compliance/rule-types', `${name}.ts`);
+    expect(readFileSync(path, 'utf8')).not.toMatch(/is: 'command'|check:/);
+  }
+});

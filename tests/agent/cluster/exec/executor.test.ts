@@ -1,0 +1,168 @@
+import { spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { isCommandAllowed } from '@/agent/cluster/exec/exec-allowlist';
+import { Executor } from '@/agent/cluster/exec/executor';
+import { type ExecRequest, type ExecTask, execTranscript } from '@/common/fleet/exec';
+import { fingerprintOf, newPrivateKey, signerOf } from '@/common/node/ed25519';
+import { ExecRun } from '@/common/node/exec-run';
+import { systemClock } from '@/common/node/system-clock';
+import { memberIdOf } from '../../../support/member-view';
+import { QuietLog } from '../../../support/quiet-log';
+
+const master = signerOf(newPrivateKey());
+const nodeId = memberIdOf(1);
+let directory: string;
+let skewMs: number;
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'opsbro-exec-'));
+  skewMs = 0;
+});
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+function open(): Executor {
+  return new Executor({
+    clock: { ...systemClock, wallMs: () => Date.now() + skewMs },
+    log: new QuietLog(),
+    searchPath: process.env.PATH ?? '',
+    config: {
+      dataDirectory: directory,
+      exec: { allow: ['true', 'sh -c **'], masterKeyFile: '' },
+      logs: { units: ['nginx'], files: [join(directory, '*.log')] },
+    },
+    nodeId,
+    trustedKeys: () => [fingerprintOf(master.publicKey)],
+  });
+}
+
+function start(changes: Partial<ExecRequest> = {}, signer = master) {
+  const text = JSON.stringify({
+    ...{ id: randomBytes(16).toString('hex'), node: nodeId, by: 'test', timeoutMs: 60_000 },
+    ...{ expiresMs: Date.now() + skewMs + 100_000, task: { kind: 'command', words: ['true'] } },
+    ...changes,
+  });
+  const signature = Buffer.from(signer.sign(execTranscript(text))).toString('base64');
+  const publicKey = Buffer.from(signer.publicKey).toString('base64');
+  return { call: 'start', request: { text, publicKey, signature } };
+}
+
+function begin(task: ExecTask, timeoutMs = 60_000): ExecRun {
+  const executor = open();
+  return new ExecRun(
+    { task, targets: [{ id: nodeId, name: 'a' }], batchSize: 1, stopOnFailure: false, timeoutMs },
+    {
+      clock: systemClock,
+      by: 'test',
+      sign: (bytes) => ({ publicKey: master.publicKey, signature: master.sign(bytes) }),
+      call: async (_id, call) => executor.handle('peer', call),
+    },
+  );
+}
+
+async function resultOf(run: ExecRun) {
+  await run.finished;
+  return run.groups()[0];
+}
+
+const shell = (line: string): ExecTask => ({ kind: 'command', words: ['sh', '-c', line] });
+const log = (source: string, search = '') =>
+  resultOf(begin({ kind: 'log', source, lines: 2, search }));
+
+test.each([
+  ['systemctl restart nginx', 'systemctl restart nginx', true],
+  ['systemctl restart nginx', 'systemctl restart nginx sshd', false],
+  ['systemctl restart *', 'systemctl restart nginx', true],
+  ['systemctl restart *', 'systemctl restart --all', false],
+  ['cat /var/log/*', 'cat /var/log/../../etc/hosts', false],
+  ['ls /var/*/x', 'ls /var/../x', false],
+  ['df', '/tmp/df', false],
+  ['df **', 'df', true],
+  ['df **', 'df -h /', true],
+  ['ab*ba', 'aba', false],
+  ['**', 'reboot', true],
+])('the entry "%s" for "%s" gives %s', (entry, command, expected) => {
+  expect(isCommandAllowed(command.split(' '), [entry])).toBe(expected);
+});
+
+test('a request needs a trusted signature, this node and a valid time', () => {
+  const executor = open();
+  const valid = start();
+  const altered = { ...valid.request, text: valid.request.text.replace('test', 'root') };
+  const cases = {
+    'not signed by': start({}, signerOf(newPrivateKey())),
+    'Invalid signature': { ...valid, request: altered },
+    'another node': start({ node: memberIdOf(2) }),
+    expired: start({ expiresMs: Date.now() - 1 }),
+    'clocks differ': start({ expiresMs: Date.now() + 3_600_000 }),
+    'exec.allow': start({ task: { kind: 'command', words: ['id'] } }),
+    Malformed: { call: 'start' },
+  };
+  for (const [reason, call] of Object.entries(cases)) {
+    expect(executor.handle('local', call)).toMatchObject({
+      state: 'refused',
+      reason: expect.stringContaining(reason),
+    });
+  }
+  expect(executor.counters).toEqual({ started: 0, refused: 6, malformed: 1 });
+});
+
+test('a request runs once, also after a restart and a clock that went back', () => {
+  const call = start();
+  expect(open().handle('peer', call).state).toBe('running');
+  expect(open().handle('peer', call).reason).toContain('already used');
+  skewMs = 600_000;
+  expect(open().handle('peer', start()).state).toBe('running');
+  skewMs = 0;
+  expect(open().handle('peer', call).reason).toContain('already used');
+  writeFileSync(join(directory, 'exec/requests.json'), '{');
+  expect(open).toThrow('is damaged');
+});
+
+test('only the caller that started a job can read it', () => {
+  const executor = open();
+  const id = 'a'.repeat(32);
+  executor.handle('peer', start({ id }));
+  expect(executor.handle('other', { call: 'poll', id, stdout: 0, stderr: 0 }).state).toBe('lost');
+});
+
+test('output is bounded, and the exit code is reported and audited', async () => {
+  const result = await resultOf(begin(shell('yes 😀 | head -c 900000; echo oops >&2; exit 3')));
+  expect(result).toMatchObject({
+    state: 'failed',
+    exitCode: 3,
+    stderr: 'oops\n',
+    isTruncated: true,
+  });
+  expect(result?.stdout).toHaveLength(131_072);
+  expect(result?.stdout).not.toContain('\ufffd');
+  const audit = readFileSync(join(directory, 'exec/audit.jsonl'), 'utf8');
+  expect(audit).toMatch(/"started".*"by":"test".*\n.*"finished".*"exitCode":3/);
+});
+
+test('a timeout or a cancellation stops the command and its children', async () => {
+  expect(await resultOf(begin(shell('sleep 100'), 50))).toMatchObject({ state: 'timed-out' });
+  const run = begin(shell('sleep 100 & echo $!; wait'));
+  await expect.poll(() => run.groups()[0]?.stdout).toMatch(/\d\n/);
+  run.cancel();
+  const result = await resultOf(run);
+  expect(result?.state).toBe('cancelled');
+  const stateOfChild = () => spawnSync('ps', ['-o', 'stat=', '-p', String(Number(result?.stdout))]);
+  await expect.poll(() => String(stateOfChild().stdout)).toMatch(/^$|^Z/);
+});
+
+test('logs are tailed and searched within the allowed sources only', async () => {
+  const path = join(directory, 'app.log');
+  writeFileSync(path, 'ERROR one\ninfo two\nerror three\ninfo four');
+  writeFileSync(join(directory, 'secret'), 'secret');
+  expect((await log(''))?.stdout).toBe(`nginx\n${path}\n`);
+  expect((await log(path))?.stdout).toBe('error three\ninfo four\n');
+  expect((await log(path, 'Error'))?.stdout).toBe('ERROR one\nerror three\n');
+  expect((await log(join(directory, 'secret')))?.state).toBe('refused');
+  expect((await log('sshd'))?.state).toBe('refused');
+  symlinkSync(join(directory, 'secret'), join(directory, 'link.log'));
+  expect(await log(join(directory, 'link.log'))).toMatchObject({ state: 'failed', stdout: '' });
+});

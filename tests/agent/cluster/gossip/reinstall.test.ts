@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import { LAN } from '@/agent/cluster/gossip/config';
+import { type Member, SmallZone } from './support/small-zone';
+import { accusedNews } from './support/test-broadcasts';
+
+/** Five members, the first of which was killed and is held for dead by the others. */
+async function zoneWithDead() {
+  const zone = new SmallZone();
+  // News is larger here than on the wire.
+  zone.newsBytesMax = 2_400;
+  const members: Member[] = [];
+  for (const name of ['a', 'b', 'c', 'd', 'e']) {
+    const [seed] = members;
+    members.push(await zone.add(name, seed === undefined ? {} : { seed }));
+  }
+  const [dead, ...others] = members as [Member, Member, ...Member[]];
+  dead.gossip.stop();
+  zone.kill(dead);
+  await zone.until(() => zone.opinions(others, 'a').every((state) => state === 'dead'), 20_000);
+  zone.passes = () => true;
+  zone.streamsPass = () => true;
+  return { zone, dead, others };
+}
+
+test('a new agent on the machine of a dead one is at rest with those that remember the dead', async () => {
+  const { zone, dead, others } = await zoneWithDead();
+  const again: Member[] = [];
+  for (const { gossip, store } of others) {
+    gossip.stop();
+    again.push(await zone.add(gossip.self.card.name, { snapshot: store.snapshot }));
+  }
+  const [seed] = again as [Member];
+  const fresh = await zone.add('f', { seed, address: dead.address });
+  await zone.clock.advance(60_000);
+  const [asked, sent] = [zone.requests.length, zone.packets.length];
+  await zone.clock.advance(120_000);
+  const told = zone.packets.slice(sent).filter(({ packet }) => packet.news.length > 0);
+  expect(told).toEqual([]);
+  // Each of five compares lists at its usual pace, by chance a quarter more often, in two steps at most.
+  const comparisons = (5 * 1.25 * 120_000) / LAN.exchangeIntervalMs;
+  expect(zone.requests.length - asked).toBeLessThan(2 * comparisons);
+  expect(zone.opinions([...again, fresh], 'f')).toEqual(Array(5).fill('alive'));
+});
+
+test('whoever is told the last card of a dead one is told who found it dead', async () => {
+  const { zone, others } = await zoneWithDead();
+  const [seed] = others;
+  const newcomer = await zone.add('f', { seed });
+  const incarnation = seed.gossip.find('a')?.card.incarnation ?? 0;
+  // Somebody sends an old accusation again, in the name of the newcomer: that one is set right.
+  const news = [accusedNews('c', 'a', 'no-answer', incarnation - 1)];
+  zone.inject(seed, { kind: 'news', news }, newcomer.address);
+  await zone.clock.advance(10);
+  expect(newcomer.gossip.find('a')?.state).toBe('suspect');
+  // Alone with its suspicion it would wait for twelve seconds.
+  await zone.until(() => newcomer.gossip.find('a')?.state === 'dead', 5_000);
+});
+
+test('a machine that was installed anew is found by its name, not its former self', async () => {
+  const { zone, others } = await zoneWithDead();
+  const [seed] = others;
+  const fresh = await zone.add('x', { seed, facts: { name: 'a', hostname: 'a.example.net' } });
+  const { id } = fresh.gossip.self.card;
+  expect(seed.gossip.find('a')).toMatchObject({ state: 'alive', card: { id } });
+  expect(seed.gossip.find('a.example.net')?.card.id).toBe(id);
+  await zone.add('y', { seed, facts: { name: 'a' } });
+  expect(seed.gossip.find('a')).toBeUndefined();
+});

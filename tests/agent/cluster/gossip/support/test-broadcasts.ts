@@ -1,0 +1,32 @@
+import type { MetadataBroadcast, SuspectBroadcast } from '@/agent/cluster/gossip/broadcast';
+import { createMetadata } from '@/agent/cluster/gossip/metadata';
+import type { MemberMetadata, SuspicionReport } from '@/common/fleet/member';
+import { factsOf } from './small-zone';
+import { memberId, TestKeys } from './test-keys';
+
+/** What a member of this name says of itself. */
+export function cardNews(name: string, card: Partial<MemberMetadata> = {}): MetadataBroadcast {
+  const keys = new TestKeys(name);
+  const facts = factsOf(name, `10.0.0.${name}:6768`);
+  const said = { ...createMetadata(facts, keys.id, 0, 1_000), ...card };
+  const unsigned = { kind: 'alive', card: said, lineage: keys.lineage } as const;
+  return { ...unsigned, signature: keys.sign(unsigned) };
+}
+
+export function accusedNews(
+  accuser: string,
+  subject: string,
+  failure: SuspicionReport['failure'] = 'no-answer',
+  incarnation = 0,
+): SuspectBroadcast {
+  const accusation = {
+    subject: memberId(subject),
+    incarnation,
+    accuser: memberId(accuser),
+    atMs: 0,
+    failure,
+    helpers: [],
+  };
+  const unsigned = { kind: 'accused', accusation } as const;
+  return { ...unsigned, signature: new TestKeys(accuser).sign(unsigned) };
+}

@@ -1,0 +1,167 @@
+import { chmodSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { authorizedKeys } from '@/agent/compliance/rule-types/authorized-keys';
+import { sshd } from '@/agent/compliance/rule-types/sshd';
+import { accessOf } from '@/packs/sshd/access';
+import { readServerConfig } from '@/packs/sshd/server-config';
+import { hostWith } from '@/tests/support/recorded-host';
+import { canCompareWith, expectAgreement, filesOf, runInside, testMachine } from './differential';
+
+const MAIN = '/etc/ssh/sshd_config';
+const KEYS = '/home/me/.ssh/authorized_keys';
+const INCLUDED = {
+  '/etc/ssh/extra/1.conf': 'PermitRootLogin yes\nMatch User nobody\n',
+  '/etc/ssh/extra/a b.conf': 'PermitRootLogin no\n',
+};
+const withOpenSsh = test.runIf(canCompareWith('/usr/sbin/sshd'));
+
+function sshServer() {
+  const machine = testMachine();
+  machine.put('/etc/passwd', 'root:x:0:0::/:/bin/sh\nsshd:x:99:99::/:/bin/false\n');
+  for (const [path, text] of Object.entries(INCLUDED)) machine.put(path, text);
+  runInside(machine, 'mkdir -p -m 755 run/sshd; ssh-keygen -q -t ed25519 -N "" -f key');
+  const effective = (keyword: string) =>
+    runInside(machine, 'mount -n --bind run /run; sshd -T -h "$PWD/key"')
+      .split('\n')
+      .filter((line) => line.startsWith(`${keyword.toLowerCase()} `))
+      .map((line) => line.slice(keyword.length + 1));
+  return { machine, effective };
+}
+
+const ROOT_LOGIN = [
+  'PermitRootLogin yes # for now',
+  'PermitRootLogin yes\r',
+  '\tpermitrootlogin = "NO"',
+  "PermitRootLogin='yes'",
+  '#PermitRootLogin yes',
+  'Match all\nPermitRootLogin yes',
+  'PermitRootLogin no\nMatch All # x\nPermitRootLogin yes',
+  'Include ext*/[0-9].conf # x',
+  'Include "/etc/ssh/extra/a b.conf"',
+];
+
+withOpenSsh.each([
+  ['PermitRootLogin', 'no', ROOT_LOGIN],
+  ['MaxAuthTries', '6', ['Include sshd_config.d/*.conf', 'MaxAuthTries 06', 'MaxAuthTries=3']],
+  [
+    'LoginGraceTime',
+    '90',
+    ['LoginGraceTime 1m30s', 'LoginGraceTime 90S', 'Match all\nLoginGraceTime 90m'],
+  ],
+  ['AllowUsers', 'a b', ['AllowUsers b a # c', 'AllowUsers a\nAllowUsers "b"', 'AllowUsers c']],
+  [
+    'KbdInteractiveAuthentication',
+    'no',
+    [
+      'ChallengeResponseAuthentication no',
+      'ChallengeResponseAuthentication yes',
+      'KbdInteractiveAuthentication No',
+    ],
+  ],
+])('the setting %s agrees with sshd -T', async (keyword, value, fragments) => {
+  const { machine, effective } = sshServer();
+  await expectAgreement(machine, {
+    type: sshd,
+    parameters: { settings: { [keyword]: value } },
+    path: MAIN,
+    texts: filesOf(fragments, 5),
+    isInEffect: () => [...new Set(effective(keyword))].sort().join(' ') === value,
+  });
+});
+
+withOpenSsh.each([
+  ['PermitRootLogin', '^yes$', ROOT_LOGIN],
+  ['Ciphers', '3des', ['Ciphers -3des-cbc', 'Ciphers +3des-cbc', 'Ciphers aes256-ctr # no 3des']],
+  ['MACs', '(^|,)hmac-md5', ['MACs -hmac-md5*', 'MACs ^hmac-md5', '']],
+  ['UsePAM', '^no$', ['', 'UsePAM yes', 'UsePAM no']],
+  ['AllowUsers', '^root$', ['AllowUsers a', 'AllowUsers b root', 'AllowUsers c\nAllowUsers root']],
+])('a refused %s agrees with sshd -T', async (keyword, pattern, fragments) => {
+  const { machine, effective } = sshServer();
+  await expectAgreement(machine, {
+    type: sshd,
+    parameters: { refused: { [keyword]: pattern } },
+    path: MAIN,
+    texts: filesOf(fragments, 4),
+    isInEffect: () => !effective(keyword).some((value) => new RegExp(pattern).test(value)),
+  });
+});
+
+withOpenSsh('the collector agrees with sshd -T', async () => {
+  const { machine, effective } = sshServer();
+  for (const text of filesOf(
+    [
+      'Port 2200\r',
+      'ListenAddress 127.0.0.1:2222',
+      'ListenAddress [::1]:2223 # x',
+      'ListenAddress ::1',
+      'PasswordAuthentication yes',
+      'Match User a\nPasswordAuthentication yes\nMatch all\nPasswordAuthentication no',
+    ],
+    6,
+  )) {
+    machine.put(MAIN, text);
+    const access = accessOf((await readServerConfig(hostWith({ [MAIN]: text })))?.settings ?? []);
+    const ports = effective('listenaddress').map((address) => Number(address.split(':').at(-1)));
+    expect(new Set(access.ports), text).toEqual(new Set(ports));
+    expect(access.password_authentication, text).toBe(
+      effective('passwordauthentication').includes('yes'),
+    );
+  }
+});
+
+const keyOf = (letter: string) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIA${letter.repeat(42)}`;
+const [A, B] = [keyOf('A'), keyOf('B')];
+
+function userWithKeys(text: string) {
+  const machine = testMachine();
+  machine.put(KEYS, text, 0o600);
+  chmodSync(machine.at('/home/me/.ssh'), 0o700);
+  return machine;
+}
+
+withOpenSsh('exclusive keys agree with ssh-keygen', async () => {
+  const machine = userWithKeys(`${A}\n`);
+  const fingerprints = () =>
+    [...new Set(runInside(machine, `ssh-keygen -lf .${KEYS} || true`).match(/SHA256:\S+/g))].join();
+  const expected = fingerprints();
+  await expectAgreement(machine, {
+    type: authorizedKeys,
+    parameters: { user: 'me', keys: [`${A} laptop`], exclusive: true },
+    path: KEYS,
+    mode: 0o600,
+    texts: filesOf([
+      `${A}\r`,
+      `  ${A.replace(' ', '\t')} desktop`,
+      ` # ${A}`,
+      ` # ${B}`,
+      `${A} replaces ${B}`,
+      `command="echo \\" ${A} " ${B}`,
+      B,
+    ]),
+    isInEffect: () => fingerprints() === expected,
+  });
+});
+
+test.each([
+  [['from="192.0.2.1"', 'from="192.0.2.2"'], ['from="192.0.2.1"', 'from="192.0.2.2"'], 0],
+  [['from="192.0.2.1"', 'from="192.0.2.2"'], ['from="192.0.2.2"'], 1],
+  [['no-pty,command="a,b"'], ['command="a,b",No-Pty'], 0],
+  [['restrict,pty'], ['pty,restrict'], 1],
+  [['restrict'], ['restrict', ''], 1],
+])('key options %j against %j give %i differences', async (wanted, found, count) => {
+  const machine = userWithKeys(found.map((options) => `${options} ${A}\n`).join(''));
+  const parameters = { user: 'me', keys: wanted.map((options) => `${options} ${A}`) };
+  expect((await machine.inspect(authorizedKeys, parameters)).differences).toHaveLength(count);
+  expect((await machine.mend(authorizedKeys, parameters)).differences).toEqual([]);
+});
+
+test.each([
+  [`${KEYS}2`, B, 'other keys'],
+  [MAIN, 'AuthorizedKeysFile /etc/keys/%u', '/etc/keys/%u'],
+])('%s affects which keys are authorised', async (path, text, found) => {
+  const machine = userWithKeys(`${A}\n`);
+  machine.put(path, text);
+  expect(
+    await machine.inspect(authorizedKeys, { user: 'me', keys: [A], exclusive: true }),
+  ).toMatchObject({ differences: [{ found }], changes: [] });
+});

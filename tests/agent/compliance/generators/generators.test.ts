@@ -1,0 +1,176 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { MemberState } from '@/common/fleet/member';
+import { viewOf } from '../../api/reporting/small-cluster';
+import { PackBench } from '../../packs/pack-bench';
+import { ComplianceRig } from '../compliance-rig';
+
+let bench: PackBench;
+let rig: ComplianceRig;
+beforeEach(() => {
+  bench = new PackBench();
+  rig = new ComplianceRig();
+  bench.pack('core/site');
+  rig.machine.put('/etc/haproxy/x', '');
+});
+afterEach(async () => {
+  bench[Symbol.dispose]();
+  await rig.stop();
+});
+
+function member(name: string, state: MemberState = 'alive') {
+  const { card, ...view } = viewOf(name, state);
+  return { ...view, card: { ...card, groups: ['web'], addresses: [`${name}.test:6768`] } };
+}
+
+async function generate(name = 'haproxy') {
+  const { packs, faults } = bench.load();
+  expect(faults).toEqual([]);
+  rig.open.generators.load(packs);
+  return (await rig.open.generators.run(name)).rules[0];
+}
+
+const FILE = '/etc/haproxy/haproxy.cfg';
+/** In the form and the syntax of the original. */
+const ORIGINAL = `generator:
+  generate_if: "{{collector.system.os}} == 'debian'"
+  path: ${FILE}
+  template: haproxy.cfg
+  command: "true reload haproxy"
+`;
+const TEMPLATE = `backend back_http
+    {% for node in ok_nodes(group='web') %}
+        server {{node['name']}} {{node['addr']}}:80 check   # {{node['display_name']}}
+    {% endfor %}
+# by {{ node.name }}, one of {{ nodes | length }}
+`;
+
+test('the file of a load balancer follows the cluster, and a dead backend leaves it by itself', async () => {
+  bench.write('core/site/generators/haproxy.yml', ORIGINAL);
+  bench.write('core/site/generators/templates/haproxy.cfg', TEMPLATE);
+  const self = viewOf('self', 'alive');
+  const line = (name: string) => `        server ${name} ${name}.test:80 check   # ${name}\n`;
+  for (let day = 0; day < 4; day++) {
+    rig.members = [member('b', 'suspect'), self, member('a')];
+    expect(await generate()).toMatchObject({ state: 'fixed', reason: '' });
+    expect(rig.machine.text(FILE)).toBe(
+      `backend back_http\n${line('a')}${line('b')}# by self, one of 3\n`,
+    );
+    expect(await generate()).toMatchObject({ state: 'compliant' });
+
+    rig.members = [member('b', 'dead'), self, member('a')];
+    expect(await generate()).toMatchObject({ state: 'fixed' });
+    expect(rig.machine.text(FILE)).toBe(`backend back_http\n${line('a')}# by self, one of 3\n`);
+  }
+  rig.members = [self];
+  expect(await generate()).toMatchObject({
+    state: 'error',
+    reason: expect.stringContaining('no node in group web is available'),
+  });
+  expect(rig.machine.text(FILE)).toContain('server a');
+});
+
+test('a single setting takes the place of the line that matches, and of no other', async () => {
+  const generator = `summary: x\npath: ${FILE}\ntemplate: one\nmatch: '^#? *maxconn '\n`;
+  bench.write('core/site/generators/haproxy.yaml', generator);
+  bench.write('core/site/generators/templates/one', 'maxconn {{ nodes | length }}00\n');
+  rig.machine.put(FILE, 'global\n# maxconn 1\ndaemon\n');
+  rig.members = [viewOf('self', 'alive'), member('a')];
+  expect(await generate()).toMatchObject({ state: 'fixed' });
+  expect(await generate()).toMatchObject({ state: 'compliant' });
+  bench.write('core/site/generators/templates/one', 'maxconn 1\nmaxconn 2\n');
+  expect((await generate())?.reason).toContain('exactly one line');
+  expect(rig.machine.text(FILE)).toBe('global\nmaxconn 200\ndaemon\n');
+});
+
+test('a file follows the key-value store of the zone', async () => {
+  bench.write('core/site/generators/haproxy.yaml', `summary: x\npath: ${FILE}\ntemplate: all\n`);
+  bench.write(
+    'core/site/generators/templates/all',
+    `{% for key, value in kv_list('web/') | dictsort %}{{ key }} {{ value }}
+{% endfor %}mode {{ kv_get('mode', 'http') }}, {{ kv_get('owner') }}
+`,
+  );
+  const { store } = rig.keyValues;
+  const { reason } = (await generate()) ?? {};
+  expect(reason).toContain('key owner not found');
+  expect(rig.machine.text(FILE)).toBeUndefined();
+  for (const [key, value] of [
+    ['web/b', '20'],
+    ['web/a', '10'],
+    ['owner', 'ops'],
+  ] as const) {
+    store.put(key, value);
+  }
+  expect(await generate()).toMatchObject({ state: 'fixed' });
+  expect(rig.machine.text(FILE)).toBe('web/a 10\nweb/b 20\nmode http, ops\n');
+  store.put('mode', 'tcp');
+  store.delete('web/a');
+  expect(await generate()).toMatchObject({ state: 'fixed' });
+  expect(rig.machine.text(FILE)).toBe('web/b 20\nmode tcp, ops\n');
+});
+
+const PART = `summary: The backends.
+path: ${FILE}
+template: part
+partial_start: "### start"
+partial_end: "### end"
+`;
+
+test('a part of a file is written between its marks, which are added where that is wanted', async () => {
+  bench.write('core/site/generators/haproxy.yaml', PART);
+  bench.write('core/site/generators/templates/part', 'server {{ parameters.port }}\n');
+  bench.write(
+    'core/site/parameters.yaml',
+    'port: { type: int, default: 80, help: Where they listen. }\n',
+  );
+  rig.machine.put(FILE, '');
+  expect((await generate())?.reason).toContain('has no line "### start"');
+  bench.write('core/site/generators/haproxy.yaml', `${PART}if_partial_missing: append\n`);
+  rig.machine.put(FILE, 'global\n');
+  expect(await generate()).toMatchObject({ state: 'fixed' });
+  expect(rig.machine.text(FILE)).toBe('global\n### start\nserver 80\n### end\n');
+});
+
+test('a text that its program refuses never counts, and the owner has to allow that program', async () => {
+  const check = 'check: [grep, -q, "^server", "{file}"]\n';
+  bench.write(
+    'core/site/generators/haproxy.yaml',
+    `summary: x\npath: ${FILE}\ntemplate: all\n${check}`,
+  );
+  bench.write('core/site/generators/templates/all', 'nonsense\n');
+  rig.machine.put(FILE, 'server old\n');
+  expect((await generate())?.reason).toContain(
+    'was not changed because grep rejected the new content',
+  );
+  rig.machine.put('/owner/ceiling.yaml', 'enforce: [generator]\nfiles: [/]\n');
+  expect((await generate())?.reason).toContain('validator grep -q ^server {file} is not allowed');
+  expect(rig.machine.text(FILE)).toBe('server old\n');
+});
+
+test('a value that is missing keeps the file as it is, and no template reaches JavaScript', async () => {
+  bench.write('core/site/generators/haproxy.yaml', `summary: x\npath: ${FILE}\ntemplate: all\n`);
+  for (const text of [
+    '{{ collector.nothing.here }}',
+    "{{ node.constructor.constructor('return process')() }}",
+    "{{ ok_nodes.constructor('return process')() }}",
+  ]) {
+    bench.write('core/site/generators/templates/all', text);
+    const { packs } = bench.load();
+    rig.open.generators.load(packs);
+    const rule = rig.open.generators.reports().length === 0 ? undefined : await generate();
+    expect(['unknown', 'error', undefined]).toContain(rule?.state);
+    expect(rig.machine.text(FILE)).toBeUndefined();
+  }
+});
+
+test('a function may ask the machine, and a new file has its permissions', async () => {
+  const text = `summary: x\npath: ${FILE}\ntemplate: all\npermissions: "640"\n`;
+  bench.write('core/site/generators/haproxy.yaml', text);
+  bench.write(
+    'core/site/generators/templates/all',
+    "{% if is_in_group('linux') %}{{ path_dirname('/a/b') }}{% endif %}\n",
+  );
+  expect(await generate()).toMatchObject({ state: 'fixed' });
+  expect(rig.machine.text(FILE)).toBe('/a');
+  expect(rig.machine.mode(FILE)).toBe(0o640);
+});

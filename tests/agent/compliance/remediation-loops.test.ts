@@ -1,0 +1,65 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { RemediationLoops } from '@/agent/compliance/remediation-loops';
+import { QuietLog } from '@/tests/support/quiet-log';
+
+const HOUR_MS = 3_600_000;
+const by = (rule: string, version = '1') => ({ rule, version });
+
+let directory: string;
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'opsbro-fights-'));
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+const open = () => new RemediationLoops({ log: new QuietLog(), directory });
+
+/** Mends `/x` in each of these runs, `everyMs` apart, with a restart between them. */
+function mend(rule: string, times: number, everyMs = 0): void {
+  for (let at = 0; at < times; at++) open().ran(by(rule), ['/x'], at * everyMs);
+}
+
+test('what is undone each time is mended three times, however slowly', () => {
+  mend('a', 2, 12 * HOUR_MS);
+  expect(open().refusal('/x', by('a'), 24 * HOUR_MS)).toBeUndefined();
+  open().ran(by('a'), ['/x'], 24 * HOUR_MS);
+  expect(open().refusal('/x', by('a'), 24 * HOUR_MS)).toContain(
+    'something reverted each remediation',
+  );
+  expect(open().refusal('/x', by('b'), 24 * HOUR_MS)).toBeUndefined();
+});
+
+test('a freeze ends by itself, by another version of the rule, and by a person', () => {
+  mend('a', 3);
+  expect(open().refusal('/x', by('a'), 6 * HOUR_MS - 1)).toContain(
+    'enforcement resumes after 6 hours',
+  );
+  expect(open().refusal('/x', by('a'), 6 * HOUR_MS)).toBeUndefined();
+  const fights = open();
+  expect(fights.refusal('/x', by('a', '2'), 0)).toBeUndefined();
+  expect(fights.refusal('/x', by('a'), 0), 'to ask changes nothing').toContain(
+    'remediation loop on /x',
+  );
+  fights.forget();
+  expect(open().refusal('/x', by('a'), 0)).toBeUndefined();
+});
+
+test('two rules are named, and both go on once one of them wants something else', () => {
+  for (const rule of ['a', 'b', 'a', 'b', 'a']) open().ran(by(rule), ['/x'], 0);
+  expect(open().refusal('/x', by('b'), 0)).toContain('a and b conflict');
+  open().ran(by('a', '2'), [], 0);
+  expect(open().refusal('/x', by('b'), 0)).toBeUndefined();
+});
+
+test('many commands of one run, and mends with quiet runs between, are no fight', () => {
+  const fights = open();
+  fights.ran(by('a'), Array(28).fill('/x'), 0);
+  for (let run = 0; run < 20; run++) fights.ran(by('a'), run % 5 === 4 ? ['/x'] : [], 0);
+  expect(fights.refusal('/x', by('a'), 0)).toBeUndefined();
+});
+
+test('many rules that each set a line of one file are no fight', () => {
+  for (const rule of ['a', 'b', 'c', 'd']) open().ran(by(rule), ['/x'], 0);
+  expect(open().refusal('/x', by('a'), 0)).toBeUndefined();
+});

@@ -1,0 +1,178 @@
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { ComplianceRig } from './compliance-rig';
+
+let rig: ComplianceRig;
+beforeEach(() => {
+  rig = new ComplianceRig();
+});
+afterEach(() => rig.stop());
+
+/** What no text could hold. */
+const [OLD, NEW] = [Buffer.from([0xff, 0, 1]), Buffer.from([0xff, 0, 2])];
+
+/** Keeps one rule, and undoes what that took. */
+async function enforce(rule: string) {
+  rig.load({ one: `summary: x\nmode: enforce\nrule:\n  ${rule}\n` });
+  const [result] = await rig.run('one');
+  return { ...result, undo: () => rig.open.enforcer.undo(result?.changes.at(-1) ?? '') };
+}
+
+const bytes = (path: string) =>
+  existsSync(rig.machine.at(path)) ? readFileSync(rig.machine.at(path)) : undefined;
+
+test('what a download replaced comes back, with its rights, and the download after it', async () => {
+  const server: Server = createServer((_, response) => response.end(NEW));
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  try {
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/tool`;
+    const sha256 = createHash('sha256').update(NEW).digest('hex');
+    rig.machine.put('/opt/tool', '', 0o700);
+    writeFileSync(rig.machine.at('/opt/tool'), OLD);
+    const wanted = `{url: "${url}", file: /opt/tool, sha256: ${sha256}, permissions: "0755"}`;
+    const { state, undo } = await enforce(`get-url: ${wanted}`);
+    expect([state, bytes('/opt/tool')]).toEqual(['fixed', NEW]);
+    const undone = await undo();
+    expect([bytes('/opt/tool'), rig.machine.mode('/opt/tool')]).toEqual([OLD, 0o700]);
+    await rig.open.enforcer.undo(undone);
+    expect([bytes('/opt/tool'), rig.machine.mode('/opt/tool')]).toEqual([NEW, 0o755]);
+    chmodSync(rig.machine.at('/opt/tool'), 0o644);
+    await expect(undo()).rejects.toThrow('have changed since');
+    writeFileSync(rig.machine.at('/opt/tool'), 'by a person');
+    await expect(undo()).rejects.toThrow('modified by another process');
+  } finally {
+    server.close();
+  }
+});
+
+/** An archive with a file that is there already, a new one, and a link. */
+function archive(name: string): void {
+  const { machine } = rig;
+  machine.put('/source/site/bin/run', '', 0o755);
+  writeFileSync(machine.at('/source/site/bin/run'), NEW);
+  machine.put('/source/site/v2', 'x');
+  symlinkSync('bin/run', machine.at('/source/site/now'));
+  const words = name.endsWith('.zip')
+    ? ['zip', '--quiet', '--recurse-paths', '--symlinks', machine.at(name), 'site']
+    : ['tar', '-czf', machine.at(name), 'site'];
+  execFileSync(words[0] ?? '', words.slice(1), { cwd: machine.at('/source') });
+}
+
+const unpack = 'archive: {file: /opt/site.tgz, directory: /opt, creates: /opt/site/v2}';
+
+const hasZip = existsSync('/usr/bin/zip') && existsSync('/usr/bin/unzip');
+
+test.each([{ end: 'tgz' }, ...(hasZip ? [{ end: 'zip' }] : [])])(
+  'a .$end is unpacked once; what it replaced comes back, and what it made goes',
+  async ({ end }) => {
+    const { machine } = rig;
+    const unpack = `archive: {file: /opt/site.${end}, directory: /opt, creates: /opt/site/v2}`;
+    machine.put('/opt/site/bin/run', '', 0o700);
+    writeFileSync(machine.at('/opt/site/bin/run'), OLD);
+    machine.put('/opt/site/own', 'of somebody');
+    expect((await enforce(unpack)).reason).toContain(`/opt/site.${end} does not exist`);
+    archive(`/opt/site.${end}`);
+    const { state, undo } = await enforce(unpack);
+    expect([state, bytes('/opt/site/bin/run')]).toEqual(['fixed', NEW]);
+    expect(machine.mode('/opt/site/bin/run')).toBe(0o755);
+    expect(bytes('/opt/site/now')).toEqual(NEW);
+    expect((await enforce(unpack)).state).toBe('compliant');
+    await undo();
+    expect([bytes('/opt/site/bin/run'), machine.mode('/opt/site/bin/run')]).toEqual([OLD, 0o700]);
+    expect([machine.names('/opt/site'), machine.names('/opt')]).toEqual([
+      ['bin', 'own'],
+      ['site', `site.${end}`],
+    ]);
+  },
+);
+
+test('an archive that cannot be unpacked whole changes nothing', async () => {
+  const { machine } = rig;
+  machine.put('/opt/site/bin/run', 'old');
+  machine.put('/opt/site/now/file', 'a directory in the place of the link');
+  archive('/opt/site.tgz');
+  const { state, reason } = await enforce(unpack);
+  expect([state, reason]).toEqual(['error', expect.stringContaining('/opt/site/now')]);
+  expect([machine.text('/opt/site/bin/run'), machine.names('/opt/site')]).toEqual([
+    'old',
+    ['bin', 'now'],
+  ]);
+});
+
+test('a pause in the middle of an archive leaves all as it was', async () => {
+  const { machine, open } = rig;
+  machine.put('/opt/site/bin/run', 'old');
+  archive('/opt/site.tgz');
+  let isPaused = false;
+  vi.spyOn(open.pause, 'reason').mockImplementation(() => {
+    isPaused ||= machine.text('/opt/site/bin/run') !== 'old';
+    return isPaused ? 'somebody paused' : undefined;
+  });
+  expect((await enforce(unpack)).reason).toContain('somebody paused');
+  expect([machine.text('/opt/site/bin/run'), machine.names('/opt/site')]).toEqual(['old', ['bin']]);
+});
+
+test('an agent that ends while it unpacks leaves all as it was, once it is back', async () => {
+  const { machine } = rig;
+  machine.put('/opt/site/bin/run', 'old');
+  archive('/opt/site.tgz');
+  await enforce(unpack);
+  // As a kill leaves it: begun, and one of its files not there yet.
+  const journal = machine.at('/data/compliance/changes');
+  const [entry = ''] = readdirSync(journal).filter((name) => name.endsWith('.json'));
+  renameSync(join(journal, entry), join(journal, `${entry}.begun`));
+  unlinkSync(machine.at('/opt/site/v2'));
+  const next = rig.start();
+  await expect.poll(() => readdirSync(journal), { timeout: 20_000 }).toEqual([]);
+  await next.compliance.stop();
+  await next.generators.stop();
+  expect([machine.text('/opt/site/bin/run'), machine.names('/opt/site')]).toEqual(['old', ['bin']]);
+});
+
+test('a link that leads an archive elsewhere is not followed', async () => {
+  const { machine } = rig;
+  archive('/archive.tgz');
+  mkdirSync(machine.at('/opt'));
+  mkdirSync(machine.at('/victim'));
+  symlinkSync('../victim', machine.at('/opt/site'));
+  const { state, reason } = await enforce(unpack.replace('/opt/site.tgz', '/archive.tgz'));
+  expect([state, reason]).toEqual(['error', expect.stringContaining('symlinks are not followed')]);
+  expect(machine.names('/victim')).toEqual([]);
+});
+
+test('a checkout goes back to the branch that was there', async () => {
+  const { machine } = rig;
+  const git = (...words: string[]) => {
+    const author = ['-c', 'user.name=a', '-c', 'user.email=a@example.org'];
+    const all = ['-C', machine.at('/site'), ...author, ...words];
+    return execFileSync('git', all, { encoding: 'utf8' }).trim();
+  };
+  machine.put('/site/file', 'one');
+  git('init', '--quiet', '--initial-branch=own');
+  git('add', '.');
+  git('commit', '--quiet', '-m', 'one');
+  machine.put('/site/file', 'two');
+  git('commit', '--quiet', '-a', '-m', 'two');
+  const two = git('rev-parse', 'HEAD');
+  git('reset', '--quiet', '--hard', 'HEAD~1');
+  const url = machine.at('/site');
+  const { undo } = await enforce(`git-checkout: {directory: /site, url: ${url}, commit: ${two}}`);
+  expect(machine.text('/site/file')).toBe('two');
+  await undo();
+  expect([machine.text('/site/file'), git('branch', '--show-current')]).toEqual(['one', 'own']);
+});

@@ -1,5 +1,0 @@
-import type { SeriesDescription } from '@/common/domain/metric';
-
-export function gauge(path: string): SeriesDescription {
-  return { metric: path, labels: {}, path, unit: 'count', kind: 'gauge', help: 'A number.' };
-}

@@ -1,0 +1,103 @@
+import { once } from 'node:events';
+import { expect, test } from 'vitest';
+import type { TunnelOpening } from '@/agent/cluster/tunnel/tunnel-wire';
+import { MemberRelays } from '@/agent/uplink/member-relays';
+import { CHECK_STATES } from '@/common/base/check-state';
+import type { MemberMetadata, MemberView } from '@/common/fleet/member';
+
+const NO_CHECKS = Object.fromEntries(
+  CHECK_STATES.map((state) => [state, 0]),
+) as MemberMetadata['checks'];
+
+function member(
+  name: string,
+  {
+    card = {},
+    ...view
+  }: Partial<Omit<MemberView, 'card'>> & { card?: Partial<MemberMetadata> } = {},
+): MemberView {
+  return {
+    card: {
+      id: name.padEnd(26, 'a'),
+      incarnation: 1,
+      bootEpochMs: 1,
+      name,
+      hostname: name,
+      addresses: [`${name}:6768`],
+      zone: 'lan',
+      groups: [],
+      groupsLeftOut: 0,
+      isRelay: true,
+      canRelay: true,
+      reachesServer: false,
+      teller: 'none',
+      roles: [],
+      checks: NO_CHECKS,
+      agentVersion: '1.0.0',
+      protocol: [1, 1],
+      ...card,
+    },
+    state: 'alive',
+    sinceMs: 0,
+    accusations: [],
+    heardMs: 0,
+    roundTripMs: null,
+    ...view,
+  };
+}
+
+function relaysOf(others: readonly MemberView[]) {
+  const self = member('self');
+  const opened: (TunnelOpening & { readonly to: string })[] = [];
+  const relays = new MemberRelays(() => ({
+    places: [
+      { name: 'lan', parent: 'top' },
+      { name: 'top', parent: null },
+      { name: 'below', parent: 'lan' },
+    ],
+    membership: {
+      self,
+      members: () => [self, ...others],
+      find: (name) => others.find(({ card }) => card.id === name),
+    },
+    wire: {
+      open: async (to, opening) => {
+        opened.push({ to, ...opening });
+        throw new Error('nobody there');
+      },
+    },
+  }));
+  return { relays, opened };
+}
+
+test('asked are the relays that are alive, who reaches the server first, then those of the own zone, the fastest of them first', () => {
+  const { relays } = relaysOf([
+    member('far', { card: { zone: 'top' }, roundTripMs: 1 }),
+    member('lower', { card: { zone: 'below' }, roundTripMs: 1 }),
+    member('slow', { roundTripMs: 30 }),
+    member('never-asked'),
+    member('fast', { roundTripMs: 2 }),
+    member('silent', { state: 'suspect' }),
+    member('gone', { state: 'dead' }),
+    member('none', { card: { isRelay: false } }),
+    member('open', { card: { reachesServer: true }, roundTripMs: 50 }),
+  ]);
+  const names = relays.list().map(({ name }) => name);
+  expect(names).toEqual(['open', 'fast', 'slow', 'never-asked', 'far']);
+});
+
+test('a tunnel is opened where the relay gossips, and says through how many it came', async () => {
+  const { relays, opened } = relaysOf([member('near')]);
+  const [near] = relays.list();
+  if (near === undefined) throw new Error('no relay');
+  const [error] = await once(relays.dial(near, 2), 'error').catch((thrown) => [thrown]);
+  expect(error).toMatchObject({ message: 'nobody there' });
+  expect(opened).toEqual([{ to: 'near:6768', hops: 2 }]);
+});
+
+test('one that was forgotten meanwhile is not reached, in a sentence', async () => {
+  const { relays } = relaysOf([]);
+  const stream = relays.dial({ id: 'x', name: 'near' }, 0);
+  const [error] = await once(stream, 'error').catch((thrown) => [thrown]);
+  expect(error).toMatchObject({ message: 'The relay near is no longer a known member.' });
+});

@@ -1,0 +1,79 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { Condition } from '@/common/alerting/alert';
+import { TEST_SEED } from '../../../support/seed';
+import { checkOf, HOUR, nodeOf, SECOND, START_MS, Watchroom } from './fleet';
+
+const seed = TEST_SEED;
+const numRuns = Math.ceil(Number(process.env.OPSBRO_TEST_ROUNDS ?? 660) / 10);
+
+/** What some subjects went through, each word of it later than the one before. */
+const words: fc.Arbitrary<readonly Condition[]> = fc
+  .array(
+    fc.record({
+      node: fc.constantFrom('n1', 'n2', 'n3'),
+      check: fc.constantFrom(null, 'linux.disks', 'linux.memory'),
+      severity: fc.constantFrom('ok' as const, 'warning' as const, 'critical' as const),
+    }),
+    { minLength: 1, maxLength: 12 },
+  )
+  .map((states) =>
+    states.map(({ node, check, severity }, at) => {
+      const about = { order: at + 1, sinceMs: START_MS + at };
+      return check === null ? nodeOf(node, severity, about) : checkOf(node, check, severity, about);
+    }),
+  );
+
+function isLast(all: readonly Condition[], at: number): boolean {
+  return all.findLastIndex(({ key }) => key === all[at]?.key) === at;
+}
+
+/** All that is sent when the words arrive so, a second after one another. */
+function heard(conditions: readonly Condition[]) {
+  const room = new Watchroom();
+  for (const condition of conditions) {
+    room.see(condition);
+    room.pass(SECOND);
+  }
+  room.pass(3 * HOUR);
+  return room.sent.map(({ message }) => ({
+    id: message.id,
+    kind: message.kind,
+    titles: message.incidents.map(({ title }) => title).sort(),
+    changes: message.incidents.flatMap(({ changes }) => changes.map((one) => one.url)).sort(),
+  }));
+}
+
+test(`i) in whatever order the words of agents arrive, the same is told (seed ${seed})`, () => {
+  // Of a node the last word alone: whoever saw it return gives its checks time, and may do so.
+  const shuffled = words
+    .map((all) => all.filter((one, at) => one.kind === 'check' || isLast(all, at)))
+    .chain((all) =>
+      fc.tuple(fc.constant(all), fc.shuffledSubarray([...all], { minLength: all.length })),
+    );
+  fc.assert(
+    fc.property(shuffled, ([inOrder, mixed]) => {
+      expect(heard(mixed)).toEqual(heard(inOrder));
+    }),
+    { seed, numRuns },
+  );
+});
+
+test(`j) what is over by the time that it is heard is told to nobody (seed ${seed})`, () => {
+  fc.assert(
+    fc.property(words, (all) => {
+      const newest = new Map(all.map((condition) => [condition.key, condition]));
+      const last = [...newest.values()];
+      const room = new Watchroom();
+      room.see(...last);
+      room.pass(HOUR);
+      room.take();
+      for (const old of all.filter((condition) => !last.includes(condition))) {
+        room.see(old);
+        room.pass(20 * SECOND);
+      }
+      expect(room.take()).toEqual([]);
+    }),
+    { seed, numRuns },
+  );
+});

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { AlertEngine } from '@/common/alerting/engine/alert-engine';
+import { AlertStore } from './alert-store';
+import { checkOf, HOUR, MINUTE, SECOND, settingsOf, silenceOf, Watchroom } from './fleet';
+
+const DISKS = 'linux.disks';
+/** As an agent has it: the silence stays in there, since nobody tells its server that it ended. */
+const silences = [silenceOf({ endsWhenWell: true, durationMs: 48 * HOUR })];
+const settings = settingsOf({ silences });
+
+/** Something was wrong for an hour, and is well since ten minutes: so the silence ended. */
+function roomAfterSilence(store = new AlertStore()): Watchroom {
+  const room = new Watchroom(settings, store);
+  room.see(checkOf('db-1', DISKS, 'critical'));
+  room.pass(HOUR);
+  room.see(checkOf('db-1', DISKS, 'ok'));
+  room.pass(10 * MINUTE);
+  expect(room.take()).toEqual([]);
+  return room;
+}
+
+test('a silence that ended once all was well holds nothing back after other settings change', () => {
+  const room = roomAfterSilence();
+  const fleet = { ...settings.fleet, nodes: 44 };
+  room.engine.configure({ ...settings, fleet }, room.nowMs);
+  room.see(checkOf('db-1', DISKS, 'critical'));
+  room.pass(MINUTE);
+  expect(room.take()).toEqual(['mail problem: linux.disks is critical on db-1']);
+});
+
+test('nor with another engine that goes on from what was saved', () => {
+  const store = new AlertStore();
+  const room = roomAfterSilence(store);
+  room.engine = new AlertEngine({ settings, saved: store.load() });
+  room.see(checkOf('db-2', DISKS, 'critical'));
+  room.pass(30 * SECOND);
+  expect(room.take()).toEqual(['mail problem: linux.disks is critical on db-2']);
+});

@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import { channelTerms } from '@/common/alerting/alert-route';
+import type { ChannelKindName } from '@/common/alerting/channels/channel-kind';
+import { parseChannelUrl } from '@/common/alerting/channels/channel-settings';
+import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
+import { previewMessage } from '@/common/alerting/channels/write-message';
+import { checkOf, MINUTE, settingsOf, Watchroom } from './fleet';
+import { eventsOf } from './pager-events';
+
+test('10,000 checks that go wrong in one second are one message that can be read', () => {
+  const room = new Watchroom();
+  for (let node = 0; node < 500; node++) {
+    const name = `web-${node}`;
+    const checks = Array.from({ length: 20 }, (_, at) =>
+      checkOf(name, `app.part-${at}`, 'critical'),
+    );
+    room.engine.observe(checks, room.nowMs + node * 2);
+  }
+  room.pass(5 * MINUTE);
+  expect(room.sent).toHaveLength(1);
+  const { incidents } = room.sent[0]?.message ?? { incidents: [] };
+  expect(incidents).toHaveLength(20);
+  expect(incidents[0]?.title).toMatch(/^app\.part-\d+ is critical on 500 nodes$/);
+  expect(incidents.map(({ changes, leftOut }) => changes.length + leftOut)).toEqual(
+    incidents.map(() => 500),
+  );
+  expect(JSON.stringify(room.sent[0]).length).toBeLessThan(32_000);
+});
+
+const CHECKS = Array.from({ length: 130 }, (_, at) => `app.part-${at}`);
+
+/** All of them go wrong together, and end together. */
+function roomOf(kind: ChannelKindName): Watchroom {
+  const terms = deliveryTerms(kind, channelTerms.parse({}));
+  const room = new Watchroom(settingsOf({ channels: { mail: terms } }));
+  for (const severity of ['critical', 'ok'] as const) {
+    room.see(...CHECKS.map((check) => checkOf('web-1', check, severity)));
+    room.pass(10 * MINUTE);
+  }
+  return room;
+}
+
+test('each of many incidents that end together is resolved in PagerDuty, which takes 120 events a minute', () => {
+  const pager = parseChannelUrl('pagerduty:///eb243592faa24ba2a5511afdf565c889');
+  const requests = roomOf('pagerduty').sent.map(({ message }) => eventsOf(pager, message));
+  expect(Math.max(...requests.map(({ length }) => length))).toBeLessThanOrEqual(60);
+  const keysOf = (action: string) =>
+    requests.flat().flatMap((one) => (one.event_action === action ? one.dedup_key : []));
+  expect(new Set(keysOf('trigger')).size).toBe(130);
+  expect(keysOf('resolve').sort()).toEqual(keysOf('trigger').sort());
+});
+
+test('people are told of many in one message, with how many there are', () => {
+  const { sent } = roomOf('ntfy');
+  expect(sent.map(({ message }) => message.kind)).toEqual(['problem', 'recovery']);
+  const ntfy = parseChannelUrl('ntfy://ops');
+  for (const { message } of sent) {
+    expect(previewMessage(ntfy, message).text).toContain('and 110 more');
+  }
+});

@@ -1,0 +1,98 @@
+import { expect, test } from 'vitest';
+import { overrideLine, parseOverride, validateOverrides } from '@/common/monitoring/check-override';
+import { type HeartbeatMonitor, monitorDefinition } from '@/common/monitoring/monitor';
+import { monitorText, parseMonitorFile } from '@/common/monitoring/monitor-file';
+import {
+  heartbeatResult,
+  nextStatus,
+  plainResult,
+  quorumResult,
+} from '@/common/monitoring/monitor-state';
+
+const PATH = 'monitors/targets/shop.yaml';
+
+test.each([
+  ['type: http\ntarget: shop.example', /target: expected a URL/],
+  ['type: http\ntarget: https://me:secret@shop.example', /must not contain credentials/],
+  ['type: http\ntarget: https://shop.example\nexpect: ok', /expect: expected status codes/],
+  ['type: tcp\ntarget: db.example', /expected a host and port/],
+  ['type: tcp\ntarget: db.example:5432\ncontains: x', /a monitor has no contains/],
+  ['type: ping\ntarget: -f', /expected a host name/],
+  ['type: ping\ntarget: gw\ninterval: 1s', /interval: expected a duration/],
+  ['type: ping\ntarget: gw\nquorum: 2', /quorum: expected at most 1/],
+  ['type: heartbeat', /either period or schedule/],
+  ['type: heartbeat\nschedule: 61 * * * *', /expected a cron schedule/],
+  ['type: heartbeat\nschedule: 0 0 30 2 *', /never runs/],
+  ['type: heartbeat\nperiod: 1h\ntimezone: Mars', /expected a time zone/],
+])('an invalid monitor is refused with the reason: %j', (text, error) => {
+  expect(() => parseMonitorFile(PATH, text)).toThrow(error);
+});
+
+test('a saved monitor reads back unchanged', () => {
+  const definition = monitorDefinition.parse({
+    type: 'http',
+    title: 'a: "b" # c',
+    target: 'https://shop.example/?a=1',
+    expect: 200,
+  });
+  expect(parseMonitorFile(PATH, monitorText(definition))).toEqual(definition);
+});
+
+test.each([
+  [['critical', 'critical', 'ok'], 'critical'],
+  [['critical', 'ok', 'ok'], 'ok'],
+  [['critical', 'unknown', 'ok'], 'unknown'],
+  [['unknown', 'unknown', 'unknown'], 'unknown'],
+  [['unknown', 'warning', 'ok'], 'warning'],
+] as const)('with a quorum of two, %j is %s', (states, expected) => {
+  const nodes = states.map((state, index) => ({
+    state,
+    node: `n${index}`,
+    output: '',
+    latencyMs: null,
+  }));
+  expect(quorumResult(nodes, 2).state).toBe(expected);
+});
+
+test('a cron heartbeat is due in its time zone, across a daylight saving change', () => {
+  const monitor = monitorDefinition.parse({
+    type: 'heartbeat',
+    schedule: '30 3 * * *',
+    timezone: 'Europe/Paris',
+    grace: '10m',
+  }) as HeartbeatMonitor;
+  const last = { atMs: Date.parse('2026-03-28T02:31:00Z'), isFailure: false };
+  const stateAt = (time: string) => heartbeatResult(monitor, last, 0, Date.parse(time)).state;
+  expect(stateAt('2026-03-29T01:39:00Z')).toBe('ok');
+  expect(stateAt('2026-03-29T01:41:00Z')).toBe('critical');
+});
+
+test('failures need consecutive attempts, and agents get time to reconnect', () => {
+  const policy = { attempts: 2, intervalMs: 5_000, isPaused: false, awaitsNodes: true };
+  const ok = nextStatus(undefined, plainResult('ok', ''), policy, 0);
+  const soft = nextStatus(ok, plainResult('critical', ''), policy, 1);
+  expect([soft.state, nextStatus(soft, plainResult('critical', ''), policy, 2).state]).toEqual([
+    'ok',
+    'critical',
+  ]);
+  const offline = nextStatus(ok, plainResult('unknown', ''), policy, 1);
+  expect([
+    offline.state,
+    nextStatus(offline, plainResult('unknown', ''), policy, 100_000).state,
+  ]).toEqual(['ok', 'unknown']);
+});
+
+test('an override reads back unchanged, and a malformed one is refused with its position', () => {
+  const override = {
+    check: 'disks',
+    group: 'db',
+    node: '',
+    mount: '/mnt/my "disk"',
+    enabled: false,
+    values: { disk_warning: 90.5 },
+  };
+  expect(parseOverride(overrideLine(override))).toEqual(override);
+  expect(() =>
+    validateOverrides('linux/parameters.yaml', { check_overrides: ['disks disk_warning=high'] }),
+  ).toThrow(/entry 1: disk_warning: expected a number/);
+});

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
+import { silenceEdit } from '@/common/alerting/silence';
+import type { FallbackConfig } from '@/common/protocol/fallback-config';
+import { readFallbackConfig } from '@/common/protocol/read-fallback-config';
+import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
+
+const steps = [{ afterMs: 0, channelIds: ['ops'] }];
+const route = alertRoute.parse({ name: 'db', matcher: { group: 'db' }, steps });
+const silence = {
+  ...silenceEdit.parse({ matcher: {}, reason: 'new disk', startsMs: 0, durationMs: 60_000 }),
+  ...{ id: 's1', createdBy: 'ann', createdMs: 0, endedMs: null },
+};
+const terms = channelTerms.parse({});
+const channel = {
+  id: 'ops',
+  name: 'ops',
+  kind: 'webhook',
+  values: { token: 'hush' },
+  terms,
+} as const;
+const ORDERS: FallbackConfig = {
+  sourceName: 'ops',
+  ...{ routes: [route], silences: [silence], channels: [channel], roles: [], told: NOTHING_SAVED },
+};
+
+test('orders of the same version are taken as they are', () => {
+  expect(readFallbackConfig(ORDERS)).toEqual({ orders: ORDERS, unknown: [] });
+});
+
+test('what a later version asks for makes routes take more, and silences and channels nothing', () => {
+  const later = {
+    ...ORDERS,
+    weather: 'fine',
+    routes: [
+      { ...route, matcher: { ...route.matcher, tags: ['eu'] } },
+      { ...route, matcher: { ...route.matcher, kinds: ['node', 'disk'] } },
+      { ...route, hours: { timeZone: 'UTC', from: 'dawn' } },
+      { ...route, steps: 'everybody' },
+    ],
+    silences: [{ ...silence, matcher: { ...silence.matcher, tags: ['eu'] } }, silence],
+    channels: [{ ...channel, kind: 'pigeon' }, channel],
+  };
+  const { orders, unknown } = readFallbackConfig(later);
+  const wider = { ...route, goesOn: true };
+  expect(orders).toEqual({ ...ORDERS, routes: [wider, wider, wider] });
+  expect(unknown).toEqual([
+    ...['routes.0.matcher.tags', 'routes.1.matcher.kinds', 'routes.2.hours', 'routes.3.steps'],
+    ...['silences.0.matcher.tags', 'channels.0.kind'],
+  ]);
+});
+
+test('what is new and empty changes nothing', () => {
+  const matcher = { ...route.matcher, tags: [], site: '' };
+  const later = { ...ORDERS, routes: [{ ...route, matcher, digest: null }] };
+  expect(readFallbackConfig(later)).toEqual({ orders: ORDERS, unknown: [] });
+});
+
+test('of what are no orders at all it says where, and nothing of what stands there', () => {
+  const broken = { ...ORDERS, sourceName: 7, channels: [{ ...channel, id: '' }] };
+  const { orders, unknown } = readFallbackConfig(broken);
+  expect(orders).toBeUndefined();
+  expect(unknown).toEqual(['channels.0.id', 'sourceName']);
+  expect(readFallbackConfig('hello').orders).toBeUndefined();
+});

@@ -1,0 +1,108 @@
+/**
+ * Runs the `sh` blocks of each tutorial in one shell, against the built agent. The lines of a `text`
+ * block must appear in the output of the `sh` block before it. `console` blocks are not run.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  chownSync,
+  constants,
+  copyFileSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { hasErrno } from '@/common/node/atomic-file';
+import { BuiltAgent } from '../agent/cli/built-agent';
+import { freePort } from '../services/support/service-program';
+
+const TUTORIALS = 'docs/tutorials';
+const SEPARATOR = '--end-of-step--';
+const NOBODY = 65_534;
+const isRoot = process.getuid?.() === 0;
+const agent = new BuiltAgent();
+
+interface Step {
+  readonly commands: string;
+  readonly expected: string[];
+}
+
+beforeAll(() => {
+  agent.build();
+  // `compliance check` always loads the built-in packs, which would query this host's services.
+  const builtIn = join(agent.directory, 'built', 'packs');
+  rmSync(builtIn, { recursive: true });
+  // The agent recognises the directory by this manifest.
+  cpSync('packs/system/pack.yaml', join(builtIn, 'system', 'pack.yaml'));
+  chmodSync(agent.directory, 0o755);
+  // Node.js may be installed where an unprivileged user cannot read it.
+  copyFileSync(process.execPath, join(agent.directory, 'node'), constants.COPYFILE_FICLONE);
+  const wrapper = `#!/bin/sh\nexec node '${agent.program}' "$@"\n`;
+  writeFileSync(join(agent.directory, 'opsbro'), wrapper, { mode: 0o755 });
+});
+afterAll(() => agent.end());
+
+describe.each(readdirSync(TUTORIALS))('%s', (name) => {
+  test.runIf(isRoot)('works as root', () => follow(name));
+  test('works as an unprivileged user', () => follow(name, isRoot ? NOBODY : undefined));
+});
+
+async function readSteps(name: string): Promise<Step[]> {
+  let page = readFileSync(join(TUTORIALS, name), 'utf8');
+  for (const address of new Set(page.match(/127\.0\.0\.1:\d{5}/g))) {
+    page = page.replaceAll(address, `127.0.0.1:${await freePort()}`);
+  }
+  const steps: Step[] = [];
+  for (const [, language, body = ''] of page.matchAll(/^```(sh|text)\n([\s\S]*?)\n```$/gm)) {
+    if (language === 'sh') steps.push({ commands: body, expected: [] });
+    else steps.at(-1)?.expected.push(...body.split('\n'));
+  }
+  return steps;
+}
+
+async function follow(name: string, uid?: number): Promise<void> {
+  const steps = await readSteps(name);
+  expect(steps.flatMap(({ expected }) => expected)).not.toEqual([]);
+  const home = mkdtempSync(join(agent.directory, 'u'));
+  if (uid !== undefined) chownSync(home, uid, uid);
+  const script = steps.map(({ commands }) => commands).join(`\necho ${SEPARATOR}\n`);
+  const shell = spawn('bash', ['--norc', '-euxo', 'pipefail', '-c', script], {
+    cwd: home,
+    env: {
+      PATH: `${agent.directory}:/usr/bin:/bin`,
+      HOME: home,
+      TMPDIR: home,
+      NODE_ENV: 'production',
+    },
+    detached: true,
+    uid,
+    gid: uid,
+  });
+  onTestFinished(() => killGroup(shell.pid));
+  const [stdout, stderr, [code]] = await Promise.all([
+    text(shell.stdout),
+    text(shell.stderr),
+    once(shell, 'exit'),
+  ]);
+  expect(code, `${stdout}\n${stderr}`).toBe(0);
+  const outputs = stdout.split(SEPARATOR);
+  for (const [index, { commands, expected }] of steps.entries()) {
+    for (const line of expected) expect(outputs[index], `${commands}\n\n${stderr}`).toContain(line);
+  }
+}
+
+/** Stops the agents that a failed tutorial left running. */
+function killGroup(pid: number | undefined): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, 'SIGKILL');
+  } catch (error) {
+    if (!hasErrno(error, 'ESRCH')) throw error;
+  }
+}

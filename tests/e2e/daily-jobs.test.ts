@@ -1,0 +1,273 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { hostname } from 'node:os';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { openBrowser, openPage, overflowPx, seriousFaults } from './support/browser';
+import { makeFirstAccount } from './support/dashboard';
+import { type Launched, launch } from './support/launched';
+import { openPalette, phone, until, visit } from './support/visitor';
+
+let launched: Launched;
+let browser: Browser;
+let session: string;
+let page: Page;
+let faults: string[];
+let status = 200;
+let port = 0;
+const shop = createServer((_, response) => response.writeHead(status).end());
+
+beforeAll(async () => {
+  await once(shop.listen(0, '127.0.0.1'), 'listening');
+  ({ port } = shop.address() as AddressInfo);
+  [launched, browser] = await Promise.all([launch(), openBrowser()]);
+  ({ session } = await makeFirstAccount(browser, launched));
+});
+
+afterAll(async () => {
+  shop.close();
+  await browser?.close();
+  await launched?.[Symbol.asyncDispose]();
+});
+
+beforeEach(async () => {
+  ({ page, faults } = await visit({ browser, launched, session }, '/'));
+  page.setDefaultTimeout(60_000);
+});
+
+afterEach(async () => {
+  await page.context().close();
+  // The browser logs the input errors that the tests provoke.
+  expect(faults.filter((fault) => !fault.includes('status of 400'))).toEqual([]);
+});
+
+const dialog = () => page.getByRole('dialog');
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+const link = (name: string) => page.getByRole('link', { name, exact: true }).first();
+
+/** Repeats a click that came before hydration. */
+async function open(control: Locator, result: Locator): Promise<void> {
+  await until(async () => {
+    if (!(await result.isVisible())) await control.click({ timeout: 5_000 }).catch(() => undefined);
+    return result.isVisible();
+  }, Boolean);
+}
+
+async function expectAccessible(on: Page = page): Promise<void> {
+  const size = on.viewportSize();
+  await on.setViewportSize(phone);
+  await until(
+    () => overflowPx(on),
+    (px) => px <= 0,
+  );
+  await until(
+    () => seriousFaults(on),
+    (found) => found.length === 0,
+  );
+  if (size !== null) await on.setViewportSize(size);
+}
+
+async function openNode(): Promise<void> {
+  await open(link(hostname()), page.getByRole('navigation', { name: 'Node sections' }));
+}
+
+test('a URL is tested, monitored and published, and its outage reaches the overview', async () => {
+  await page.getByText('1 of 3 done').waitFor();
+  await open(link('Add monitor'), dialog());
+  await open(button('Test now'), dialog().getByText('Expected a URL'));
+  await dialog().getByLabel('URL').fill(`http://127.0.0.1:${port}/health`);
+  await dialog().getByLabel('Name').fill('Shop');
+  await dialog().getByLabel('Interval').fill('5s');
+  await button('Test now').click();
+  await dialog().getByText('HTTP 200').waitFor();
+  await expectAccessible();
+  await button('Save').click();
+  await page.getByRole('region', { name: 'Status' }).getByText('Up', { exact: true }).waitFor();
+  await page.getByRole('img', { name: 'Recent latency' }).waitFor();
+  await expectAccessible();
+
+  expect((await fetch(`${launched.url}/status`)).status).toBe(404);
+  status = 503;
+  await link('Monitors').click();
+  await open(button('Status page'), dialog());
+  await dialog().getByLabel('Publish at /status').check();
+  await dialog().getByLabel('shop', { exact: true }).check();
+  await dialog().getByLabel('Public name of shop').fill('Online <b>store</b>');
+  await button('Save').click();
+  await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
+  await expectAccessible();
+  await link('Overview').click();
+  await page.getByRole('region', { name: 'Needs attention' }).getByText('monitors.shop').waitFor();
+  await page.getByText('2 of 3 done').waitFor();
+
+  const visitor = await openPage(browser, launched.url);
+  await until(
+    async () => {
+      await visitor.page.goto(`${launched.url}/status`);
+      return visitor.page.locator('main').innerText();
+    },
+    (text) => /Some services are down.*Online <b>store<\/b>.*ongoing/s.test(text),
+  );
+  expect(await visitor.page.content()).not.toContain(`${port}/health`);
+  await expectAccessible(visitor.page);
+  expect(visitor.faults).toEqual([]);
+  await visitor.page.context().close();
+});
+
+test('search opens the ping form, and a heartbeat follows the requests of its job', async () => {
+  await openPalette(page);
+  await page.keyboard.type('ping');
+  await page.getByRole('option', { name: 'Add a ping monitor' }).click();
+  await dialog().getByLabel('Host', { exact: true }).fill('127.0.0.1');
+  await button('Test now').click();
+  await dialog().getByText('reply received').waitFor();
+
+  await dialog().getByText('Heartbeat', { exact: true }).click();
+  await dialog().getByLabel('Name').fill('Nightly backup');
+  await dialog().getByLabel('The job runs').selectOption('schedule');
+  await dialog().getByLabel('Cron expression').fill('30 3 * * *');
+  await button('Save').click();
+  const url = (await page.getByText(/^curl /).innerText()).split(' ').at(-1) ?? '';
+  const state = page.getByRole('region', { name: 'Status' });
+  expect((await fetch(url)).status).toBe(200);
+  await state.getByText('Up', { exact: true }).waitFor();
+  await fetch(`${url}/1`, { method: 'POST' });
+  await state.getByText('the job reported a failure').waitFor();
+  await button('Remove').click();
+  await dialog().getByRole('button', { name: 'Remove' }).click();
+  await page.getByRole('heading', { name: 'Monitors' }).waitFor();
+  expect((await fetch(url)).status).toBe(404);
+});
+
+test('a threshold is edited beside its mount, and the node then shows its health', async () => {
+  await openNode();
+  await open(page.getByRole('button', { name: /^Thresholds of / }).first(), dialog());
+  await dialog().getByLabel('Critical', { exact: true }).fill('101');
+  await button('Save').click();
+  await dialog().getByText('Expected a number from 0 to 100').waitFor();
+  await dialog().getByLabel('Critical', { exact: true }).fill('0');
+  await dialog().getByRole('region', { name: 'Backtest' }).getByText('Actual').waitFor();
+  await expectAccessible();
+  await button('Save').click();
+  await dialog().waitFor({ state: 'hidden' });
+
+  await page.goto(`${launched.url}/checks/linux.disks`);
+  await page
+    .getByRole('list', { name: 'Levels' })
+    .getByText(/Node .*, mount \//)
+    .waitFor();
+  // The second attempt would otherwise take a minute.
+  await until(
+    async () => {
+      await button('Run now').click();
+      return page.locator('main').innerText();
+    },
+    (text) => /Critical[\s\S]*threshold 0 %/.test(text) && /override for node/.test(text),
+  );
+  await link('Overview').click();
+  await page.getByRole('article').getByText('Critical', { exact: true }).first().waitFor();
+  await page.getByRole('article').locator('rect.fill-critical').waitFor();
+  await page.getByText('Bro', { exact: true }).click();
+  await page.getByRole('heading', { name: 'Bro, we need you.' }).waitFor();
+  await expectAccessible();
+});
+
+test('a chart creates a check on each node, and a query alerts for the fleet', async () => {
+  await openNode();
+  await link('Create alert for Load').click();
+  expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toMatch(/^loadaverage\./);
+  await page.getByText('0 of 1 in the fleet would alert').waitFor();
+  await page.getByLabel('Warning').fill('-1');
+  await page.getByText('1 of 1 in the fleet would alert').waitFor();
+  await page.getByLabel('For at least').fill('0s');
+  await page.getByLabel('Name').fill('Any load');
+  await button('Create check').click();
+  await link('custom.any-load').waitFor();
+
+  await page.getByText('Fleet-wide query').click();
+  await page.getByLabel('Name').fill('Fleet load');
+  await button('Create check').click();
+  await page.getByText('1 firing').waitFor();
+  await expectAccessible();
+  await page
+    .getByRole('link', { name: /^Alerts/ })
+    .first()
+    .click();
+  await page.getByText('rules.fleet-load').first().waitFor();
+  await page.getByText('custom.any-load').first().waitFor();
+});
+
+test('a dashboard is built from live panels, which keep their order and width', async () => {
+  await open(link('Metrics'), button('New dashboard'));
+  await open(button('New dashboard'), dialog());
+  await dialog().getByLabel('Title').fill('Our hosts');
+  await button('Create').click();
+  for (const [metric, kind] of [
+    ['loadaverage.load1', 'fleet'],
+    ['diskusage.pct_used', 'bar'],
+  ] as const) {
+    await page.getByLabel('Metric', { exact: true }).fill(metric);
+    await page.getByLabel('Show as').selectOption(kind);
+    await button('Add panel').click();
+    await page.getByRole('heading', { name: metric }).waitFor();
+  }
+  await page.getByText('Full', { exact: true }).first().click();
+  await page.getByTitle('Drag to move').last().dragTo(page.getByLabel('Move later').first());
+  await expectAccessible();
+  await button('Save').click();
+  await button('Edit').waitFor();
+  const titles = page.locator('main h2');
+  await until(
+    () => titles.allInnerTexts(),
+    (texts) => texts.join() === 'diskusage.pct_used,loadaverage.load1',
+  );
+  const bars = await page.getByRole('region', { name: 'diskusage.pct_used' }).boundingBox();
+  expect((await page.getByRole('figure').boundingBox())?.width).toBeGreaterThan(
+    1.9 * (bars?.width ?? Number.NaN),
+  );
+});
+
+test('the inventory finds a package and a port, and exports CSV', async () => {
+  await page.goto(`${launched.url}/nodes/inventory`);
+  await page.getByRole('table', { name: 'Inventory' }).waitFor();
+  await page.getByLabel('Filter the inventory').fill('dpkg');
+  await page.getByText(/^\d{1,2} entr(y|ies) on 1 node/).waitFor();
+  const [download] = await Promise.all([page.waitForEvent('download'), button('CSV').click()]);
+  expect(readFileSync(await download.path(), 'utf8')).toMatch(
+    new RegExp(`^Node,Package,Version\r\n${hostname()},dpkg,\\d`),
+  );
+  await page.getByText('Listening ports').click();
+  await page.getByLabel('Filter the inventory', { exact: true }).fill(String(port));
+  await page.getByRole('row', { name: `${port}/tcp` }).waitFor();
+  await expectAccessible();
+});
+
+test('a node shows its processes now and in the past, and explains absent services', async () => {
+  await openNode();
+  await open(link('Processes'), button('15 min earlier'));
+  const processes = page.getByRole('table', { name: 'Processes by memory' });
+  await processes.waitFor();
+  const url = page.url();
+  await button('15 min earlier').click();
+  await page.getByText('No sample at this time').waitFor();
+  await until(
+    async () => {
+      await page.goto(`${url}?moment=${Date.now()}`);
+      return page.getByText(/^Sampled at|^No sample/).innerText();
+    },
+    (text) => text.startsWith('Sampled'),
+  );
+  expect(await processes.getByRole('row').count()).toBeGreaterThan(1);
+  await link('Services').click();
+  await page
+    .getByText(/systemd services|systemd is not running/)
+    .first()
+    .waitFor();
+  await link('Containers').click();
+  await page
+    .getByText('No container data')
+    .or(page.getByRole('table', { name: 'Containers' }))
+    .waitFor();
+});

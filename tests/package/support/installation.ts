@@ -1,0 +1,98 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chownSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { exec, temporaryDirectory } from './commands';
+
+export interface InstallOptions {
+  /** A tarball or a git URL. */
+  readonly source: string;
+  readonly isGlobal?: boolean;
+  /** The Node.js binary; npm is taken from the same directory. */
+  readonly node?: string;
+}
+
+/** Root ignores file modes, so a test run by root switches to `nobody`. */
+const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
+
+/** A read-only installation, run by an unprivileged user with an empty home directory. */
+export class Installation {
+  readonly #directory = temporaryDirectory();
+  readonly prefix = join(this.#directory, 'install dir');
+  readonly home = join(this.#directory, 'home');
+  readonly #options: InstallOptions;
+  readonly #path: string;
+  #launcher: ChildProcess | undefined;
+  url = '';
+  stderr = '';
+
+  constructor(options: InstallOptions) {
+    this.#options = options;
+    const bin = join(this.prefix, options.isGlobal ? 'bin' : 'node_modules/.bin');
+    this.#path = [bin, dirname(options.node ?? process.execPath), '/usr/bin', '/bin'].join(':');
+  }
+
+  async install(): Promise<void> {
+    const { source, isGlobal } = this.#options;
+    for (const directory of [this.prefix, this.home]) mkdirSync(directory);
+    if (USER !== undefined) chownSync(this.home, USER.uid, USER.gid);
+    if (!isGlobal) writeFileSync(join(this.prefix, 'package.json'), '{}');
+    const target = isGlobal ? ['--global', '--prefix', this.prefix] : [];
+    // A tarball must install without a registry and with an empty cache.
+    const offline = source.startsWith('git+')
+      ? []
+      : ['--offline', '--cache', join(this.#directory, 'cache')];
+    await exec('npm', ['install', '--no-audit', ...target, ...offline, source], {
+      cwd: this.prefix,
+      env: { ...process.env, PATH: this.#path },
+    });
+    await exec('chmod', ['-R', 'a-w', this.prefix]);
+  }
+
+  run(program: string, args: readonly string[], input = ''): Promise<string> {
+    return exec(program, args, this.#spawnOptions(), input);
+  }
+
+  opsbro(...args: readonly string[]): Promise<string> {
+    return this.run('opsbro', args);
+  }
+
+  /** Runs `opsbro start` and waits until it is ready. */
+  async start(...flags: readonly string[]): Promise<void> {
+    const launcher = spawn('opsbro', ['start', '--port', '0', ...flags], this.#spawnOptions());
+    this.#launcher = launcher;
+    launcher.stderr.on('data', (text) => {
+      this.stderr += text;
+    });
+    this.url = await new Promise((resolve, reject) => {
+      let stdout = '';
+      launcher.stdout.on('data', (text) => {
+        stdout += text;
+        const url = /Dashboard +(\S+).*Ctrl-C/s.exec(stdout)?.[1];
+        if (url !== undefined) resolve(url);
+      });
+      launcher.on('error', reject);
+      launcher.on('close', () =>
+        reject(new Error(`opsbro start exited:\n${stdout}${this.stderr}`)),
+      );
+    });
+  }
+
+  /** Sends SIGTERM and returns the exit code. */
+  async stop(): Promise<number | null | undefined> {
+    const launcher = this.#launcher;
+    if (launcher?.kill('SIGTERM')) await once(launcher, 'close');
+    return launcher?.exitCode;
+  }
+
+  async remove(): Promise<void> {
+    await this.stop();
+    await exec('chmod', ['-R', 'u+w', this.#directory]);
+    rmSync(this.#directory, { recursive: true });
+  }
+
+  #spawnOptions() {
+    const env = { PATH: this.#path, HOME: this.home, NODE_ENV: 'production' as const };
+    return { ...USER, cwd: this.home, env };
+  }
+}

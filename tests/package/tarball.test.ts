@@ -1,0 +1,64 @@
+import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join, resolve } from 'node:path';
+import { expect, inject, test } from 'vitest';
+import { exec } from './support/commands';
+import { ADMIN, liveNodes, testFirstRun } from './support/first-run';
+
+const installed = testFirstRun({ source: inject('tarball') });
+
+test('the package has no tests, sources or compilers, and installs no other package', async () => {
+  const modules = join(installed().prefix, 'node_modules');
+  expect(readdirSync(modules).filter((name) => !name.startsWith('.'))).toEqual(['opsbro']);
+  const unwanted =
+    /(^|\/)tests\/|(?<!\.d)\.tsx?$|node_modules\/(typescript|esbuild|prisma|vitest|@next\/swc[^/]*)\//;
+  const files = readdirSync(modules, { recursive: true, encoding: 'utf8' });
+  expect(files.filter((file) => unwanted.test(file))).toEqual([]);
+  expect(Number.parseInt(await exec('du', ['-sm', modules]), 10)).toBeLessThan(330);
+});
+
+test('a typed script uses opsbro/client with a token from the console', async () => {
+  const installation = installed();
+  const { home, prefix, url } = installation;
+  const tokens = (...args: string[]) => installation.opsbro('server', 'tokens', ...args);
+  const { id, token } = JSON.parse(
+    await tokens('create', 'ci', '--user', ADMIN.email, '--scope', 'nodes:read', '--json'),
+  );
+  symlinkSync(join(prefix, 'node_modules'), join(home, 'node_modules'));
+  writeFileSync(
+    join(home, 'script.mts'),
+    `import { createClient } from 'opsbro/client';
+const { rows } = await createClient(${JSON.stringify({ url, token })}).nodes.list.query({});
+// @ts-expect-error: a name is a string
+const name: number = rows[0].name;
+console.log(name);`,
+  );
+  const tsc = resolve('node_modules/.bin/tsc');
+  await exec(tsc, ['--strict', '--module', 'nodenext', '--target', 'esnext', 'script.mts'], {
+    cwd: home,
+  });
+  expect(await installation.run('node', ['script.mjs'])).toBe(hostname());
+
+  await tokens('revoke', id);
+  expect(await tokens('list')).toMatch(/ci +Admin +nodes:read .* revoked/);
+  await expect(installation.run('node', ['script.mjs'])).rejects.toThrow('UNAUTHORIZED');
+});
+
+test.each([
+  ['server users create-admin second@example.org', 'already has an account'],
+  ['server users create-admin second@example.org --password-file none', 'Cannot read none'],
+  ['server tokens create ci --user none@example.org --scope nodes:read', 'users list'],
+  ['server tokens create ci --user admin@example.org --scope nodes:read --days 0', '1 to 365'],
+  ['server service-install', 'sudo opsbro server service-install'],
+  ['start --port http', 'Usage: opsbro start'],
+])('opsbro %s fails with an explanation', async (command, message) => {
+  await expect(installed().opsbro(...command.split(' '))).rejects.toMatchObject({
+    stderr: expect.stringContaining(message),
+  });
+});
+
+test('--demo starts additional agents', async () => {
+  await installed().stop();
+  await installed().start('--demo', '2');
+  await expect.poll(() => liveNodes(installed())).toHaveLength(3);
+});

@@ -1,0 +1,190 @@
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { AlertRig } from '../alert-rig';
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+
+let rig: AlertRig;
+beforeAll(async () => {
+  rig = await AlertRig.start();
+});
+afterAll(() => rig[Symbol.asyncDispose](), 60_000);
+beforeEach(async () => {
+  await rig.reset();
+  await rig.addNodes('db-1', 'db-2');
+  await rig.addChannel('ops');
+  await rig.route('ops');
+  await rig.look();
+});
+
+async function deliveries() {
+  const { rows } = await rig.database.query<{ state: string; attempts: number }>(
+    'SELECT state, attempts FROM "AlertDelivery" ORDER BY id',
+  );
+  return rows;
+}
+
+test('what was not taken comes again under the same id, later and later', async () => {
+  rig.receiver.status = 503;
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  await rig.pass(6_000);
+  expect(await deliveries()).toEqual([{ state: 'waiting', attempts: 2 }]);
+  await rig.pass(6_000);
+  expect(await deliveries()).toEqual([{ state: 'waiting', attempts: 2 }]);
+  rig.receiver.status = 200;
+  await rig.pass(10_000);
+  expect(await deliveries()).toEqual([{ state: 'delivered', attempts: 3 }]);
+  const { rows } = await rig.database.query('SELECT "messageId" AS id FROM "AlertDelivery"');
+  expect(rows).toEqual(rig.receiver.messages.map(({ id }) => ({ id })));
+});
+
+test('after an outage one message says how everything stands, and what was wrong meanwhile', async () => {
+  rig.receiver.status = 0;
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  await rig.pass(21 * MINUTE);
+  await rig.check('db-1', 'linux.disks', 'ok');
+  await rig.check('db-2', 'linux.memory', 'warning');
+  await rig.pass(HOUR);
+  rig.receiver.status = 200;
+  await rig.pass(16 * MINUTE);
+  const [message, ...more] = rig.receiver.messages;
+  expect(more).toEqual([]);
+  expect(message).toMatchObject({ kind: 'problem', severity: 'warning' });
+  expect(message?.incidents.map(({ title }) => title)).toEqual([
+    'linux.memory is warning on db-2',
+    'linux.disks is OK again on db-1',
+  ]);
+  expect(message?.notes).toContainEqual(expect.stringMatching(/^delayed: .* UTC$/));
+  expect(message?.notes).toContainEqual(
+    expect.stringMatching(/^#\d+ was critical \S+ \d\d:\d\d–\d\d:\d\d UTC$/),
+  );
+});
+
+/** A day and more without a network, in which `linux.load` of db-2 is wrong for an hour now and then. */
+async function dayWithoutNetwork(): Promise<void> {
+  rig.receiver.status = 0;
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  for (let hours = 0; hours < 30; hours++) {
+    await rig.check('db-2', 'linux.load', hours % 6 === 1 ? 'critical' : 'ok');
+    await rig.pass(HOUR);
+  }
+  rig.receiver.status = 200;
+  await rig.pass(16 * MINUTE);
+}
+
+test.each([
+  ['with reminders', 4 * HOUR],
+  ['without reminders', 0],
+])(
+  'after 30 hours without a network one message tells all, then nothing twice, %s',
+  async (_, repeatMs) => {
+    const route = `jsonb_set(route, '{repeatMs}', '${repeatMs}')`;
+    await rig.database.query(`UPDATE "AlertRoute" SET route = ${route}`);
+    await dayWithoutNetwork();
+    const [message, ...more] = rig.receiver.messages;
+    expect(more).toEqual([]);
+    expect(message?.incidents[0]?.title).toMatch(/^linux\.disks is (still )?critical on db-1$/);
+    expect(message?.incidents.slice(1).map(({ title }) => title)).toEqual(
+      Array(5).fill('linux.load is OK again on db-2'),
+    );
+    expect(message?.notes).toContainEqual(expect.stringMatching(/^delayed: .* UTC$/));
+    expect(message?.notes.filter((note) => / was critical /.test(note))).toHaveLength(5);
+    expect((await deliveries()).filter(({ state }) => state === 'waiting')).toEqual([]);
+    await rig.pass(HOUR);
+    expect(rig.receiver.messages).toHaveLength(1);
+    await rig.check('db-1', 'linux.disks', 'ok');
+    await rig.pass(MINUTE);
+    await rig.pass(MINUTE);
+    expect(rig.receiver.titles.slice(1)).toEqual(['recovery: linux.disks is OK again on db-1']);
+  },
+  60_000,
+);
+
+test('nobody hears of the end alone, however long the channel was away and reminders are off', async () => {
+  await rig.database.query(`UPDATE "AlertRoute" SET route = jsonb_set(route, '{repeatMs}', '0')`);
+  rig.receiver.status = 503;
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  for (let days = 0; days < 10; days++) await rig.pass(24 * HOUR);
+  rig.receiver.status = 200;
+  await rig.pass(16 * MINUTE);
+  await rig.check('db-1', 'linux.disks', 'ok');
+  await rig.pass(MINUTE);
+  await rig.pass(MINUTE);
+  expect(rig.receiver.titles).toEqual([
+    'problem: linux.disks is critical on db-1',
+    'recovery: linux.disks is OK again on db-1',
+  ]);
+});
+
+test('who hears of no end is not told late that what is over goes on', async () => {
+  const terms = `jsonb_set(terms, '{tellsRecovery}', 'false')`;
+  await rig.database.query(`UPDATE "AlertChannel" SET terms = ${terms}`);
+  rig.receiver.status = 0;
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  await rig.pass(HOUR);
+  await rig.check('db-1', 'linux.disks', 'ok');
+  await rig.pass(HOUR);
+  rig.receiver.status = 200;
+  await rig.pass(16 * MINUTE);
+  expect(rig.receiver.titles).toEqual(['recovery: linux.disks was critical on db-1']);
+});
+
+test('what is over for a week is given up, and stays to be seen', async () => {
+  rig.receiver.status = 503;
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  await rig.check('db-1', 'linux.disks', 'ok');
+  for (let days = 0; days < 8; days++) await rig.pass(24 * HOUR);
+  expect(await deliveries()).toMatchObject([{ state: 'merged' }, { state: 'expired' }]);
+});
+
+/** Off for two hours, in which the disk of db-1 is, or is not, well again. */
+test.each([
+  ['goes on', 'critical', 'problem: linux.disks is critical on db-1'],
+  ['resolved', 'ok', 'recovery: linux.disks is OK again on db-1'],
+] as const)(
+  'what waits while somebody has switched the channel off is told then, if it %s',
+  async (_, state, told) => {
+    const turn = (isOn: boolean) =>
+      rig.database.query('UPDATE "AlertChannel" SET "isOn" = $1', [isOn]);
+    rig.receiver.status = 401;
+    await rig.check('db-1', 'linux.disks', 'critical');
+    await rig.look();
+    await turn(false);
+    await rig.pass(HOUR);
+    await rig.check('db-1', 'linux.disks', state);
+    await rig.pass(HOUR);
+    rig.receiver.status = 200;
+    await turn(true);
+    for (let minutes = 0; minutes < 20; minutes++) await rig.pass(MINUTE);
+    expect(rig.receiver.titles).toEqual([told]);
+  },
+);
+
+test('what a channel refused for its token is told once that is mended', async () => {
+  rig.receiver.status = 401;
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  await rig.pass(HOUR);
+  expect(rig.receiver.titles).toEqual([]);
+  rig.receiver.status = 200;
+  await rig.pass(6 * MINUTE);
+  expect(rig.receiver.titles).toEqual(['problem: linux.disks is critical on db-1']);
+});
+
+test('a channel that refuses holds up no other, and the others hear of it', async () => {
+  await rig.addChannel('broken', `webhook+${rig.receiver.url.replace('/alerts', '/nowhere')}`);
+  await rig.route('broken', 'ops');
+  rig.receiver.refusals.set('/nowhere', 404);
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  expect(rig.receiver.titles).toEqual(['problem: linux.disks is critical on db-1']);
+  await rig.pass(6 * MINUTE);
+  await rig.pass(MINUTE);
+  expect(rig.receiver.titles).toContain('problem: channels.broken is critical');
+});

@@ -1,0 +1,175 @@
+import { randomUUID } from 'node:crypto';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { AlertConfigStore } from '@/agent/alerting/fallback/alert-config-store';
+import { AlertDispatcher } from '@/agent/alerting/fallback/alert-dispatcher';
+import { dispatcherSettings } from '@/agent/alerting/fallback/dispatcher-settings';
+import type { User } from '@/common/admin/user';
+import type { Condition } from '@/common/alerting/alert';
+import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
+import { seededRandom } from '@/common/base/random';
+import { createChannelSender } from '@/common/node/delivery/channel-sender';
+import { systemClock } from '@/common/node/system-clock';
+import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
+import { quietLog } from '../../../support/test-database';
+import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
+import { TestAgent } from '../../ingest/test-agent';
+import { AlertReceiver } from '../alert-receiver';
+
+const courier = createChannelSender({ clock: systemClock });
+let server: TestServer;
+let receiver: AlertReceiver;
+beforeAll(async () => {
+  receiver = await AlertReceiver.start();
+  server = await startTestServer({ alertPrograms: ['/bin/true'] });
+});
+afterAll(async () => {
+  await server[Symbol.asyncDispose]();
+  await receiver[Symbol.asyncDispose]();
+});
+
+async function startAgent(hostname: string, mayRelay: boolean) {
+  const agent = new TestAgent(server, hostname);
+  const book = new AlertConfigStore(agent.directory, quietLog);
+  await agent.enrol(server);
+  await server.database.query('UPDATE "Node" SET "mayRelay" = $2 WHERE id = $1', [
+    agent.nodeId,
+    mayRelay,
+  ]);
+  agent.start();
+  agent.uplink.follow({ alerts: book });
+  await agent.until('it has orders', () => book.orders !== undefined);
+  return { agent, book };
+}
+
+test('what a node silenced before it went down is believed of those that speak for its zone, once', async () => {
+  const gate = await startAgent('gate-2', true);
+  const plain = await startAgent('plain-2', false);
+  await using _gate = gate.agent;
+  await using _plain = plain.agent;
+  await using node = new TestAgent(server, 'rebooting');
+  await node.enrol(server);
+  const said = {
+    ask: 'take-silence',
+    nodeId: node.nodeId,
+    id: randomUUID(),
+    kind: 'maintenance',
+    reason: 'a new kernel',
+    durationMs: 1_800_000,
+  } as const;
+  await expect(plain.agent.uplink.askAlerts(said)).rejects.toThrow('can create its own silences');
+  // Who told people, and who would have gone on, come back together.
+  const answers = await Promise.all([1, 2, 3].map(() => gate.agent.uplink.askAlerts(said)));
+  expect(answers).toEqual([1, 2, 3].map(() => ({ id: said.id })));
+  const begun = await server.as(viewer).timeline.list({ nodeId: node.nodeId, topics: ['silence'] });
+  expect(begun.map(({ text }) => text)).toEqual(['began maintenance: a new kernel']);
+  const own = async () =>
+    (await server.as(viewer).silences.list({})).filter(({ matcher }) =>
+      matcher.nodeIds.includes(node.nodeId),
+    );
+  expect(await own()).toMatchObject([{ id: said.id, createdBy: 'rebooting' }]);
+
+  // It is back, and ends what it began.
+  await node.startConnected();
+  expect(await node.uplink.askAlerts(said)).toEqual({ id: said.id });
+  expect(await node.uplink.askAlerts({ ask: 'unsilence' })).toEqual({ ended: 1 });
+  expect(await node.uplink.askAlerts(said)).toEqual({ id: said.id });
+  expect(await own()).toEqual([]);
+}, 60_000);
+
+async function saveChannel(name: string) {
+  const values = { address: receiver.url };
+  const edit = { name, kind: 'webhook', values, terms: channelTerms.parse({}) } as const;
+  return server.as(admin).channels.save(edit);
+}
+
+async function routeTo(id: string) {
+  const steps = [{ afterMs: 0, channelIds: [id] }];
+  const route = alertRoute.parse({ name: 'all', matcher: {}, steps, gatherMs: 0 });
+  await server.as(admin).routes.save(route);
+}
+
+function critical(nodeId: string): Condition {
+  return {
+    ...{ key: `check:${nodeId}:linux.disks`, kind: 'check', nodeId, nodeName: 'gate' },
+    ...{ zone: 'default', groups: [], check: 'linux.disks', severity: 'critical' },
+    ...{ sinceMs: Date.now(), text: 'full', isFlapping: false },
+  };
+}
+
+test('who may speak for a zone learns how to tell people, and the server goes on from what he told', async () => {
+  const { id } = await saveChannel('ops');
+  const gate = await startAgent('gate', true);
+  const plain = await startAgent('plain', false);
+  await using _gate = gate.agent;
+  await using _plain = plain.agent;
+  expect(gate.book.orders?.channels).toMatchObject([
+    { id, name: 'ops', kind: 'webhook', values: { address: receiver.url } },
+  ]);
+  expect(plain.book.orders).toMatchObject({ channels: [], routes: [], silences: [] });
+
+  await routeTo(id);
+  await gate.agent.until('it hears of the route', () => gate.book.orders?.routes.length === 1);
+  expect(plain.book.orders?.routes).toEqual([]);
+
+  // The agent's own desk tells a problem, as it does while no server answers.
+  const { orders } = gate.book;
+  if (orders === undefined) throw new Error('there are no orders');
+  const desk = new AlertDispatcher(
+    {
+      ...{ clock: systemClock, random: seededRandom(1), log: quietLog, courier },
+      ...{ notes: () => [], onTold: (told) => gate.book.keep(told) },
+    },
+    dispatcherSettings(orders, []),
+    NOTHING_SAVED,
+  );
+  desk.look(dispatcherSettings(orders, []), {
+    conditions: [critical(gate.agent.nodeId)],
+    gone: [],
+  });
+  await desk.stop();
+  expect(receiver.titles).toEqual(['problem: linux.disks is critical on gate']);
+
+  // The server knows of no such check: what was told of it is over, and the same people hear that.
+  await gate.agent.until('the server told the end', () => receiver.messages.length > 1);
+  expect(receiver.messages.map(({ kind }) => kind)).toEqual(['problem', 'recovery']);
+  const [problem, recovery] = receiver.messages;
+  expect(recovery?.incidents[0]?.id).toBe(problem?.incidents[0]?.id);
+  expect(gate.book.unreported).toBeUndefined();
+  const incident = await server.as(viewer).alerts.one({ id: recovery?.incidents[0]?.id ?? '' });
+  expect(JSON.stringify(incident)).toContain('ops was notified by gate');
+}, 180_000);
+
+test('who gossips with nobody learns how to tell people of itself', async () => {
+  const { id } = await saveChannel('pager');
+  await using agent = new TestAgent(server, 'lone');
+  await agent.enrol(server);
+  const book = new AlertConfigStore(agent.directory, quietLog);
+  agent.start();
+  const self = () => ({ mayRelay: false, addresses: [], isLone: true });
+  const zones = { self, take: () => undefined, onTaken: () => () => {} };
+  agent.uplink.follow({ alerts: book, zones });
+  const hasChannel = () => book.orders?.channels.some((channel) => channel.id === id) ?? false;
+  await agent.until('it has channels', hasChannel);
+}, 60_000);
+
+test('a channel runs the programs that the server’s own machine allows, and no others', async () => {
+  const terms = channelTerms.parse({});
+  const run = (command: string) =>
+    server.as(admin).channels.test({ name: 'siren', kind: 'exec', values: { command }, terms });
+  expect(await run('/bin/true')).toMatchObject({ isDelivered: true });
+  const refused = await run('/bin/false');
+  expect(refused.isDelivered).toBe(false);
+  expect(refused.response).toMatch(
+    /\/bin\/false is not allowed on this host; add it to OPSBRO_ALERTS_PROGRAMS/,
+  );
+});
+
+test('who may not change a channel learns only roughly where it leads', async () => {
+  const terms = channelTerms.parse({});
+  const values = { topic: 'ops-7f3k2m', server: 'https://ntfy.sh' };
+  await server.as(admin).channels.save({ name: 'phones', kind: 'ntfy', values, terms });
+  const seenBy = async (user: User) =>
+    (await server.as(user).channels.list()).find(({ name }) => name === 'phones');
+  expect(await seenBy(admin)).toMatchObject({ target: 'ntfy, ntfy.sh/ops…', values });
+  expect(await seenBy(viewer)).toMatchObject({ target: 'ntfy, ntfy.sh/ops…', values: {} });
+});

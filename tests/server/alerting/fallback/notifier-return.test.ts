@@ -1,0 +1,53 @@
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
+import { NotifierReturn } from '@/server/alerting/fallback/notifier-return';
+import { AlertRig } from '../alert-rig';
+
+let rig: AlertRig;
+beforeAll(async () => {
+  rig = await AlertRig.start();
+});
+afterAll(() => rig[Symbol.asyncDispose](), 60_000);
+beforeEach(async () => {
+  await rig.reset();
+  await rig.addNodes('web-1', 'web-2');
+  await rig.database.query('UPDATE "Node" SET "mayRelay" = TRUE');
+});
+
+const startAfter = (awayMs: number) => {
+  rig.clock.freeze(awayMs);
+  return new NotifierReturn(rig.database, rig.clock);
+};
+
+test('after a restart of a moment nobody is waited for', async () => {
+  expect(await startAfter(4_000).isOver()).toBe(true);
+});
+
+test('after an absence all who may have told people are heard first', async () => {
+  const tellers = startAfter(100_000);
+  expect(await tellers.isOver()).toBe(false);
+  rig.clock.freeze(2_000);
+  await rig.report('web-1');
+  expect([await tellers.isOver(), await tellers.isOver()]).toEqual([false, false]);
+  rig.clock.freeze(2_000);
+  await rig.report('web-2');
+  expect(await tellers.isOver()).toBe(false);
+  rig.clock.freeze(4_000);
+  expect(await tellers.isOver()).toBe(true);
+});
+
+test('one that does not come back holds up nobody for long, and one that was gone before not at all', async () => {
+  rig.clock.freeze(100_000);
+  await rig.report('web-1');
+  const tellers = startAfter(100_000);
+  expect(await tellers.isOver()).toBe(false);
+  rig.clock.freeze(RETURN_MS_MAX);
+  expect(await tellers.isOver()).toBe(true);
+
+  const others = startAfter(100_000);
+  expect(await others.isOver()).toBe(false);
+  await rig.report('web-1');
+  expect(await others.isOver()).toBe(false);
+  rig.clock.freeze(4_000);
+  expect(await others.isOver()).toBe(true);
+});

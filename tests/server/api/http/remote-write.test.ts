@@ -1,0 +1,100 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { STALE_MARKER } from '@/common/metrics/series/stale-marker';
+import { packWriteRequest } from '@/server/metrics/prometheus/pack-write-request';
+import { apiToken } from '../../../support/api-token';
+import { startTestServer, type TestServer } from '../../../support/test-server';
+
+let server: TestServer;
+let token: string;
+let reader: string;
+
+beforeAll(async () => {
+  server = await startTestServer();
+  token = await apiToken(server, ['metrics:write']);
+  reader = await apiToken(server, ['metrics:read']);
+});
+afterAll(() => server[Symbol.asyncDispose]());
+
+const FORM = { 'content-encoding': 'snappy', 'content-type': 'application/x-protobuf' };
+
+async function send(body: Uint8Array, given = token, headers: Record<string, string> = FORM) {
+  const response = await fetch(`${server.url}/api/prometheus/api/v1/write`, {
+    method: 'POST',
+    headers: { ...headers, authorization: `Bearer ${given}` },
+    body: Buffer.from(body),
+  });
+  return { status: response.status, text: await response.text() };
+}
+
+async function query(text: string, atSeconds: number) {
+  const asked = new URLSearchParams({ query: text, time: String(atSeconds) });
+  const response = await fetch(`${server.url}/api/prometheus/api/v1/query?${asked}`, {
+    headers: { authorization: `Bearer ${reader}` },
+  });
+  return ((await response.json()) as { data: { result: unknown[] } }).data.result;
+}
+
+const nowMs = () => Math.floor(Date.now() / 1_000) * 1_000;
+
+test('what a Prometheus writes is found by its own names, once, however often it is sent', async () => {
+  const atMs = nowMs();
+  const labels = [
+    ['__name__', 'node_load1'],
+    ['instance', 'web:9100'],
+    ['job', 'node'],
+  ] as const;
+  const body = packWriteRequest([
+    { labels, times: [atMs - 20_000, atMs - 10_000], values: [1, 2] },
+    {
+      labels: [['__name__', 'up']],
+      times: [atMs - 2_000, atMs - 1_000, atMs],
+      values: [1, Number.NaN, STALE_MARKER],
+    },
+  ]);
+  expect(await send(body)).toEqual({ status: 204, text: '' });
+  expect(await send(body)).toEqual({ status: 204, text: '' });
+  const late = packWriteRequest([{ labels, times: [atMs - 30_000], values: [9] }]);
+  expect((await send(late)).status).toBe(204);
+  const metric = { instance: 'web:9100', job: 'node', node: 'script' };
+  expect(await query('node_load1', atMs / 1_000)).toEqual([
+    { metric: { __name__: 'node_load1', ...metric }, value: [atMs / 1_000, '2'] },
+  ]);
+  expect(await query('sum_over_time(node_load1[1m])', atMs / 1_000)).toEqual([
+    { metric, value: [atMs / 1_000, '12'] },
+  ]);
+  expect(await query('up', atMs / 1_000 - 1)).toMatchObject([{ value: [atMs / 1_000 - 1, 'NaN'] }]);
+  expect(await query('up', atMs / 1_000)).toEqual([]);
+});
+
+const fine = { labels: [['__name__', 'fine']] as const, times: [nowMs()], values: [1] };
+
+test('one series that cannot be kept is told, and the others are', async () => {
+  const long = { ...fine, labels: [['__name__', 'x'.repeat(300)]] as const };
+  expect(await send(packWriteRequest([long, fine]))).toEqual({
+    status: 400,
+    text: '1 samples were accepted; others were rejected: some names or labels are too long.\n',
+  });
+});
+
+test.each<[string, Parameters<typeof send>, number, RegExp]>([
+  ['a guessed token', [packWriteRequest([fine]), 'guess'], 401, /token/],
+  ['no name', [packWriteRequest([{ ...fine, labels: [['a', 'b']] }])], 400, /no __name__: {a=b}/],
+  ['no snappy', [new Uint8Array(9), undefined, {}], 415, /Content-Encoding: snappy/],
+  ['rubbish', [new Uint8Array(9).fill(255)], 400, /not compressed with snappy/],
+  [
+    'remote write 2.0',
+    [
+      packWriteRequest([fine]),
+      undefined,
+      { ...FORM, 'content-type': 'application/x-protobuf;proto=io.prometheus.write.v2.Request' },
+    ],
+    415,
+    /remote write 1.0/,
+  ],
+])('%s is refused in a sentence', async (_, request, status, sentence) => {
+  expect(await send(...request)).toEqual({ status, text: expect.stringMatching(sentence) });
+});
+
+test('who may only read may not write', async () => {
+  expect(await send(packWriteRequest([fine]), reader)).toMatchObject({ status: 403 });
+});

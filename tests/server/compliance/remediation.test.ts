@@ -1,0 +1,108 @@
+import { chmodSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ruleOperations } from '@/agent/api/operations';
+import { RequestDispatcher } from '@/agent/api/requests/request-dispatcher';
+import { ruleHandlers } from '@/agent/api/requests/rule-handlers';
+import type { User } from '@/common/admin/user';
+import { ComplianceRig } from '../../agent/compliance/compliance-rig';
+import { admin, startTestServer, type TestServer } from '../../support/test-server';
+import { startTestAgent, type TestAgent } from '../ingest/test-agent';
+
+const mender: User = { ...admin, role: 'operator', grants: ['enforce'] };
+
+let server: TestServer;
+let agent: TestAgent;
+let rig: ComplianceRig;
+
+const line = (file: string, mode: string) => `
+summary: x
+mode: ${mode}
+rule:
+  file-line: {file: ${file}, line: five}
+`;
+
+beforeAll(async () => {
+  server = await startTestServer();
+  agent = await startTestAgent(server);
+  rig = new ComplianceRig('enforce: [file-line]\nfiles: [/etc/]\n');
+  rig.machine.put('/etc/motd', 'one\n');
+  rig.machine.put('/etc/secret', 'hidden\n', 0o600);
+  rig.load({
+    motd: line('/etc/motd', 'enforce'),
+    look: line('/etc/motd', 'audit'),
+    secret: line('/etc/secret', 'enforce'),
+    home: line('/home/motd', 'enforce'),
+  });
+  const questions = new RequestDispatcher({
+    answerers: ruleHandlers(ruleOperations(rig.open)),
+    answers: 'checks',
+    clock: agent.clock,
+    log: agent.log,
+  });
+  agent.uplink.onQuestion((asked) => questions.answer(asked));
+  await agent.until('the agent listens', () => plan('motd').then(Boolean, () => false));
+});
+afterAll(async () => {
+  await agent?.[Symbol.asyncDispose]();
+  await server?.[Symbol.asyncDispose]();
+  await rig?.stop();
+});
+
+const asked = (rules: string) => ({ nodeId: agent.nodeId, rules: `test.${rules}` });
+const plan = (rules: string) => server.as(mender).compliance.plan(asked(rules));
+const enforce = (rules: string, by = mender) => server.as(by).compliance.enforce(asked(rules));
+
+test('a preview is the diff that the node would make, and changes nothing', async () => {
+  const [rule] = await plan('motd');
+  expect(rule).toMatchObject({ name: 'file-line', state: 'drifted' });
+  expect(rule?.planned[0]).toMatchObject({ text: 'write /etc/motd', refusal: '' });
+  expect(rule?.planned[0]?.diff).toContain('+five');
+  expect(rig.machine.text('/etc/motd')).toBe('one\n');
+});
+
+test('a text that not everybody on the node may read stays there', async () => {
+  const [rule] = await plan('secret');
+  expect(rule?.planned).toMatchObject([{ text: 'write /etc/secret', isPrivate: true, diff: '' }]);
+  expect(JSON.stringify(rule)).not.toContain('hidden');
+});
+
+test('who may not enforce is refused before the node hears of it', async () => {
+  await expect(enforce('motd', { ...mender, grants: [] })).rejects.toThrow('"enforce"');
+  expect(rig.machine.text('/etc/motd')).toBe('one\n');
+});
+
+test('rules that only look, a pause and the owner of the machine have the last word', async () => {
+  await expect(enforce('look')).rejects.toThrow('mode: audit');
+  expect(await enforce('home')).toMatchObject([
+    { state: 'drifted', reason: expect.stringContaining('changes to /home/motd are not allowed') },
+  ]);
+  rig.open.pause.pause('Ada: not now');
+  expect(await enforce('motd')).toMatchObject([{ reason: 'changes are paused: Ada: not now' }]);
+  rig.open.pause.resume();
+  expect(rig.machine.text('/etc/motd')).toBe('one\n');
+});
+
+test('a fix is made at once, and who asked for it stands in the audit log with what came of it', async () => {
+  expect(await enforce('motd')).toEqual([{ name: 'file-line', state: 'fixed', reason: '' }]);
+  expect(rig.machine.text('/etc/motd')).toBe('one\nfive\n');
+  const { rows } = await server.database.query<{ action: string; after: unknown }>(
+    `SELECT action, after FROM "AuditEntry" WHERE "targetName" = 'test.motd' ORDER BY seq DESC LIMIT 2`,
+  );
+  expect(rows.map(({ action }) => action)).toEqual(['rule.enforced', 'rule.enforce']);
+  expect(JSON.stringify(rows[0]?.after)).toContain('file-line: fixed');
+});
+
+test('what was changed is shown as a diff later, unless its text was private then', async () => {
+  const made = async (name: string, mode: number) => {
+    rig.machine.put(`/etc/${name}`, 'one\n', mode);
+    const id = (await rig.run(name))[0]?.changes[0] ?? '';
+    chmodSync(rig.machine.at(`/etc/${name}`), 0o644);
+    return server.as(mender).compliance.change({ nodeId: agent.nodeId, id });
+  };
+  expect((await made('motd', 0o644)).diff).toContain(' one\n+five');
+  expect(await made('secret', 0o600)).toEqual({
+    text: 'write /etc/secret',
+    diff: '',
+    isPrivate: true,
+  });
+});

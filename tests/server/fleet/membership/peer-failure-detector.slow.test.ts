@@ -1,0 +1,287 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { nodeState } from '@/common/fleet/node';
+import type { GoneMember } from '@/common/fleet/reported-membership';
+import { createOpinionStore } from '@/server/fleet/membership/opinion-store';
+import { PeerFailureDetector } from '@/server/fleet/membership/peer-failure-detector';
+import { signsOf } from '@/server/fleet/nodes/node-row';
+import { HELD } from '@/server/platform/jobs/claims';
+import { createBus } from '@/server/platform/live/bus';
+import { openRequestModule, type RequestModule } from '@/server/platform/requests/request-service';
+import { FakeClock } from '../../../support/fake-clock';
+import { QuietLog } from '../../../support/quiet-log';
+import { openTestDatabase, type TestDatabase } from '../../../support/test-database';
+import { addMembers, goneOf, idOf, membershipOf, tells } from './reported-cluster';
+
+const log = new QuietLog();
+let database: TestDatabase;
+let clock: FakeClock;
+let bus: ReturnType<typeof createBus>;
+let questions: RequestModule;
+let judge: PeerFailureDetector;
+let listening: AbortController;
+let asked: string[];
+
+beforeAll(async () => {
+  database = await openTestDatabase();
+});
+afterAll(() => database.close());
+beforeEach(async () => {
+  await database.reset();
+  log.lines.length = 0;
+  clock = new FakeClock(Date.now());
+  bus = createBus();
+  asked = [];
+  listening = new AbortController();
+  questions = openRequestModule({ database, bus, clock, log });
+  const opinions = createOpinionStore(database);
+  judge = new PeerFailureDetector({
+    ...{ database, opinions, bus, clock, log, claim: HELD, questions: questions.questions },
+  });
+  judge.start();
+});
+afterEach(async () => {
+  listening.abort();
+  await judge.stop();
+  questions.stop();
+  expect(log.lines.filter(({ level }) => level === 'warn')).toEqual([]);
+});
+
+/** The agent of a node that is connected, and answers what it is asked; or says nothing. */
+async function listens(name: string, isMute = false): Promise<void> {
+  const said = questions.door.follow(idOf(name), listening.signal);
+  void (async () => {
+    for await (const { id } of said) {
+      asked.push(name);
+      if (!isMute) questions.door.answer(idOf(name), { id, answer: { is: 'json', json: 'true' } });
+    }
+  })();
+}
+
+/** A node tells something, and the server looks at it. */
+async function isLookedAt(): Promise<void> {
+  bus.publish({ kind: 'members', nodeId: idOf('web-1') });
+  await clock.advance(0);
+  await passes(300);
+}
+
+/** Nodes that reported moments ago, and two more to tell of them. */
+function addWitnessed(...names: readonly string[]) {
+  const silentMs = Object.fromEntries(names.map((name) => [name, 3_000]));
+  return addMembers(database, { 'web-1': 1_000, 'web-2': 2_000, ...silentMs }, clock.wallMs());
+}
+
+/** And a look at it begins. */
+async function witnessesTell(...gone: readonly GoneMember[]): Promise<void> {
+  for (const witness of ['web-1', 'web-2']) await tells(database, witness, membershipOf(gone));
+  bus.publish({ kind: 'members', nodeId: idOf('web-1') });
+  await clock.advance(0);
+  await clock.advance(300);
+}
+
+/** In steps that leave the database its time. */
+async function looksUntil(isSo: () => Promise<boolean>): Promise<void> {
+  await vi.waitUntil(() => clock.advance(10).then(isSo), { timeout: 20_000, interval: 20 });
+}
+
+/** And the look after it, which takes the answers of those that were asked. */
+async function passes(durationMs: number): Promise<void> {
+  await looks(durationMs);
+  await looks(300);
+}
+
+async function looks(durationMs: number): Promise<void> {
+  await clock.advance(durationMs);
+  let isIdle = false;
+  const idle = judge.idle().then(() => {
+    isIdle = true;
+  });
+  // Where servers share a database, a question waits in it for one of them to have the connection.
+  while (!isIdle) {
+    await Promise.race([idle, sleep(20)]);
+    if (!isIdle) await clock.advance(100);
+  }
+}
+
+async function states(): Promise<Record<string, string>> {
+  const nodes = await database.prisma.node.findMany({ orderBy: { name: 'asc' } });
+  return Object.fromEntries(
+    nodes.map((node) => [node.name, nodeState(signsOf(node), clock.wallMs())]),
+  );
+}
+
+describe('a node that its peers hold for dead', () => {
+  test('is down at once when it does not answer, long before its silence would be noticed', async () => {
+    await addMembers(database, { 'web-1': 1_000, 'web-2': 2_000, db: 3_000 }, clock.wallMs());
+    await tells(database, 'web-1', membershipOf([goneOf('db')]));
+    await tells(database, 'web-2', membershipOf([goneOf('db')]));
+    await isLookedAt();
+    expect(await states()).toEqual({ 'web-1': 'live', 'web-2': 'live', db: 'down' });
+  });
+
+  test('does not wait for its turn because another one was being asked when it died', async () => {
+    await addWitnessed('db', 'app');
+    await listens('db', true);
+    await witnessesTell(goneOf('db'));
+    await vi.waitUntil(() => asked.length > 0);
+    await witnessesTell(goneOf('db'), goneOf('app'));
+    await looksUntil(async () => (await states()).app === 'down');
+    expect((await states()).db).toBe('live');
+    await isLookedAt();
+    expect((await states()).db).toBe('down');
+  });
+
+  test('has had its time to answer while it was suspected', async () => {
+    await addWitnessed('db');
+    await listens('db', true);
+    await witnessesTell(goneOf('db', 'suspect'));
+    await passes(0);
+    expect([asked, (await states()).db]).toEqual([['db'], 'live']);
+    await witnessesTell(goneOf('db'));
+    await passes(0);
+    expect([asked, (await states()).db]).toEqual([['db'], 'down']);
+  });
+
+  test('is asked anew where it answered as a suspect', async () => {
+    await addWitnessed('db');
+    await listens('db');
+    await witnessesTell(goneOf('db', 'suspect'));
+    await passes(0);
+    listening.abort();
+    await witnessesTell(goneOf('db'));
+    await isLookedAt();
+    expect([asked, (await states()).db]).toEqual([['db'], 'down']);
+  });
+
+  test('is asked anew where it has reported since it was silent as a suspect', async () => {
+    await addWitnessed('db');
+    await witnessesTell(goneOf('db', 'suspect'));
+    await passes(0);
+    await listens('db');
+    const lastReportAt = new Date(clock.wallMs());
+    await database.prisma.node.update({ where: { id: idOf('db') }, data: { lastReportAt } });
+    await witnessesTell(goneOf('db'));
+    await isLookedAt();
+    expect([asked, (await states()).db]).toEqual([['db'], 'live']);
+  });
+
+  test('is up while it answers the server: only its peers do not reach it', async () => {
+    await addMembers(database, { 'web-1': 1_000, 'web-2': 2_000, db: 3_000 }, clock.wallMs());
+    await tells(database, 'web-1', membershipOf([goneOf('db')]));
+    await tells(database, 'web-2', membershipOf([goneOf('db')]));
+    await listens('db');
+    await isLookedAt();
+    expect([asked, (await states()).db]).toEqual([['db'], 'live']);
+    await isLookedAt();
+    expect(asked).toEqual(['db']);
+  });
+
+  test('is asked again once a report of it is overdue', async () => {
+    await addMembers(database, { 'web-1': 1_000, db: 3_000 }, clock.wallMs());
+    await tells(database, 'web-1', membershipOf([goneOf('db')]));
+    await listens('db');
+    await isLookedAt();
+    listening.abort();
+    await passes(5_000);
+    await passes(5_000);
+    expect((await states()).db).toBe('down');
+  });
+
+  test('is up again with its next report, whatever others still say', async () => {
+    await addMembers(database, { 'web-1': 1_000, db: 3_000 }, clock.wallMs());
+    await tells(database, 'web-1', membershipOf([goneOf('db')]));
+    await isLookedAt();
+    expect((await states()).db).toBe('down');
+    await clock.advance(1_000);
+    const lastReportAt = new Date(clock.wallMs());
+    await database.prisma.node.update({ where: { id: idOf('db') }, data: { lastReportAt } });
+    expect((await states()).db).toBe('live');
+  });
+
+  test('stays down when all who said so are silent by now', async () => {
+    await addMembers(database, { 'web-1': 1_000, db: 3_000 }, clock.wallMs());
+    await tells(database, 'web-1', membershipOf([goneOf('db')]));
+    await isLookedAt();
+    await passes(60_000);
+    expect(await states()).toEqual({ 'web-1': 'stale', db: 'down' });
+  });
+
+  test('is not taken for dead on the word of one that is cut off itself', async () => {
+    await addMembers(
+      database,
+      { lonely: 1_000, 'web-1': 1_000, 'web-2': 2_000, db: 3_000 },
+      clock.wallMs(),
+    );
+    const all = ['web-1', 'web-2', 'db'].map((name) => goneOf(name));
+    await tells(database, 'lonely', membershipOf(all));
+    await tells(database, 'web-1', membershipOf([goneOf('lonely')]), { db: 0.4, 'web-2': 0.5 });
+    await tells(database, 'web-2', membershipOf([goneOf('lonely')]), { db: 0.4, 'web-1': 0.5 });
+    await tells(database, 'db', membershipOf([goneOf('lonely')]), { 'web-1': 0.4, 'web-2': 0.5 });
+    await listens('lonely');
+    await isLookedAt();
+    expect(new Set(Object.values(await states()))).toEqual(new Set(['live']));
+    expect(asked).toEqual(['lonely']);
+  });
+
+  test('said by nobody but itself is not heard', async () => {
+    await addMembers(database, { db: 3_000 }, clock.wallMs());
+    await tells(database, 'db', membershipOf([goneOf('db')]));
+    await isLookedAt();
+    expect(await states()).toEqual({ db: 'live' });
+  });
+});
+
+describe('a node that does not report', () => {
+  test('is up for the page while peers that report reach it', async () => {
+    await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
+    await tells(database, 'web-1', membershipOf(), { db: 0.4 });
+    await isLookedAt();
+    expect(await states()).toEqual({ 'web-1': 'live', db: 'unreporting' });
+  });
+
+  test('stays up through a suspicion, until they hold it for dead', async () => {
+    await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
+    const seen = [];
+    for (const gone of [[], [goneOf('db', 'suspect')], [goneOf('db')]]) {
+      await tells(database, 'web-1', membershipOf(gone), { db: 0.4 });
+      await isLookedAt();
+      seen.push((await states()).db);
+    }
+    expect(seen).toEqual(['unreporting', 'unreporting', 'down']);
+  });
+
+  test('is stale when those who reached it do not report either', async () => {
+    await addMembers(database, { 'web-1': 40_000, db: 40_000 }, clock.wallMs());
+    await tells(database, 'web-1', membershipOf(), { db: 0.4 });
+    await isLookedAt();
+    expect(await states()).toEqual({ 'web-1': 'stale', db: 'stale' });
+  });
+
+  test('and left by itself has left, without a question', async () => {
+    await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
+    await tells(database, 'web-1', membershipOf([goneOf('db', 'left')]));
+    await listens('db', true);
+    await isLookedAt();
+    expect([asked, (await states()).db]).toEqual([[], 'left']);
+  });
+});
+
+describe('a silent node that said goodbye in the zone lan', () => {
+  const off = { gossip: 'off' } as const;
+  const inLyon = membershipOf([], { zone: 'lyon' });
+
+  test.each([
+    ['is stale when the server moved it to another', 'lyon', inLyon, 'stale'],
+    ['is stale when it went to another by itself', '', inLyon, 'stale'],
+    ['is stale when it was moved to where it cannot gossip', 'lyon', off, 'stale'],
+    ['has left when that is its zone on the server', 'lan', off, 'left'],
+    ['has left when only its own configuration had it there', '', off, 'left'],
+  ])('%s', async (_title, zone, own, state) => {
+    await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
+    await database.prisma.node.update({ where: { id: idOf('db') }, data: { zone } });
+    await tells(database, 'db', own);
+    await tells(database, 'web-1', membershipOf([goneOf('db', 'left')]));
+    await isLookedAt();
+    expect((await states()).db).toBe(state);
+  });
+});

@@ -1,0 +1,63 @@
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { PeerRegistry } from '@/server/fleet/zones/peer-registry';
+import { FakeClock } from '../../../support/fake-clock';
+import { openTestDatabase, type TestDatabase } from '../../../support/test-database';
+
+let database: TestDatabase;
+let clock: FakeClock;
+let book: PeerRegistry;
+
+beforeAll(async () => {
+  database = await openTestDatabase();
+});
+afterAll(() => database.close());
+beforeEach(async () => {
+  await database.query('DELETE FROM "Node"');
+  clock = new FakeClock();
+  book = new PeerRegistry({ database, clock });
+});
+
+const idOf = (number: number) => `n${String(number).padStart(3, '0')}`;
+
+async function addGossipers(first: number, count: number): Promise<string[]> {
+  const ids = Array.from({ length: count }, (_, place) => idOf(first + place));
+  await database.prisma.node.createMany({
+    data: ids.map((id) => ({
+      ...{ id, name: id, hostname: id, publicKey: Buffer.from(id), zone: 'lyon' },
+      ...{ gossipAddresses: [`${id}.example:6768`], lastReportAt: new Date(clock.wallMs()) },
+    })),
+  });
+  return ids;
+}
+
+async function peersOf(nodeId: string): Promise<string[]> {
+  const peers = await book.peersOf({ nodeId, zone: 'lyon', parent: null });
+  return peers.map(({ id }) => id);
+}
+
+test('each is named to as many as any other, and never to itself', async () => {
+  const ids = await addGossipers(0, 40);
+  const told = await Promise.all(ids.map(peersOf));
+  for (const [place, id] of ids.entries()) {
+    expect(told[place]).not.toContain(id);
+    expect(told.filter((peers) => peers.includes(id))).toHaveLength(12);
+  }
+});
+
+test('in a small fleet a newcomer is named at once, and nobody twice', async () => {
+  await addGossipers(0, 2);
+  expect(await peersOf('n001')).toEqual(['n000']);
+  await addGossipers(2, 1);
+  expect(await peersOf('n001')).toEqual(['n002', 'n000']);
+});
+
+test('a large fleet shares one list, which is never older than the question', async () => {
+  const ids = await addGossipers(0, 200);
+  await peersOf('n199');
+  await addGossipers(200, 1);
+  const asked = vi.spyOn(database, 'query');
+  const told = Promise.all(ids.map(peersOf));
+  await clock.advance(40);
+  expect((await told).at(-1)).toContain('n200');
+  expect(asked).toHaveBeenCalledOnce();
+});

@@ -1,0 +1,114 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { DashboardDescriptor } from '@/common/metrics/dashboard';
+import { FakeClock } from '../../../support/fake-clock';
+import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
+import { addDocument } from '../../fleet/groups/reported-documents';
+import { addNodes } from '../../fleet/nodes/fleet';
+
+const clock = new FakeClock(Date.now());
+const PANEL = { title: 'Load', help: '', unit: null, group: '', targets: ['*.loadaverage.load1'] };
+let server: TestServer;
+
+const card = (id: string, group: string): DashboardDescriptor => ({
+  ...{ id, name: id, pack: id, level: 'core', path: `/packs/${id}.yaml`, title: id, group },
+  ...{ leftOut: [] },
+  panels: [
+    {
+      ...{ title: 'One', help: '', kind: 'line', unit: null },
+      series: [{ metric: 'redis.clients', labels: {}, name: '' }],
+    },
+  ],
+});
+
+beforeAll(async () => {
+  server = await startTestServer({ clock });
+  await addNodes(
+    server,
+    [
+      { id: 'a', ageMs: 2_000 },
+      { id: 'b', ageMs: 1_000 },
+    ],
+    clock.wallMs(),
+  );
+  await server.database.query(`UPDATE "Node" SET "memberOf" = '{redis}' WHERE id = 'a'`);
+  for (const node of ['a', 'b']) {
+    for (const [id, group] of [
+      ['redis.redis', 'redis'],
+      ['system.system', ''],
+    ] as const) {
+      await addDocument(server, node, ['dashboard', id], card(id, group));
+    }
+  }
+});
+afterAll(() => server[Symbol.asyncDispose]());
+
+describe('dashboards of packs', () => {
+  test('are listed once, with the nodes that they are for', async () => {
+    const { dashboards } = await server.as(viewer).dashboards.list();
+    expect(dashboards.map(({ id, nodeCount }) => [id, nodeCount])).toEqual([
+      ['redis.redis', 1],
+      ['system.system', 2],
+    ]);
+  });
+
+  test('are shown on a node whose group they are for', async () => {
+    const idsOn = async (nodeId: string) =>
+      (await server.as(viewer).dashboards.ofNode({ nodeId })).map(({ id }) => id);
+    expect(await idsOn('a')).toEqual(['redis.redis', 'system.system']);
+    expect(await idsOn('b')).toEqual(['system.system']);
+  });
+
+  test('open on the node among these that reported last', async () => {
+    const { dashboards } = server.as(viewer);
+    expect(await dashboards.get({ id: 'redis.redis' })).toMatchObject({ nodeId: 'a', text: null });
+    expect(await dashboards.get({ id: 'system.system' })).toMatchObject({ nodeId: 'b' });
+    await expect(dashboards.get({ id: 'no.such' })).rejects.toThrow('Dashboard no.such not found.');
+  });
+});
+
+describe('own dashboards', () => {
+  const fileOf = (name: string) => join(server.directory, 'dashboards', `${name}.yaml`);
+
+  test('are files: made by a first panel, added to with their comments kept, and removed', async () => {
+    const { dashboards } = server.as(admin);
+    await dashboards.addPanel({ name: 'shop', panel: PANEL });
+    writeFileSync(fileOf('shop'), `# ours\n${readFileSync(fileOf('shop'), 'utf8')}`);
+    await dashboards.addPanel({ name: 'shop', panel: { ...PANEL, title: 'More' } });
+    const { panels, text } = await dashboards.get({ id: 'shop' });
+    expect(panels.map(({ title }) => title)).toEqual(['Load', 'More']);
+    expect(text).toMatch(/^# ours\n/);
+    await dashboards.remove({ name: 'shop' });
+    expect(existsSync(fileOf('shop'))).toBe(false);
+  });
+
+  test('are refused with the line that is wrong, and what was there stays', async () => {
+    const { dashboards } = server.as(admin);
+    const good = 'title: Good\npanels:\n  - title: One\n    series: [{ metric: memory.used }]\n';
+    await dashboards.save({ name: 'good', text: good });
+    const refused = (text: string) => expect(dashboards.save({ name: 'good', text })).rejects;
+    await refused(good.replace('series', 'serie')).toThrow(/^Line 4: .*a panel has no serie/);
+    await refused('title: [').toThrow(/^Line /);
+    await refused(`${good}if_group: "a &"`).toThrow('expected');
+    expect((await dashboards.get({ id: 'good' })).text).toBe(good);
+  });
+
+  test('that somebody broke in an editor are told as such, and can be mended', async () => {
+    const { dashboards } = server.as(admin);
+    await dashboards.save({ name: 'broken', text: 'title: T\npanels: []\n' });
+    writeFileSync(fileOf('broken'), 'panels: 1\n');
+    expect((await dashboards.list()).faults).toEqual([
+      expect.stringContaining('broken.yaml: Line 1'),
+    ]);
+    expect(await dashboards.get({ id: 'broken' })).toMatchObject({
+      panels: [],
+      text: 'panels: 1\n',
+    });
+  });
+
+  test('have names that are no paths', async () => {
+    const text = 'title: T\npanels: []\n';
+    await expect(server.as(admin).dashboards.save({ name: '../x', text })).rejects.toThrow();
+  });
+});

@@ -1,0 +1,140 @@
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { CatalogueQuery, ExploreQuery } from '@/common/metrics/explore';
+import {
+  createExploreService,
+  type ExploreService,
+} from '@/server/metrics/explore/explore-service';
+import { createGraphiteService } from '@/server/metrics/graphite/graphite-service';
+import { FakeClock } from '../../../support/fake-clock';
+import { openTestDatabase, type TestDatabase } from '../../../support/test-database';
+import { addNamedNode, collect, gauge } from '../graphite/fleet';
+import { openStore, START_MS } from '../storage/store-fixture';
+
+const MOUNTS = ['/', '/srv/my.disk'].map((mount) =>
+  gauge(`diskusage.${mount}.pct_used`, {
+    ...{ metric: 'diskusage.pct_used', labels: { mount }, unit: 'percent', help: 'In use.' },
+  }),
+);
+
+let database: TestDatabase;
+let service: ExploreService;
+let clock: FakeClock;
+
+beforeAll(async () => {
+  database = await openTestDatabase();
+  clock = new FakeClock(START_MS + 60_000);
+  const store = await openStore(database, { clock });
+  const fleet = { store, database };
+  for (const [index, name] of ['web', 'db'].entries()) {
+    await addNamedNode(database, { id: name, name, enrolledAt: index });
+    const [load = 0, ...disks] = await store.resolve(database, name, [
+      gauge('loadaverage.load1', { unit: 'tasks' }),
+      ...MOUNTS,
+    ]);
+    await collect(
+      fleet,
+      load,
+      START_MS,
+      [1, 3, null, 5, 7].map((value) => value && value + index),
+    );
+    for (const disk of disks) await collect(fleet, disk, START_MS, [50, 50, 50, 50, 50]);
+  }
+  await database.query(`UPDATE "Node" SET "memberOf" = '{shop}' WHERE id = 'web'`);
+  service = createExploreService({
+    database,
+    clock,
+    graphite: createGraphiteService({ database, store, clock }),
+  });
+});
+afterAll(() => database.close());
+
+function chart(targets: readonly string[], more: Partial<ExploreQuery> = {}) {
+  const range = { fromMs: START_MS, toMs: START_MS + 50_000, points: 100 };
+  return service.chart({ targets: [...targets], group: '', nodeId: '', ...range, ...more });
+}
+
+describe('the catalogue', () => {
+  test('has each metric once, with what its labels say and where they stand in its name', async () => {
+    const { metrics, nodes } = await service.catalogue({ group: '', nodeId: '' });
+    expect(nodes).toBe(2);
+    expect(metrics).toEqual([
+      {
+        ...{ metric: 'diskusage.pct_used', unit: 'percent', help: 'In use.', nodes: 2, series: 4 },
+        words: ['diskusage', { label: 'mount' }, 'pct_used'],
+        labels: {
+          mount: [
+            { value: '/', word: '_' },
+            { value: '/srv/my.disk', word: '_srv_my_disk' },
+          ],
+        },
+      },
+      {
+        ...{ metric: 'loadaverage.load1', unit: 'tasks', help: '', nodes: 2, series: 2 },
+        ...{ words: ['loadaverage', 'load1'], labels: {} },
+      },
+    ]);
+  });
+
+  test('is that of the nodes of a group set', async () => {
+    const { metrics } = await service.catalogue({ group: 'shop', nodeId: '' });
+    expect(metrics.map(({ nodes }) => nodes)).toEqual([1, 1]);
+    await expect(service.catalogue({ group: 'shop &', nodeId: '' })).rejects.toThrow('expected');
+  });
+
+  test('leaves out what has been over since the time that is looked at, unless asked', async () => {
+    const metrics = async (more: Partial<CatalogueQuery>) =>
+      (await service.catalogue({ group: '', nodeId: 'db', ...more })).metrics.map(
+        ({ metric, series }) => `${metric} ${series}`,
+      );
+    const threeDaysMs = 3 * 86_400_000;
+    await clock.advance(threeDaysMs);
+    const days = Math.floor(clock.wallMs() / 86_400_000);
+    await database.query(
+      `UPDATE "Series" SET "liveDay" = $1 WHERE "nodeId" = 'db' AND metric = 'loadaverage.load1'`,
+      [days],
+    );
+    const all = ['diskusage.pct_used 2', 'loadaverage.load1 1'];
+    expect(await metrics({})).toEqual(['loadaverage.load1 1']);
+    expect(await metrics({ sinceMs: START_MS })).toEqual(all);
+    expect(await metrics({ sinceMs: 0 })).toEqual(all);
+    await clock.advance(threeDaysMs);
+    expect(await metrics({})).toEqual([]);
+  });
+});
+
+describe('a chart', () => {
+  test('has a line for each node, with gaps, the unit, and the nodes whose changes matter', async () => {
+    const { series, nodeIds, intervalMs, stepMs, firstMs } = await chart(['*.loadaverage.load1']);
+    expect([stepMs, intervalMs, firstMs]).toEqual([10_000, 10_000, START_MS]);
+    expect(series.map(({ metric, unit, mean }) => [metric, unit, mean])).toEqual([
+      ['db.loadaverage.load1', 'tasks', [2, 4, null, 6, 8]],
+      ['web.loadaverage.load1', 'tasks', [1, 3, null, 5, 7]],
+    ]);
+    expect([...nodeIds].sort()).toEqual(['db', 'web']);
+  });
+
+  test('keeps the extremes that a mean hides', async () => {
+    const { series, stepMs } = await chart(['web.loadaverage.load1'], { points: 2 });
+    expect(stepMs).toBe(30_000);
+    const [first] = series;
+    expect([first?.mean[0], first?.min[0], first?.max[0]]).toEqual([2, 1, 3]);
+  });
+
+  test('is of the nodes that are meant alone', async () => {
+    const names = async (more: Partial<ExploreQuery>) =>
+      (await chart(['*.loadaverage.load1'], more)).series.map(({ metric }) => metric);
+    expect(await names({ group: '!shop' })).toEqual(['db.loadaverage.load1']);
+    expect(await names({ nodeId: 'web' })).toEqual(['web.loadaverage.load1']);
+  });
+
+  test('says what is wrong with one target and draws the others', async () => {
+    const { targets, targetOf, series } = await chart([
+      'averageSeris(*.loadaverage.load1)',
+      'averageSeries(*.loadaverage.load1)',
+      'asPercent(*.loadaverage.load1, 10)',
+    ]);
+    expect(targets[0]?.problem).toContain('try averageSeries');
+    expect(targetOf).toEqual([1, 2, 2]);
+    expect(series.map(({ unit }) => unit)).toEqual(['tasks', 'percent', 'percent']);
+  });
+});

@@ -1,0 +1,11 @@
+import type { WrittenSeries } from '@/server/metrics/prometheus/series-batch';
+import { readWriteRequest } from '@/server/metrics/prometheus/write-request';
+
+/** All that a request of remote write says, series by series. */
+export function writtenSeries(body: Uint8Array): WrittenSeries[] {
+  const batch = readWriteRequest(body);
+  return batch.ends.map((end, place) => {
+    const own = (column: readonly number[]) => column.slice(batch.ends[place - 1] ?? 0, end);
+    return { labels: batch.labelsAt(place), times: own(batch.times), values: own(batch.values) };
+  });
+}

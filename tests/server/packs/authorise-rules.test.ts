@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import { authoriseRules } from '@/server/packs/authorise-rules';
+import { admin } from '../../support/test-server';
+
+const HOUR = 3_600_000;
+const user = { ...admin, grants: ['enforce'] as const };
+
+/** Pushes a file an hour after the person signed in. */
+function push(path: string, provenMs: number): () => void {
+  const door = { kind: 'browser', sessionId: 'one', provenMs } as const;
+  return () => authoriseRules([{ path }], { user, door, address: '' }, HOUR, new Set(['web']));
+}
+
+test('what may change machines is pushed by who has just given the password', () => {
+  for (const path of [
+    'linux/compliance/ssh.yaml',
+    'web/generators/site.yaml',
+    'web/parameters.yaml',
+  ]) {
+    expect(push(path, 0)).toThrow(/password/i);
+    expect(push(path, HOUR - 1_000)).not.toThrow();
+  }
+  expect(push('linux/checks/ours.yaml', 0)).not.toThrow();
+  expect(push('linux/parameters.yaml', 0)).not.toThrow();
+});

@@ -1,0 +1,396 @@
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import type { User } from '@/common/admin/user';
+import {
+  FLEET_IS_PAUSED,
+  IS_WAIVED,
+  LEGACY_WAITS_FOR_TURN,
+  WAITS_FOR_TURN,
+} from '@/common/compliance/compliance';
+import { rolledBackText } from '@/common/packs/rollout';
+import { findExternalConditions } from '@/server/alerting/external-condition-queries';
+import { addRuleEvents } from '@/server/compliance/rule-event-store';
+import type { Database } from '@/server/db/database';
+import { RolloutDriver } from '@/server/packs/rollouts/rollout-driver';
+import { revisionFor, undoneBefore } from '@/server/packs/rollouts/rollout-store';
+import { createBus, type LiveEvent } from '@/server/platform/live/bus';
+import { FakeClock } from '../../../support/fake-clock';
+import { QuietLog } from '../../../support/quiet-log';
+import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
+
+const SECOND = 1_000;
+const MINUTE = 60 * SECOND;
+const LOOK = 2 * SECOND;
+const scope = 'global';
+const olga: User = { ...viewer, id: 'u3', name: 'Olga', role: 'operator' };
+const oleg: User = { ...olga, id: 'u4', name: 'Oleg' };
+/** Short, since each look of it costs a few statements. */
+const HOLD = 10 * SECOND;
+const PLAN = { holdMs: HOLD };
+
+const clock = new FakeClock();
+let server: TestServer;
+
+beforeAll(async () => {
+  server = await startTestServer({ clock });
+  await server.database.query(
+    `INSERT INTO "Node" (id, "publicKey", hostname, name)
+     SELECT 'n' || one, decode(md5(one::text), 'hex'), 'web-' || one, 'web-' || one
+     FROM generate_series(1, 10) AS one`,
+  );
+});
+
+afterAll(() => server?.[Symbol.asyncDispose]());
+
+beforeEach(async () => {
+  await server.database.query('DELETE FROM "NodeCheck"');
+  await server.database.query('DELETE FROM "PackRollout"');
+  await server.as(admin).rollouts.setPolicy({});
+});
+
+/** As a server looks that has just been started: it knows nothing but the database. */
+function look(database: Database = server.database, bus = createBus()): Promise<void> {
+  const { audit, timeline } = server.services;
+  const log = new QuietLog();
+  return new RolloutDriver({ database, audit, timeline, clock, log, bus }).look();
+}
+
+/** Time passes, in which all nodes report and take what they are handed. */
+async function pass(durationMs: number): Promise<void> {
+  for (let passed = 0; passed < durationMs; passed += LOOK) {
+    clock.freeze(LOOK);
+    const now = new Date(clock.wallMs());
+    await server.database.query('UPDATE "Node" SET "lastReportAt" = $1', [now]);
+    await server.database.query(
+      `INSERT INTO "NodePacks" ("nodeId", scope, revision, refused, reason, at)
+       SELECT "nodeId", scope, COALESCE(pinned, revision), 0, '', $1
+       FROM "PackRolloutNode" WHERE state = 'handed'
+       ON CONFLICT ("nodeId", scope) DO UPDATE SET revision = excluded.revision`,
+      [now],
+    );
+    await look();
+  }
+}
+
+const last = async () => (await server.as(viewer).rollouts.list({ scope }))[0];
+const newest = async () => (await server.as(viewer).packs.history({ scope }))[0]?.number ?? 0;
+let texts = 0;
+
+/** @param rollout null for all at once */
+async function push(rollout: object | null = PLAN): Promise<number> {
+  texts += 1;
+  const changes = [{ path: 'linux/notes.md', text: `text ${texts}` }];
+  const base = await newest();
+  const wanted = { scope, base, reason: 'Ours', changes };
+  const { revision } = await server
+    .as(olga)
+    .packs.push(rollout === null ? wanted : { ...wanted, rollout });
+  return revision;
+}
+
+async function turnRed(nodeId: string, check = 'linux.memory'): Promise<void> {
+  await server.database.query(
+    `INSERT INTO "NodeCheck" ("nodeId", "check", pack, state, rank, since, applies, reason, output,
+       "isFlapping", "changePercent", epoch, sequence)
+     VALUES ($1, $2, 'linux', 'critical', 0, now(), true, '', 'full', false, 0, '', 0)`,
+    [nodeId, check],
+  );
+}
+
+test('a node is handed the new revision once its turn has come, and the one before until then', async () => {
+  const base = await newest();
+  const revision = await push();
+  expect(await revisionFor(server.database, scope, 'n1')).toMatchObject({ revision: base });
+  await pass(LOOK);
+  const [first] = (await last())?.nodes ?? [];
+  expect(await revisionFor(server.database, scope, first?.nodeId ?? '')).toMatchObject({
+    revision: revision,
+  });
+  const others = ['n1', 'n2', 'n3'].filter((id) => id !== first?.nodeId);
+  expect(await revisionFor(server.database, scope, others[0] ?? '')).toMatchObject({
+    revision: base,
+  });
+  await pass(3 * HOLD + 10 * LOOK);
+  expect(await last()).toMatchObject({ state: 'done', revision });
+  expect(await revisionFor(server.database, scope, 'new')).toMatchObject({ revision: revision });
+});
+
+test('a server that is killed at any statement has done all of a look or nothing of it', async () => {
+  const revision = await push();
+  await pass(3 * LOOK);
+  const [first] = (await last())?.nodes ?? [];
+  await turnRed(first?.nodeId ?? '');
+  const before = await last();
+  let killedAt = 1;
+  for (; (await last())?.state === 'running' && killedAt < 100; killedAt++) {
+    await look(dyingAt(server.database, killedAt)).catch(() => undefined);
+    if ((await last())?.state !== 'running') break;
+    expect(await last()).toEqual(before);
+    expect(await newest()).toBe(revision);
+  }
+  expect(killedAt).toBeGreaterThan(5);
+  expect(await last()).toMatchObject({
+    state: 'undone',
+    reason: expect.stringMatching(/^web-\d+: linux\.memory is critical: full$/),
+  });
+  expect(await newest()).toBe(revision + 1);
+  await look();
+  expect(await newest()).toBe(revision + 1);
+
+  // Agents hear of it, and what they took back of its changes stands with the roll-out.
+  expect(await undoneBefore(server.database, scope, revision + 1)).toEqual([revision]);
+  const text = `${rolledBackText(scope, revision)}/etc/motd is as it was`;
+  const told = { rules: 'linux.motd', rule: 'text', atMs: clock.wallMs(), changes: [], text };
+  await addRuleEvents(server.database, 'n1', [{ ...told, from: 'fixed', to: 'not-eligible' }]);
+  expect((await last())?.undoings).toEqual([
+    {
+      ...{ nodeId: 'n1', name: 'web-1', rule: 'linux.motd: text', isLeft: false },
+      text: '/etc/motd is as it was',
+    },
+  ]);
+});
+
+test('who does not take it is told again: the server that was to tell may have ended before', async () => {
+  await push();
+  await pass(LOOK);
+  const bus = createBus();
+  const told: LiveEvent[] = [];
+  bus.forwardTo((event) => told.push(event));
+  for (let passed = 0; passed < MINUTE; passed += LOOK) {
+    clock.freeze(LOOK);
+    await server.database.query('UPDATE "Node" SET "lastReportAt" = $1', [
+      new Date(clock.wallMs()),
+    ]);
+    await look(server.database, bus);
+  }
+  expect(told).toEqual(Array(2).fill({ kind: 'packs', scope }));
+});
+
+/** Its connection ends with the given statement of a transaction. */
+function dyingAt(database: Database, statement: number): Database {
+  return {
+    ...database,
+    query: (text, values) => database.query(text, values),
+    transaction: (work) =>
+      database.transaction((sql) => {
+        let statements = 0;
+        return work({
+          ...sql,
+          query(text, values) {
+            statements += 1;
+            if (statements === statement) throw new Error('killed');
+            return sql.query(text, values);
+          },
+        });
+      }),
+  };
+}
+
+test('it is paused, goes on, gets other waves, and is taken back; meanwhile nothing else is pushed', async () => {
+  const revision = await push();
+  await pass(LOOK);
+  await expect(push(null)).rejects.toThrow(/is being rolled out\. Wait for it to finish/);
+  await server.as(olga).rollouts.pause({ scope });
+  await pass(2 * HOLD);
+  expect(await last()).toMatchObject({ state: 'paused', reason: 'paused by Olga', wave: 1 });
+  await server.as(olga).rollouts.resume({ scope });
+  await expect(server.as(olga).rollouts.resume({ scope })).rejects.toThrow(/not paused/);
+  const edit = (waves: string[]) =>
+    server.as(olga).rollouts.edit({ scope, plan: { waves, holdMs: HOLD } });
+  await expect(edit(['2', 'all'])).rejects.toThrow(/first 1 waves are deployed/);
+  await edit(['1', '50%', 'all']);
+  await pass(HOLD + 3 * LOOK);
+  expect((await last())?.nodes).toHaveLength(6);
+  await server.as(olga).rollouts.abort({ scope, reason: 'Not today' });
+  expect(await last()).toMatchObject({ state: 'undone', reason: 'aborted by Olga: Not today' });
+  expect(await newest()).toBe(revision + 1);
+  await expect(server.as(olga).rollouts.pause({ scope })).rejects.toThrow(
+    /No rollout is in progress/,
+  );
+});
+
+test('where a second person has to agree, nobody gets anything before, and not by oneself', async () => {
+  await server.as(admin).rollouts.setPolicy({ needsApproval: true });
+  await expect(push(null)).rejects.toThrow(/require approval by a second user/);
+  const seen = await push();
+  await pass(HOLD);
+  expect(await last()).toMatchObject({ state: 'waiting', nodes: [] });
+  const approve = (who: User, revision: number) =>
+    server.as(who).rollouts.approve({ scope, revision });
+  await expect(approve(olga, seen)).rejects.toThrow(/cannot approve your own push/);
+  // Another one took its place while somebody was still reading.
+  await server.as(olga).rollouts.abort({ scope, reason: 'A better one' });
+  const revision = await push();
+  await expect(approve(oleg, seen)).rejects.toThrow(`the current rollout is revision ${revision}`);
+  expect(await last()).toMatchObject({ state: 'waiting' });
+  // So did other waves.
+  const { plan } = (await last()) ?? {};
+  await server.as(olga).rollouts.edit({ scope, plan: { waves: ['all'], holdMs: SECOND } });
+  const asSeen = server.as(oleg).rollouts.approve({ scope, revision, ...(plan && { plan }) });
+  await expect(asSeen).rejects.toThrow(/waves changed to all\. Review them again/);
+  await server.as(olga).rollouts.edit({ scope, plan: { waves: ['1', 'all'], holdMs: HOLD } });
+  await approve(oleg, revision);
+  await pass(LOOK);
+  expect(await last()).toMatchObject({ state: 'running', wave: 1 });
+  // What was agreed to are these waves.
+  const all = { scope, plan: { waves: ['1', 'all'], holdMs: SECOND } };
+  await expect(server.as(olga).rollouts.edit(all)).rejects.toThrow(/Only another user/);
+  await server.as(oleg).rollouts.edit(all);
+});
+
+/** A rule of the first node drifts after a push, and is not mended. */
+async function pushAndDrift(reason: string): Promise<void> {
+  await push();
+  await pass(LOOK);
+  const [first] = (await last())?.nodes ?? [];
+  const values = [first?.nodeId ?? '', new Date(clock.wallMs())];
+  const { query } = server.database;
+  await query('TRUNCATE "NodeDocument", "NodeRule", "RuleEvent"');
+  const told = JSON.stringify({ rules: [{ name: 'text', reason }] });
+  await query(
+    `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
+     VALUES ($1, 'rules', 'linux.motd', $3::jsonb, $2, '', 0)`,
+    [...values, told],
+  );
+  await query(
+    `INSERT INTO "NodeRule" ("nodeId", rules, rule, state, since)
+     VALUES ($1, 'linux.motd', 'text', 'drifted', $2)`,
+    values,
+  );
+  await query(
+    `INSERT INTO "RuleEvent" ("nodeId", rules, rule, at, "from", "to", text, changes)
+     VALUES ($1, 'linux.motd', 'text', $2, 'compliant', 'drifted', 'text of /etc/motd', '{}')`,
+    values,
+  );
+}
+
+test('a rule that is waived neither holds a wave nor takes it back', async () => {
+  await pushAndDrift(`${IS_WAIVED} until then`);
+  await pass(HOLD + 3 * LOOK);
+  expect(await last()).toMatchObject({ state: 'running', wave: 2 });
+});
+
+const AHEAD = [WAITS_FOR_TURN, LEGACY_WAITS_FOR_TURN, `${FLEET_IS_PAUSED} by Olga`];
+
+test.each(AHEAD)('a rule that has yet to mend holds the wave, and is no fault: %s', async (why) => {
+  await pushAndDrift(why);
+  await pass(3 * HOLD);
+  expect(await last()).toMatchObject({
+    ...{ state: 'running', wave: 1, heldMs: 0 },
+    reason: expect.stringContaining(`the rule “text” of linux.motd: ${why}`),
+  });
+  await server.database.query('DELETE FROM "NodeRule"');
+  await pass(HOLD - 2 * LOOK);
+  expect((await last())?.wave).toBe(1);
+  await pass(4 * LOOK);
+  expect((await last())?.wave).toBe(2);
+});
+
+test('of two who change the policy at once the later one is told', async () => {
+  const before = await server.as(viewer).rollouts.policy();
+  const { setPolicy } = server.as(admin).rollouts;
+  await setPolicy({ before, needsApproval: true });
+  await expect(setPolicy({ before, freezes: [] })).rejects.toThrow(/Another user changed/);
+  expect(await server.as(viewer).rollouts.policy()).toMatchObject({ needsApproval: true });
+});
+
+test('a node that leaves the zone is waited for no longer, whatever is wrong with other packs', async () => {
+  const zone = 'zone:lyon';
+  await server.as(admin).zones.create({ name: 'lyon', note: '', parent: null });
+  await server.database.query(`UPDATE "Node" SET zone = 'lyon' WHERE id IN ('n1', 'n2')`);
+  const changes = [{ path: 'linux/notes.md', text: 'Lyon' }];
+  const rollout = { waves: ['all'], holdMs: HOLD };
+  await server.as(olga).packs.push({ scope: zone, base: 0, reason: 'Ours', changes, rollout });
+  // Of these the look fails each time.
+  await push();
+  const broken = JSON.stringify({ ...PLAN, waves: ['linux &'] });
+  await server.database.query(`UPDATE "PackRollout" SET plan = $1::jsonb WHERE scope = $2`, [
+    broken,
+    scope,
+  ]);
+  await pass(LOOK);
+  const ofZone = async () => (await server.as(viewer).rollouts.list({ scope: zone }))[0];
+  expect((await ofZone())?.nodes.map(({ nodeId }) => nodeId)).toEqual(['n1', 'n2']);
+  await server.database.query(`UPDATE "Node" SET zone = '' WHERE id = 'n2'`);
+  await turnRed('n2');
+  await pass(HOLD + 3 * LOOK);
+  expect(await ofZone()).toMatchObject({ state: 'done' });
+});
+
+test('in a freeze no wave begins, and nothing new is pushed to all; what was there may come back', async () => {
+  const former = await push(null);
+  await push(null);
+  const freeze = {
+    ...{ name: 'Christmas', startsMs: clock.wallMs() - MINUTE, durationMs: 2 * MINUTE },
+    recurrence: null,
+  };
+  await server.as(admin).rollouts.setPolicy({ freezes: [freeze] });
+  await expect(push(null)).rejects.toThrow(/frozen by “Christmas” until 2026/);
+  const back = { scope, base: await newest(), revision: former, reason: 'Back' };
+  await server.as(olga).packs.restore(back);
+  await push();
+  await pass(HOLD);
+  expect(await last()).toMatchObject({ wave: 0, reason: /^frozen by “Christmas”/ });
+  await pass(MINUTE);
+  expect((await last())?.wave).toBeGreaterThan(0);
+});
+
+async function pushFile(path: string, text: string, rollout?: object): Promise<number> {
+  const wanted = { scope, base: await newest(), reason: path, changes: [{ path, text }] };
+  return (await server.as(olga).packs.push({ ...wanted, ...(rollout && { rollout }) })).revision;
+}
+
+async function pathsFor(nodeId: string): Promise<string[]> {
+  const { revision } = await revisionFor(server.database, scope, nodeId);
+  const { files } = await server.as(olga).packs.files({ scope, revision });
+  return files.map(({ path }) => path);
+}
+
+test.each([
+  ['http/parameters.yaml', 'targets: [http://127.0.0.1:1/]\n', 'http.answers'],
+  ['linux/checks/queue.yaml', 'summary: Queue\npassive: true\n', 'linux.queue'],
+])('an outage found by a change to %s does not roll it back', async (path, text, check) => {
+  await pushFile(path, text, PLAN);
+  await pass(2 * LOOK);
+  await turnRed((await last())?.nodes[0]?.nodeId ?? '', check);
+  await pass(3 * HOLD + 10 * LOOK);
+  expect(await last()).toMatchObject({ state: 'done' });
+});
+
+test('an unrelated edit is deployed during a rollout and survives its rollback, which alerts', async () => {
+  const [risky, check] = ['linux/detectors/risky.yaml', 'linux/checks/unrelated.yaml'];
+  const first = await pushFile(risky, 'summary: Risky\n', PLAN);
+  await pass(2 * LOOK);
+  const canary = (await last())?.nodes[0]?.nodeId ?? '';
+  const other = canary === 'n1' ? 'n2' : 'n1';
+  await expect(pushFile('linux/detectors/b.yaml', 'summary: B\n')).rejects.toThrow(
+    /being rolled out/,
+  );
+
+  const revision = await pushFile(check, 'summary: Unrelated\npassive: true\n');
+  await pass(LOOK);
+  expect(await last()).toMatchObject({ state: 'running', revision, wave: 1, why: risky });
+  expect(await pathsFor(other)).toContain(check);
+  expect(await pathsFor(other)).not.toContain(risky);
+  expect(await revisionFor(server.database, scope, canary)).toMatchObject({ revision: first });
+
+  await turnRed(canary);
+  await pass(LOOK);
+  expect(await pathsFor(canary)).toContain(check);
+  expect(await pathsFor(canary)).not.toContain(risky);
+  expect(await undoneBefore(server.database, scope, await newest())).toEqual([revision, first]);
+  expect(await findExternalConditions(server.database, clock.wallMs())).toMatchObject([
+    { check: 'packs.rollback', text: expect.stringContaining('linux.memory is critical') },
+  ]);
+  expect(await findExternalConditions(server.database, clock.wallMs() + 61 * MINUTE)).toEqual([]);
+});
+
+test('a rollout that outlives an unrelated edit ends with both changes on every node', async () => {
+  const paths = ['linux/detectors/safe.yaml', 'linux/checks/later.yaml'] as const;
+  await pushFile(paths[0], 'summary: Safe\n', PLAN);
+  await pass(LOOK);
+  await pushFile(paths[1], 'summary: Later\npassive: true\n');
+  const canary = (await last())?.nodes[0]?.nodeId ?? '';
+  await pass(3 * HOLD + 10 * LOOK);
+  expect(await last()).toMatchObject({ state: 'done' });
+  expect(await pathsFor(canary)).toEqual(expect.arrayContaining([...paths]));
+});

@@ -1,0 +1,90 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { CURRENT, FIXTURES, RELEASE } from './support/paths';
+import { cliJson, cliPath } from './support/processes';
+import { expectNothingRemoved } from './support/snapshot';
+
+const directory = mkdtempSync(join(tmpdir(), 'opsbro-upgrade-'));
+const variables = { OPSBRO_DATA: directory };
+const check = (packs: string) => cliJson(CURRENT, ['packs', 'check', '--packs', packs], variables);
+
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+test('the packs built for release 1 still load', async () => {
+  expect(await check(join(RELEASE, 'dist/agent/packs'))).toMatchObject({
+    faults: [],
+    notLoaded: [],
+  });
+});
+
+test('built-in definitions, which overrides and silences refer to by name', () => {
+  const files = readdirSync(join(CURRENT, 'dist/agent/packs'), {
+    recursive: true,
+    encoding: 'utf8',
+  });
+  expectNothingRemoved('pack-files', files);
+});
+
+test('pack parameters and collected fields', () => {
+  const types = execFileSync(
+    process.execPath,
+    [cliPath(CURRENT), 'packs', 'types', '--data', directory],
+    { encoding: 'utf8' },
+  );
+  const parents: string[] = [];
+  const members = types.matchAll(
+    /^( *)(?:export interface|readonly) ['"]?([\w.-]+|\[\w+: string\])/gm,
+  );
+  const paths = [...members].map(([, indent = '', name = '']) => {
+    parents.splice(indent.length / 2, parents.length, name);
+    return parents.join('.');
+  });
+  expectNothingRemoved('pack-fields', paths);
+});
+
+/** For each key of a document, a copy in which that key has an invalid value. */
+function invalidCopies(path: string, value: unknown): { path: string; document: unknown }[] {
+  if (typeof value !== 'object' || value === null) return [];
+  if (Array.isArray(value))
+    return invalidCopies(`${path}[]`, value[0]).map((copy) => ({
+      ...copy,
+      document: [copy.document],
+    }));
+  return Object.entries(value).flatMap(([key, item]) =>
+    [{ path: `${path}.${key}`, document: [[{}]] }, ...invalidCopies(`${path}.${key}`, item)].map(
+      (copy) => ({ ...copy, document: { ...value, [key]: copy.document } }),
+    ),
+  );
+}
+
+test('keys of pack files are accepted, and are not silently ignored', async () => {
+  const packs = join(directory, 'custom');
+  cpSync(join(FIXTURES, 'packs'), packs, { recursive: true });
+  let count = 0;
+  const write = (folder: string, document: unknown) => {
+    const file = join(packs, 'shop', folder, `case-${count++}.yaml`);
+    writeFileSync(file, JSON.stringify(document));
+    return file;
+  };
+  const definitions = Object.entries<object[]>(
+    parse(readFileSync(join(FIXTURES, 'definitions.yaml'), 'utf8')),
+  ).flatMap(([folder, documents]) => documents.map((document) => ({ folder, document })));
+  for (const { folder, document } of definitions) write(folder, document);
+  expect(await check(packs)).toMatchObject({ faults: [], notLoaded: [] });
+
+  const invalid = definitions.flatMap(({ folder, document }) =>
+    invalidCopies(folder, document).map((copy) => ({
+      path: copy.path,
+      file: write(folder, copy.document),
+    })),
+  );
+  const errors = (await check(packs)).faults.join('\n');
+  expectNothingRemoved(
+    'pack-keys',
+    invalid.filter(({ file }) => errors.includes(file)).map(({ path }) => path),
+  );
+});

@@ -1,0 +1,102 @@
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { WebSocket } from 'ws';
+import { Deployment } from './support/deployment';
+import { jsonPaths } from './support/field-paths';
+import { CURRENT, FIXTURES } from './support/paths';
+import { ADMIN, type Populated, populate } from './support/populate';
+import { cliJson, eventually } from './support/processes';
+import type { ServerUnderTest } from './support/server-under-test';
+import { expectNothingRemoved, released } from './support/snapshot';
+
+const deployment = new Deployment();
+const agent = deployment.agent(CURRENT, 'web-1');
+const notifier = join(deployment.directory, 'notify.sh');
+let server: ServerUnderTest;
+let data: Populated;
+
+const keysOf = (name: string, value: unknown) =>
+  jsonPaths(name, value, [data.nodeId, deployment.directory]);
+
+beforeAll(async () => {
+  writeFileSync(notifier, '#!/bin/sh\nenv > "$0.env"\ncat > "$0.json"\n', { mode: 0o700 });
+  server = await deployment.server(CURRENT, 'server');
+  server.variables.OPSBRO_ALERTS_PROGRAMS = notifier;
+  data = await populate(server, agent, await deployment.receiveWebhooks());
+  await eventually(async () => {
+    expect(deployment.webhooks).not.toEqual([]);
+    expect(await agent.api('/v1/history/compliance')).not.toEqual([]);
+    expect(await agent.api('/v1/history/generators')).not.toEqual([]);
+  });
+});
+
+afterAll(() => deployment.close());
+
+test.each([
+  ['server-routes', () => server.url],
+  ['agent-port-routes', () => agent.url],
+])('HTTP status of %s', async (area, origin) => {
+  const entries = [];
+  for (const entry of released(area)) {
+    const [method = '', path] = entry.split(' ');
+    const headers = {
+      authorization: `Bearer ${data.token}`,
+      'content-type': 'application/x-www-form-urlencoded',
+    };
+    const response = await fetch(origin() + path, { method, headers, redirect: 'manual' });
+    await response.arrayBuffer();
+    entries.push(`${method} ${path} ${response.status}`);
+  }
+  expectNothingRemoved(area, entries);
+});
+
+test('the subscription WebSocket', async () => {
+  const socket = new WebSocket(`${server.url}/ws`, {
+    origin: server.url,
+    headers: { cookie: server.cookie },
+  });
+  await once(socket, 'open');
+  expect(socket.readyState).toBe(WebSocket.OPEN);
+  socket.terminate();
+});
+
+test('JSON keys of commands', async () => {
+  const entries = keysOf('agent join $', data.joined);
+  for (const line of readFileSync(join(FIXTURES, 'json-commands.txt'), 'utf8')
+    .trimEnd()
+    .split('\n')) {
+    const args = line.split(' ').map((word) => word.replace('TMP', deployment.directory));
+    const output = await (args[0] === 'server' ? server.cli(...args.slice(1)) : agent.cli(...args));
+    entries.push(...keysOf(`${line} $`, output));
+  }
+  const variables = { ...agent.variables, OPSBRO_URL: server.url, OPSBRO_TOKEN: data.token };
+  const incident = await cliJson(CURRENT, ['alerts', 'show', String(data.incidentId)], variables);
+  expectNothingRemoved('command-json', [...entries, ...keysOf('alerts show $', incident)]);
+});
+
+test('JSON keys of the local API', async () => {
+  const entries = [];
+  for (const path of new Set(released('local-json').map((entry) => entry.replace(/ .*/, '')))) {
+    entries.push(...keysOf(`${path} $`, await agent.api(path)));
+  }
+  expectNothingRemoved('local-json', entries);
+});
+
+test('webhook payload and the environment of notification programs', async () => {
+  const { id } = await server.query('auth.me');
+  await server.cli(
+    'call',
+    'users.edit',
+    JSON.stringify({ userId: id, role: 'admin', grants: ['exec'], disabled: false }),
+  );
+  server.cookie = await server.signIn(ADMIN);
+  const channel = { name: 'script', kind: 'exec', values: { command: notifier }, terms: {} };
+  expect(await server.mutate('channels.test', channel)).toMatchObject({ isDelivered: true });
+  expectNothingRemoved('notifications', [
+    ...(readFileSync(`${notifier}.env`, 'utf8').match(/^OPSBRO_\w+/gm) ?? []),
+    ...keysOf('stdin $', JSON.parse(readFileSync(`${notifier}.json`, 'utf8'))),
+    ...deployment.webhooks.flatMap(({ body }) => keysOf('webhook $', JSON.parse(body))),
+  ]);
+});

@@ -1,0 +1,77 @@
+import { once } from 'node:events';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { basename, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { FIXTURES } from './paths';
+import {
+  cliJson,
+  cliPath,
+  freePort,
+  type Program,
+  startProgram,
+  type Untyped,
+  untilReady,
+  type Variables,
+} from './processes';
+
+/**
+ * An agent data directory that either version can run on. It loads only the fixture packs, so
+ * results do not depend on the host or its services.
+ */
+export class AgentUnderTest {
+  readonly directory: string;
+  readonly variables: Variables;
+  installation: string;
+  gossipAddress = '';
+  url = '';
+  #program: Program | undefined;
+
+  constructor(installation: string, directory: string) {
+    this.installation = installation;
+    this.directory = directory;
+    this.variables = { OPSBRO_DATA: directory, OPSBRO_CONFIG: `${directory}.yaml` };
+  }
+
+  /** Writes the configuration and returns the output of `agent join`. */
+  async join(joinString: string): Promise<Untyped> {
+    const { directory } = this;
+    const port = await freePort();
+    this.url = `http://127.0.0.1:${port}`;
+    this.gossipAddress = `127.0.0.1:${await freePort()}`;
+    const packs = `${directory}-packs`;
+    const gossip = { listen: this.gossipAddress };
+    const config = { name: basename(directory), groups: ['web'], packs, gossip, http: { port } };
+    mkdirSync(directory, { mode: 0o700 });
+    cpSync(join(FIXTURES, 'packs'), packs, { recursive: true });
+    writeFileSync(`${directory}.yaml`, JSON.stringify(config), { mode: 0o600 });
+    writeFileSync(`${directory}.join`, joinString, { mode: 0o600 });
+    return this.cli('agent', 'join', '--join-file', `${directory}.join`);
+  }
+
+  async start(): Promise<void> {
+    this.#program = startProgram([cliPath(this.installation), 'agent', 'start'], this.variables);
+    await untilReady(this.#program, () => this.api('/v1/agent'));
+  }
+
+  async stop(): Promise<void> {
+    await this.#program?.stop();
+  }
+
+  cli(...args: string[]): Promise<Untyped> {
+    return cliJson(this.installation, args, this.variables);
+  }
+
+  /** Calls the local API. */
+  async api(path: string, method = 'GET', body = ''): Promise<Untyped> {
+    const socketPath = join(this.directory, 'opsbro.sock');
+    const [response] = await once(
+      request({ socketPath, path, method, agent: false }).end(body),
+      'response',
+    );
+    const reply = await text(response);
+    if (response.statusCode >= 300)
+      throw new Error(`HTTP ${response.statusCode} from ${path}: ${reply}`);
+    return JSON.parse(reply);
+  }
+}

@@ -1,0 +1,47 @@
+import { once } from 'node:events';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { createServer, type IncomingHttpHeaders } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { AgentUnderTest } from './agent-under-test';
+import { freePort } from './processes';
+import { ServerUnderTest } from './server-under-test';
+
+/** Owns the temporary directory, processes and webhook receiver of one test file. */
+export class Deployment {
+  readonly directory = realpathSync(mkdtempSync(join(tmpdir(), 'opsbro-upgrade-')));
+  readonly webhooks: { headers: IncomingHttpHeaders; body: string }[] = [];
+  readonly #running: { stop(): Promise<unknown> }[] = [];
+
+  async server(installation: string, name: string): Promise<ServerUnderTest> {
+    const server = new ServerUnderTest(installation, join(this.directory, name), await freePort());
+    this.#running.push(server);
+    return server;
+  }
+
+  agent(installation: string, name: string): AgentUnderTest {
+    const agent = new AgentUnderTest(installation, join(this.directory, name));
+    this.#running.push(agent);
+    return agent;
+  }
+
+  /** Returns the receiver's URL. */
+  async receiveWebhooks(): Promise<string> {
+    const receiver = createServer((request, response) => {
+      void text(request).then((body) => {
+        this.webhooks.push({ headers: request.headers, body });
+        response.end();
+      });
+    }).listen(0, '127.0.0.1');
+    await once(receiver, 'listening');
+    this.#running.push({ stop: () => once(receiver.close(), 'close') });
+    return `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#running.map((part) => part.stop()));
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}

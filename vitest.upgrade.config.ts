@@ -1,0 +1,11 @@
+import { suiteConfig } from './tests/support/suite-config.ts';
+
+/** Compatibility of the current build in dist/ with release 1. See docs/operations/upgrade.md. */
+export default suiteConfig({
+  include: ['tests/upgrade/**/*.test.ts'],
+  globalSetup: ['tests/upgrade/support/build-release.ts'],
+  maxWorkers: 2,
+  testTimeout: 600_000,
+  hookTimeout: 600_000,
+  expect: { poll: { timeout: 60_000, interval: 250 } },
+});
