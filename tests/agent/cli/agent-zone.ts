@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { vi } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { createLocalClient, type LocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
@@ -57,9 +57,11 @@ export class AgentZone {
     const names = [...this.#running.keys()];
     const seesAll = async (name: string) =>
       (await this.client(name).cluster()).members.alive === names.length;
-    await vi.waitUntil(async () => (await Promise.all(names.map(seesAll))).every(Boolean), {
-      timeout: 60_000,
-    });
+    const deadlineMs = performance.now() + 60_000;
+    while (!(await Promise.all(names.map(seesAll))).every(Boolean)) {
+      if (performance.now() > deadlineMs) throw new Error('The agents did not converge.');
+      await sleep(50);
+    }
   }
 
   run(name: string, ...words: string[]): Promise<Ended> {

@@ -21,6 +21,8 @@ export class BuiltAgent {
   readonly packs = join(this.directory, 'packs');
   /** What runs the program in its turn, as `nice` does. */
   through: readonly string[] = [];
+  /** Options of Node.js itself, such as the V8 flags of the installed service. */
+  nodeFlags: readonly string[] = [];
   readonly #running = new Set<ChildProcess>();
 
   /** Copies the agent that `npm run build` made. */
@@ -132,7 +134,13 @@ export class BuiltAgent {
   }
 
   #spawn(words: readonly string[], variables: Record<string, string>): ChildProcess {
-    const [program = '', ...all] = [...this.through, process.execPath, this.program, ...words];
+    const [program = '', ...all] = [
+      ...this.through,
+      process.execPath,
+      ...this.nodeFlags,
+      this.program,
+      ...words,
+    ];
     const child = spawn(program, all, {
       cwd: this.directory,
       // Nothing of the caller's but where programs are.
