@@ -84,7 +84,7 @@ export interface RuleRow {
   readonly rules: string;
   readonly rule: string;
   /** Display name, if the rule has one. */
-  readonly title?: string | undefined;
+  readonly title?: string;
   readonly counts: RuleCounts;
 }
 
@@ -107,7 +107,7 @@ export interface ComplianceMatrix {
     readonly rules: string;
     readonly rule: string;
     /** Display name, if the rule has one. */
-    readonly title?: string | undefined;
+    readonly title?: string;
     readonly cells: string;
   }[];
   /** Number of nodes with rules, including those not shown. */
@@ -128,7 +128,7 @@ export interface RulePage {
   readonly rules: string;
   readonly rule: string;
   /** Display name, if the rule has one. */
-  readonly title?: string | undefined;
+  readonly title?: string;
   readonly type: string;
   readonly why: string;
   readonly file: Omit<RulesDescriptor, 'rules'>;

@@ -22,7 +22,7 @@ export type ReportedChange = z.infer<typeof reportedChange>;
 export const reportedPlan = z.array(
   z.object({
     name: machineText(200, 1),
-    title: machineText(200, 1).optional(),
+    title: machineText(200, 1).exactOptional(),
     state: z.enum(COMPLIANCE_STATES),
     reason: machineText(REPORTED_TEXT_LENGTH),
     planned: z.array(
@@ -40,7 +40,7 @@ export type ReportedPlan = z.infer<typeof reportedPlan>;
 export const enforcedRules = z.array(
   z.object({
     name: machineText(200, 1),
-    title: machineText(200, 1).optional(),
+    title: machineText(200, 1).exactOptional(),
     state: z.enum(COMPLIANCE_STATES),
     reason: machineText(REPORTED_TEXT_LENGTH),
   }),

@@ -17,7 +17,7 @@ const difference = z.strictObject({
 const ruleTold = z.strictObject({
   name: machineText(200, 1),
   /** Display name, if the rule has one. */
-  title: machineText(200, 1).optional(),
+  title: machineText(200, 1).exactOptional(),
   type: machineText(64, 1),
   /** Changes with the rule's definition; empty for older agents. */
   version: machineText(64).default(''),

@@ -19,7 +19,7 @@ export type PanelWidth = (typeof PANEL_WIDTHS)[number];
 
 export type ShownPanel = (DashboardPanel | TargetPanel) & {
   /** Share of a row on wide screens. Default: half. */
-  readonly width?: PanelWidth | undefined;
+  readonly width?: PanelWidth;
 };
 
 /** A pack dashboard or custom dashboard. */
@@ -71,7 +71,7 @@ const series = z.strictObject({
   name: z.string().max(80).default(''),
 });
 
-const width = z.enum(PANEL_WIDTHS).optional();
+const width = z.enum(PANEL_WIDTHS).exactOptional();
 
 export const targetPanel = z.strictObject({
   ...{ title, help, unit, group, width },

@@ -107,9 +107,9 @@ const heartbeat = z
   .strictObject({
     type: z.literal('heartbeat'),
     ...common,
-    period: duration(1_000, 366 * DAY_MS).optional(),
+    period: duration(1_000, 366 * DAY_MS).exactOptional(),
     /** A cron expression with five fields. */
-    schedule: z.string().max(200).optional(),
+    schedule: z.string().max(200).exactOptional(),
     timezone: z
       .string()
       .max(64)

@@ -100,9 +100,9 @@ function complianceReads(deps: ComplianceServiceDeps) {
       const found = all.find((one) => one.rules === rules && one.rule === rule);
       const members = await store.members(rules, rule, nowMs);
       const waivers = await findWaivers(database, nowMs, rules);
-      const [label] = await withTitles(database, [{ rules, rule }]);
+      const [label = { rules, rule }] = await withTitles(database, [{ rules, rule }]);
       return {
-        ...{ rules, rule, ...label, members, ...definition, counts: found?.counts ?? NO_RULES },
+        ...{ ...label, members, ...definition, counts: found?.counts ?? NO_RULES },
         waivers: waivers.filter((waiver) => ['', rule].includes(waiver.rule)),
       };
     },

@@ -19,7 +19,7 @@ export function rulesDescriptorOf(
     rules: compiled.rules.map(({ definition: { name, title, why }, type, version }) => {
       const found = rules.find((rule) => rule.name === name);
       return {
-        ...{ name, title, why, type: type.name, version },
+        ...{ name, ...(title && { title }), why, type: type.name, version },
         state: found?.state ?? 'pending',
         sinceMs: found?.sinceMs ?? report.sinceMs,
         reason: cut(found?.reason ?? ''),
@@ -41,14 +41,13 @@ function fitting(card: RulesDescriptor): RulesDescriptor {
   return told;
 }
 
-function shortened(rule: ReportedRule, count: number): ReportedRule {
+function shortened({ title, ...rule }: ReportedRule, count: number): ReportedRule {
   const differences = rule.differences.slice(0, count);
   // Without any evidence it would read as one that is kept.
   const isBare = count === 0 && rule.differences.length > 0 && rule.reason === '';
-  const title = count === 0 ? undefined : rule.title;
   return {
     ...rule,
-    title,
+    ...(count > 0 && title && { title }),
     why: '',
     differences,
     reason: isBare ? 'see the node for details' : rule.reason,

@@ -35,7 +35,7 @@ function reportedChange({ text, diff, isPrivate }: AppliedChange): ReportedChang
 
 function reportedPlan(plan: readonly PlannedRule[]): ReportedPlan {
   return plan.map(({ name, title, state, reason, planned }) => ({
-    ...{ name, title, state, reason: cut(reason) },
+    ...{ name, ...(title && { title }), state, reason: cut(reason) },
     planned: planned.map((change) => ({ ...reportedChange(change), refusal: cut(change.refusal) })),
   }));
 }
@@ -43,7 +43,7 @@ function reportedPlan(plan: readonly PlannedRule[]): ReportedPlan {
 function enforcedRules({ rules }: Pick<ComplianceReport, 'rules'>): EnforcedRules {
   return rules.map(({ name, title, state, reason }) => ({
     name,
-    title,
+    ...(title && { title }),
     state,
     reason: cut(reason),
   }));
