@@ -96,7 +96,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
       const { code, output } = await paste();
       expect(code).toBe(1);
       expect(output).toContain('Node is not installed');
-      expect(output).toMatch(/has no executable for linux-x64. .*apt-get/);
+      expect(output).toMatch(/no executable is available for linux-x64. .*apt-get/);
       expect(await traces()).toBe('');
     } finally {
       await host.sh(`mv ${NODE}.away ${NODE}`);

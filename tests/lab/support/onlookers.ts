@@ -61,12 +61,15 @@ export class Onlookers {
   }
 
   async atPage(): Promise<Seen> {
-    const rows = await this.#opened.page.evaluate(() =>
-      [...document.querySelectorAll('tbody tr')].map((row) => ({
+    const rows = await this.#opened.page.evaluate(() => {
+      const column = [...document.querySelectorAll('thead th')].findIndex((header) =>
+        header.textContent?.includes('Connection'),
+      );
+      return [...document.querySelectorAll('tbody tr')].map((row) => ({
         id: row.querySelector('a[id^="node-"]')?.id.slice('node-'.length) ?? '',
-        word: row.querySelector('td')?.textContent?.trim() ?? '',
-      })),
-    );
+        word: row.children[column]?.textContent?.trim() ?? '',
+      }));
+    });
     return new Map(rows.map(({ id, word }) => [id, stateOf(word)]));
   }
 

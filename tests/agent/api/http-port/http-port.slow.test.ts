@@ -66,7 +66,7 @@ describe('what is served', () => {
     expect((await get('/_ui_list/web')).text).toContain('"memory"');
   });
 
-  test('of all routes of the socket only those that read samples are reached', async () => {
+  test('only the routes that read samples or scrape targets are served', async () => {
     const reached = new Set<string>();
     for (const route of ROUTES) {
       const paths = pathsOf(route.path);
@@ -86,7 +86,7 @@ describe('what is served', () => {
       'tags',
     ];
     const both = [...graphite, 'api/v1/x'].flatMap((path) => [`GET /${path}`, `POST /${path}`]);
-    const lists = ['/metrics', '/list', '/list/x', '/_ui_list', '/_ui_list/x'];
+    const lists = ['/metrics', '/list', '/list/x', '/_ui_list', '/_ui_list/x', '/v1/http-sd'];
     expect(reached).toEqual(new Set([...both, ...lists.map((path) => `GET ${path}`)]));
     expect(ROUTES.length).toBeGreaterThan(80);
   });

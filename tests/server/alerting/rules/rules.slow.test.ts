@@ -25,6 +25,9 @@ beforeAll(async () => {
   server = await startTestServer();
   token = await apiToken(server, ['metrics:read']);
   await addNodes(server, [{ id: 'shop-1' }], Date.now());
+  // Before the first query, because the server caches metric names.
+  await write(1, 'jobs_done');
+  await write(2, 'jobs_failed');
 });
 afterAll(() => server[Symbol.asyncDispose](), 60_000);
 
@@ -35,8 +38,8 @@ async function deploy(text: string | null, scope = 'global'): Promise<void> {
     .packs.push({ scope, base, reason: 'test', changes: [{ path: PATH, text }] });
 }
 
-async function write(value: number): Promise<void> {
-  const labels = { __name__: 'queue_length', instance: 'shop-1:9100' };
+async function write(value: number, name = 'queue_length'): Promise<void> {
+  const labels = { __name__: name, instance: 'shop-1:9100' };
   await server.as(admin).metrics.write({ series: [{ labels, samples: [[Date.now(), value]] }] });
 }
 
@@ -74,9 +77,8 @@ test('a deployed rule file records series, opens an incident and resolves it', a
 }, 150_000);
 
 test('a failing rule opens an incident, which ends when its file is removed', async () => {
-  await deploy(
-    `groups: [{ name: a, rules: [{ record: b, expr: '{__name__=~".*queue.*"}', labels: { node: "" } }] }]`,
-  );
+  // The series differ only in their names, so recording them under one name is an error.
+  await deploy(`groups: [{ name: a, rules: [{ record: b, expr: '{__name__=~"jobs_.*"}' }] }]`);
   await expect.poll(incidents, PATIENCE).toEqual([expect.stringContaining('EvaluationFailed')]);
   await deploy(null);
   await expect.poll(incidents, PATIENCE).toEqual([]);
