@@ -55,7 +55,7 @@ export class Agent {
   readonly monitoring: Monitoring;
   readonly #startedMs: number;
   readonly #clusterUplink: ClusterUplink;
-  /** Handlers, and telling people while no server does. */
+  /** Handlers and fallback notifications. */
   readonly reactions: Reactions;
   readonly #reporter: Reporter;
   readonly #requests: RequestDispatcher;

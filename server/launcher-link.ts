@@ -5,7 +5,7 @@ import { messageOf } from '@/common/base/errors';
 import { zoneName } from '@/common/fleet/member';
 import { type ZoneEdit, zoneEdit } from '@/common/fleet/zone';
 
-/** What a server tells the process that started it, over Node's channel between parent and child. */
+/** IPC messages from the server to its launcher. */
 export type LauncherMessage =
   | { readonly kind: 'listening'; readonly url: string }
   | { readonly kind: 'step'; readonly step: string }

@@ -66,7 +66,7 @@ export interface OpenServer {
   setUpLink(): Promise<string | undefined>;
   /** What the process that started it may have it do. */
   readonly requests: LauncherRequests;
-  /** Hears what people want of a demonstration. */
+  /** Subscribes to demo control requests. */
   onWish(hear: (wish: DemonstrationRequest) => void): void;
   /** Answers what is under way, closes the sockets, then the database. */
   close(): Promise<void>;

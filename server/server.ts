@@ -42,9 +42,9 @@ export interface RunningServer extends OpenServer {
 }
 
 /**
- * Starts a server: listens at once, so that a browser is told what it waits for, and only then
- * loads the rest of the program, the database and the pages.
- * @throws {AppError} when the port is taken, the data directory is in use or cannot be written
+ * Listens immediately to show startup progress, then loads the remaining code, the database and the
+ * pages.
+ * @throws {AppError} if the port or data directory is in use, or the directory is not writable
  */
 export async function startServer(config: ServerConfig, deps: ServerDeps): Promise<RunningServer> {
   const { development } = config;

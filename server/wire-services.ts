@@ -146,7 +146,7 @@ function createHealth(deps: WireDeps, { backupPart, samplePart, ...parts }: Heal
   });
 }
 
-/** What agents are told, each on a way of its own: zones, alerts, packs, what not to change. */
+/** Opens the pushed configuration topics: zones, alerts, packs and change restrictions. */
 async function openToldParts(
   deps: ZoneModuleDeps &
     AgentEnforcementDeps &

@@ -12,7 +12,7 @@ export interface ReactionSources extends AlertSources {
   readonly bus: AgentEvents;
 }
 
-/** What an agent does by itself when something happens: handlers of packs, and telling people. */
+/** The agent's automatic responses to events: pack handlers and notifications. */
 export class Reactions {
   readonly alerts: FallbackAlerting;
   readonly handlers: HandlerRunner;

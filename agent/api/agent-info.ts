@@ -50,6 +50,6 @@ export interface AgentInfo {
   readonly alerts: AlertStatus;
   readonly collectors: Readonly<Record<CollectorState, number>>;
   readonly rssBytes: number;
-  /** Processor time since the start. */
+  /** CPU time since the start. */
   readonly cpuMs: number;
 }

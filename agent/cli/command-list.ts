@@ -1,8 +1,8 @@
 import type { Command } from './define-command';
 
 /**
- * Every command of `opsbro`, and where it is. Loaded one at a time: `agent start` shall not carry
- * what draws tables. A test holds this list against the files.
+ * All `opsbro` commands, loaded lazily so that `agent start` stays small. A test compares this list
+ * with the files.
  */
 export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default: Command }>>> = {
   version: () => import('./commands/version'),

@@ -65,7 +65,7 @@ export class HeldLock {
       await sleep(Math.max(RETRY_MS, delayMs(RENEW_AT)), undefined, { ref: false });
       if (this.#isReleased) return;
       result = await this.#send({ op: 'renew', ...this.#identity }).catch(() => BUSY);
-      // Once the command was told to stop, a late renewal must not postpone the kill.
+      // After the stop signal, a late renewal must not postpone the kill.
       if (systemClock.nowMs() >= lostMs) return;
       if (result.is === 'held') this.#cancelTimers();
     }

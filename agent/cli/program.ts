@@ -63,7 +63,7 @@ type Surroundings = ProgramPaths & {
   readonly out: Output;
 };
 
-/** Of packs, what is about those that a server hands out; so is all that names a `--scope`. */
+/** Pack commands that act on the server, as does any command with `--scope`. */
 const SERVER_PACKS = [
   'push',
   'preview',
@@ -169,7 +169,7 @@ function isSentence(error: unknown): boolean {
   return error instanceof UsageError || error instanceof ConfigError;
 }
 
-/** A bug: whoever mends it needs to see where. */
+/** Unexpected errors include their stack trace. */
 function stackOf(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

@@ -21,8 +21,8 @@ interface SaidTimes {
 const MOMENT = /^(\d{4}-\d{2}-\d{2})[ T](\d{2}:\d{2})$/;
 
 /**
- * When a silence begins, and whether it comes again.
- * @throws {UsageError} for what is no moment; {AppError} INVALID for what is no time zone. The server judges the rule.
+ * A silence's start and recurrence. The server validates the recurrence rule.
+ * @throws {UsageError} for an invalid time; {AppError} INVALID for an unknown time zone
  */
 export function silenceTimes({ from, repeat, timeZone }: SaidTimes): SilenceTimes {
   const usual: Readonly<Record<string, string>> = RECURRENCE_PRESETS;

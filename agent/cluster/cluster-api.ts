@@ -77,7 +77,7 @@ export interface ClusterStatus {
 
 export interface JoinResponse {
   readonly joined: boolean;
-  /** How many it told of. */
+  /** The number of members that it listed. */
   readonly members: number;
   /** Why not; else empty. */
   readonly reason: string;
@@ -88,7 +88,7 @@ export interface PingResponse {
   readonly name: string;
   /** As it is believed to be after the ping. */
   readonly state: MemberState;
-  /** `null` where no probe could tell, as of a member of another zone. */
+  /** `null` if it cannot be probed, such as a member of another zone. */
   readonly answered: boolean | null;
   readonly roundTripMs: number | null;
   /** Why it did not answer, or whose word the state is; else empty. */

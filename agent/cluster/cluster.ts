@@ -132,7 +132,7 @@ export class Cluster {
     return this.#then(() => this.#close({ state: 'off', reason: 'The agent is stopping.' }));
   }
 
-  /** Tells all that this agent goes, and is silent until it joins again or starts anew. */
+  /** Broadcasts a leave, then stays silent until the next join or restart. */
   async leave(): Promise<void> {
     await this.#sayGoodbye(this.demand());
     const reason = `This agent has left its cluster; ${COMES_BACK}`;
@@ -157,7 +157,7 @@ export class Cluster {
     this.#live?.seed(this.#seeds());
   }
 
-  /** How zones stand in one another, as far as this agent was told. */
+  /** The zone hierarchy known to this agent. */
   get places(): readonly ZonePlace[] {
     return this.#places();
   }
@@ -167,15 +167,15 @@ export class Cluster {
     this.placesChanged();
   }
 
-  /** What `setPlaces` named tells otherwise. */
+  /** Call when the source given to `setPlaces` has changed. */
   placesChanged(): void {
     this.#live?.placesChanged();
   }
 
   /**
-   * A file of a key was written or is gone. Whoever missed a change begins anew: else members and events
-   * that a thief of the former key told it would come to all others under the next one.
-   * @throws {AppError} INVALID when it is damaged
+   * Call when a key file is written or removed. After a missed rotation, gossip state is reset so
+   * that data injected with the old key cannot spread under the new one.
+   * @throws {AppError} INVALID for a damaged file
    */
   keysChanged(zone: string): void {
     const wire = this.#live?.wire;
@@ -207,7 +207,7 @@ export class Cluster {
     await this.#then(() => this.#reopen());
   }
 
-  /** Those of its zone hear that it goes to another: silence would be a death there. */
+  /** Leaves the old zone first, which would otherwise mark this member dead. */
   async #reopen(): Promise<void> {
     if (!this.#isStarted || this.#standing.state === 'left') return;
     const live = this.#live;

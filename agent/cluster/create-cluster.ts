@@ -22,7 +22,7 @@ export interface CreateClusterDeps {
   readonly gossip: GossipSeams;
 }
 
-/** What the card of this agent tells, each asked when it is needed. */
+/** Sources of this agent's member metadata, read on demand. */
 export interface MetadataSources {
   name(): string;
   readonly groups: { all(): readonly string[] };
@@ -39,7 +39,7 @@ export function gossipDirectory(dataDirectory: string): string {
   return join(dataDirectory, 'gossip');
 }
 
-/** The part of this agent that gossips; it follows what its card tells of. */
+/** Creates the gossip component, which follows changes in its metadata sources. */
 export function createCluster(deps: CreateClusterDeps, sources: MetadataSources): Cluster {
   const { clock, random, log, host, config, version, gossip } = deps;
   const cluster = new Cluster({

@@ -26,7 +26,7 @@ export interface LiveMembershipDeps {
   readonly interfaces: () => Interfaces;
   readonly resolve: Resolve;
   readonly own: () => LocalMetadata;
-  /** How zones stand in one another, as this agent was told last. */
+  /** The last known zone hierarchy. */
   readonly places: () => readonly ZonePlace[];
   readonly onChange: (change: MemberChange) => void;
   readonly onEvent: (event: ClusterEvent) => void;
@@ -125,7 +125,7 @@ export class LiveMembership {
     void this.#resolveSeeds();
   }
 
-  /** What the agent says of itself may be otherwise; told in a moment, if it is. */
+  /** Schedules a broadcast if this agent's metadata has changed. */
   factsChanged(): void {
     this.#cancelFacts ??= this.#deps.clock.after(FACTS_EVERY_MS, () => {
       this.#cancelFacts = undefined;

@@ -4,7 +4,7 @@ import type { NotifierState } from '@/common/fleet/member';
 import type { MetadataFacts } from './gossip/gossip-deps';
 import { relayFacts } from './gossip/relay-election';
 
-/** What the agent knows of itself that its card tells. */
+/** The local facts that member metadata contains. */
 export interface LocalMetadata {
   /** As people call it. */
   readonly name: string;

@@ -5,7 +5,7 @@ export interface RpcSender {
   readonly id: string;
 }
 
-/** Whom a letter is for: this run of that member, and nobody else. */
+/** The recipient of a request: one run of one member. */
 export type RpcReceiver = Pick<MemberMetadata, 'id' | 'bootEpochMs' | 'addresses'>;
 
 /** What a part of this agent is asked by the same part of another. @returns at once, as plain data */

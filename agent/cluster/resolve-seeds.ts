@@ -27,7 +27,7 @@ export async function addressesOf(
   return hosts.slice(0, ADDRESSES_MAX).map((host) => socketAddressText(host, port));
 }
 
-/** All seeds that can be resolved, each once; those that cannot are told and left out. */
+/** The distinct resolved seeds. Failures are reported and skipped. */
 export async function resolveSeeds(
   seeds: readonly string[],
   resolve: Resolve,

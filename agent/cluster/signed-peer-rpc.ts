@@ -66,7 +66,7 @@ export class SignedPeerRpc implements PeerRpc {
     });
   }
 
-  /** @returns nothing for a letter that its writer did not sign, that is for another, or was taken */
+  /** @returns undefined for a request that is unsigned, misaddressed or replayed */
   #read(letter: unknown) {
     const signed = signedLetter.safeParse(letter);
     if (!signed.success) return undefined;

@@ -51,7 +51,7 @@ export class SnapshotFile implements GossipStore {
     this.#deps = deps;
   }
 
-  /** What is damaged is left out, told, and nothing else with it. */
+  /** Reports and skips damaged entries, and keeps the rest. */
   load(): Snapshot | undefined {
     const { path, log } = this.#deps;
     try {
@@ -76,7 +76,7 @@ export class SnapshotFile implements GossipStore {
     this.#writing ??= this.#writeAll();
   }
 
-  /** Resolves when what was saved is on the disk, or was told not to be. */
+  /** Resolves when the snapshot is on disk or the failure has been reported. */
   async close(): Promise<void> {
     await this.#writing;
   }

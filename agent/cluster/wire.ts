@@ -20,9 +20,9 @@ export interface Wire {
   /** What this agent says to whoever looks for others on the network. */
   announce(self: () => Omit<DetectedMember, 'address'>): void;
   /**
-   * The ring of the zone's keys was written anew.
-   * @returns false when this agent missed a change: what it was told under the former key is in doubt
-   * @throws {AppError} INVALID when it is damaged
+   * Reloads the zone's keyring.
+   * @returns false after a missed rotation, which makes state from the old key untrusted
+   * @throws {AppError} INVALID for a damaged file
    */
   reloadKeys(): boolean;
   detect(timeoutMs: number): Promise<readonly DetectedMember[]>;

@@ -17,7 +17,7 @@ const RELATIONS: Record<ZoneRelation, ZoneView['relation']> = {
   strange: 'other',
 };
 
-/** The zones that this agent knows of: those it was told of, those of members, those it has keys of. */
+/** All zones known from the configuration, members and keys. */
 export function zoneViews({ own, places, members, keys }: KnownPlaces): readonly ZoneView[] {
   const tree = new ZoneTree(places);
   const withKey = new Set(keys.zones());

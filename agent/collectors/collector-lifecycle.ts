@@ -13,7 +13,7 @@ export interface CollectorLifecycleDeps {
   readonly clock: Clock;
   readonly host: Host;
   readonly groups: () => ReadonlySet<string>;
-  /** Processor milliseconds that this process has used so far. */
+  /** CPU milliseconds used by this process. */
   readonly cpuMs: () => number;
 }
 
@@ -39,7 +39,7 @@ export interface CollectorCost {
   readonly skipped: number;
   /** An abandoned run has not ended yet. */
   readonly hanging: boolean;
-  /** It tells rates, and so has all of its data from the second run on. */
+  /** It reports rates, so its data is complete from the second run. */
   readonly usesRates: boolean;
   readonly dataAtMs: number | null;
 }
@@ -51,7 +51,7 @@ const MEAN_RUNS = 16;
 export class CollectorLifecycle {
   readonly pack: string;
   readonly collector: Collector;
-  /** What the next run is told. */
+  /** Parameters for the next run. */
   parameters: CollectorParameters;
   intervalMs: number;
   data: CollectedData | undefined;
@@ -110,7 +110,7 @@ export class CollectorLifecycle {
     return this.#hanging;
   }
 
-  /** It will not run again: a run that is going on is told to give up, and what is kept open is closed. */
+  /** Aborts the current run and closes open resources for good. */
   end(): void {
     this.#run?.abort();
     this.#kept.close();
@@ -220,7 +220,7 @@ export class CollectorLifecycle {
   }
 }
 
-/** How things stand with a collector: the state, why, and what to do about it. */
+/** A collector's state, its reason and the suggested fix. */
 type RunStatus = Pick<CollectorStatus, 'state' | 'reason' | 'fix'>;
 
 const NOT_RUN_YET: RunStatus = { state: 'pending', reason: 'not run yet', fix: '' };

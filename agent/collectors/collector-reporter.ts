@@ -14,7 +14,7 @@ interface Told {
 const STATUS_REPEAT_MS = 20_000;
 const EVENT_TEXT_MAX = 1_024;
 
-/** Decides what of a run is news, and passes that on. */
+/** Reports what changed in a run. */
 export class CollectorReporter {
   readonly #sink: ReportSink;
   readonly #clock: Clock;
@@ -34,7 +34,7 @@ export class CollectorReporter {
     this.#tellChange(before, status);
   }
 
-  /** Sends a status whether it is news or not. */
+  /** Sends a status even if it is unchanged. */
   status(status: CollectorStatus): void {
     const { collector, state, reason, intervalMs } = status;
     this.#told.set(collector, { state, reason, intervalMs, atMs: this.#clock.nowMs() });

@@ -24,7 +24,7 @@ export interface CollectorRun {
   readonly result: Promise<RunResult>;
   /** Settles when `collect` has really ended, however late. Never rejects. */
   readonly ended: Promise<void>;
-  /** Tells the collector to give up. */
+  /** Aborts the collector. */
   abort(): void;
 }
 

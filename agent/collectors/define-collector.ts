@@ -61,7 +61,7 @@ export interface CollectorHeader<S> {
   readonly intervalMs: number;
   /** How long a run may take before it is abandoned; 5,000 unless given. */
   readonly timeoutMs?: number;
-  /** Said to the person who reads an `error`: what usually mends it. */
+  /** The usual fix, shown with an `error`. */
   readonly fix?: string;
   /** The tree that `collect` returns: one spec for each key, or one for the whole. */
   readonly shape: S;

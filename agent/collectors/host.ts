@@ -51,7 +51,7 @@ export interface Host {
   /** Addresses of every interface, as the kernel lists them. */
   addresses(): readonly InterfaceAddress[];
 
-  /** What a portable library can tell where there is no `/proc`; absent on Linux. */
+  /** Portable metrics for platforms without `/proc`; absent on Linux. */
   readonly portable?: PortableMachine;
 }
 

@@ -3,8 +3,8 @@ import type { OSUtils } from 'node-os-utils';
 import type { PortableMachine } from './host';
 
 /**
- * What node-os-utils can tell, for platforms without `/proc`. The library is loaded at the first
- * question. Every call rejects with an `Error` in the library's words when it cannot answer.
+ * Wraps node-os-utils, loaded on first use, for platforms without `/proc`. Calls reject with the
+ * library's error message.
  */
 export function createPortableMachine(): PortableMachine {
   let loading: Promise<OSUtils> | undefined;

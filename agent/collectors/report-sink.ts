@@ -8,7 +8,7 @@ import type { SectionItems, SectionName } from '@/common/protocol/report-section
 export interface Sample {
   readonly series: SeriesDescription;
   readonly value: number;
-  /** Wall clock of the measurement, where that is known better than by the run that told it. */
+  /** Wall-clock time of the measurement, if more precise than the run's. */
   readonly atMs?: number;
 }
 

@@ -33,10 +33,7 @@ const GATHER_MS = 20;
 /** A point of the grid nearer than this to a run just made is passed over. */
 const GAP_MS_MIN = 500;
 
-/**
- * Runs jobs at their intervals. All of them keep to one grid, so that jobs of the same interval
- * share a wake-up: a sleeping processor is woken once in ten seconds and not twenty times.
- */
+/** Runs jobs on a common time grid, so that jobs with the same interval share one wake-up. */
 export class Scheduler {
   readonly #deps: SchedulerDeps;
   readonly #entries = new Map<string, Entry>();

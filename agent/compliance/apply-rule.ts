@@ -42,7 +42,10 @@ export interface WantedRule {
 
 const OWED = 'a post-change command is pending, but the rules are now audit-only';
 
-/** Looks and, in the mode `enforce`, mends what it may. @throws {AppError} when it cannot look */
+/**
+ * Inspects a rule and, in `enforce` mode, remediates what is allowed.
+ * @throws {AppError} if inspection fails
+ */
 export async function applyRule(rule: WantedRule, keeping: ApplyContext): Promise<RuleOutcome> {
   const { mode, owed, author, waiver } = keeping;
   const finding = withFollowUps(await inspect(rule, keeping), rule, keeping);
@@ -103,7 +106,7 @@ async function mend(
   const { author, machine, enforcer, owed, followUps, turn } = keeping;
   const { type, wanted, postCommands } = rule;
   const by = authorOf(rule, author);
-  // A file without the reload that makes it count would look mended and not be.
+  // A file changed without its reload would only appear remediated.
   const commands = postCommands.map(postCommand);
   const [first] = finding.changes;
   const reason =

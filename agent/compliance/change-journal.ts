@@ -44,7 +44,7 @@ const KEPT_MS = 30 * 86_400_000;
 const KEPT_MAX = 1_000;
 const ID = /^[0-9a-z]{9}-[0-9a-f]{8}$/;
 
-/** In place of a rule, before the number of what was taken back. */
+/** Replaces the rule name, followed by the ID of the reverted change. */
 export const UNDO = 'undo ';
 
 /** The end of the name of a change that is under way, or was when the agent ended. */
@@ -124,7 +124,7 @@ export class ChangeJournal {
     return this.#read(this.#pathOf(id));
   }
 
-  /** Those of rules, the oldest first; without what was taken back since. */
+  /** Changes by rules, oldest first, except reverted ones. */
   since(fromMs: number): readonly JournalEntry[] {
     const ids = this.#ids().filter((id) => Number.parseInt(id.slice(0, 9), 36) >= fromMs);
     const entries = this.#readable(ids);

@@ -126,7 +126,10 @@ export interface CommandChange {
   readonly alsoStops?: readonly string[];
   /** Its words are those of whoever wrote the rule: the machine's owner has to allow them one by one. */
   readonly isFree?: boolean;
-  /** It makes the files before it count, and no look tells whether it ran: it is owed until it has. */
+  /**
+   * Activates earlier file changes. Inspection cannot detect it, so it stays pending until it has
+   * run.
+   */
   readonly isFollowUp?: boolean;
   /** The words that take it back, where there are any. */
   readonly back?: readonly string[];

@@ -106,7 +106,7 @@ function compileRule(
       const parameters = withLocation(file, [...keys, 'parameters'], () =>
         compileParameters(each.parameters, language),
       );
-      // What is filled in is known only when the rule runs, and judged then.
+      // Templated values are validated when the rule runs.
       if (parameters.programs.length === 0) requireForm(file, keys, type, each.parameters);
       const condition = compileCondition(file, [...place, 'if'], each.condition, language);
       const wanted = parameters.isFixed ? type.parameters.parse(each.parameters) : undefined;

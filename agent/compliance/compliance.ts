@@ -61,7 +61,7 @@ interface Entry extends LoadedRules {
   report: ComplianceReport;
 }
 
-/** For so long what cannot be told yet, since collectors have to run first, is as it was. */
+/** Rules that wait for collector data keep their previous state for this long. */
 const WARM_UP_MS = 60_000;
 
 /** Keeps the rules of this machine, each file at its interval. */
@@ -124,7 +124,7 @@ export class Compliance {
     this.#schedule.collectorRan(name);
   }
 
-  /** What holds changes back is another: files with something left to mend run again. */
+  /** Reruns files with pending remediation after the restrictions change. */
   retry(): void {
     for (const { id, mode, state } of this.reports()) {
       const isLeft = state === 'drifted' || state === 'error' || this.#running.has(id);
@@ -302,7 +302,7 @@ function worstOf(rules: readonly RuleResult[]): ComplianceState {
   return rules.length === 0 ? 'pending' : worstState(rules.map(({ state }) => state));
 }
 
-/** What happened between two runs. That rules were found as they shall be for the first time is no event. */
+/** Events between two runs. An initial compliant result is not an event. */
 function eventsOf({ id, rules }: ComplianceReport, before: ComplianceReport): RuleEvent[] {
   return rules.flatMap((rule) => {
     const from = before.rules.find(({ name }) => name === rule.name)?.state ?? 'pending';

@@ -4,11 +4,11 @@ import type { Difference } from '@/common/compliance/compliance';
 import type { Change } from './change';
 import type { MachineView } from './machine-view';
 
-/** How the machine differs from what a rule wants, and what would mend it. */
+/** How the host differs from a rule, and the changes that would remediate it. */
 export interface Finding {
-  /** None: it is as it shall be. */
+  /** Empty if compliant. */
   readonly differences: readonly Difference[];
-  /** In this order; none where nothing that is known here would mend it. */
+  /** In execution order; empty if no remediation is known. */
   readonly changes: readonly Change[];
   /** Why there is no change for a difference. */
   readonly remark?: string;
@@ -19,15 +19,15 @@ export interface RuleType<Parameters = unknown> {
   readonly name: string;
   /** How the original calls it, where it does otherwise. */
   readonly originalName?: string;
-  /** One sentence: what the machine shall be like. */
+  /** The desired state, in one sentence. */
   readonly summary: string;
   /** Other types report an error on Windows. */
   readonly supportsWindows?: true;
   /** Each with its description, of which the documentation is made. */
   readonly parameters: z.ZodType<Parameters>;
   /**
-   * Looks at the machine, and says what would have to change; it has no means to change anything.
-   * @throws {AppError} when it cannot be told how things stand
+   * Inspects the host read-only and proposes changes.
+   * @throws {AppError} if the state cannot be determined
    */
   inspect(wanted: Parameters, machine: MachineView): Promise<Finding>;
 }
@@ -55,7 +55,7 @@ export function manualFinding(differences: readonly Difference[], remark = OVERR
   return differences.length === 0 ? COMPLIANT : { differences, changes: [], remark };
 }
 
-/** What several looks found together, and what would mend all of it. */
+/** Combines the differences and changes of several findings. */
 export function joinFindings(findings: readonly Finding[]): Finding {
   const remark = findings.find((each) => each.remark !== undefined)?.remark;
   return {

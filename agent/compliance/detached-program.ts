@@ -32,8 +32,8 @@ exit $code`;
 const SCOPE = ['systemd-run', '--scope', '--quiet', '--collect', '--'];
 
 /**
- * Runs programs that change the machine, each to its end even when the agent ends before: a package
- * manager that is cut off leaves more to mend than it was to mend. All that they say comes as `stderr`.
+ * Runs host-changing programs to completion even if the agent exits, because an interrupted package
+ * manager causes damage. All output is returned as `stderr`.
  */
 export function detachedPrograms({ run, directory, isService }: DetachedProgramDeps): RunProgram {
   const running = new Map<string, Promise<PluginExit>>();

@@ -38,8 +38,8 @@ export type Enforced =
   | { readonly is: 'refused'; readonly reason: string };
 
 /**
- * The one door through which rules change the machine. Each change needs a yes of the switch, of the
- * machine's owner and of the budget, in this order and just before it is made.
+ * The only path by which rules change the host. Immediately before each change it checks the pause
+ * switch, the allowlist and the budget, in that order.
  */
 export class Enforcer {
   readonly #deps: EnforcerDeps;
@@ -85,10 +85,7 @@ export class Enforcer {
     return fights.refusal(objectOf(change), author, wallMs) ?? budget.refusal(change, wallMs);
   }
 
-  /**
-   * A rule has run, and all is as it wants it.
-   * @param mended the changes that this took
-   */
+  /** Records a compliant run and the changes that it needed. */
   ran(author: ChangeAuthor, mended: readonly Change[]): void {
     const { fights, clock } = this.#deps;
     fights.ran(author, mended.map(objectOf), clock.wallMs());
@@ -110,7 +107,7 @@ export class Enforcer {
     return this.#carryOut(undoOf(journal.find(id)), { rule: UNDO + id });
   }
 
-  /** What rules changed, the oldest first, without what was taken back. */
+  /** Changes by rules, oldest first, except reverted ones. */
   changesSince(fromMs: number): readonly JournalEntry[] {
     return this.#deps.journal.since(fromMs);
   }
@@ -128,9 +125,9 @@ export class Enforcer {
   }
 
   /**
-   * Runs a command once more that ran after changes which were taken back since. That its service was
-   * interrupted a moment ago holds up nothing: what it read then is what was wrong.
-   * @throws {AppError} when it fails
+   * Repeats the follow-up command of reverted changes. A recent service restart does not delay it,
+   * because that restart loaded the bad configuration.
+   * @throws {AppError} if it fails
    */
   async repeat({ change, rule, version = '' }: JournalEntry): Promise<Enforced> {
     const { pause, ceiling, budget, clock } = this.#deps;

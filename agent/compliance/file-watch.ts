@@ -21,13 +21,12 @@ const SETTLE_MS = 200;
 /** Of a file that is written all the time, such as a log, not every word is a reason to look. */
 const AGAIN_MS = 5_000;
 
-/** Kernels tell nothing of what is made up when it is read. */
+/** Virtual file systems produce no change events. */
 const MADE_UP = /^\/(proc|sys|dev)\//;
 
 /**
- * Tells when files change that rules look at, so that drift is found at once. Nothing depends on it:
- * what it misses is found at the next interval. Folders are watched, since a file that is replaced is
- * another one.
+ * Watches rule files to detect drift immediately. Missed changes are found at the next interval. It
+ * watches directories, because replacing a file changes its inode.
  */
 export class FileWatch {
   readonly #deps: FileWatchDeps;

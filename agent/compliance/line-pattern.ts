@@ -5,9 +5,9 @@ import { compiledPattern, isSearchable } from '@/common/expression/regex';
 const regex = createRegex();
 
 /**
- * Tells lines by a regular expression of a rule (RE2).
- * @param what names the pattern in a message: `match`
- * @throws {AppError} INVALID for a wrong pattern; the test does for a line that would take too long
+ * Matches lines with a rule's RE2 expression.
+ * @param what the pattern's name in errors, such as `match`
+ * @throws {AppError} INVALID for an invalid pattern; the matcher throws for an overly costly line
  */
 export function linePattern(
   text: string,

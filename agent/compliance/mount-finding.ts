@@ -17,7 +17,7 @@ const COMMAND_MS = 60_000;
 
 export interface WantedMount {
   readonly point: string;
-  /** `undefined` where nothing shall be mounted. */
+  /** `undefined` if nothing should be mounted. */
   readonly source: MountSource | undefined;
 }
 
@@ -105,7 +105,7 @@ async function isSameDevice(
   const path = tag === '' ? device : `/dev/disk/by-${tag.toLowerCase()}/${value}`;
   if (!path.startsWith('/dev/')) return true;
   const wanted = await deviceOf(path, files);
-  // Without its link nobody can tell which device has this name.
+  // The device cannot be identified without its link.
   if (tag !== '' && wanted === path) return true;
   return wanted === (await deviceOf(mounted, files));
 }

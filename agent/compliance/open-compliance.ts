@@ -163,7 +163,7 @@ async function recover(enforcer: Enforcer, log: Log): Promise<void> {
 }
 
 function programRunner(clock: Clock, searchPath: string) {
-  // A package manager that is ended half-way leaves more to mend than it would by its end.
+  // Never aborted, because interrupting a package manager causes damage.
   const { signal } = new AbortController();
   return (words: readonly string[], timeoutMs: number) =>
     runPlugin({ words, timeoutMs, searchPath, signal }, clock);

@@ -19,7 +19,7 @@ const FROZEN_MS = FROZEN_HOURS * 3_600_000;
 
 const state = z.object({
   version: z.literal(1),
-  /** By rule what each of its last runs mended; only rules that mended something are here. */
+  /** The changes of each recent run, only for rules that remediated something. */
   runs: z.record(z.string(), z.object({ version: z.string(), mended: z.string().array().array() })),
   /** By what is fought over the versions of the rules that do, and the time of the wall. */
   fights: z.record(
@@ -34,14 +34,13 @@ export interface RemediationLoopsDeps {
   readonly log: Log;
   /** Where they are kept over restarts. */
   readonly directory: string;
-  /** What was mended so often within its last ten runs was undone each time between. */
+  /** This many remediations within ten runs indicate a loop. */
   readonly mendsMax?: number | undefined;
 }
 
 /**
- * What rules mend again and again is left as it is: two of them want it otherwise, or somebody else
- * does, and a person has to say who is right. Only what was mended counts: a change that fails is
- * tried again, and however many commands one run takes, it is one.
+ * Stops repeated remediation, which means that two rules or another program conflict and an
+ * operator must decide. Only successful changes count, once per run.
  */
 export class RemediationLoops {
   readonly #mendsMax: number;
@@ -64,10 +63,7 @@ export class RemediationLoops {
     return fightText(object, fight);
   }
 
-  /**
-   * A rule has run, and all is as it wants it.
-   * @param mended what it had to change for that; nothing where it was so before
-   */
+  /** Records a compliant run and the changes that it needed, if any. */
   ran({ rule, version }: ChangeAuthor, mended: readonly string[], wallMs: number): void {
     const isOver = this.#endFights(rule, version, wallMs);
     const known = this.#runs.get(rule);

@@ -20,14 +20,14 @@ export interface RuleRun extends ApplyContext {
   readonly surroundings: (variables: RootScope) => EvaluationContext;
 }
 
-/** Looks at one rule and, in the mode `enforce`, mends what it may. */
+/** Inspects one rule and, in `enforce` mode, remediates what is allowed. */
 export async function runRule(rule: CompiledRule, run: RuleRun): Promise<RuleOutcome> {
   return withWanted(rule, run.surroundings, (wanted) => applyRule(wanted, run));
 }
 
 /**
- * Finds out what a rule wants of this machine.
- * @param use is not called for a rule that is for others, or of which that cannot be told
+ * Resolves a rule's desired state for this host.
+ * @param use called only if the rule is known to apply
  */
 export async function withWanted<Found extends RuleOutcome>(
   rule: CompiledRule,
@@ -69,7 +69,7 @@ function fixedOf({ type, version, condition, environments }: CompiledRule): Want
   return { type, version, postCommands: first.postCommands, wanted: first.wanted };
 }
 
-/** The first one that is this machine's; missing when it cannot be told whether one is. */
+/** The first matching environment; missing if that cannot be determined. */
 async function environmentOf(
   { environments }: CompiledRule,
   around: EvaluationContext,

@@ -14,7 +14,7 @@ export interface RunViewDeps {
   readonly looked: Set<string>;
 }
 
-/** No rule is told what was read longer ago. */
+/** Maximum age of cached reads. */
 const KEPT_MS = 1_000;
 
 /**

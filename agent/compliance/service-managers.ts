@@ -2,7 +2,7 @@ import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import type { FileReader } from './files/file-reader';
 
-/** How things stand with a service, whatever runs it. */
+/** A service's status, independent of the init system. */
 export interface ServiceFacts {
   readonly isThere: boolean;
   readonly isRunning: boolean;

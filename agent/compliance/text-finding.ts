@@ -17,8 +17,8 @@ export interface WantedFile extends WantedRights {
 }
 
 /**
- * How a file differs from the text that it shall have, and from its rights.
- * @param edit what the text shall be, from the one that is there; of a missing file from nothing
+ * How a file differs from its desired content and permissions.
+ * @param edit derives the desired text from the current one, which is empty for a missing file
  */
 export async function textFinding(
   { file: path, check, isFree = false, ...wanted }: WantedFile,
@@ -46,7 +46,7 @@ export async function textFinding(
   return { differences, changes: [ofText.length > 0 ? write : { is: 'rights', path, rights }] };
 }
 
-/** A file that is there and shall not be. */
+/** The finding for a file that must not exist. */
 export async function absentFinding(path: string, machine: MachineView): Promise<Finding> {
   const content = await machine.files.text(path);
   if (content === undefined) return COMPLIANT;

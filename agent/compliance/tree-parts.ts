@@ -15,7 +15,10 @@ export function partsOf({ change, before }: Pick<JournalEntry, 'change' | 'befor
   return change.parts.map((part, at) => [part, before.parts[at] ?? { is: 'nothing' }]);
 }
 
-/** Makes all parts; what was made before one that fails is taken back. @throws {AppError} */
+/**
+ * Applies all parts, and reverts the earlier ones if one fails.
+ * @throws {AppError}
+ */
 export async function applyParts(
   parts: readonly Part[],
   writer: Writer,

@@ -4,8 +4,8 @@ import { changeText, type FilesChange, type KnownChange, type Rights } from './c
 import type { Before, JournalEntry } from './change-journal';
 
 /**
- * The change that takes another one back; it is refused when something else stands there by now.
- * @throws {AppError} CONFLICT for what cannot be taken back, with what to do instead
+ * The change that reverts another. It is refused if the target has changed since.
+ * @throws {AppError} CONFLICT for an irreversible change, with the alternative
  */
 export function undoOf({ id, change, before }: JournalEntry): KnownChange {
   if (change.is === 'command') {

@@ -26,9 +26,9 @@ interface Undoing {
 }
 
 /**
- * Takes back what rules changed that came with a revision and went with it, the newest first, and runs
- * once more what those rules ran after their changes. A rule that is still enforced mends its own.
- * @returns for each rule what became of it, and what is left for people
+ * Reverts the changes of rules that a rollback removed, newest first, and repeats their follow-up
+ * commands. Rules that are still enforced remediate themselves.
+ * @returns each rule's outcome and any manual steps
  */
 export async function undoRevision(
   { scope, revision, sinceMs, packs }: RolledBackRevision,
@@ -50,7 +50,7 @@ export async function undoRevision(
   const ran = new Map<string, Enforced>();
   for (const undoing of undoings.values()) await runAgain(undoing, enforcer, ran);
   const atMs = clock.wallMs();
-  // Of what was taken back before, commands alone are left.
+  // For changes that are already reverted, only commands remain.
   const all = [...undoings].filter(([, { done, left }]) => done.length + left.length > 0);
   return all.map(([author, { entries, changes, done, left }]) => {
     const at = author.indexOf(': ');

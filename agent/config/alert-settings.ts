@@ -82,7 +82,7 @@ const ownRoute = z.strictObject({
   severities: alertMatcher.shape.severities,
   hours: routeHours.nullable().default(null),
   to: channelNames,
-  /** Who else is told while nobody has taken it. */
+  /** Escalation steps while the incident is unacknowledged. */
   steps: z
     .array(z.strictObject({ after: duration({ minMs: 60_000, maxMs: DAY_MS }), to: channelNames }))
     .max(7)
@@ -127,7 +127,7 @@ const programs = setting(
   },
 );
 
-/** Of alerts while no server tells people of them. */
+/** Settings for alerting without a server. */
 export const alertSettings = z
   .strictObject({
     after: duration({ minMs: 5_000, maxMs: DAY_MS })

@@ -113,7 +113,7 @@ export interface AgentConfig extends ModuleConfig {
   readonly name: string;
   /** Besides those that the server gives and detectors find. */
   readonly groups: readonly string[];
-  /** The zone that this node shall be in whatever the server says; empty for none said. */
+  /** Overrides the zone assigned by the server; empty if unset. */
   readonly zone: string;
   readonly gossip: GossipChoice;
   readonly alerts: AlertChoice;

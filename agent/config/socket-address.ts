@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 
-/** Where somebody listens, or shall be found. */
+/** A listening or destination address. */
 export interface SocketAddress {
   /** An address, or a name where one is allowed; IPv6 without brackets. */
   readonly host: string;

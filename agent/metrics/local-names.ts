@@ -17,7 +17,7 @@ export function localNames(node: string, stored: readonly StoredSeries[]): Named
   const named = new Map<string, NamedSeries>();
   for (const one of stored) {
     const words = [asSegment(node), ...wordsOf(one.series)].join('.');
-    // As a tree of metrics tells two apart that come out with one name.
+    // Resolves name collisions as the metric tree does.
     const name = named.has(words) ? `${words}_${one.id}` : words;
     named.set(name, { ...one, name });
   }

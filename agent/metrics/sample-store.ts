@@ -70,7 +70,7 @@ export class SampleStore {
   readonly #fine: SampleTier;
   readonly #hours: SampleTier;
   #draft = new SampleDraft();
-  /** Wall clock of the run that told the newest samples, whatever time they are of. */
+  /** Wall-clock time of the latest run, regardless of its sample timestamps. */
   #tickMs = 0;
   #cancelClose: Cancel | undefined;
   #waiting: Waiting[] = [];

@@ -20,7 +20,7 @@ export interface TierOptions {
   /** How much time the kept files cover. */
   readonly keepMs: number;
   readonly log: Log;
-  /** Told of all that is in a journal, before the journal is removed. May be told of it again. */
+  /** Visits a journal's contents before it is removed, possibly more than once. */
   readonly onSeal?: () => { readonly visit: SeriesVisitor; readonly done: () => void };
 }
 

@@ -9,7 +9,7 @@ const SAMPLES_AT_ONCE = 131_072;
 /** Series compressed without letting others have their turn: a few milliseconds. */
 const SERIES_AT_ONCE = 32;
 
-/** Told of the series of a journal, some at a time, ascending. */
+/** Receives a journal's series in ascending batches. */
 export type SeriesVisitor = (
   series: readonly (readonly [slot: number, Samples])[],
 ) => Promise<void>;

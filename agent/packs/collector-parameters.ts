@@ -3,7 +3,7 @@ import { nearest } from '@/common/base/nearest';
 import type { ParameterType, ParameterValue } from '@/common/base/parameter';
 import type { Pack } from './pack-tree';
 
-/** What a collector is told of the parameters of its pack. */
+/** A collector's view of its pack's parameters. */
 export function collectorParameters({
   name: pack,
   parameters,

@@ -5,8 +5,8 @@ import type { DefinitionFile, PackFileValidator } from './pack-tree';
 import { errorOf } from './with-location';
 
 /**
- * A dashboard as its node tells it.
- * @throws {AppError} INVALID with the file, the line and what is wrong there
+ * A dashboard's definition, for reporting.
+ * @throws {AppError} INVALID with the file, line and cause
  */
 export function dashboardDescriptorOf(file: DefinitionFile): DashboardDescriptor {
   const definition = readDashboard(file);

@@ -5,13 +5,13 @@ import type { MemberChange } from '@/common/fleet/member';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import type { GroupChange } from '@/common/monitoring/detection';
 
-/** What may happen, and what a handler is told of it. */
+/** Handler events and their payloads. */
 export interface HandlerEvents {
   /** A check of this node has run. When it has ceased to flap, `before` is how it was before that. */
   readonly check: { readonly check: CheckReport; readonly before: CheckState };
   /** This node came into a group or left it. */
   readonly group: { readonly change: GroupChange };
-  /** A file of rules stands otherwise on this node, or something was mended. */
+  /** A rule file's status changed, or a rule was remediated. */
   readonly compliance: { readonly rules: ComplianceReport; readonly before: ComplianceState };
   /** Something happened to a member of the cluster, as this agent sees it. */
   readonly node: { readonly change: MemberChange };
@@ -58,7 +58,7 @@ export interface Handler<Kind extends HandlerEventKind = HandlerEventKind> {
   handle(happening: HandlerEvent<Kind>, context: HandlerContext): Promise<string>;
 }
 
-/** Checks a handler where it is written: it is told only what it asks for. */
+/** Type-checks a handler against the events that it subscribes to. */
 export function defineHandler<const Kind extends HandlerEventKind>(
   handler: Handler<Kind>,
 ): Handler<Kind> {

@@ -34,7 +34,7 @@ export function editLevel(
   const pack = findPack(tree, edit.pack);
   const weaker = PACK_LEVELS.filter((each) => each !== 'core' && outranks(level, each));
   const place = overloadLocation(pack, level, places);
-  // What a server handed out lies in a directory of its own, and is changed there.
+  // Deployed packs have their own directory and are edited on the server.
   const present = textsIn(place.directory, pack.name);
   const edited = editPack(edit, {
     present,

@@ -107,7 +107,7 @@ function filesInForce(places: readonly PackLocation[]): FunctionFile[] {
   return [...strongest.keys()].sort().flatMap((key) => strongest.get(key) ?? []);
 }
 
-/** A level that cannot be read is told by the loader of packs. */
+/** The pack loader reports unreadable levels. */
 function directoriesAt(path: string) {
   try {
     return packDirectories(path, false);

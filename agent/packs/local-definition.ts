@@ -52,7 +52,7 @@ export function localPath({ place, name }: LocalName, folder: 'checks' | 'roles'
   return join(place.directory, folder, `${name}.yaml`);
 }
 
-/** The file as it will be read, so that it is judged before it is written. */
+/** The file as it will be read, for validation before writing. */
 export function localFile(
   { pack, name }: LocalName,
   path: string,
@@ -92,7 +92,7 @@ export function refuseProgram(path: string, runsProgram: boolean): void {
   );
 }
 
-/** Also where the rest of it is wrong: what keeps a program out is not to mend it. */
+/** Also works on invalid documents, so that the program restriction is reported first. */
 export function namesProgram(document: unknown): boolean {
   return (
     typeof document === 'object' && document !== null && ('run' in document || 'script' in document)

@@ -13,7 +13,7 @@ export interface PackLocation {
   readonly isSynced?: boolean;
 }
 
-/** Where the agent keeps what its server hands out; each level is a link to a whole revision. */
+/** The directory of deployed packs. Each level links to a complete revision. */
 export function pushedDirectory(dataDirectory: string): string {
   return join(dataDirectory, 'packs', 'pushed');
 }

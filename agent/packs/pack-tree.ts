@@ -121,8 +121,8 @@ export interface PackError {
 }
 
 /**
- * Says what is wrong with a file that can be read as YAML: a sentence that begins with
- * `file.at(…)`, or `undefined`. A file that is judged wrong is treated like one that cannot be read.
+ * Validates a parsed YAML file. Returns an error that begins with `file.at(…)`, or `undefined`. An
+ * invalid file is treated as unreadable.
  */
 export type PackFileValidator = (file: PackFile) => string | undefined;
 

@@ -35,7 +35,7 @@ const ROOT_KEYS: Readonly<Record<PackFileKind, readonly string[]>> = {
   generators: ['generator'],
 };
 
-/** Reads one definition; a judge may find more wrong than that it is no YAML. */
+/** Parses and validates one definition. */
 export function readPackFile(
   entry: PackEntry,
   memory: LastGoodCache,

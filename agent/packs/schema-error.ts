@@ -15,7 +15,7 @@ export function schemaError(
   name?: string,
 ): string | undefined {
   const issues = schema.safeParse(document).error?.issues ?? [];
-  // Of a word that is written wrong both are told, that it is unknown and that another is missing.
+  // A misspelled key causes two issues: an unknown key and a missing one.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
   if (issue === undefined) return undefined;
   const nameOf = (keys: readonly PropertyKey[]) =>

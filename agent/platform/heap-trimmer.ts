@@ -4,7 +4,7 @@ export interface HeapTrimmerDeps {
   readonly clock: Clock;
   /** What the heap has taken from the system, used or not. */
   readonly heapBytes: () => number;
-  /** Processor milliseconds used so far. */
+  /** CPU milliseconds used so far. */
   readonly cpuMs: () => number;
   /** A full collection of garbage: some 30 ms. */
   readonly collect: () => void;
@@ -13,7 +13,7 @@ export interface HeapTrimmerDeps {
 const LOOK_MS = 15_000;
 /** What comes and goes at rest. */
 const SLACK_BYTES = 2_000_000;
-/** Of one processor; whoever takes more would grow again at once. */
+/** Share of one CPU. A busier process would regrow its heap immediately. */
 const BUSY_SHARE = 0.01;
 
 /**

@@ -9,7 +9,7 @@ export interface PluginCall {
   readonly timeoutMs: number;
   /** Aborting ends the program and all that it started. */
   readonly signal: AbortSignal;
-  /** `PATH`; it is told nothing else of the agent's environment. */
+  /** `PATH`, the only variable inherited from the agent. */
   readonly searchPath: string;
 }
 

@@ -1,7 +1,7 @@
 /** What this process costs. */
 export interface ProcessMeter {
   readonly pid: number;
-  /** Processor milliseconds used so far, of all threads. */
+  /** CPU milliseconds used by all threads. */
   cpuMs(): number;
   rssBytes(): number;
 }

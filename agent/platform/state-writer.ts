@@ -9,7 +9,7 @@ export interface StateWriterDeps {
 const SOON_MS = 1_000;
 const EVENTUALLY_MS = 60_000;
 
-/** Writes down what shall outlive the agent: soon when a state changed, seldom otherwise. */
+/** Persists state promptly after a change, and occasionally otherwise. */
 export class StateWriter {
   readonly #deps: StateWriterDeps;
   #cancel: Cancel | undefined;

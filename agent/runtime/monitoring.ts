@@ -140,7 +140,7 @@ export class Monitoring {
     this.generators.load(packs);
   }
 
-  /** What rules changed that a server took back since; it is told as what happened to them. */
+  /** Reverts the changes of a rolled-back revision and reports them as rule events. */
   async undoRevision(undone: RolledBackRevision): Promise<void> {
     const { enforcer } = this.enforcement;
     const keepers = [this.compliance, this.generators];
@@ -150,7 +150,7 @@ export class Monitoring {
     );
   }
 
-  /** What tells what other packs would change: it looks, and changes nothing. */
+  /** Read-only dependencies for previewing other packs. */
   planning() {
     return { ...this.enforcement, nodes: this.#nodes, groups: this.#groups.names() };
   }
@@ -160,7 +160,7 @@ export class Monitoring {
     this.#fleet.start();
   }
 
-  /** Writes down what shall outlive the agent. */
+  /** Persists the state. */
   stop(): void {
     this.detection.stop();
     this.roles.stop();

@@ -4,9 +4,9 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { ServerLink } from './server-link';
 
-/** Takes what an agent needs to tell people of alerts without its server, and says what it told. */
+/** Receives the fallback alerting configuration and reports sent notifications. */
 export interface AlertFollower {
-  /** What people were told that the server may not know; undefined for nothing. */
+  /** Notifications that the server may lack, if any. */
   readonly unreported: SavedAlerts | undefined;
   /** The server knows this now. */
   reported(told: SavedAlerts): void;
@@ -21,7 +21,10 @@ interface FollowAlerts {
   readonly log: Log;
 }
 
-/** For as long as the connection lasts. What was told goes up first, lest the server tells it again. */
+/**
+ * Runs for the life of the connection. Reports sent notifications first, so that the server does
+ * not repeat them.
+ */
 export async function followAlerts(link: ServerLink, { alerts, log }: FollowAlerts): Promise<void> {
   if (alerts === undefined) return;
   const report = async () => {

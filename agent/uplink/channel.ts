@@ -10,7 +10,7 @@ export interface Channel {
   readonly binding: Uint8Array;
 }
 
-/** A company's own authority is known to its machines, and to Node only where it is told. */
+/** Node.js trusts a private CA only if configured to, even when the host does. */
 export const PROXY_HINT =
   'If that is your own proxy, add its CA certificate to NODE_EXTRA_CA_CERTS.';
 

@@ -24,7 +24,7 @@ export interface ClusterUplinkDeps {
   };
 }
 
-/** How soon the server hears where this agent gossips, and a new wire has a door. */
+/** Interval for reporting the gossip address and attaching endpoints to a new transport. */
 const LOOK_EVERY_MS = 2_000;
 /** An outage that is over by then, such as a restart of the server, makes no other agent a relay. */
 const WAY_KEPT_MS = 120_000;
@@ -60,7 +60,7 @@ export class ClusterUplink {
     });
   }
 
-  /** Before the cluster starts: it begins in the zone that the server told last. */
+  /** Call before the cluster starts, so that it uses the last assigned zone. */
   start(): void {
     const { cluster, uplink } = this.#deps;
     if (this.#book.known !== undefined) this.#told(this.#book.known, []);

@@ -16,7 +16,7 @@ const FRAME_BYTES_MAX = 1_048_576;
 
 export type Client = ReturnType<typeof createTRPCClient<AgentRouter>>;
 
-/** The socket, and that everything which waits for it is told when it ends. */
+/** Wraps the socket and rejects all pending work when it closes. */
 export class Connection {
   readonly client: Client;
   readonly opened: Promise<void>;

@@ -21,8 +21,8 @@ export interface CredentialsOptions {
 }
 
 /**
- * All that an agent shows to its server and believes of it: key, ticket, pinned keys. Each is a
- * file of its own below `identity/`, written whole and synced before anybody is told of it.
+ * The agent's key, ticket and pinned server keys. Each is a file in `identity/`, written atomically
+ * and synced before use.
  */
 export class Credentials {
   readonly #options: CredentialsOptions;

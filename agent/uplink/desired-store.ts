@@ -4,7 +4,7 @@ import type { Log } from '@/common/base/log';
 import { type DesiredState, desiredState, NO_DESIRED_STATE } from '@/common/fleet/desired-state';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 
-/** The last desired state that this node was told, so that a restart without a server has it. */
+/** Persists the last desired state for restarts without a server. */
 export class DesiredStore {
   readonly #path: string;
   readonly #log: Log;
@@ -20,7 +20,7 @@ export class DesiredStore {
     return this.#current;
   }
 
-  /** Runs with it even if the disk does not take it: the server tells it again. */
+  /** Applies the state even if saving fails, because the server sends it again. */
   replace(state: DesiredState): void {
     this.#current = state;
     try {

@@ -10,7 +10,7 @@ export interface EnforcementFollower {
   readonly held: SignedSwitch | null;
   /** @param said unchecked @param clockSkewMs own wall clock minus the server's */
   take(said: unknown, clockSkewMs: number): void;
-  /** Calls when the switch or the waivers are others, whoever told of it. */
+  /** Calls the listener when the switch or waivers change, from any source. */
   onChange(listener: () => void): Cancel;
 }
 
@@ -22,7 +22,7 @@ interface FollowEnforcement {
 
 const AGAIN_MS = 10_000;
 
-/** For as long as the connection lasts; the server hears of each position that comes into force. */
+/** Runs for the life of the connection and reports each applied state. */
 export function followEnforcement(
   link: ServerLink,
   clockSkewMs: number,

@@ -30,7 +30,7 @@ export interface ReportCollectorOptions {
   /** The epoch that follows one whose slots are used up. */
   readonly nextEpoch: () => EpochState;
   readonly appliedRevision: () => number;
-  /** Whether a report with nothing in it would be of use: somebody hears that we are there. */
+  /** Whether an empty report would serve as a heartbeat. */
   readonly isHeard: () => boolean;
   /** @param series those that first appear in this report */
   readonly onReport: (report: Report, series: readonly AnnouncedSeries[]) => void;

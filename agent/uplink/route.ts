@@ -52,7 +52,7 @@ export class Route {
     this.#restedMs.set(way.id, this.#clock.nowMs() + REST_MS);
   }
 
-  /** The server was heard without help. */
+  /** The server was reached directly. */
   directAnswers(): void {
     this.#directFailures = 0;
     this.#good = undefined;

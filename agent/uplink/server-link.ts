@@ -57,13 +57,13 @@ export interface ServerLink {
   report(report: Report): Promise<ReportResponse>;
   /** `onState` is given what the server says, unchecked, until the connection ends. */
   desired(onState: (state: unknown) => void): void;
-  /** `onOrders` is given what the server tells of zones, unchecked, until the connection ends. */
+  /** `onOrders` receives unvalidated zone configuration until the connection ends. */
   zones(self: GossipSelf, onOrders: (orders: unknown) => void): void;
   /** What this agent has of that. */
   confirmZones(taken: ZonesApplied): Promise<void>;
-  /** `onOrders` is given what the server tells of alerts, unchecked, until the connection ends. */
+  /** `onOrders` receives unvalidated alert configuration until the connection ends. */
   alerts(onOrders: (orders: unknown) => void): void;
-  /** What people were told while the server was away. */
+  /** Reports notifications sent while the server was offline. */
   alertsTold(told: SavedAlerts): Promise<void>;
   /** `onOrders` is given what the server says of packs, unchecked, until the connection ends. */
   packs(onOrders: (orders: unknown) => void): void;
@@ -81,7 +81,7 @@ export interface ServerLink {
   answer(answer: AgentResponse): Promise<void>;
   /** What somebody at this machine asks about its alerts. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
-  /** @param reason what `ended` shall tell */
+  /** @param reason the value of `ended` */
   close(reason: AppError): void;
 }
 

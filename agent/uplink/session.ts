@@ -17,11 +17,11 @@ import { ReportSender } from './report-sender';
 import type { ServerLink } from './server-link';
 import { followZones, type ZoneFollower } from './zone-follower';
 
-/** Parts of the agent that the server tells something of their own. */
+/** Components that receive configuration from the server. */
 export interface Followers {
-  /** Who takes what it tells of zones; nobody on a machine that does not gossip. */
+  /** Receives zone configuration; absent without gossip. */
   readonly zones?: ZoneFollower;
-  /** Who tells people of alerts while no server answers. */
+  /** Receives the fallback alerting configuration. */
   readonly alerts?: AlertFollower;
   /** Who takes the packs that it owns. */
   readonly packs?: PackFollower;
@@ -42,11 +42,11 @@ export interface SessionOptions extends Followers {
   readonly onDrained: () => void;
   /** Reports that the server took once and has no more. */
   readonly onMissing: (reports: number) => void;
-  /** It lacks what it was told of checks, groups and packs. */
+  /** The server needs a full report of checks, groups and packs. */
   readonly onForgotten: () => void;
 }
 
-/** A server tells no more ranges than these; with as many there may be others that it has. */
+/** The server's limit on listed ranges. A full list may be truncated. */
 const RANGES_TOLD_MAX = 1_000;
 
 /** @param asked what the server asks, unchecked @returns nothing for what is no question */

@@ -1,4 +1,4 @@
-/** How things stand with the server, for `opsbro agent info` and the agent's log. */
+/** Server connection status, for `opsbro agent info` and the log. */
 export interface UplinkStatus {
   readonly serverUrl: string | null;
   readonly state: 'off' | 'connecting' | 'connected' | 'refused' | 'waiting';

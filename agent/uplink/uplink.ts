@@ -51,17 +51,17 @@ export interface Uplink {
   readonly publicKey: Uint8Array;
   /** Takes everything at any time; without a server it takes it and forgets it. */
   readonly sink: ReportSink & SectionSink;
-  /** The desired state as it was last told; as of an earlier run until the server says more. */
+  /** The last desired state, possibly from an earlier run. */
   readonly desired: DesiredState;
   /** Calls at once with what is known from an earlier run, and with each that follows. */
   onDesired(apply: ApplyDesired): void;
   /** Who answers what the server asks; without one, nobody does. */
   onQuestion(answer: HandleRequest): void;
-  /** Calls when the server lacks what it was told once, or was not told: tell all of it again. */
+  /** Calls the listener when the server needs a full report. */
   onForgotten(tellAll: () => void): void;
   /** Calls when the key of this node is another, which the server knows by then. */
   onKeyChanged(changed: () => void): void;
-  /** Adds who takes what the server tells, from the next session on. */
+  /** Adds configuration receivers, effective from the next session. */
   follow(followers: Followers): void;
   /** Whom to ask when the server does not answer; without any, nobody is. */
   setRelays(relays: Relays): void;

@@ -4,16 +4,16 @@ import type { Log } from '@/common/base/log';
 import type { GossipSelf, ZonesApplied } from '@/common/protocol/zone-config';
 import type { ServerLink } from './server-link';
 
-/** Takes what the server tells an agent of its zone. */
+/** Receives zone configuration from the server. */
 export interface ZoneFollower {
-  /** What the server is told first, at each session. */
+  /** Sent to the server at the start of each session. */
   self(): GossipSelf;
   /**
    * @param said unchecked
    * @returns what this agent has now; nothing where it was not taken
    */
   take(said: unknown): ZonesApplied | undefined;
-  /** Calls when the server is to be told again how this agent stands. */
+  /** Calls the listener when the applied state must be reported again. */
   onTaken(tell: (taken: ZonesApplied) => void): Cancel;
 }
 

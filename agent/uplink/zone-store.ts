@@ -17,7 +17,7 @@ import {
 } from '@/common/protocol/zone-config';
 import type { ZoneFollower } from './zone-follower';
 
-/** What the server told last, without the keys: those lie in files of their own. */
+/** The last zone configuration. Keys are stored in separate files. */
 const written = zoneConfig.omit({ rings: true }).extend({ keyZones: z.array(zoneName) });
 
 export type KnownZones = z.infer<typeof written>;
@@ -25,7 +25,7 @@ export type KnownZones = z.infer<typeof written>;
 export interface ZoneStoreOptions {
   readonly dataDirectory: string;
   readonly log: Log;
-  /** What the server is told before it tells anything. */
+  /** Sent before the server pushes its configuration. */
   readonly self: () => GossipSelf;
   /** @param keyZones whose key files were written or removed */
   readonly onChange: (known: KnownZones, keyZones: readonly string[]) => void;
@@ -34,15 +34,15 @@ export interface ZoneStoreOptions {
 type Ring = ZoneConfig['rings'][number];
 
 /**
- * What this agent was told of zones by its server, kept on the disk: keys in `gossip/<zone>.key`, all
- * else in `gossip/zones.json`, so that a start without a server has them. The server's word holds for
- * the zones that it gave keys of; a key that somebody else put there is another zone's, and stays.
+ * Persists the server's zone configuration for starts without a server: keys in
+ * `gossip/<zone>.key`, the rest in `gossip/zones.json`. Keys of zones that the server does not
+ * manage are kept.
  */
 export class ZoneStore implements ZoneFollower {
   readonly #options: ZoneStoreOptions;
   readonly #listeners = new Set<(taken: ZonesApplied) => void>();
   #known: KnownZones | undefined;
-  /** Since the server told it in this run. */
+  /** Set once the server has sent it during this run. */
   #held: readonly string[] | undefined;
   #toldSelf = '';
 
@@ -51,7 +51,7 @@ export class ZoneStore implements ZoneFollower {
     this.#known = this.#read();
   }
 
-  /** Nothing for an agent whose server never told it anything. */
+  /** Undefined until the server has sent a configuration. */
   get known(): KnownZones | undefined {
     return this.#known;
   }
@@ -88,7 +88,7 @@ export class ZoneStore implements ZoneFollower {
     return () => this.#listeners.delete(tell);
   }
 
-  /** How this agent stands may be otherwise: the server hears of it, if it is. */
+  /** Reports this agent's state if it has changed. */
   selfChanged(): void {
     if (this.#held === undefined || JSON.stringify(this.self()) === this.#toldSelf) return;
     const taken = this.#taken();
@@ -139,7 +139,10 @@ export class ZoneStore implements ZoneFollower {
   }
 }
 
-/** What a server told last; nothing where none has. @throws for a file that cannot be read */
+/**
+ * The last zone configuration, if any.
+ * @throws for an unreadable file
+ */
 export function readKnownZones(dataDirectory: string): KnownZones | undefined {
   try {
     return written.parse(JSON.parse(readFileSync(pathIn(dataDirectory), 'utf8')));

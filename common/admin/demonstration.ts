@@ -13,7 +13,7 @@ const happening = z.strictObject({
   words: line,
 });
 
-/** A fleet that `npm start -- --demo` plays on one machine, as its launcher tells it. */
+/** The fleet of `npm start -- --demo`, as reported by its launcher. */
 export const demonstration = z.strictObject({
   agents: z.int().min(1),
   /** Whether events occur automatically. */

@@ -1,8 +1,8 @@
 import type { Severity, SubjectKind } from './alert';
 
 /**
- * Why a message goes out. `update`: more, fewer or worse than was told; `reminder`: still so;
- * `escalation`: nobody has taken it; `recovery`: all that was told is over.
+ * Why a message is sent. `update`: subjects or severity changed; `reminder`: still firing;
+ * `escalation`: unacknowledged; `recovery`: resolved.
  */
 export const MESSAGE_KINDS = [
   'problem',
@@ -16,7 +16,7 @@ export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
 /** What a channel is handed, and templates may use: several incidents that came together are one message. */
 export interface AlertMessage {
-  /** The same for each try to deliver it, so that a receiver can tell a repeat. */
+  /** Stable across delivery attempts, so that receivers can deduplicate. */
   readonly id: string;
   readonly kind: MessageKind;
   /** The worst that is open; `ok` when nothing of it is. */
@@ -59,7 +59,7 @@ export interface MessageIncident {
   readonly subjects: number;
   /** Who has taken it; empty while nobody has. */
   readonly ackedBy: string;
-  /** Somebody had, as this channel was told, and nobody has any more. */
+  /** An acknowledgement that this channel knew about was withdrawn. */
   readonly isReleased?: true;
   /** What was changed shortly before, in words. */
   readonly related: readonly string[];
@@ -79,7 +79,7 @@ export interface MessageChange {
   readonly to: Severity | 'ok';
   readonly sinceMs: number;
   readonly text: string;
-  /** It comes and goes; nothing more is told of it until that ends. */
+  /** Further notifications are suppressed until the flapping ends. */
   readonly isFlapping: boolean;
   readonly url: string | null;
 }

@@ -5,7 +5,7 @@ import { routeHours } from './route-hours';
 const SECOND_MS = 1_000;
 const DAY_MS = 86_400_000;
 
-/** Who hears of which alerts, and when. The first route that matches decides, unless it says `goesOn`. */
+/** Routes alerts to channels. The first match wins unless it sets `goesOn`. */
 export const alertRoute = z.strictObject({
   name: z.string().trim().min(1).max(64),
   matcher: alertMatcher,

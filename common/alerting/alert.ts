@@ -5,7 +5,7 @@ import type { NodeState } from '@/common/fleet/node';
 export const SEVERITIES = ['unknown', 'warning', 'critical'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/** What may be wrong. `external`: what another monitor told us. */
+/** Kinds of alert subject. `external` comes from another monitoring system. */
 export const SUBJECT_KINDS = ['node', 'check', 'external'] as const;
 export type SubjectKind = (typeof SUBJECT_KINDS)[number];
 

@@ -19,7 +19,7 @@ export interface RouteRow extends AlertRoute {
   readonly matching: number;
 }
 
-/** Who would hear of an alert, if it came again? */
+/** Previews the recipients of an alert. */
 export const routeRequest = z.strictObject({
   /** One that is open, or over. */
   incidentId,

@@ -13,8 +13,8 @@ const recurrence = z.strictObject({
 });
 
 /**
- * Alerts that nobody is told for a while. History goes on, and what is still wrong at the end is told.
- * `maintenance`: expected work, which does not count against anybody.
+ * Suppresses notifications for a period. History continues, and remaining problems are notified at
+ * the end. `maintenance` marks planned work.
  */
 export const silenceEdit = z.strictObject({
   kind: z.enum(['silence', 'maintenance']).default('silence'),

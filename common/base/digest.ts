@@ -1,8 +1,8 @@
 const PRIMES = [0x01000193, 0x85ebca6b, 0xc2b2ae35, 0x27d4eb2f] as const;
 
 /**
- * 128 bits that follow from a text, as 32 hexadecimal digits: the same wherever and whenever it is
- * made. Tells apart what differs by chance; proves nothing against who wants two texts to agree.
+ * A stable 128-bit digest as 32 hexadecimal digits. It is not collision-resistant against
+ * attackers.
  */
 export function digestOf(text: string): string {
   const lanes = PRIMES.map((prime) => text.length ^ prime);

@@ -57,7 +57,7 @@ export function formatCount(count: number): string {
   return scaled(count, 1_000, COUNT_UNITS, 0);
 }
 
-/** One decimal where it tells something: `0.4%`, `42%`, `99.6%`; `100%` only when full. */
+/** One decimal where it matters: `0.4%`, `42%`, `99.6%`; `100%` only when full. */
 export function formatPercent(percent: number): string {
   const whole = Math.abs(percent) >= 9.95 && !(percent > 99 && percent < 100);
   if (whole) return `${Math.round(percent)}%`;

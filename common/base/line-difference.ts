@@ -4,7 +4,7 @@ export interface DifferenceLine {
   readonly text: string;
 }
 
-/** Beyond this many pairs of lines the middle is told as replaced. */
+/** Beyond this many line pairs, the middle is shown as replaced. */
 const PAIRS_MAX = 1_000_000;
 
 /** What became of one text in another, line by line, with as little changed as can be. */

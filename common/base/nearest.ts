@@ -1,6 +1,6 @@
 /**
- * The word somebody most likely meant: the one with the fewest letters to change, when they are few.
- * @returns `undefined` when no candidate is near
+ * The candidate with the smallest edit distance.
+ * @returns `undefined` if none is close
  */
 export function nearest(word: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;

@@ -2,14 +2,13 @@ import { z } from 'zod';
 import { moment } from '@/common/base/moment';
 import type { PackLevel } from '@/common/base/pack';
 
-/** `audit` looks and says; `enforce` also mends, where the machine itself allows it. */
+/** `audit` only reports; `enforce` also remediates where the host allows it. */
 export const COMPLIANCE_MODES = ['audit', 'enforce'] as const;
 export type ComplianceMode = (typeof COMPLIANCE_MODES)[number];
 
 /**
- * How things stand with a rule, the worst first. `drifted`: not as it shall be, and left so.
- * `fixed`: it had drifted, and this run mended it. `unknown`: it could not be told. A node that has
- * said nothing of a rule is the server's business.
+ * Rule states, worst first. `drifted`: not compliant. `fixed`: remediated by this run. `unknown`:
+ * undetermined. The server handles rules that a node has not reported.
  */
 export const COMPLIANCE_STATES = [
   'error',
@@ -22,14 +21,14 @@ export const COMPLIANCE_STATES = [
 ] as const;
 export type ComplianceState = (typeof COMPLIANCE_STATES)[number];
 
-/** The reason of a rule that is about to mend what it found: the same words each time, so that nothing seems to happen. */
+/** The reason while a rule waits to remediate. It is constant, so that it causes no events. */
 export const WAITS_FOR_TURN =
   'remediation is queued: at most 10% of the cluster starts changing at once';
 
 /** How the reason of a rule begins that the kill switch holds back. */
 export const FLEET_IS_PAUSED = 'the fleet is paused';
 
-/** How that of a rule begins that would mend, were it not waived. */
+/** The reason prefix of a rule whose remediation is waived. */
 export const IS_WAIVED = 'waived';
 
 /** The same reasons as reported by older agents. */
@@ -55,9 +54,9 @@ export const ruleResult = z
     state: z.enum(COMPLIANCE_STATES),
     /** When the state began. */
     sinceMs: moment,
-    /** Why it is in this state, and why nothing was mended; else empty. */
+    /** The reason for the state or for skipped remediation; otherwise empty. */
     reason: z.string(),
-    /** What was found before anything was mended. */
+    /** The differences before remediation. */
     differences: z.array(difference).readonly(),
     /** The numbers of the changes that were made, by which they are undone. */
     changes: z.array(z.string()).readonly(),
@@ -68,7 +67,7 @@ export const ruleResult = z
   .readonly();
 export type RuleResult = z.infer<typeof ruleResult>;
 
-/** A rule stands otherwise than before, or something was mended. */
+/** A rule changed state or was remediated. */
 export const ruleEvent = z
   .object({
     /** The file of rules: `linux.passwd`. */
@@ -85,7 +84,7 @@ export const ruleEvent = z
   .readonly();
 export type RuleEvent = z.infer<typeof ruleEvent>;
 
-/** A file of rules, and how its node stands with it. */
+/** A rule file and its status on a node. */
 export interface ComplianceReport {
   /** `linux.passwd`: the pack and the file. */
   readonly id: string;
@@ -109,7 +108,7 @@ export interface PlannedChange {
   readonly diff: string;
   /** Why it would not be made just now; empty where it would. */
   readonly refusal: string;
-  /** It has text that not everybody on the machine may read, and that is not told to others. */
+  /** The content is not world-readable, so it stays on the host. */
   readonly isPrivate: boolean;
 }
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 
-/** At most so many are told of one time, the last ones. */
+/** The maximum number of events per period; the newest are kept. */
 export const HOST_EVENTS_MAX = 100;
 
 /** Something that the machine itself wrote down, and that its agent did not see happen. */

@@ -28,7 +28,7 @@ export interface RuleDefinition {
   /** Display name, if the rule has one. */
   readonly title?: string | undefined;
   readonly type: string;
-  /** What goes wrong where it is not kept, for whoever shall keep it; may be empty. */
+  /** The rule's rationale; may be empty. */
   readonly why: string;
   readonly condition: string | null;
   readonly variables: Readonly<Record<string, string>>;
@@ -207,7 +207,7 @@ function typeIn(rest: object): Typed | string {
   return { type: first[0], parameters: first[1] };
 }
 
-/** `sysctl`, `sysctl 2`: whoever is told of a change wants to find its rule. */
+/** A unique name such as `sysctl 2`, so that a change can be traced to its rule. */
 function unusedName(name: string, rules: readonly RuleDefinition[]): string {
   const isUsed = (each: string) => rules.some((rule) => rule.name === each);
   let unused = name;

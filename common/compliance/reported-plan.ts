@@ -3,7 +3,7 @@ import { machineText } from '@/common/base/text';
 import { COMPLIANCE_STATES } from './compliance';
 import { REPORTED_TEXT_LENGTH } from './reported-rules';
 
-/** Of a longer diff the beginning is told. */
+/** Longer diffs are truncated. */
 export const REPORTED_DIFF_LENGTH = 8_192;
 
 /** A change as it leaves its node. */

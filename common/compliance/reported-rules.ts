@@ -4,7 +4,7 @@ import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import { COMPLIANCE_MODES, COMPLIANCE_STATES } from './compliance';
 
-/** What is told of one rule; the rest of its evidence stays on its node. */
+/** Differences reported per rule. The rest stay on the node. */
 export const REPORTED_DIFFERENCES_MAX = 20;
 export const REPORTED_TEXT_LENGTH = 1_024;
 
@@ -31,7 +31,7 @@ const ruleTold = z.strictObject({
 
 export type ReportedRule = z.infer<typeof ruleTold>;
 
-/** A file of rules of a node, and how the node stands with each of them. */
+/** A node's rule file and the status of each rule. */
 export const rulesDescriptor = z.strictObject({
   /** `linux.passwd`: the pack and the file. */
   id: machineText(200, 1),
@@ -55,7 +55,7 @@ export const reportedRuleEvent = z.strictObject({
   from: z.enum(COMPLIANCE_STATES),
   to: z.enum(COMPLIANCE_STATES),
   text: machineText(REPORTED_TEXT_LENGTH),
-  /** By which the changes that were made can be taken back on the node. */
+  /** Change IDs, for reverting on the node. */
   changes: z.array(machineText(40, 1)).max(64),
 });
 

@@ -19,7 +19,7 @@ interface Decimal {
   readonly exponent: number;
 }
 
-/** The shortest digits that tell a finite float from its neighbours. */
+/** The shortest digits that uniquely identify a finite float. */
 function shortest(value: number): Decimal {
   const sign = value < 0 || Object.is(value, -0) ? '-' : '';
   const [mantissa = '0', exponent = '0'] = Math.abs(value).toExponential().split('e');

@@ -23,7 +23,7 @@ export interface HostFacts {
   /** The first address of a name; the name of an address. `undefined` when there is none. */
   addressOf(name: string, signal: AbortSignal): Promise<string | undefined>;
   nameOf(address: string, signal: AbortSignal): Promise<string | undefined>;
-  /** Whether a package is installed; missing where nobody can tell. */
+  /** Whether a package is installed; missing if unknown. */
   hasPackage(name: string, signal: AbortSignal): Promise<Value>;
   readonly cluster: ClusterFacts;
 }

@@ -46,9 +46,8 @@ interface Header<P extends readonly Parameter[]> {
 }
 
 /**
- * A function that a pack adds to expressions: plain data in, plain data out. `undefined` is missing.
- * What is thrown is told as the reason: by `run` as a fault of the expression, by `ask`, which may
- * take its time, as what is missing.
+ * An expression function from a pack, on plain data. `undefined` means missing. An exception from
+ * `run` is an expression error; one from the asynchronous `ask` is the reason for a missing value.
  */
 export type PackFunction<P extends readonly Parameter[] = readonly Parameter[]> = Header<P> &
   (

@@ -63,7 +63,7 @@ function checkType(type: string, whole: string): void {
   );
 }
 
-/** Hands out the values in the order of the places. */
+/** Supplies values in placeholder order. */
 class PercentValues {
   readonly #given: Value;
   readonly #items: readonly Value[];

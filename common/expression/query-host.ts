@@ -11,9 +11,8 @@ import { Missing, type Value } from './values';
 const TIMEOUT_MS = 5_000;
 
 /**
- * Puts one question of an expression to the machine. What does not answer in time, or cannot be
- * told, is missing, with why.
- * @throws {OperationError} for a question that makes no sense
+ * Runs an expression's host query. A timeout or unknown result is a missing value with a reason.
+ * @throws {OperationError} for an invalid query
  */
 export async function queryHost(
   { function: called, given }: HostQuery,

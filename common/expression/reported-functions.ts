@@ -24,5 +24,5 @@ const functionDoc = z.object({
   examples: z.array(z.object({ expression: line, result: line })).max(32),
 });
 
-/** What an agent tells of the functions that its packs add to the language. */
+/** The pack functions that an agent reports. */
 export const reportedFunctions: z.ZodType<readonly FunctionDoc[]> = z.array(functionDoc).max(200);

@@ -1,7 +1,7 @@
 /**
- * What an expression can come to. A plain `number` is an int when it is a safe integer and a float
- * otherwise, so that measured data need no wrapping; the two kinds that this cannot tell have forms
- * of their own: `WholeFloat` (`2.0`) and `bigint` (ints beyond 2^53).
+ * An expression value. A plain `number` is an int if it is a safe integer and otherwise a float, so
+ * measurements need no wrapping. The ambiguous cases are `WholeFloat` (`2.0`) and `bigint` (ints
+ * beyond 2^53).
  */
 export type Value =
   | null

@@ -21,7 +21,7 @@ const line = (lengthMax: number) =>
     .max(lengthMax)
     .regex(/^\P{Cc}*$/u, 'Expected one line of text.');
 
-/** What a person says of the machines that a token shall let in. */
+/** Settings for the hosts that a token enrols. */
 export const newEnrolmentToken = z
   .strictObject({
     note: line(128).default(''),

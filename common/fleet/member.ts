@@ -15,7 +15,7 @@ export const memberId = z.string().regex(/^[a-z2-7]{26}$/, 'expected a node ID')
 
 export const zoneName = groupName;
 
-/** The zone of whoever was told of none. */
+/** The zone used if none is configured. */
 export const DEFAULT_ZONE = 'default';
 
 /** Where an agent gossips, for UDP and TCP alike: `192.0.2.7:6768`, `[2001:db8::7]:6768`. */
@@ -26,8 +26,8 @@ export const GOSSIP_PORT = 6768;
 const count = z.number().int().min(0).max(1_000_000);
 
 /**
- * Whether a member can tell people of alerts. `none`: it has no channels; `served`: it has, and a server
- * that answers and does so itself; `alone`: it has, and none answers.
+ * Whether a member can notify. `none`: no channels; `served`: a reachable server notifies; `alone`:
+ * it has channels and no reachable server.
  */
 export const NOTIFIER_STATES = ['none', 'served', 'alone'] as const;
 export type NotifierState = (typeof NOTIFIER_STATES)[number];
@@ -60,7 +60,7 @@ export const memberMetadata = z.strictObject({
   teller: z.enum(NOTIFIER_STATES).default('none'),
   /** Roles of packs that apply to it, by id. */
   roles: z.array(machineText(200, 1)).max(64),
-  /** Its checks by state; told again at most every few seconds. */
+  /** Check counts by state, broadcast at most every few seconds. */
   checks: z.strictObject(
     Object.fromEntries(CHECK_STATES.map((state) => [state, count])) as Record<
       (typeof CHECK_STATES)[number],
@@ -77,9 +77,9 @@ export type MemberMetadata = z.infer<typeof memberMetadata>;
 export const METADATA_BYTES_MAX = 8_192;
 
 /**
- * How a probe failed. `no-answer`: neither itself nor its helpers heard of it; `refused`: its machine
- * answers, its agent does not; `told`: the accuser had it from elsewhere; `judged`: its own zone holds it
- * for dead, which a relay tells other zones.
+ * How a probe failed. `no-answer`: no direct or indirect response; `refused`: the host responds but
+ * the agent does not; `told`: learned from another member; `judged`: a relay reports that its own
+ * zone considers it dead.
  */
 export const PROBE_FAILURES = ['no-answer', 'refused', 'told', 'judged'] as const;
 

@@ -25,7 +25,7 @@ export type GoneMember = z.infer<typeof goneMember>;
 
 const ids = z.array(memberId).max(STATES_REPORTED_MAX);
 
-/** How one agent sees the cluster: told whole when it has changed. */
+/** An agent's view of the cluster, reported in full on change. */
 export const reportedMembership = z.discriminatedUnion('gossip', [
   z.strictObject({ gossip: z.literal('off') }),
   z.strictObject({

@@ -8,8 +8,8 @@ type Told = Pick<SuspicionReport, 'accuser' | 'failure' | 'helpers'>;
 const NAMES_SHOWN = 4;
 
 /**
- * `web-1 and web-3 did not reach it, nor did db-1 when asked`; empty where nobody is accused by anybody.
- * @param namesMax how many are called by name where one sentence tells of many
+ * Describes who failed to reach a member; empty without suspicions.
+ * @param namesMax the maximum number of names listed
  */
 export function suspicionText(
   accusations: readonly Told[],

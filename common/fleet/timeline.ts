@@ -4,7 +4,7 @@ import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { zoneName } from './member';
 
-/** What an agent tells of itself; the server adds what it sees and what people do. */
+/** Events reported by agents. The server adds its own observations and user actions. */
 const AGENT_EVENT_KINDS = [
   'agent-started',
   'agent-stopped',
@@ -63,7 +63,7 @@ export const TIMELINE_KINDS = [
 
 export type TimelineKind = (typeof TIMELINE_KINDS)[number];
 
-/** What sorts of things happen, and by which kinds they are told; each kind stands in one of them. */
+/** Event kinds by category. Each kind has one category. */
 const KINDS_OF = {
   state: [
     'check-state',

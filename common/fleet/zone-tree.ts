@@ -16,7 +16,7 @@ export class ZoneTree {
   readonly #parents: ReadonlyMap<string, string | null>;
   readonly #children = new Map<string, string[]>();
 
-  /** What it is told may be wrong: a parent that is missing is none, and a ring ends where it began. */
+  /** Tolerates invalid input: missing parents are ignored and cycles are cut. */
   constructor(places: readonly ZonePlace[]) {
     this.#parents = new Map(places.map(({ name, parent }) => [name, parent]));
     for (const { name, parent } of [...places].sort(byName)) {

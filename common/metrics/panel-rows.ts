@@ -3,7 +3,7 @@ import type { DashboardPanel } from './dashboard';
 
 type PanelSeries = DashboardPanel['series'][number];
 
-/** What tells a series from the others of its node. */
+/** Identifies a series within its node. */
 interface Identified {
   readonly metric: string;
   readonly labels: Labels;

@@ -12,7 +12,7 @@ export const storedQuery = z.strictObject({
 
 export type StoredQuery = z.infer<typeof storedQuery>;
 
-/** What an agent tells of each series that has any: a chunk, see common/metrics/series/chunk-codec.ts. */
+/** One chunk per non-empty series; see common/metrics/series/chunk-codec.ts. */
 export const reportedChunks = z.array(
   z.object({ metric: machineText(256, 1), labels, chunk: z.base64() }),
 );

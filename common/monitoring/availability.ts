@@ -3,7 +3,7 @@ import type { NodeStatusName } from '@/common/fleet/node';
 
 const DAY_MS = 86_400_000;
 
-/** Over which times availability is told. */
+/** The periods for which availability is reported. */
 export const AVAILABILITY_DAYS = [1, 7, 30, 90] as const;
 
 /** `unknown`: nobody could see, or nothing was to be seen. */
@@ -58,8 +58,8 @@ interface Past {
 }
 
 /**
- * How long a node was up, or a check on it well, for each of the times that end now. While its node was
- * not up nothing is known of a check: that it was down is told of the node.
+ * The availability of a node or check for each period ending now. Node downtime counts against the
+ * node and is unknown for its checks.
  */
 export function availabilityOf(past: Past, nowMs: number): readonly Availability[] {
   const uses = usesOf(past, nowMs);

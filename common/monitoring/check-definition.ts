@@ -27,7 +27,7 @@ export interface ExpressionCheck {
   readonly warningIf: string | null;
   /** When a problem may end; null for as soon as neither condition holds. */
   readonly recoverIf: string | null;
-  /** A condition that cannot be told makes the check unknown; otherwise it does not hold. */
+  /** Whether an undetermined condition makes the check unknown instead of being false. */
   readonly unknownIfMissing: boolean;
   readonly outputs: CheckOutputs;
 }
@@ -50,7 +50,7 @@ export interface PluginCheck {
   readonly macros: Readonly<Record<string, string>>;
 }
 
-/** Somebody else runs it and tells what came of it. */
+/** A check whose results are submitted externally. */
 export interface PassiveCheck {
   readonly is: 'passive';
   /** Silence for longer than this and the grace is critical; null where nothing is expected. */

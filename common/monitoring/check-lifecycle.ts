@@ -48,7 +48,7 @@ export interface SoftState {
   readonly sinceNowMs: number;
 }
 
-/** A check one moment later, and what of that is worth telling. */
+/** A check's next state and the resulting events. */
 export interface CheckStep {
   readonly life: CheckLifecycle;
   readonly events: readonly CheckEvent[];

@@ -5,7 +5,7 @@ import type { Explanation } from '@/common/expression/explain';
 import { checkEvent } from './check';
 import type { PerfValue } from './perfdata';
 
-/** How a check stands, as the agent tells it. */
+/** A check's status as reported by the agent. */
 export interface CheckReport {
   /** `linux.memory` */
   readonly id: string;

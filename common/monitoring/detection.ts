@@ -25,11 +25,11 @@ export type GroupMembership = z.infer<typeof groupMembership>;
 
 export const nodeGroups = z.strictObject({ memberships: z.array(groupMembership).max(512) });
 
-/** `error`: the rule could not be told true or false for another reason than missing data. */
+/** `error`: evaluation failed for a reason other than missing data. */
 export const DETECTOR_STATES = ['pending', 'matched', 'not-matched', 'error'] as const;
 export type DetectorState = (typeof DETECTOR_STATES)[number];
 
-/** A detector as its agent tells it. */
+/** A detector as reported by its agent. */
 export const detectorDescriptor = z.strictObject({
   /** `redis.redis`: the pack and the file. */
   id: machineText(200, 1),

@@ -60,7 +60,7 @@ function nextItem(text: string, from: number): number {
   return space === -1 ? text.length : from + space + 1;
 }
 
-/** @returns `undefined` for `U`: the plugin could not tell the value */
+/** @returns `undefined` for `U`, an undetermined value */
 function perfValueOf([, quoted, plain, number = '', unit = '', rest = '']: RegExpExecArray):
   | PerfValue
   | undefined {

@@ -2,9 +2,8 @@
 const SHELL_ONLY = /[|&;<>()`]/;
 
 /**
- * Splits a command line into its words as a shell would: blanks between, quotes around, `\` before
- * what shall stand for itself. Nothing in a word is ever looked at again by anybody.
- * @returns what is wrong, in a phrase, for a text that wants a shell
+ * Splits a command line with shell quoting and escaping, but without expansion.
+ * @returns an error message if the text needs a shell
  */
 export function splitArguments(text: string): string[] | string {
   const words: string[] = [];

@@ -4,7 +4,7 @@ import { machineText } from '@/common/base/text';
 import type { ExplainedNode, Explanation } from '@/common/expression/explain';
 import type { CheckExplanationPart } from './check-report';
 
-/** Expressions nest less than this; what an agent tells might not. */
+/** Above any valid expression's depth; limits untrusted agent data. */
 const DEPTH_MAX = 400;
 
 const text = machineText(16_000);

@@ -4,7 +4,7 @@ import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import type { Explanation } from '@/common/expression/explain';
 
-/** `unknown`: what its health depends on cannot be told. */
+/** `unknown`: the health condition cannot be evaluated. */
 export const ROLE_HEALTHS = ['passing', 'failing', 'unknown'] as const;
 export type RoleHealth = (typeof ROLE_HEALTHS)[number];
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** Tells which key of a zone sealed something, and nothing of the key; 32 bits; zero stands for no key. */
+/** A 32-bit ID that does not reveal the zone key. Zero means no key. */
 export function zoneKeyId(bytes: Uint8Array): number {
   const hash = createHash('sha256').update('opsbro gossip key id v1').update(bytes).digest();
   return hash.readUInt32BE() || 1;

@@ -24,7 +24,7 @@ const expectation = z.strictObject({
   roles: z.record(key, z.enum(ROLE_HEALTHS)).optional(),
   /** By the name of the rule. */
   rules: z.record(key, z.enum(COMPLIANCE_STATES)).optional(),
-  /** All that people are told meanwhile: `problem: redis.answers is critical on db-1`. */
+  /** The notifications of this step, such as `problem: redis.answers is critical on db-1`. */
   alerts: z.array(z.string().max(400)).optional(),
 });
 
@@ -60,7 +60,7 @@ export const packRecording = z.strictObject({
 
 export type PackRecording = Readonly<z.output<typeof packRecording>>;
 
-/** What an agent tells of a pack at one moment; the values of secret parameters are never in it. */
+/** A snapshot of a pack's data, without secret parameter values. */
 export const recordedNow = packRecording
   .pick({ platform: true, groups: true, parameters: true })
   .extend({ collected: trees });

@@ -87,7 +87,7 @@ function foldersOf(path: string): string[] {
 
 const reason = z.string().trim().min(1, 'Enter a reason for the revision history.').max(500);
 
-/** One file as it shall be from now on; `null` takes it away. */
+/** A file's new content; `null` deletes it. */
 const packFileChange = z.strictObject({
   path: packFilePath,
   text: z
@@ -121,8 +121,8 @@ export const packPush = packDraft.extend({
   /** Files that now hold all that the shipped ones of today say, see `packs.edit`. */
   follows: z.array(packFilePath).max(REVISION_FILES_MAX).default([]),
   /**
-   * The folder that holds all of it, as people call it: `a1b2c3d4e5f6 of our-packs`. What is edited here
-   * after that is told apart from it.
+   * The source folder's label, such as `a1b2c3d4e5f6 of our-packs`. Later edits are tracked against
+   * it.
    */
   source: machineText(200, 1).optional(),
   /** Goes out wave by wave; without it to all at once. */

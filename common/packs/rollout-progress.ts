@@ -19,7 +19,7 @@ export interface HealthSignal {
 export interface ObservedNode {
   readonly nodeId: string;
   readonly name: string;
-  /** `unsure`: not heard of, and not for long enough to say that it is gone. */
+  /** `unsure`: not reporting, but not yet considered gone. */
   readonly presence: 'here' | 'gone' | 'unsure';
   /** What it runs of these packs; 0 for nothing. */
   readonly revision: number;
@@ -60,7 +60,7 @@ export interface Rollout {
 /** A node that is there has taken a revision within seconds, or its agent does not know of packs. */
 const TAKE_MS_MAX = 5 * 60_000;
 const NOT_TAKEN = 'revision not applied yet';
-/** A check without any result so far, such as one that others tell of, is waited for no longer. */
+/** The maximum wait for a first result, such as that of a passive check. */
 const FIRST_RESULT_MS_MAX = 10 * 60_000;
 /**
  * Time in which nobody looked, since no server was there or a clock jumped, proves nothing: neither that
@@ -131,7 +131,7 @@ function become(node: RolloutNode, [state, reason]: Standing, nowMs: number): Ro
   return { ...node, state, reason, sinceMs: state === node.state ? node.sinceMs : nowMs };
 }
 
-/** What a node makes of it that was told of the revision. */
+/** Evaluates a node that was sent the revision. */
 function takes(
   { sinceMs }: RolloutNode,
   { refused, refusal, presence, ...seen }: ObservedNode,

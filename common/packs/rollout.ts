@@ -41,8 +41,8 @@ export const rolloutPlan = z.strictObject({
 export type RolloutPlan = z.infer<typeof rolloutPlan>;
 
 /**
- * `undone`: the revision before is handed out again, by itself or because somebody wanted it.
- * All but `done` and `undone` are open, and a scope has one of those at most.
+ * `undone`: rolled back, automatically or manually. All states but `done` and `undone` are open,
+ * and a scope has at most one open rollout.
  */
 export const ROLLOUT_STATES = ['waiting', 'running', 'paused', 'done', 'undone'] as const;
 export type RolloutState = (typeof ROLLOUT_STATES)[number];
@@ -56,8 +56,8 @@ export const ROLLOUT_STATE_LABELS: Readonly<Record<RolloutState, string>> = {
 };
 
 /**
- * `queued`: it is away, and gets the revision when it is back. `handed`: told of it. `taken`: runs
- * it. `failed`: refused it, or is worse since. `expired`: was away for too long to be waited for.
+ * `queued`: offline, deployed on return. `handed`: sent. `taken`: applied. `failed`: rejected or
+ * degraded. `expired`: offline for too long.
  */
 export const ROLLOUT_NODE_STATES = ['failed', 'queued', 'handed', 'taken', 'expired'] as const;
 export type RolloutNodeState = (typeof ROLLOUT_NODE_STATES)[number];
@@ -74,7 +74,7 @@ export interface RolloutNodeRow {
   readonly reason: string;
 }
 
-/** With this an agent begins what it tells of changes that it took back with a revision. */
+/** The prefix of an agent's report on changes reverted by a rollback. */
 export function rolledBackText(scope: string, revision: number): string {
   return `revision ${revision} of ${scope} was rolled back: `;
 }

@@ -13,10 +13,10 @@ export interface Candidate {
 export type Wave = (candidates: readonly Candidate[], fleet: number) => readonly Candidate[];
 
 /**
- * `3`: so many nodes. `10%`: so much of the whole fleet. `all`: the rest. Anything else is a group
- * set, in which a zone stands as `zone:lyon`. Numbers mean nodes that are there: whom nobody hears
- * of cannot show whether a revision is good.
- * @throws {ExpressionError} for what is none of these
+ * Parses a wave: a count (`3`), a share of the fleet (`10%`), `all` for the rest, or a group
+ * expression (`zone:lyon` for a zone). Numbers count online nodes, because only they can validate a
+ * revision.
+ * @throws {ExpressionError} for other input
  */
 export function readWave(text: string): Wave {
   const [, digits, percent] = /^(\d{1,6})\s*(%?)$/.exec(text.trim()) ?? [];

@@ -56,7 +56,7 @@ export const agentRequest = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('enforce-rules'), rules: name }),
   /** A `ToldChange`: one that was made, by its number. */
   z.strictObject({ ask: z.literal('made-change'), id: machineText(64, 1) }),
-  /** `MachineTrace[]`: what the machine's own logs tell of a time. */
+  /** Host log events in a period. */
   z.strictObject({ ask: z.literal('traces'), fromMs: moment, untilMs: moment }),
   /** A `PackPreview`: what changes to the packs from the server would do, on its present data. */
   z.strictObject({ ask: z.literal('preview-packs'), ...packDraft.shape }),

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { fleetPause } from '@/common/compliance/fleet-pause';
 import { waiverEdit } from '@/common/compliance/waiver';
 
-/** A position of the kill switch. It never expires: a pause must not end because nobody is heard. */
+/** A kill switch state. It never expires, because a lost connection must not end a pause. */
 export const switchPosition = z.strictObject({
   /** Grows with every change. */
   serial: z.number().int().min(1),
@@ -22,7 +22,7 @@ export const signedSwitch = z.strictObject({
 
 export type SignedSwitch = z.infer<typeof signedSwitch>;
 
-/** What an agent holds, as it stores it and tells other agents; `null` before the first order. */
+/** The state that an agent stores and shares with peers; initially `null`. */
 export const storedSwitch = z.strictObject({ held: signedSwitch.nullable() });
 
 /** What a node needs of a waiver. It knows its own groups best, also without a server. */
@@ -35,7 +35,7 @@ export const nodeWaiver = waiverEdit.pick({
 
 export type NodeWaiver = z.infer<typeof nodeWaiver>;
 
-/** What a server tells an agent not to change. */
+/** The server's restrictions on an agent's changes. */
 export const enforcementConfig = z.strictObject({
   /** `null` where nobody ever paused. */
   switch: signedSwitch.nullable(),

@@ -3,7 +3,7 @@ import { machineText } from '@/common/base/text';
 import { bytes } from './session';
 import { nonceParts, type SessionNonces, transcript } from './transcript';
 
-/** What a machine tells of itself when it joins, so that a person can recognise it. */
+/** Facts that help an operator identify an enrolling host. */
 export const enrolmentFacts = z.strictObject({
   hostname: machineText(255, 1),
   os: machineText(128),
@@ -16,7 +16,7 @@ export const enrolmentFacts = z.strictObject({
   addresses: z.array(machineText(64)).max(16),
   /** Of the first interface that has one; empty where there is none. */
   mac: machineText(32),
-  /** Maker and product, as the firmware says; tells a virtual machine from one of metal. */
+  /** Vendor and product from the firmware, which identify virtual machines. */
   hardware: machineText(128),
   cpuCount: z.number().int().min(0).max(100_000),
   memoryBytes: z

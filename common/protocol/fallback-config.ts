@@ -42,8 +42,8 @@ const fleetRole: z.ZodType<FleetRole> = z.object({
 export type PushedChannel = z.infer<typeof pushedChannel>;
 
 /**
- * What a server tells an agent, so that it can tell people of alerts while the server is away. Secret,
- * since it holds tokens of channels: an agent that shall not send gets an empty list of them.
+ * The configuration for fallback alerting. It contains channel secrets, so agents that must not
+ * notify receive no channels.
  */
 export const fallbackConfig = z.object({
   /** As messages call the server. */
@@ -53,11 +53,11 @@ export const fallbackConfig = z.object({
   channels: z.array(pushedChannel).max(FALLBACK_CONFIG_MAX.channels),
   /** Those that need one another; all of them or none. */
   roles: z.array(fleetRole).max(FALLBACK_CONFIG_MAX.roles).default([]),
-  /** What people were told already, of the agent's zone. */
+  /** Notifications already sent for the agent's zone. */
   told: savedAlerts,
 });
 
 export type FallbackConfig = z.infer<typeof fallbackConfig>;
 
-/** What an agent told people while the server was away. */
+/** Notifications that an agent sent while the server was offline. */
 export const fallbackLog = z.strictObject({ told: savedAlerts });

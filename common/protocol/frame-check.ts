@@ -37,10 +37,9 @@ const MAP = new Map([
 const UNDEFINED = 0xd4;
 
 /**
- * Reads a MessagePack frame over without unpacking it. An unpacker believes what a frame says:
- * extensions make it compute for seconds, and nesting makes it overflow its stack. So this is asked
- * first of whatever a stranger sends.
- * @throws {Error} when it nests too deep, holds too much, has an extension or is cut off
+ * Validates an untrusted MessagePack frame before decoding, because extensions can cost seconds and
+ * deep nesting can overflow the stack.
+ * @throws {Error} if it is too deep, too large, truncated or has an extension
  */
 export function checkFrame(bytes: Uint8Array): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -38,8 +38,8 @@ export const nodeAlertRequest = z.discriminatedUnion('ask', [
 export type NodeAlertRequest = z.infer<typeof nodeAlertRequest>;
 
 /**
- * What a node silenced of itself while no server answered, and how long it goes on: said by that node,
- * or by a member that was told of it, for one that is down when the server is back. `{ id }`
+ * A silence created without a server, and its remaining time. The node reports it, or a peer does
+ * if the node is down. The response is `{ id }`.
  */
 const handedSilence = z.strictObject({
   ask: z.literal('take-silence'),

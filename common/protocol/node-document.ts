@@ -10,9 +10,9 @@ import { detectorDescriptor, nodeGroups } from '@/common/monitoring/detection';
 import { roleDescriptor } from '@/common/monitoring/role';
 
 /**
- * What a node tells of its set-up, each document whole whenever it changed. `check`, `detector`,
- * `role`, `rules`, `dashboard` and `pack` have one for each of theirs, by id; `groups`, `pack-faults`,
- * `membership` and `round-trips` are single, with an empty key.
+ * A node's configuration documents, each reported in full on change. `check`, `detector`, `role`,
+ * `rules`, `dashboard` and `pack` are keyed by ID; `groups`, `pack-faults`, `membership` and
+ * `round-trips` have an empty key.
  */
 export const DOCUMENT_SCHEMAS = {
   check: checkDescriptor,

@@ -20,7 +20,7 @@ export const packDeployment = z.strictObject({
   issuedMs: moment,
   expiresMs: moment,
   files: revisionFiles,
-  /** Earlier ones that were taken back: what their rules changed on a node is taken back with them. */
+  /** Rolled-back revisions, whose rule changes the node must revert. */
   undone: z.array(z.number().int().min(1)).max(UNDONE_MAX).optional(),
   /** It has come to everybody's turn: a node may take it from another one, too. */
   isForAll: z.literal(true).optional(),
@@ -47,7 +47,7 @@ export function packDeploymentTranscript(text: string): Uint8Array<ArrayBuffer> 
   return transcript('opsbro packs v1', [text]);
 }
 
-/** What an agent says when it wants to hear of packs; one of an earlier version says nothing. */
+/** An agent's pack subscription input. Older agents send none. */
 export const packsWanted = z.strictObject({
   /** It understands `isForAll`, and hands on what others may have. */
   handsOn: z.boolean(),
@@ -55,7 +55,7 @@ export const packsWanted = z.strictObject({
 
 export type PacksWanted = z.infer<typeof packsWanted>;
 
-/** What a server tells an agent of the packs that it owns; null where nobody ever wrote any. */
+/** The server's deployments for an agent; null for a scope without revisions. */
 export const packDeployments = z.strictObject({
   /** Where the node belongs. */
   zone: zoneName,

@@ -22,9 +22,9 @@ const parts = z.looseObject({
 });
 
 /**
- * Reads orders of a server that may be of a later version. Whatever they say that is not known here, people
- * rather hear too much than nothing: such a route takes more and lets later ones be asked as well, such a
- * silence holds nothing back, and such a channel is left out. What is unknown and empty asks for nothing.
+ * Reads configuration from a possibly newer server, failing open. With unknown fields, a route
+ * matches more and continues, a silence suppresses nothing, and a channel is omitted. Empty unknown
+ * fields are ignored.
  */
 export function readFallbackConfig(said: unknown): ReadOrders {
   const read = parts.safeParse(said);

@@ -48,8 +48,8 @@ const incident = z.object({
 });
 
 /**
- * What people were told, as servers and agents hand it to one another: what a later one adds is passed
- * over, and the order of conditions is left out, since that is its engine's own.
+ * The notification state that servers and agents exchange. Unknown fields are ignored, and the
+ * engine-specific order of conditions is omitted.
  */
 export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
   lastNumber: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),

@@ -20,7 +20,7 @@ export type BindingKind = (typeof BINDINGS)[number];
 export const EXPORTER_LABEL = 'EXPORTER-opsbro-session';
 export const EXPORTER_BYTES = 32;
 
-/** First thing on a connection. It tells nothing of the agent. */
+/** The first message of a connection. It reveals nothing about the agent. */
 export const challengeRequest = z.strictObject({
   protocol: z.number().int(),
   /** 32 random bytes that the server has to sign. */
@@ -30,7 +30,7 @@ export const challengeRequest = z.strictObject({
 
 export type ChallengeRequest = z.infer<typeof challengeRequest>;
 
-/** Keys of a server in the chain of who endorsed whom; more are never told. */
+/** The maximum length of the server's key endorsement chain. */
 export const SERVER_KEYS_MAX = 32;
 
 /** A public key of the server, and how an agent that knows an earlier one can believe in it. */

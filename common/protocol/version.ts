@@ -1,14 +1,14 @@
 /**
- * The version of what agent and server say to each other. Raised when an older side could
- * misunderstand; a server speaks every version from `PROTOCOL_MIN` to `PROTOCOL`.
- * 2: the server proves itself first, proofs are bound to the TLS connection, tickets.
- * 3: reports carry checks, groups and packs; the server asks questions.
- * 4: agents tell people of alerts while the server is away, and it learns what they told.
- * 5: the server hands out packs, and learns what agents run of them.
- * 6: agents that gossip with nobody say so.
- * 7: the server tells of the kill switch and of waivers.
- * 8: an agent follows all of its orders by one subscription.
- * 9: rules have titles.
+ * The agent protocol version, raised when an older peer could misread a message. A server supports
+ * `PROTOCOL_MIN` to `PROTOCOL`.
+ * - 2: the server authenticates first; TLS channel binding; tickets.
+ * - 3: checks, groups and packs in reports; server requests.
+ * - 4: fallback alerting.
+ * - 5: pack deployment.
+ * - 6: standalone agents identify themselves.
+ * - 7: kill switch and waivers.
+ * - 8: one subscription for all pushed configuration.
+ * - 9: rule titles.
  */
 export const PROTOCOL = 9;
 export const PROTOCOL_MIN = 2;

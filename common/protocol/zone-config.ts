@@ -9,13 +9,13 @@ const RINGS_MAX = 256;
 export const KEYS_MAX = 8;
 const HELD_MAX = RINGS_MAX * KEYS_MAX;
 
-/** What an agent says of itself before it is told about its zone. */
+/** An agent's gossip details, sent before it receives its zone configuration. */
 export const gossipSelf = z.strictObject({
   /** Whether it may speak for its zone to others: then it needs the keys of the zones below. */
   mayRelay: z.boolean(),
   /** Where it gossips, for others to find it; none for one that does not. */
   addresses: z.array(gossipAddress).max(4),
-  /** Its owner has it gossip with nobody: while no server answers it tells people of itself alone. */
+  /** A standalone agent, which sends fallback notifications only for itself. */
   isLone: z.boolean().exactOptional(),
 });
 
@@ -29,7 +29,7 @@ const ringKey = z.strictObject({
 
 export type RingKey = z.infer<typeof ringKey>;
 
-/** What a server tells one agent of the zones; secret, since it holds keys. */
+/** An agent's zone configuration. It contains secret keys. */
 export const zoneConfig = z.strictObject({
   /** Where the agent belongs. */
   zone: zoneName,
@@ -45,7 +45,7 @@ export const zoneConfig = z.strictObject({
 
 export type ZoneConfig = z.infer<typeof zoneConfig>;
 
-/** What an agent has of what it was told, and how it stands itself; again when either changes. */
+/** An agent's applied configuration and gossip details, reported on change. */
 export const zonesApplied = z.strictObject({
   /** The keys that lie on its disk, each as `zone key-id state`. */
   held: z.array(z.string().max(128)).max(HELD_MAX),

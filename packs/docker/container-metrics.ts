@@ -4,7 +4,7 @@ import type { ContainerStats, ListedContainer } from './engine-api';
 
 const IMAGE_LENGTH_MAX = 100;
 
-/** What is told of each container. */
+/** Metrics per container. */
 export const CONTAINER = group({
   id: fact('Container ID, shortened to 12 characters.'),
   image: fact('Container image.'),
@@ -56,7 +56,7 @@ function usageOf(
   const nanoseconds = rate(`cpu ${id}`, cpu_stats.cpu_usage.total_usage);
   const memory = memoryInUse(memory_stats);
   const { limit = 0 } = memory_stats;
-  // Without a limit of its own the engine tells the memory of the machine.
+  // For an unlimited container, the engine reports the host's memory.
   const isLimited = limit > 0 && limit < memoryTotal;
   return {
     cpu_percent: nanoseconds === undefined ? undefined : nanoseconds / 10_000_000,

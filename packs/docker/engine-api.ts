@@ -58,7 +58,7 @@ export class EngineRefusal extends Error {}
 
 const BYTES_MAX = 8_388_608;
 
-/** The API of an engine, as far as it only tells things. */
+/** A read-only client for the engine's API. */
 export class EngineApi {
   readonly address: ServiceAddress;
   readonly #base: { readonly url: string; readonly socketPath?: string };

@@ -1,6 +1,6 @@
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 
-/** A data source as Grafana's HTTP API has it, without what it never tells again. */
+/** A data source in Grafana's HTTP API, without its write-only secrets. */
 export interface DataSource {
   readonly uid: string;
   readonly name: string;
@@ -39,11 +39,11 @@ export function dataSourcesOf(server: string): readonly DataSource[] {
 }
 
 /**
- * Makes a data source, or mends it where somebody changed what it leads to. Others are left alone.
- * @param isFresh writes it anyway: what it keeps secret cannot be compared
- * @returns whether anything was written
- * @throws {GrafanaRefusal} for a token that may not; {Error} for another answer
+ * Creates a data source, or restores its target. Others are left alone.
  * Source: https://grafana.com/docs/grafana/latest/developers/http_api/data_source/
+ * @param isFresh forces a write, because secrets cannot be compared
+ * @returns whether anything was written
+ * @throws {GrafanaRefusal} for an unauthorised token; {Error} for other failures
  */
 export async function register(
   source: DataSource,

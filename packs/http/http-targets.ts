@@ -66,7 +66,7 @@ export function readHttpTargets(
   }));
 }
 
-/** A query may hold what is secret, and names are told to everybody. */
+/** Omits the query, which may contain secrets, because all users can see names. */
 function nameOfUrl(target: string): string {
   if (!URL.canParse(target)) return target;
   const { host, pathname } = new URL(target);

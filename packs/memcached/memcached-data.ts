@@ -11,7 +11,7 @@ export function parseStats(text: string): ReadonlyMap<string, string> {
   );
 }
 
-/** What the collector tells of the statistics; what this version does not know is left out. */
+/** Converts statistics to collector data, omitting those that this version lacks. */
 export function memcachedData(stats: ReadonlyMap<string, string>, rate: CollectContext['rate']) {
   const number = (key: string) => {
     const value = Number(stats.get(key) ?? Number.NaN);

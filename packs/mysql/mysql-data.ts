@@ -5,7 +5,7 @@ import { COUNTERS, GAUGES, type Readings } from './queries';
 type Speeds = { readonly [Key in (typeof COUNTERS)[number] as `${Key}/s`]: number | undefined };
 type Gauges = { readonly [Key in (typeof GAUGES)[number]]: number | undefined };
 
-/** What the collector tells of the readings; what this server does not know is left out. */
+/** Converts readings to collector data, omitting those that this server lacks. */
 export function mysqlData({ status, variables, replicas }: Readings, rate: CollectContext['rate']) {
   const number = (key: string) => numberOf(status.get(key) ?? variables.get(key));
   const speed = (key: string) => {
@@ -35,7 +35,7 @@ export function mysqlData({ status, variables, replicas }: Readings, rate: Colle
   };
 }
 
-/** A server without a cluster tells a cluster of none. */
+/** A server without Galera reports a cluster size of zero. */
 function galeraData(status: Readings['status']) {
   const size = numberOf(status.get('wsrep_cluster_size'));
   if (size === undefined || size === 0) return {};

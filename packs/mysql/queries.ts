@@ -8,7 +8,7 @@ export interface Readings {
   readonly replicas: readonly Readonly<Record<string, unknown>>[] | undefined;
 }
 
-/** Values of these grow until the server restarts; told as speeds. */
+/** Counters since the server's start, reported as rates. */
 export const COUNTERS = [
   'questions',
   'com_select',

@@ -25,7 +25,7 @@ export interface Session {
 /** The server lets this user in nowhere, or not to this. */
 export class Refusal extends Error {}
 
-/** Names of the server's refusals that only other parameters or grants mend. */
+/** Errors that need different parameters or grants. */
 const REFUSED =
   /^(?:ER_\w*ACCESS_DENIED\w*|ER_HOST_NOT_PRIVILEGED|ER_HOST_IS_BLOCKED|ER_PLUGIN_IS_NOT_LOADED|AUTH_SWITCH_PLUGIN_ERROR|ER_NOT_SUPPORTED_AUTH_MODE|ER_MUST_CHANGE_PASSWORD\w*)$/;
 const UNAVAILABLE =

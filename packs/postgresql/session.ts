@@ -82,7 +82,10 @@ function close(
   else client.end().catch(() => stream?.destroy());
 }
 
-/** Refusals that only other parameters, a role or pg_hba.conf mend; see appendix A of its manual. */
+/**
+ * Errors that need different parameters, a role or a pg_hba.conf change; see appendix A of the
+ * PostgreSQL manual.
+ */
 const REFUSED = new Set(['28P01', '28000', '3D000', '42501']);
 /** Full, starting, stopping: it is there and serves nobody. */
 const SERVES_NOBODY = new Set(['53300', '57P01', '57P02', '57P03']);

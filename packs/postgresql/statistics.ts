@@ -2,8 +2,8 @@ import type { CollectContext } from '@/agent/collectors/define-collector';
 import { percentOf } from '@/agent/collectors/percent-of';
 
 /**
- * All that is told, as one row of one statement. For PostgreSQL 10 and newer; what the role may not
- * see is null, and with pg_monitor it sees everything here.
+ * All statistics in one row, for PostgreSQL 10 and newer. Values that need pg_monitor are null
+ * without it.
  */
 export const STATISTICS = `
 WITH activity AS (
@@ -95,7 +95,7 @@ const RESTRICTED = {
 type Speeds = { readonly [Key in (typeof COUNTERS)[number] as `${Key}/s`]: number | undefined };
 type Gauges = { readonly [Key in (typeof GAUGES)[number]]: number | undefined };
 
-/** What the collector tells of the row; what is null is left out. */
+/** Converts the row to collector data, omitting nulls. */
 export function postgresqlData(
   row: Readonly<Record<string, unknown>>,
   rate: CollectContext['rate'],

@@ -5,7 +5,7 @@ import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe
 export interface ScrapeTarget {
   readonly name: string;
   readonly url: string;
-  /** What Prometheus adds to whatever a target tells. */
+  /** The target labels that Prometheus adds to each sample. */
   readonly labels: { readonly job: string; readonly instance: string };
   /** Whether a metric of this name is wanted. */
   readonly isWanted: (metric: string) => boolean;

@@ -79,7 +79,7 @@ export interface ManagementReadings {
   readonly members: z.output<typeof membersForm>;
 }
 
-/** So many queues are told one by one: those with most messages. */
+/** Only this many of the longest queues are reported individually. */
 const QUEUES_MAX = 100;
 
 /** @throws {ServiceFault} {@link Refusal} */

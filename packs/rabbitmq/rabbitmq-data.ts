@@ -14,7 +14,7 @@ const COUNTERS = [
 
 type Speeds = { readonly [Key in (typeof COUNTERS)[number] as `${Key}/s`]: number | undefined };
 
-/** What the collector tells of the readings; what this version does not know is left out. */
+/** Converts readings to collector data, omitting those that this version lacks. */
 export function rabbitmqData(
   { overview, node, members, queues, visibleQueues }: ManagementReadings,
   rate: CollectContext['rate'],
@@ -35,7 +35,7 @@ export function rabbitmqData(
     channels: objects.channels,
     consumers: objects.consumers,
     queue_count: objects.queues,
-    // A broker that has had no queue yet tells no totals.
+    // A broker that never had a queue reports no totals.
     messages: totals.messages ?? 0,
     messages_ready: totals.messages_ready ?? 0,
     messages_unacknowledged: totals.messages_unacknowledged ?? 0,

@@ -7,7 +7,7 @@ interface Moment {
   readonly wallMs: number;
 }
 
-/** What the collector tells of an INFO; what this version of Redis does not know is left out. */
+/** Converts INFO to collector data, omitting fields that this version lacks. */
 export function infoData(info: Info, moment: Moment) {
   const number = (key: string) => numberIn(info, key);
   return {

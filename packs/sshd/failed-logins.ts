@@ -2,7 +2,7 @@ import type { Host } from '@/agent/collectors/host';
 
 const FILE = '/var/log/btmp';
 
-/** Size of one record, see utmp(5); where it is not known for sure, nothing is told. */
+/** Record size by architecture; see utmp(5). Other architectures report nothing. */
 const RECORD_BYTES: Readonly<Record<string, number>> = { x86_64: 384, aarch64: 400 };
 
 /**

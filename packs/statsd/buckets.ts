@@ -23,7 +23,7 @@ export function seriesOf(below: string, name: ReceivedName, leaves: readonly Lea
   );
 }
 
-/** `gorets:1|c`: how often something happened. Without any it is told as none. */
+/** A counter such as `gorets:1|c`. An idle one reports zero. */
 export class CounterBucket implements Bucket {
   readonly seriesCount = 2;
   readonly #series: readonly SeriesDescription[];

@@ -7,7 +7,7 @@ export type StatsdType = 'c' | 'g' | 'ms' | 's' | 'h' | 'd';
 export interface StatsdLine {
   readonly name: ReceivedName;
   readonly type: StatsdType;
-  /** As sent: a gauge tells `+4` from `4`, and members of a set are any text. */
+  /** Unparsed, because a gauge distinguishes `+4` from `4` and set members are text. */
   readonly values: readonly string[];
   /** The share of events that is sent: a millionth to 1. */
   readonly rate: number;

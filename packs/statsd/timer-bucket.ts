@@ -68,7 +68,7 @@ export class TimerBucket implements Bucket {
     }
   }
 
-  /** Without any event there is nothing to tell but that. */
+  /** Without events, only the count is reported. */
   flush(seconds: number): Sample[] {
     const spread =
       this.#values === 0

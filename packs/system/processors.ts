@@ -6,10 +6,7 @@ export interface Processors {
   readonly mhz?: number;
 }
 
-/**
- * What the processors are. The file has a block for each of them, and on some machines the kernel
- * interrupts every one to fill it in: not for every ten seconds.
- */
+/** Reads CPU details. Call it rarely: on some hosts the kernel interrupts every CPU for it. */
 export function readProcessors(host: Host): Processors {
   const cpuinfo = parseCpuinfo(host.tryText('/proc/cpuinfo') ?? '');
   const ratedKhz = Number(host.tryText(RATED_CLOCK_KHZ)) || undefined;
@@ -26,7 +23,7 @@ const RATED_CLOCK_KHZ = '/sys/devices/system/cpu/cpu0/cpufreq/cpuinfo_max_freq';
 const MODEL_KEYS = ['model name', 'Processor', 'cpu model', 'cpu'];
 const MHZ_KEYS = ['cpu MHz', 'clock'];
 
-/** Model and clock of the first processor in the text of `/proc/cpuinfo`, as far as it has them. */
+/** The first CPU's model and frequency from `/proc/cpuinfo`, if present. */
 export function parseCpuinfo(text: string): Partial<Processors> {
   const values = new Map<string, string>();
   for (const line of text.slice(0, FIRST_PROCESSOR_CHARS_MAX).split('\n')) {
@@ -41,13 +38,13 @@ export function parseCpuinfo(text: string): Partial<Processors> {
 
 const FIRST_PROCESSOR_CHARS_MAX = 8 * 1024;
 
-/** On small ARM boards the processor has no name, but the board has; it ends with a zero byte. */
+/** Small ARM boards name the board, NUL-terminated, instead of the CPU. */
 function boardModel(host: Host): string | undefined {
   const model = host.tryText('/sys/firmware/devicetree/base/model');
   return model?.replaceAll('\0', '').trim() || undefined;
 }
 
-/** How many processors run now: they come and go on some virtual machines. */
+/** The number of online CPUs, which can change on virtual machines. */
 export function countProcessors(host: Host): number | undefined {
   const online = host.tryText('/sys/devices/system/cpu/online');
   return online === undefined ? undefined : countInRanges(online);

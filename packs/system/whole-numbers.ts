@@ -3,11 +3,8 @@ const TAB = 9;
 const ZERO = 48;
 
 /**
- * The numbers between `from` and `to` of a text of the kernel, separated by spaces. What is not a
- * run of decimal digits comes out as `NaN`, so that a caller can say which line was wrong.
- *
- * Reads character by character: a machine with many processors has thousands of such numbers in one
- * file, and cutting each out of it first costs several times more.
+ * Parses space-separated decimal integers between `from` and `to`; invalid ones become `NaN`. It
+ * scans characters, which is several times faster than splitting on hosts with many CPUs.
  */
 export function wholeNumbers(text: string, from: number, to: number): number[] {
   const numbers: number[] = [];

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-// Whole, because a Node too old for `parseArgs` must get as far as being told so.
+// A default import, so that a Node.js without `parseArgs` reaches the version check.
 import util from 'node:util';
 import { userDataDirectory } from '../../common/node/install-layout.mjs';
 import { isCheckout, root } from './set-up.mjs';

@@ -1,5 +1,5 @@
-// What has to be there before anything of the project runs: made when it is missing or out of date.
-// Whole, because a Node too old for `statfsSync` must get as far as being told so.
+// Installs and builds whatever is missing or outdated.
+// The default import lets a Node.js without `statfsSync` reach the version check.
 import fs, { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -146,7 +146,7 @@ async function makeTogether(products) {
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, mark);
     });
-    // All have to end before a failure is told: nobody kills what is still being built.
+    // Wait for all builds before reporting a failure, so that none is left running.
     const ends = await Promise.allSettled(makings);
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
   });

@@ -2,7 +2,7 @@ const isTerminal = process.stdout.isTTY === true;
 let isQuiet = false;
 const NAME_WIDTH = 22;
 
-/** A failure that is told in one sentence, without a stack. */
+/** An expected failure, printed without a stack trace. */
 export class Trouble extends Error {}
 
 /** Prints no more of the stages that are under way: somebody is stopping them. */

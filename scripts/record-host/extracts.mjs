@@ -31,7 +31,7 @@ function firstLines(text, count) {
   return `${text.split('\n').slice(0, count).join('\n')}\n`;
 }
 
-/** Flags are long and the same for each processor: whole for the first, a few for the others. */
+/** Flags are the same for each CPU, so only the first keeps all of them. */
 function shortFlags(text) {
   let count = 0;
   return text.replace(/^(flags|bugs|vmx flags)(\s*:)(.*)$/gm, (line, key, colon, rest) => {

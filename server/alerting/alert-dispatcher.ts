@@ -29,7 +29,7 @@ export interface DispatchInput extends Changed {
   readonly isSettings: boolean;
 }
 
-/** Of the time that passes, at most this part goes into finding out why nobody is told. */
+/** Limits the share of time spent explaining suppressions. */
 const HOLDS_SHARE = 20;
 
 /**
@@ -55,7 +55,7 @@ export class AlertDispatcher {
     this.#writer = parts.writer;
   }
 
-  /** @param listening of the desk before, where this server has heard reports all the time */
+  /** @param listening from the previous dispatcher, if reports arrived without interruption */
   static async open(deps: AlertDispatcherDeps, listening?: Listening): Promise<AlertDispatcher> {
     const { database, clock, source } = deps;
     await mergeFallbackLog(deps);
@@ -81,7 +81,7 @@ export class AlertDispatcher {
     return this.#feed.listening;
   }
 
-  /** Nothing could be heard for a while: nobody is silent because of that. */
+  /** Restarts the grace period, so that a server outage does not make nodes stale. */
   listenAnew(): void {
     this.#feed.listenAnew();
   }

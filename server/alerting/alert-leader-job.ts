@@ -12,11 +12,11 @@ export interface AlertLeaderJobDeps extends AlertDispatcherDeps {
   readonly onMessages: () => void;
 }
 
-/** Nodes fall silent without telling. */
+/** Polled, because nodes become stale without an event. */
 const ROUND_MS = 2_000;
 /** What changes together is looked at together. */
 const GATHER_MS = 50;
-/** Without a look for so long, reports may not have been heard either. */
+/** After a longer gap between rounds, reports may have been missed too. */
 const DEAF_MS = 15_000;
 
 /** Has alerting done by the one server that holds the claim: from the first report to the queue. */
@@ -26,7 +26,7 @@ export class AlertLeaderJob {
   #desk: AlertDispatcher | undefined;
   readonly #news = new PendingEvents();
   readonly #tellers: NotifierReturn;
-  /** Since when reports come in, while it waits for those who told people. */
+  /** Since when reports have arrived, while waiting for fallback notifiers. */
   #listening: Listening | undefined;
   #lookedMs: number;
   #looking: Promise<void> = Promise.resolve();

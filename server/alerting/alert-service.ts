@@ -60,7 +60,7 @@ function alertReads({ database, entries, samples, bus, clock }: AlertServiceDeps
 }
 
 function alertChanges({ database, entries, audit, bus, clock }: AlertServiceDeps) {
-  /** @returns after it is written: whoever holds the engine hears of it by the bus */
+  /** @returns after the write; the bus informs the server that runs the engine */
   async function take(
     id: string,
     ack: Parameters<typeof requestAck>[2],

@@ -38,7 +38,7 @@ export async function readAlertSettings(
   };
 }
 
-/** That a channel fails is told through the others, and never through itself, whatever routes there are. */
+/** Routes a channel's failure to all other channels, regardless of configured routes. */
 function routesOfTrouble(channels: readonly StoredChannel[]): readonly AlertRoute[] {
   return channels.flatMap((failing) => {
     const others = channels.filter(({ id, trouble }) => id !== failing.id && trouble === null);
@@ -52,7 +52,7 @@ function routesOfTrouble(channels: readonly StoredChannel[]): readonly AlertRout
   });
 }
 
-/** A zone is heard through relays alone when whoever of it reports by himself is one of them. */
+/** A zone depends on its relays if only relays report directly. */
 async function readFleet(sql: Sql): Promise<AlertFleet> {
   const { rows } = await sql.query<{ nodes: number; zone: string | null; relays: string[] }>(
     `WITH node AS (

@@ -34,7 +34,7 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
   none: 'unknown',
 };
 
-/** Takes what Prometheus' Alertmanager says, so that one place tells people of everything. */
+/** Receives Alertmanager alerts, so that all notifications come from one place. */
 export function createAlertmanagerService({
   database,
   audit,

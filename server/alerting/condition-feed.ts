@@ -48,8 +48,8 @@ export interface ConditionFeedDeps {
 const NODES_AT_ONCE = 100;
 
 /**
- * How everything stands, read from where ingest has written it: so that what was back-filled, or came
- * twice, is no news. Knows what was wrong, and so sees its end.
+ * Reads current conditions from the database, so that backfilled and duplicate reports cause no
+ * alerts. It remembers problems to detect recoveries.
  */
 export class ConditionFeed {
   readonly #deps: ConditionFeedDeps;
@@ -63,7 +63,7 @@ export class ConditionFeed {
     for (const condition of deps.known) this.#keep(condition);
   }
 
-  /** Nothing could be heard until now: nobody is silent because of that. */
+  /** Restarts the grace period, so that a server outage does not make nodes stale. */
   listenAnew(): void {
     this.#listening = fromNowOn(this.#deps.clock);
   }
@@ -178,7 +178,7 @@ export class ConditionFeed {
   }
 }
 
-/** What others tell is compared as a whole, whichever nodes it is about. */
+/** External alerts are compared as one set, regardless of node. */
 function placeOf({ kind, nodeId }: Condition): string {
   return kind === 'external' ? '' : (nodeId ?? '');
 }

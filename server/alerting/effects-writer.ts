@@ -33,7 +33,7 @@ export interface EffectsWriterDeps {
 
 /** What else is known of the moment. */
 interface Moment {
-  /** Those that the engine has heard of. */
+  /** Acknowledgements that the engine has processed. */
   readonly acks: readonly AckRequest[];
   readonly holds: Suppressions;
 }
@@ -41,7 +41,7 @@ interface Moment {
 /** Of one statement: others wait for the connection meanwhile. */
 const MEMBERS_AT_ONCE = 500;
 
-/** Writes what came of a moment: what was told, and the messages that tell it, stand or fall together. */
+/** Commits an evaluation's notification log and messages atomically. */
 export class EffectsWriter {
   readonly #deps: EffectsWriterDeps;
   readonly #record: IncidentRecord;

@@ -7,12 +7,12 @@ import { findNodesNamed, placeOf, type WatchedNode } from './node-condition-quer
 export const EXTERNAL_ALERT_TTL_MS = 3 * 86_400_000;
 /** Distinguishes the alerts of our rule files from those of Alertmanager. */
 export const RULE_FINGERPRINT_PREFIX = 'rule:';
-/** A channel has so long to come back before others hear of it. */
+/** How long a channel may fail before the others are notified. */
 const TROUBLE_MS = 300_000;
 /** A rollback is an event, so its alert resolves by itself. */
 const ROLLBACK_ALERT_MS = 3_600_000;
 
-/** What is about no node of ours: told by other monitors, and channels through which nothing gets. */
+/** Conditions without a node: external alerts and failing channels. */
 export async function findExternalConditions(
   sql: Sql,
   nowMs: number,
@@ -94,7 +94,7 @@ function instanceOf({ instance, host }: StoredExternal['labels']): string {
   return instance ?? host ?? '';
 }
 
-/** What the alert of a failing channel is called, for the route that tells the others of it. */
+/** The check name of a channel's failure alert, used for routing. */
 export function channelCheck(name: string): string {
   return `channels.${wordOf(name)}`;
 }

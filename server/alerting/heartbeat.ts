@@ -19,10 +19,7 @@ const NAME = 'heartbeat';
 const EVERY_MS = 60_000;
 const TIMEOUT_MS = 10_000;
 
-/**
- * Asks for an address every minute, as long as alerting works: whoever answers there notices when it
- * stops, and tells people by himself. Without an address nobody is asked.
- */
+/** A dead man's switch: requests the configured URL, if any, every minute while alerting works. */
 export class HeartbeatSender {
   readonly #deps: HeartbeatSenderDeps;
   readonly #stop = new AbortController();

@@ -5,13 +5,13 @@ import type { DispatchInput } from './alert-dispatcher';
 export const WATCHED_EVENTS = ['checks', 'groups', 'alerts', 'resync'] as const;
 type Heard = LiveEventOf<(typeof WATCHED_EVENTS)[number]>;
 
-/** What only time or other servers change: the fleet, and news that were missed. */
+/** Refresh interval for fleet changes and missed events. */
 const SETTINGS_MS = 60_000;
 
 /** What comes of alerting itself, or is no matter of it. */
 const UNHEARD: readonly LiveEventOf<'alerts'>['what'][] = ['incident', 'delivery', 'tellers'];
 
-/** What was heard since the last look. */
+/** Events since the last evaluation. */
 export class PendingEvents {
   #nodeIds = new Set<string>();
   /** Something may have been missed: everything is to be looked at. */
@@ -36,7 +36,7 @@ export class PendingEvents {
     return !UNHEARD.includes(what);
   }
 
-  /** Whether an agent told people while this server was away: a desk that does not know of it is of no use. */
+  /** Whether a fallback log has arrived, which makes the current dispatcher outdated. */
   takeTold(): boolean {
     const isTold = this.#isTold;
     this.#isTold = false;

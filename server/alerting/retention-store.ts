@@ -8,7 +8,7 @@ const INCIDENTS_MS = 400 * DAY_MS;
 const DELIVERIES_MS = 90 * DAY_MS;
 const ROWS_AT_ONCE = 1_000;
 
-/** Deletes what is old; for a chore that runs now and then. The last number that was given stays. */
+/** Deletes expired alerts, preserving the last incident number. */
 export async function expireAlerts(database: Database, nowMs: number): Promise<void> {
   const old = new Date(nowMs - INCIDENTS_MS);
   await inTurns(database, {

@@ -48,8 +48,9 @@ export function createRouteService(deps: RouteServiceDeps) {
     },
 
     /**
-     * Who would hear of an alert, if it came again, by the routes as they are or might be.
-     * @throws {AppError} NOT_FOUND for an unknown alert; INVALID for a group set or time zone that is none
+     * Previews an alert's recipients with current or proposed routes.
+     * @throws {AppError} NOT_FOUND for an unknown alert; INVALID for an invalid group expression or
+     *   time zone
      */
     async preview({ incidentId, route, atMs }: RouteRequest): Promise<RouteAnswer> {
       if (route !== undefined) checkRoute(route);

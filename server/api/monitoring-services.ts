@@ -39,7 +39,7 @@ export interface MonitoringServicesDeps {
 
 export type MonitoringServices = ReturnType<typeof createMonitoringServices>;
 
-/** What people may ask of what nodes told: checks, groups, roles, packs, dashboards; and of the nodes themselves. */
+/** Services for reported checks, groups, roles, packs and dashboards, and for node requests. */
 export function createMonitoringServices(deps: MonitoringServicesDeps) {
   const { database } = deps;
   return {

@@ -132,7 +132,7 @@ function isConfiguration(error: unknown): boolean {
   return AppError.is(error) && error.code === 'INVALID' && error.message.startsWith('DATABASE_URL');
 }
 
-/** A bug: whoever mends it needs to see where. */
+/** Unexpected errors include their stack trace. */
 function stackOf(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

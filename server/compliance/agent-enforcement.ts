@@ -12,7 +12,7 @@ export interface AgentEnforcementDeps extends KillSwitchDeps {
 
 type OrdersOf = (nodeId: string) => EnforcementConfig;
 
-/** Tells agents what not to change, and hears how their kill switch stands. */
+/** Pushes change restrictions to agents and receives their kill switch state. */
 export class AgentEnforcement {
   readonly #deps: AgentEnforcementDeps;
   /** One read and one signature for all agents that an event wakes: a pause waits for no more. */

@@ -109,7 +109,7 @@ function complianceReads(deps: ComplianceServiceDeps) {
 
     history: (query: RuleHistoryQuery) => findRuleEvents(database, query),
 
-    /** Every file of rules that a node has, as it told them. */
+    /** A node's reported rule files. */
     onNode: (nodeId: string): Promise<readonly RulesDescriptor[]> =>
       documents.list(nodeId, 'rules'),
 

@@ -17,10 +17,10 @@ import { addedUp, timesOf } from './score-store';
 const MEMBERS_MAX = 500;
 const RULES_MAX = 1_000;
 
-/** A rule of all that its file has: what is told of it besides how it stands. */
+/** A rule's reported details, without its status. */
 const detail = rulesDescriptor.shape.rules.element;
 
-/** Reads how nodes stand with their rules; that is written by ingest, see `saveRules`. */
+/** Reads rule status. Ingest writes it; see `saveRules`. */
 export function createComplianceStore(database: Database) {
   return {
     /** Each rule over all nodes, in the order of their names. */

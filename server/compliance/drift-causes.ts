@@ -42,7 +42,7 @@ export function driftCauses(
   };
 }
 
-/** A node that is away keeps its logs for itself, and what the server knows is told all the same. */
+/** An offline node's logs are unavailable, but the server's data is still returned. */
 async function tracesOf(
   ask: AskNode,
   nodeId: string,

@@ -43,8 +43,8 @@ export function killSwitch(deps: KillSwitchDeps) {
 }
 
 /**
- * Writes a position with its audit entry, and has agents and pages told.
- * @param decide gives the position and the serial that it has to exceed; nothing leaves all as it is
+ * Saves a state with its audit entry, and publishes it to agents and pages.
+ * @param decide returns the state and the serial to exceed, or nothing for no change
  */
 export async function moveSwitch(
   { database, audit, bus, clock, entries }: KillSwitchDeps,

@@ -1,7 +1,7 @@
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 
-/** After a node told of its files of rules: how it stands with each, to be counted over the fleet. */
+/** Indexes a node's reported rule status for fleet counts. */
 export async function saveRules(sql: Sql, nodeId: string): Promise<void> {
   await sql.query(
     `DELETE FROM "NodeRule" old WHERE "nodeId" = $1 AND NOT EXISTS (${TOLD}

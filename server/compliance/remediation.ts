@@ -45,9 +45,9 @@ export function remediation({ ask, audit, clock, timeline }: RemediationDeps) {
     },
 
     /**
-     * The audit log has who asked before the node hears of it, and then what came of it.
-     * @throws {AppError} FORBIDDEN without the grant `enforce`; CONFLICT for rules that only look;
-     * or whatever keeps the node from answering
+     * Audits the request before sending it, and then its outcome.
+     * @throws {AppError} FORBIDDEN without the `enforce` grant; CONFLICT for audit-only rules; or
+     *   the request's failure
      */
     async enforce(nodeId: string, rules: string, by: Actor): Promise<EnforcedRules> {
       const call = { path: 'compliance.enforce', type: 'mutation' } as const;

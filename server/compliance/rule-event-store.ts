@@ -29,7 +29,7 @@ export async function addRuleEvents(
   );
 }
 
-/** Which of the files that something happened to are generators: their node has told of them before. */
+/** Identifies generators among the events' files, from earlier reports. */
 export async function findGenerators(
   sql: Sql,
   nodeId: string,
@@ -84,7 +84,7 @@ function stateOf(stored: string): ComplianceState {
   return COMPLIANCE_STATES.find((state) => state === stored) ?? 'unknown';
 }
 
-/** Deletes what happened before; for a chore that runs now and then. */
+/** Deletes expired rule events. */
 export async function expireRuleEvents(database: Database, beforeMs: number): Promise<void> {
   for (;;) {
     const { affected } = await database.query(

@@ -37,7 +37,7 @@ export async function saveConfirmed(sql: Sql, nodeId: string, { serial, pause }:
   );
 }
 
-/** An earlier pause confirms nothing: the node may have heard of its end from a peer. */
+/** An earlier pause is no confirmation, because a peer may have ended it. */
 export async function findSwitchView(sql: Sql): Promise<FleetSwitchView> {
   const { serial, pause } = await findSwitch(sql);
   const { rows } = await sql.query<Omit<FleetSwitchView, 'pause'>>(

@@ -26,8 +26,8 @@ export async function findWaivers(sql: Sql, nowMs: number, rules?: string): Prom
 }
 
 /**
- * Those that hold as agents are told them, by node; those of all nodes and of groups under `''`.
- * @param only leaves out those of other nodes
+ * Active waivers by node, in the agent's format. Fleet and group waivers are under `''`.
+ * @param only excludes other nodes
  */
 export async function findNodeWaivers(
   sql: Sql,

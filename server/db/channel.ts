@@ -2,9 +2,9 @@ import type { Cancel } from '@/common/base/clock';
 import type { Sql } from './database';
 
 export interface Follower {
-  /** What another server told. */
+  /** Receives another server's message. */
   hear(body: string): void;
-  /** Something may have been told and not heard: look in the database. */
+  /** Messages may have been lost, so reload from the database. */
   missed(): void;
 }
 
@@ -16,13 +16,13 @@ export interface OtherServer {
   readonly address: string;
   /** When it came, or came back, by the clock of the database. */
   readonly sinceMs: number;
-  /** Fingerprint of the key that it signs with; empty until it has told. */
+  /** Its signing key's fingerprint; empty until announced. */
   readonly keyId: string;
 }
 
 /**
- * What the servers on one database tell one another; nobody hears himself. It is quick and may get
- * lost with a connection or a process: followers are told then that they may have missed something.
+ * Best-effort messages between servers that share a database, not echoed to the sender. Followers
+ * are notified of possible losses.
  */
 export interface Channel {
   /** Whether other servers may work on the same database. */
@@ -31,11 +31,11 @@ export interface Channel {
   readonly id: string;
   /** The other servers, as of some seconds ago; the longest there first. */
   readonly others: readonly OtherServer[];
-  /** Tells the others, for as long as this server runs, by which key agents know it. */
+  /** Announces this server's key to the others while it runs. */
   showKey(keyId: string): Promise<void>;
-  /** Tells the others soon. A body has at most `BODY_BYTES_MAX`. */
+  /** Publishes asynchronously. A body has at most `BODY_BYTES_MAX`. */
   tell(topic: string, body: string): void;
-  /** Within a transaction: the others hear it when it commits, or never. */
+  /** Publishes only if the transaction commits. */
   tellWithin(sql: Sql, topic: string, body: string): Promise<void>;
   follow(topic: string, follower: Follower): Cancel;
 }

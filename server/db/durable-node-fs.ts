@@ -3,11 +3,9 @@ import type { PGlite, PGliteOptions } from '@electric-sql/pglite';
 import { NodeFS } from '@electric-sql/pglite/nodefs';
 
 /**
- * Files of a real directory, with a real fsync. The file system that PGlite brings has none: what
- * PostgreSQL believes to be on the disk is then lost by a power cut, and the database with it.
- *
- * PostgreSQL must be told to call it: without `-F`, and with `wal_sync_method=fsync`, since the
- * `fdatasync` of this build succeeds without doing anything. See `assertDurable`.
+ * A file system with a real fsync. PGlite's own has none, so a power cut can destroy the database.
+ * PostgreSQL must run without `-F` and with `wal_sync_method=fsync`, because this build's
+ * `fdatasync` does nothing. See `assertDurable`.
  */
 export class DurableNodeFS extends NodeFS {
   #syncs = 0;

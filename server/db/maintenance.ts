@@ -7,7 +7,7 @@ export interface MaintenanceOptions {
   readonly ask: <Row>(text: string, limitMs: number) => Promise<readonly Row[]>;
   /** How many others wait for the connection. */
   readonly waiting: () => number;
-  /** Whether the disk has space for what chores write: one that cannot write ends PostgreSQL. */
+  /** Whether the disk has space for maintenance. A failed write stops PostgreSQL. */
   readonly hasSpace: () => boolean;
   readonly clock: Clock;
   readonly log: Log;
@@ -144,7 +144,7 @@ const CHORES: readonly Chore[] = [
     of: 'TRUE',
   },
   {
-    // Plans that were made for a small table are kept until this tells PostgreSQL otherwise.
+    // PostgreSQL keeps plans for a small table until it is analysed.
     name: 'analyze tables that grew',
     isDue: (_, walBytes) => walBytes > WAL_BYTES_IDLE,
     command: 'ANALYZE',

@@ -185,7 +185,7 @@ export class PgliteEngine {
     });
   }
 
-  /** In two halves, so that a process that was stopped for a while hears the answer first. */
+  /** Waits in two halves, so that a resumed process reads the response before timing out. */
   #watch(thread: PgliteThread, limitMs: number): () => void {
     const { clock } = this.#options;
     const kill = () => void thread.kill(`a statement took longer than ${limitMs / 1000} s`);
@@ -235,7 +235,7 @@ function shortVersion(version: string): string {
 const OPEN_LIMIT_MS = 120_000;
 const CLOSE_LIMIT_MS = 10_000;
 const RETRY_DELAY_MS = 1_000;
-/** However often it takes: whoever frees the disk shall find the server there. */
+/** Retried indefinitely, so that the server recovers when space is freed. */
 const FULL_RETRY_DELAY_MS = 5_000;
 const FAILURE_WINDOW_MS = 60_000;
 const FAILURES_MAX = 3;

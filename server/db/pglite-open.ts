@@ -38,10 +38,9 @@ export async function openPglite(
 }
 
 /**
- * Proves that a commit reaches the disk, since nothing else would tell: an update of PGlite that
- * goes around the hook of `DurableNodeFS` answers just the same, and faster.
- *
- * @throws {Error} when PostgreSQL does not ask for fsync, or when asking has no effect.
+ * Verifies that commits reach the disk. A PGlite update could otherwise bypass `DurableNodeFS`
+ * unnoticed.
+ * @throws {Error} if fsync is not requested or has no effect
  */
 export async function assertDurable(
   pglite: PGlite,
@@ -87,8 +86,8 @@ const LONGJMP = 100;
 const LOGGED = /\b(FATAL|PANIC):/;
 
 /**
- * PGlite's own writes byte arrays as text, digit by digit. What is no text goes to PostgreSQL in its binary
- * form, which its types do not tell: two fifths less processor time for an insert of 240 kB.
+ * PGlite serialises byte arrays as text by default. Non-string results are sent in binary, although
+ * its types omit this, which saves 40% of the CPU time of a 240 kB insert.
  */
 const serializers = {
   17: (bytes: Uint8Array) => bytes as unknown as string,

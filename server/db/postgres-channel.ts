@@ -24,13 +24,12 @@ const STATEMENT_LIMIT_MS = 5_000;
 const TOLD_AT_ONCE = 200;
 const OUTGOING_MAX = 10_000;
 
-/** A message is `<server> <topic> <body>`; this topic says that the server could not tell everything. */
+/** Messages are `<server> <topic> <body>`. This topic reports lost messages. */
 const GAP = 'gap';
 
 /**
- * LISTEN and NOTIFY on a connection of their own. Followers are told that they may have missed
- * something when that connection was lost, when another server says that its own was, and when a
- * server is gone, which may have died between a commit and its news.
+ * LISTEN and NOTIFY on a dedicated connection. Followers are notified of possible losses when any
+ * server's connection fails, or a server disappears, perhaps between a commit and its message.
  */
 export class PostgresChannel implements Channel {
   readonly isShared = true;

@@ -44,7 +44,7 @@ export interface PostgresDatabaseOptions {
   readonly statementLimitMs?: number;
   /** A transaction that takes longer is rolled back. Default 60 s. */
   readonly transactionLimitMs?: number;
-  /** Connections for statements; one more is held for news. Default 10. */
+  /** Query connections; default 10. One more is used for notifications. */
   readonly connectionsMax?: number;
   readonly migrationsDirectory?: string;
 }

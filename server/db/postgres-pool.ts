@@ -12,7 +12,7 @@ export interface PostgresPoolOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly statementLimitMs: number;
-  /** Default 10. Three more are held for news, migrations and what a person looks up. */
+  /** Default 10. Three more are reserved for notifications, migrations and interactive lookups. */
   readonly connectionsMax: number;
 }
 

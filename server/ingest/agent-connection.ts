@@ -67,7 +67,7 @@ export interface AgentConnection {
   /** The desired state as it is, then each later one, until `signal` ends it. */
   desired(signal: AbortSignal): AsyncIterable<DesiredState>;
 
-  /** What the agent is told of zones, now and whenever it changes, until `signal` ends it. */
+  /** Streams the zone configuration until `signal` aborts. */
   zones(self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneConfig>;
 
   /** What the agent has of that. @throws {AppError} INVALID for a line that names no key */
@@ -79,10 +79,10 @@ export interface AgentConnection {
   /** @throws {AppError} INVALID for an answer to what this node was not asked, or not any more */
   answer(answer: AgentResponse): void;
 
-  /** How the agent tells people of alerts without a server, now and whenever that changes, until `signal` ends it. */
+  /** Streams the fallback alerting configuration until `signal` aborts. */
   alerts(signal: AbortSignal): AsyncIterable<FallbackConfig>;
 
-  /** What the agent told people meanwhile; from here on this server knows it. */
+  /** Records the agent's fallback notifications. */
   alertsTold(told: SavedAlerts): Promise<void>;
 
   /** What somebody at its machine asks about its alerts; see `AgentAlertRequest` for the answers. */

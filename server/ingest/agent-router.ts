@@ -23,7 +23,7 @@ import { interleave, type Source } from '@/server/platform/live/interleave';
 import type { AgentConnection } from './agent-connection';
 import { agentProcedure, agentRouterOf, unauthenticatedProcedure } from './agent-trpc';
 
-/** What an agent is told on the topics that it follows, now and whenever it changes, until `signal` ends it. */
+/** Streams the configuration of the subscribed topics until `signal` aborts. */
 function configSubscription(
   connection: AgentConnection,
   { enforcement, desired, questions, zones, alerts, packs }: ConfigTopics,

@@ -269,7 +269,7 @@ function storableFacts({ collector, json }: Facts): Facts {
 
 type Facts = Report['facts'][number];
 
-/** Tells the timeline when the clock of a node is found wrong, and when it is right again. */
+/** Records the start and end of a node's clock skew on the timeline. */
 async function recordSkew(
   deps: EntryDeps,
   nodeId: string,
@@ -281,7 +281,7 @@ async function recordSkew(
   await recordEntry(deps, { kind: 'node-clock', nodeId, text: now ?? 'clock is back in sync' });
 }
 
-/** Tells the timeline that a node names more series than are kept of one. */
+/** Records on the timeline that a node exceeds its series limit. */
 async function recordExcess(deps: EntryDeps, nodeId: string): Promise<void> {
   const text = `exceeds the limit of ${SERIES_PER_NODE_MAX} series per node or 2,000 bytes per series name, so some series are dropped: disable a collector, or drop a label with many or long values`;
   await recordEntry(deps, { kind: 'samples-lost', nodeId, text });

@@ -19,8 +19,8 @@ const SUBSCRIPTIONS_MAX = 12;
 const OPEN_FIRST = 'Open a session first: sign the challenge and call "open".';
 
 /**
- * tRPC as agents speak it: no transformer, frames by `common/protocol/wire.ts`. What is told to an
- * agent is an expected failure's own sentence, or nothing but that something failed.
+ * tRPC for agents: no transformer, framed by `common/protocol/wire.ts`. Only expected errors expose
+ * their message.
  */
 const t = initTRPC.context<AgentContext>().create({
   isDev: false,

@@ -13,14 +13,14 @@ export interface CheckedReport {
   readonly vitals: VitalValues;
 }
 
-/** Whether it tells anything but samples. */
+/** Whether it contains anything besides samples. */
 export function hasParts(report: Report): boolean {
   return Object.values(report).some(
     (part) => part !== report.frames && Array.isArray(part) && part.length > 0,
   );
 }
 
-/** Nothing is taken of a node that is shut out, whatever its connection was told of that. */
+/** Rejects reports of a blocked node, even on a connection that is still open. */
 export class NotAdmittedError extends AppError {
   constructor() {
     super('BUSY', 'This node is no longer admitted. Open another session.');

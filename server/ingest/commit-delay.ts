@@ -11,9 +11,9 @@ const SIBLINGS = 30;
 const SECOND_MS = 1_000;
 
 /**
- * When to commit, as `commit_delay` and `commit_siblings` of PostgreSQL say it. A transaction costs as much as
- * twenty reports in it; begun for each that comes, a fleet keeps the database busy all the time, and pages wait.
- * Nothing waits in a small fleet, and in none does news, or a backlog, whose next report follows the answer.
+ * Group commit, like PostgreSQL's `commit_delay` and `commit_siblings`. A transaction costs as much
+ * as twenty reports, so one per report would starve pages. Small fleets, events and backlogs are
+ * not delayed.
  */
 export class CommitDelay {
   readonly #clock: Clock;
@@ -24,7 +24,7 @@ export class CommitDelay {
   #waiting = 0;
   #cancel: Cancel | undefined;
 
-  /** @param onDue told when all that was added is to be committed */
+  /** @param onDue called when the batch should be committed */
   constructor(clock: Clock, onDue: () => void) {
     this.#clock = clock;
     this.#onDue = onDue;

@@ -17,8 +17,8 @@ export interface CommitReportsDeps {
 }
 
 /**
- * Writes reports in one transaction, then makes their samples readable and tells the pages.
- * @returns those that were new; the others were here already and changed nothing.
+ * Writes reports in one transaction, then publishes their samples and updates pages.
+ * @returns the new reports; duplicates change nothing
  */
 export async function commitReports(
   deps: CommitReportsDeps,

@@ -22,9 +22,8 @@ interface Waiting {
 }
 
 /**
- * What may wait, in reports of a few samples; beyond it agents are told to come back, and keep what they have.
- * There is room for those of a whole fleet: an agent that waits costs nothing, while thousands that are refused
- * ask again and again, and leave the event loop no turn for the commit.
+ * Queue capacity in small reports. Beyond it, agents keep their data and retry. It fits a whole
+ * fleet, because waiting is free while mass retries starve the commit.
  */
 const QUEUE_MAX = 32_000;
 /**
@@ -46,8 +45,8 @@ const LONG_BATCH_MAX = 2_048;
 const TIMES_KEPT = 512;
 
 /**
- * The queue before the database: while it is busy reports gather, and then go in one transaction,
- * for its one connection and one fsync are what there is least of. An agent hears after the commit.
+ * Batches reports into one transaction while the database is busy, because its connection and fsync
+ * are the bottleneck. Reports are acknowledged after the commit.
  */
 export function createCommitter({ commit, health, clock }: CommitterDeps) {
   const queue: Waiting[] = [];

@@ -33,13 +33,12 @@ export interface LiveSessionsDeps {
   readonly standing: (nodeIds: readonly string[]) => Promise<ReadonlyMap<string, SessionStatus>>;
 }
 
-/** What another server told may be lost with the connection that carried it. */
+/** Polled, because messages from other servers can be lost. */
 const LOOK_EVERY_MS = 15_000;
 
 /**
- * Ends sessions as the bus says, within the same turn: all of a node, or all but the newest, which
- * may be with another server. Whatever the bus did not say is found in the database: at once when
- * news may have been missed, and within fifteen seconds when that went unnoticed.
+ * Ends a node's sessions, or all but its newest on any server, synchronously on bus events. The
+ * database is checked after missed events and every fifteen seconds.
  */
 export function createLiveSessions({ bus, clock, log, standing }: LiveSessionsDeps): LiveSessions {
   const byNode = new Map<string, Map<string, LiveSession>>();

@@ -22,8 +22,8 @@ export interface Arrival {
 }
 
 /**
- * Writes what reports tell of the set-up, checks and groups of their nodes, in the caller's
- * transaction. Of each node there is one at most.
+ * Writes reported documents, checks and groups in the caller's transaction. It accepts at most one
+ * report per node.
  */
 export type WriteMonitoring = (sql: Sql, arrivals: readonly Arrival[]) => Promise<void>;
 

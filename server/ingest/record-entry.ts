@@ -11,7 +11,7 @@ export interface EntryDeps {
   readonly clock: Clock;
 }
 
-/** Puts what the server noticed of a node on the timeline, and tells those who look at it. */
+/** Records and publishes a timeline entry about a node. */
 export async function recordEntry(
   { database, entries, bus, clock }: EntryDeps,
   noticed: { readonly kind: TimelineKind; readonly nodeId: string; readonly text: string },

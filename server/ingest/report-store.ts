@@ -61,8 +61,8 @@ const VITALS = [
 const DISK = ['diskPercent', 'diskTotalBytes', 'diskUsedBytes', 'diskMount'];
 
 /**
- * The ids are told twice: else PostgreSQL, which cannot count what a function gives, reads all nodes. It
- * compares each node with each report as soon as it expects few of them; so admission is no condition here.
+ * IDs are passed twice, because PostgreSQL cannot estimate a function's rows and would scan all
+ * nodes. Admission is not filtered here, because a low estimate causes a nested loop.
  */
 const SAVE = `
   UPDATE "Node" node SET "lastReportAt" = greatest(node."lastReportAt", $2),

@@ -29,7 +29,7 @@ type OpenedSession = Extract<OpenResult, { readonly kind: 'opened' }>;
 
 const REPLACED = 'replaced by a newer connection from this node';
 
-/** Opens sessions and tells everybody who has to know: pages, the node's other sessions. */
+/** Opens sessions and notifies pages and the node's other sessions. */
 export function createSessionOpener(deps: SessionOpenerDeps) {
   const { bus, log, live } = deps;
 

@@ -31,13 +31,13 @@ export function createMetricService({ store, forward }: MetricServiceDeps) {
       return store.rows(nodeId);
     },
 
-    /** Tells the pages that watch a node what was just applied. */
+    /** Publishes applied frames to pages that watch the node. */
     publish(nodeId: string, frames: readonly SeriesFrame[]): void {
       watches.publish(nodeId, frames);
       forward?.(frames);
     },
 
-    /** Tells the pages that watch any of its series what another server took in. */
+    /** Publishes another server's frame to pages that watch its series. */
     publishForeign(frame: SeriesFrame): void {
       watches.publishForeign(frame);
     },

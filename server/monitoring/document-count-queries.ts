@@ -6,13 +6,13 @@ const NODES_MAX = 1_000;
 
 export interface Counted<Document> {
   readonly document: Document;
-  /** How many nodes told just this one. */
+  /** The number of nodes that reported this version. */
   readonly nodes: number;
 }
 
 /**
- * What nodes told of one thing, that of most nodes first.
- * @param nodeId to look at this one alone
+ * The reported versions of a document, most common first.
+ * @param nodeId limits it to one node
  */
 export async function countedDocuments<Kind extends DocumentKind>(
   sql: Sql,

@@ -10,8 +10,8 @@ type Told = Pick<NewEntry, 'kind' | 'atMs' | 'text' | 'subject'>;
 const OUTPUT_LENGTH = 300;
 
 /**
- * What the timeline gains by what a node told of its checks, rules and groups.
- * @param generators ids of the files of rules that are generators
+ * Timeline entries for a node's reported checks, rules and groups.
+ * @param generators IDs of the rule files that are generators
  */
 export function monitoringEntries(
   report: Report,

@@ -14,7 +14,7 @@ export interface AgentPacksDeps extends DeploymentSignerDeps {
   readonly bus: Bus;
 }
 
-/** What agents are told of packs, and what they say to it. */
+/** The pack side of agent sessions. */
 export interface AgentPacks {
   /** The packs for this node, now and whenever they change, until `signal` ends. */
   follow(receiver: PackReceiver, signal: AbortSignal): AsyncIterable<PackDeployments>;

@@ -99,7 +99,7 @@ interface Committed {
   readonly reason: string;
 }
 
-/** Agents hear of it, and the timeline. Once it is committed. */
+/** Publishes a committed revision to agents and the timeline. */
 export async function announceRevision(
   { bus, timeline }: { readonly bus: Bus; readonly timeline: TimelineService },
   { scope, number, author, reason }: Committed,

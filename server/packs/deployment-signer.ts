@@ -36,13 +36,10 @@ export interface PackReceiver {
   readonly handsOn: boolean;
 }
 
-/**
- * Signs a revision when it is handed out: revisions are kept for ever, while the key that signs may
- * be another by the time that a node comes back.
- */
+/** Signs a revision at deployment, because revisions outlive signing keys. */
 export class DeploymentSigner {
   readonly #deps: DeploymentSignerDeps;
-  /** By scope, number and who may have it; of a scope two are handed out while one is rolled out. */
+  /** Keyed by scope, revision and audience. A scope has two during a rollout. */
   readonly #handedOut = new Map<string, Promise<HandedOut | undefined>>();
 
   constructor(deps: DeploymentSignerDeps) {

@@ -16,9 +16,9 @@ const PARALLEL_MAX = 50;
 const TEXT_LENGTH_MAX = 250_000;
 
 /**
- * Asks every node what a draft would change there. Who does not answer is told apart from who would
- * stay as he is.
- * @throws {AppError} INVALID for a draft that is too large to be shown to agents
+ * Asks each node what a draft would change. Unresponsive nodes are distinguished from unchanged
+ * ones.
+ * @throws {AppError} INVALID for a draft too large to send
  */
 export async function previewPush(
   draft: PackDraft,

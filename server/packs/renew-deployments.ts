@@ -4,8 +4,8 @@ import type { Bus } from '@/server/platform/live/bus';
 import { RENEWED_MS } from './deployment-signer';
 
 /**
- * Has agents that stay connected told of their packs again and again: what they hold is signed anew
- * then, so that they can hand it on for hours after this server is gone.
+ * Periodically re-signs deployments for connected agents, so that they can forward them for hours
+ * after a server outage.
  */
 export function renewDeployments({
   clock,

@@ -103,7 +103,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       return previewPush(draft, nodes, deps.questions);
     },
 
-    /** Whether a node would take it, for whoever is still writing; nothing of the node is told. */
+    /** Validates a draft as a node would, without revealing node data. */
     check: async (draft: PackDraft): Promise<PackDraftCheck> =>
       validateDraft(draft, await listNodes(database, draft.scope, NODES_MAX), deps.questions),
 

@@ -68,7 +68,7 @@ const NEWEST = `newest AS (
     ORDER BY scope DESC, number DESC LIMIT 1) below
 )`;
 
-/** Packs for which this server hands out rules or generators, for whomever. */
+/** Deployed packs with rules or generators, in any scope. */
 export async function packsWithRules(sql: Sql): Promise<ReadonlySet<string>> {
   const { rows } = await sql.query<{ pack: string }>(
     `WITH RECURSIVE ${NEWEST}

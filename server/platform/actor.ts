@@ -1,6 +1,6 @@
 import type { User } from '@/common/admin/user';
 
-/** Who does something, and through which door; read from the session or token, never from an input. */
+/** The acting user and source, derived from the session or token, never from input. */
 export interface Actor {
   readonly user: User;
   readonly door: ActorSource;
@@ -25,7 +25,7 @@ export type ActorSource =
   /** The local socket of the server's own machine, which only its own user can open. */
   | { readonly kind: 'console' };
 
-/** As the audit log and the timeline name a door. */
+/** A source's name in the audit log and timeline. */
 export function sourceName(door: ActorSource): string {
   return door.kind === 'token' ? `token:${door.name}` : door.kind;
 }

@@ -5,7 +5,7 @@ export interface WorkQueueLimits {
   readonly runningMax: number;
   /** Those that may wait for them. */
   readonly waitingMax: number;
-  /** What whoever comes to a full line is told. */
+  /** The error message for a full queue. */
   readonly refusal: string;
 }
 

@@ -9,9 +9,8 @@ import { NOTHING_SAVED, savedAlerts } from '@/common/protocol/saved-alerts';
 import { AlertFile } from './alert-file';
 
 /**
- * What this agent needs to tell people while its server is away, kept on the disk for itself alone:
- * the server's orders in `alerts/orders.json`, and what people know in `alerts/told.json`, as far as
- * the server may not know that.
+ * Private on-disk state for fallback alerting: the server's configuration in `alerts/orders.json`,
+ * and notifications that the server may not know about in `alerts/told.json`.
  */
 export class AlertConfigStore implements AlertFollower {
   readonly #log: Log;
@@ -32,12 +31,12 @@ export class AlertConfigStore implements AlertFollower {
     this.#unreported = this.#toldFile.read() ?? undefined;
   }
 
-  /** Nothing for an agent whose server never told it any. */
+  /** Undefined until the server has sent a configuration. */
   get orders(): FallbackConfig | undefined {
     return this.#orders;
   }
 
-  /** What people know, whoever told them. */
+  /** Notifications sent so far, by any sender. */
   get told(): SavedAlerts {
     const ordered = this.#orders?.told ?? NOTHING_SAVED;
     if (this.#unreported === undefined) return ordered;
@@ -48,7 +47,7 @@ export class AlertConfigStore implements AlertFollower {
     return this.#unreported;
   }
 
-  /** People were told by this agent, or by another that says so. */
+  /** Records notifications sent by this agent or reported by a peer. */
   keep(told: SavedAlerts): void {
     this.#unreported = told;
     this.#toldFile.write(told);
@@ -89,13 +88,12 @@ export class AlertConfigStore implements AlertFollower {
   }
 }
 
-/** What the server told at the same time as somebody here told people is news. */
+/** Server notifications within this window of a local one count as new. */
 const NEWS_MS = 1_800_000;
 
 /**
- * What the server said once, without what is over since and was forgotten: whoever told people began with
- * all that the server said, so an incident that is missing there is no open one.
- * @param told by this agent or another while no server did
+ * Removes resolved and expired incidents from the server's state. The fallback notifier started
+ * from that state, so an incident that it no longer lists is closed.
  */
 function dropExpired(ordered: SavedAlerts, told: SavedAlerts): SavedAlerts {
   const known = new Set(told.incidents.map(({ id }) => id));
@@ -112,7 +110,7 @@ function dropExpired(ordered: SavedAlerts, told: SavedAlerts): SavedAlerts {
   };
 }
 
-/** By incident, when it changed or somebody was told of it last. */
+/** The time of each incident's last change or notification. */
 function lastWords({ incidents, told }: SavedAlerts): ReadonlyMap<string, number> {
   const words = new Map<string, number>();
   const note = (id: string, atMs: number) => words.set(id, Math.max(words.get(id) ?? 0, atMs));

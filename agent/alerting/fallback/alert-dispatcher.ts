@@ -15,7 +15,7 @@ import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import { NotificationLog } from './notification-log';
 
-/** How this agent tells people, as somebody decided it. */
+/** The configured notification settings of this agent. */
 export interface DispatcherSettings extends AlertSettings {
   /** Where channels lead, by id. */
   readonly places: Readonly<Record<string, ChannelSettings>>;
@@ -47,7 +47,7 @@ export class AlertDispatcher {
   #written: string;
   #engine: AlertEngine;
   #sending: Promise<void> | undefined;
-  /** By channel, where messages about an incident go on; as long as this agent tells. */
+  /** Incident threads by channel, kept while this agent is the notifier. */
   readonly #threads = new Map<string, Threads>();
 
   /** By incident, what its engine does not know yet. */
@@ -66,7 +66,7 @@ export class AlertDispatcher {
     return this.#book.known();
   }
 
-  /** All that is wrong as far as the engine was told. */
+  /** All problems known to the engine. */
   problems(): readonly Condition[] {
     return this.#engine.problems(this.#deps.clock.wallMs()).map(({ condition }) => condition);
   }
@@ -95,8 +95,8 @@ export class AlertDispatcher {
   }
 
   /**
-   * Somebody at a node sees to an incident, or gives it back; people hear no more of it from the next look on.
-   * @throws {AppError} NOT_FOUND for one that is not open; FORBIDDEN for one of other nodes too
+   * Acknowledges or releases an incident from a node, effective at the next evaluation.
+   * @throws {AppError} NOT_FOUND if it is not open; FORBIDDEN if it includes other nodes
    */
   take(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
     const incident = this.told.incidents.find(({ id }) => id === incidentId);

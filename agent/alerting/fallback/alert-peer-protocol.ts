@@ -26,11 +26,11 @@ export type Problem = z.infer<typeof problem>;
 
 /** What agents say to one another of alerts while their server is away. */
 export const alertPeerRequest = z.discriminatedUnion('kind', [
-  /** All that is wrong on its node: for the one who tells people. */
+  /** All problems of the sender, for the notifier. */
   z.object({ kind: z.literal('problems'), problems: z.array(problem).max(PROBLEMS_MAX) }),
   /** What people know by now: for those who may have to go on. */
   z.object({ kind: z.literal('told'), told: savedAlerts }),
-  /** All that its node silenced of itself and its server does not know: for whoever tells people, or may have to. */
+  /** The sender's local silences that its server lacks, for the notifier and its standbys. */
   z.object({
     kind: z.literal('silences'),
     silences: z.array(localSilence).max(LOCAL_SILENCES_MAX),

@@ -12,7 +12,7 @@ export interface PeerRequestLink {
 
 export interface SentRequest {
   readonly letter: AlertPeerRequest;
-  /** The same as long as the letter is. */
+  /** Changes whenever the request does. */
   readonly mark: unknown;
   /** It goes out though the same was taken before. */
   readonly isRepeated?: boolean;
@@ -47,7 +47,7 @@ export class AlertPeerSender {
     });
   }
 
-  /** Whoever tells people may be another by now, and know nothing. */
+  /** Forces a resend, because the notifier may have changed. */
   forget(): void {
     this.#taken.clear();
   }
@@ -55,7 +55,7 @@ export class AlertPeerSender {
   /** @returns whether it was taken */
   async deliver(live: PeerRequestLink, to: string, letter: AlertPeerRequest): Promise<boolean> {
     const answer = await this.ask(live, to, letter);
-    // An agent of an earlier version takes no silences, however often it is told.
+    // Older agents never accept silences, so a retry is pointless.
     return answer === true || (letter.kind === 'silences' && answer !== undefined);
   }
 

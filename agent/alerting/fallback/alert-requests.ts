@@ -22,10 +22,10 @@ export interface AlertRequestsDeps {
   readonly checks: () => readonly CheckReport[];
   readonly self: () => MemberView;
   readonly silences: LocalSilenceStore;
-  /** Who tells people of this node, and what they know. */
+  /** This node's notifiers and their state. */
   readonly members: {
     known(): Promise<KnownAlerts>;
-    /** What this node silences now is told to them at once. */
+    /** Sends this node's current silences to them immediately. */
     saySilences(): Promise<void>;
     /** @throws {AppError} saying why nobody takes it */
     take(incidentId: string, ack: Acknowledgement | null): Promise<void>;

@@ -1,10 +1,10 @@
 import type { MemberView } from '@/common/fleet/member';
 import { type NotifierRanking, notifierRanking } from './notifier-ranking';
 
-/** What an agent has to do with alerts now. `rest`: its server does all, or nobody can tell anybody. */
+/** An agent's current alerting role. `rest`: the server notifies, or no member can. */
 export type AlertRole =
   | { readonly is: 'rest' }
-  /** Says what is wrong on its node to the one who tells people. */
+  /** Reports its node's problems to the notifier. */
   | { readonly is: 'say'; readonly to: string }
   /** @property isWhole of all members, not only of itself */
   | { readonly is: 'tell'; readonly isWhole: boolean };
@@ -20,13 +20,13 @@ export interface RoleInputs {
   readonly members: readonly Pick<MemberView, 'card' | 'state'>[];
 }
 
-/** Members that see the same agree, so that one alone tells. */
+/** Deterministic, so members with the same view choose the same notifier. */
 export function alertRole(signs: RoleInputs): AlertRole {
   const { isAlone, hasServer, canTell, selfId, members } = signs;
   if (!isAlone) return { is: 'rest' };
   if (members.length === 0) return canTell ? { is: 'tell', isWhole: true } : { is: 'rest' };
   const order = notifierRanking(members);
-  // A server tells of the others, and knows nothing of one that has none.
+  // A server notifies for its own nodes, but does not know a standalone one.
   if (order.isServed)
     return canTell && !hasServer ? { is: 'tell', isWhole: false } : { is: 'rest' };
   const [first] = order.ids;
@@ -34,7 +34,7 @@ export function alertRole(signs: RoleInputs): AlertRole {
   return first === selfId ? { is: 'tell', isWhole: true } : { is: 'say', to: first };
 }
 
-/** How many know what people were told, besides the one who tells. */
+/** Members besides the notifier that hold a copy of the notification log. */
 export const STANDBY_COUNT = 2;
 
 /** Who goes on when this agent is gone. */

@@ -2,8 +2,8 @@ import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-e
 import type { NotifiedIncident } from '@/common/alerting/engine/notified';
 
 /**
- * What is over is remembered for so long after the last word of it, so that an older copy does no harm:
- * people may hear of an end hours later, once their channel is back.
+ * Retention of resolved incidents after their last update, so that an older copy cannot reopen
+ * them. A recovery may be sent hours late if its channel was down.
  */
 const REMEMBERED_MS = 3_600_000;
 

@@ -17,7 +17,7 @@ export interface AlertSources {
   readonly cluster: Cluster;
 }
 
-/** The part of this agent that tells people of alerts while no server does. */
+/** Creates the component that sends notifications while no server does. */
 export function createFallbackAlerting(deps: AgentDeps, sources: AlertSources): FallbackAlerting {
   const { config, clock, log, uplink } = deps;
   const { cluster } = sources;
@@ -66,10 +66,7 @@ function lonely(
   };
 }
 
-/**
- * Who is told of what by an agent without a server: all channels of its configuration of everything,
- * unless that has routes.
- */
+/** Routing for a standalone agent. Without routes, every channel receives every alert. */
 export function standalonePlan(
   { channels, routes }: AlertChoice,
   { sourceName, roles }: Pick<AlertPlan, 'sourceName' | 'roles'>,

@@ -3,7 +3,7 @@ import type { MemberView } from '@/common/fleet/member';
 import type { FallbackConfig } from '@/common/protocol/fallback-config';
 import type { DispatcherSettings } from './alert-dispatcher';
 
-/** Who is told of what, as a server orders it or a machine's own configuration. */
+/** Alert routing, from the server or the local configuration. */
 export type AlertPlan = Pick<
   FallbackConfig,
   'sourceName' | 'routes' | 'silences' | 'channels' | 'roles'

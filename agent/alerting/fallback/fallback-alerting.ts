@@ -41,7 +41,7 @@ export interface FallbackAlertingDeps extends Pick<ServerWatchDeps, 'clock' | 'a
   readonly ownPlan: () => AlertPlan;
 }
 
-/** Who tells people of alerts of this node now. */
+/** Who currently sends notifications for this node. */
 export interface AlertStatus {
   readonly by: 'server' | 'self' | 'member' | 'nobody';
   /** Its name. */
@@ -51,15 +51,15 @@ export interface AlertStatus {
 }
 
 const LOOK_EVERY_MS = 2_000;
-/** So long somebody must be the one who tells before he does: others may still hand over to him. */
+/** Delay before a new notifier starts, to let others transfer their state. */
 const SETTLE_MS = 10_000;
 /** What is wrong is said again, lest a lost word leaves it so for ever. */
 const REPEAT_MS = 60_000;
 
 /**
- * Tells people of alerts while no server does: of all members of a zone exactly one, to which the
- * others say what is wrong on them. What people know goes with the role, and to the server once it is
- * back, so that nothing is told twice and no recovery is forgotten.
+ * Sends notifications while no server does. One member per zone is the notifier, and the others
+ * report their problems to it. The notification log follows the role and returns to the server, so
+ * that nothing is sent twice and no recovery is lost.
  */
 export class FallbackAlerting {
   readonly book: AlertConfigStore;
@@ -76,7 +76,9 @@ export class FallbackAlerting {
   #role: AlertRole = { is: 'rest' };
   #roleMs = 0;
   #saidMs = 0;
-  /** It told people, or did before it started anew, and whoever does now may not know of what. */
+  /**
+   * This agent sent notifications, possibly before a restart, that the current notifier may lack.
+   */
   #isOwing: boolean;
   #cancel: Cancel = () => undefined;
 
@@ -258,7 +260,7 @@ export class FallbackAlerting {
     }
   }
 
-  /** Who tells people himself goes on from what both know. */
+  /** An active notifier continues from the merged state. */
   async #inherit(told: SavedAlerts): Promise<void> {
     await this.#telling.close();
     this.book.keep(mergeSaved(this.book.told, told));

@@ -17,7 +17,7 @@ export interface FallbackNotifierDeps extends AlertDispatcherDeps {
   readonly told: () => SavedAlerts;
 }
 
-/** The role of telling people, for as long as this agent has it: from how members stand to messages. */
+/** Turns member status into notifications while this agent is the notifier. */
 export class FallbackNotifier {
   readonly #deps: FallbackNotifierDeps;
   readonly #startedMs: number;
@@ -46,8 +46,8 @@ export class FallbackNotifier {
   }
 
   /**
-   * Waits for what is on its way; the next look goes on from what people know by then.
-   * @returns whether anything was told, or might have been
+   * Waits for deliveries in progress; the next evaluation continues from their results.
+   * @returns whether anything may have been sent
    */
   async close(): Promise<boolean> {
     const desk = this.#desk;

@@ -16,7 +16,7 @@ import { savedAlerts } from '@/common/protocol/saved-alerts';
 
 /** What agents know of the alerts of a node while its server is away. */
 export const knownAlerts = z.object({
-  /** What people were told of it, and what they will be. */
+  /** Sent and pending notifications. */
   told: savedAlerts,
   /** Those that may hold something of it back. */
   silences: z.array(pushedSilence),
@@ -113,7 +113,7 @@ function rowOf(
   };
 }
 
-/** What is wrong and nobody was told of, nor will be before it has lasted a moment. */
+/** A problem that has not lasted long enough for a notification. */
 function untold(condition: Condition, heldBy: HeldText): readonly IncidentRow[] {
   const { severity, check, nodeId, nodeName, sinceMs } = condition;
   if (severity === 'ok') return [];

@@ -22,8 +22,8 @@ export interface LocalSilenceStoreDeps {
 }
 
 /**
- * What nodes silenced of themselves while no server could be told, in `alerts/silences.json`: neither
- * the node that restarts meanwhile may forget it, nor the one that tells people.
+ * Silences created without a server, stored in `alerts/silences.json` so that they survive a
+ * restart of the node or the notifier.
  */
 export class LocalSilenceStore {
   readonly #clock: Clock;
@@ -53,7 +53,7 @@ export class LocalSilenceStore {
     return (this.#silences.get(nodeId) ?? []).filter((one) => endMsOf(one) > nowMs);
   }
 
-  /** Of all these nodes, as whoever tells people goes by them. */
+  /** The silences of these nodes, in the notifier's format. */
   all(nodes: readonly { readonly id: string; readonly name: string }[]): readonly Silence[] {
     return nodes.flatMap((node) => this.of(node.id).map((one) => silenceOf(one, node)));
   }

@@ -7,7 +7,7 @@ import { NODE_SILENCE_MS_MAX } from '@/common/protocol/node-alerts';
 
 export const LOCAL_SILENCES_MAX = 20;
 
-/** What a node silenced of itself while no server could be told: all of it, and nothing else. */
+/** A silence for exactly one whole node, created while no server was reachable. */
 export const localSilence = z.object({
   id: machineText(64, 1),
   kind: z.enum(['silence', 'maintenance']),
@@ -22,7 +22,7 @@ export function endMsOf({ startsMs, durationMs }: LocalSilence): number {
   return startsMs + durationMs;
 }
 
-/** As whoever tells people goes by it. */
+/** Converts to the notifier's format. */
 export function silenceOf(
   { startsMs, ...own }: LocalSilence,
   node: { readonly id: string; readonly name: string },

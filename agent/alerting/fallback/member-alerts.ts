@@ -35,7 +35,7 @@ export class MemberAlerts {
     this.#deps = deps;
   }
 
-  /** What whoever tells people of this node knows of it; else what this agent does. */
+  /** The notifier's view of this node, or the local view as a fallback. */
   async known(): Promise<KnownAlerts> {
     const { post, live, role, self } = this.#deps;
     const [present, now] = [live(), role()];
@@ -63,7 +63,7 @@ export class MemberAlerts {
     };
   }
 
-  /** To who tells people, and who may have to go on. */
+  /** Sends silences to the notifier and its standbys. */
   lookAtSilences(): void {
     const { silencePost, self, live } = this.#deps;
     silencePost.look(self().card.id, live(), this.#receivers());

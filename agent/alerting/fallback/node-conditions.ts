@@ -1,11 +1,11 @@
 import type { Condition } from '@/common/alerting/alert';
 import type { MemberView } from '@/common/fleet/member';
 
-/** Members of an earlier run may be dead only because nobody was heard of yet. */
+/** Soon after a start, remembered members may be dead only because they have not been contacted. */
 const SURE_AFTER_MS = 120_000;
 
 /**
- * How members stand, as far as this agent can tell: nothing of one that is merely suspected.
+ * Member conditions as seen by this agent. Suspected members are omitted.
  * @param uptimeMs of this agent
  */
 export function nodeConditions(

@@ -12,8 +12,8 @@ interface Unreached {
 const PAUSES_MS = [15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds * 1_000);
 
 /**
- * What people know, by what has reached them. A message that did not arrive was not told: once its
- * channel is tried again it hears how everything stands by then, and nothing of what is over.
+ * Records delivered notifications only. After a failure, the channel receives the current status on
+ * its next attempt, without problems that have since been resolved.
  */
 export class NotificationLog {
   #saved: SavedAlerts;
@@ -61,7 +61,7 @@ export class NotificationLog {
     this.#unreached.set(channelId, { told, retryMs: nowMs + Math.max(pauseMs, waitMs) });
   }
 
-  /** @returns whether a channel shall be tried again: then an engine goes on from what is `known` */
+  /** @returns whether a channel is due for a retry, in which case an engine resumes from `known` */
   release(nowMs: number): boolean {
     const due = [...this.#unreached].filter(
       ([, { retryMs }]) => retryMs !== null && retryMs <= nowMs,

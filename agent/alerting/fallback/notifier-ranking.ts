@@ -1,9 +1,9 @@
 import { rankOf } from '@/agent/cluster/gossip/relay-election';
 import type { MemberView } from '@/common/fleet/member';
 
-/** Who of a zone may tell people of alerts. */
+/** The members of a zone that can send notifications. */
 export interface NotifierRanking {
-  /** A server answers one of them: it tells, and nobody else does. */
+  /** A member reaches a server, so only that server notifies. */
   readonly isServed: boolean;
   /** Those that can, the first of them does: the next one takes over when it is gone. */
   readonly ids: readonly string[];

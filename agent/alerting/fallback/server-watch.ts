@@ -35,10 +35,7 @@ export class ServerWatch {
     return !this.hasServer || clock.nowMs() - (this.#servedMs ?? this.#startedMs) >= afterMs;
   }
 
-  /**
-   * What others are told; nothing by one that has just started and does not know.
-   * @param canTell whether this agent has channels
-   */
+  /** The state to advertise. An agent that has just started advertises none. */
   tellerState(canTell: boolean): NotifierState {
     if (!canTell) return 'none';
     if (this.isAlone) return 'alone';

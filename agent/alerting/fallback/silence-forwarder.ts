@@ -25,13 +25,13 @@ const REST_MS_MIN = 60_000;
 const REFUSALS: readonly string[] = ['INVALID', 'CONFLICT', 'FORBIDDEN'];
 
 export interface Receivers {
-  /** Who tells people, and who may have to go on. */
+  /** The notifier and its standbys. */
   readonly ids: readonly string[];
-  /** Nobody hears it: it cannot say itself what it silenced. */
+  /** The node is unreachable and cannot report its own silences. */
   isSilent(nodeId: string): boolean;
 }
 
-/** Passes on what this node silenced of itself: to members that tell people, and to the server once it is back. */
+/** Forwards local silences to the notifiers, and to the server when it returns. */
 export class SilenceForwarder {
   readonly #deps: SilenceForwarderDeps;
   /** Members may take one for valid that somebody ended here. */
@@ -50,7 +50,7 @@ export class SilenceForwarder {
     const isConnected = uplink.status().state === 'connected';
     this.#connectedMs = isConnected ? (this.#connectedMs ?? clock.nowMs()) : undefined;
     if (isConnected) {
-      // By then all who live have told the server themselves.
+      // By then, all live nodes have reported to the server themselves.
       if (clock.nowMs() - (this.#connectedMs ?? 0) >= RETURN_MS_MAX) book.keepOnly(selfId);
       void this.#handOver(selfId, receivers);
       return;
@@ -73,8 +73,8 @@ export class SilenceForwarder {
   }
 
   /**
-   * What the server has is its own from then on, and people end it there. A node that went down
-   * meanwhile, as it said, is spoken for by those that it told.
+   * The server owns a silence once it has it. Peers forward the silences of a node that has since
+   * gone down.
    */
   async #handOver(selfId: string, { isSilent }: Receivers): Promise<void> {
     const { book } = this.#deps;

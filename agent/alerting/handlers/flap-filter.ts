@@ -1,7 +1,9 @@
 import type { CheckState } from '@/common/base/check-state';
 import type { CheckHistoryEntry, CheckReport } from '@/common/monitoring/check-report';
 
-/** Handlers hear nothing of a check while it flaps. This keeps what they know of it until that ends. */
+/**
+ * Suppresses handler events while a check flaps, and remembers the last state that handlers saw.
+ */
 export class FlapFilter {
   readonly #known = new Map<string, CheckState>();
 

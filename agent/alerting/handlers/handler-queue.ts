@@ -144,7 +144,7 @@ export class HandlerQueue {
     return { parameters, node, wallMs, variables, write };
   }
 
-  /** What came of the last run, and how many there were since it was told before. */
+  /** Reports the last result and the number of runs since the previous report. */
   #tell(): void {
     const { clock, ran } = this.#tools;
     this.#untold += 1;

@@ -2,7 +2,7 @@ import type { HandlerEvent } from '@/agent/packs/define-handler';
 import type { PackedHandler } from '@/agent/packs/handler-loader';
 import { HandlerQueue, type HandlerReport, type HandlerTools } from './handler-queue';
 
-/** Tells the handlers of all packs what happens. None of them can disturb another, or the agent. */
+/** Dispatches events to pack handlers, isolated from each other and from the agent. */
 export class HandlerRunner {
   readonly #tools: HandlerTools;
   #lanes: ReadonlyMap<string, HandlerQueue> = new Map();

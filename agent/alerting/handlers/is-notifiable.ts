@@ -3,14 +3,13 @@ import type { ComplianceState } from '@/common/compliance/compliance';
 
 /** What happens to members and concerns people; the rest is how agents find out. */
 const OF_MEMBERS: readonly string[] = ['joined', 'died', 'returned', 'left'];
-/** How rules may stand that people should know of; they are told of its end, too. */
+/** Rule states that cause a notification when they begin and end. */
 const WRONG: readonly ComplianceState[] = ['error', 'drifted'];
 
 /**
- * Whether people may want to hear of it: of a check only when its state is another one, not before it has
- * ceased to flap, and not when it is well from the start; of rules when something is not as it shall be,
- * was mended, or is as it shall be again.
- * @param severities states of checks that they want to hear of
+ * Whether an event warrants a notification. For checks: state changes, except flapping and an
+ * initial OK. For rules: failure, remediation and recovery.
+ * @param severities the check states to notify about
  */
 export function isNotifiable(happening: HandlerEvent, severities: readonly string[]): boolean {
   if (happening.on === 'group') return true;

@@ -45,7 +45,7 @@ function tokenIn(authorization: string): string {
   return pair.slice(pair.indexOf(':') + 1);
 }
 
-/** Of one length, so that the time of a comparison does not tell the token's. */
+/** Has a fixed length, so that comparison time does not reveal the token's length. */
 function digestOf(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }

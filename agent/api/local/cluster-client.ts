@@ -27,7 +27,7 @@ export interface ClusterClient {
   tellEvent(type: string, payload: string): Promise<ClusterEvent>;
 }
 
-/** A join tries each address of a name in turn; a farewell is told for some seconds. */
+/** A join tries each address of a name in turn, and a leave is broadcast for several seconds. */
 const SLOW_MS_MAX = 30_000;
 
 export function createClusterClient(call: CallAgent): ClusterClient {

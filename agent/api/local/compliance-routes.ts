@@ -96,7 +96,7 @@ function whyOf(body: string): string {
   );
 }
 
-/** The original knows no drift: what it does not mend is an error to it. */
+/** The original has no drift state: anything that it does not remediate is an error. */
 const STATES: Readonly<Record<ComplianceState, string>> = {
   error: 'ERROR',
   drifted: 'ERROR',

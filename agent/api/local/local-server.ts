@@ -11,7 +11,7 @@ import { respond } from './local-routes';
 import { claimPipe, type PipeClaim } from './windows-pipe';
 
 export interface LocalServer {
-  /** Answers from now on; before, callers are told that the agent is starting. */
+  /** Starts serving. Until then, requests get a response that the agent is starting. */
   serve(api: LocalApi): void;
   /** Ends what is going on and removes the socket. */
   close(): Promise<void>;

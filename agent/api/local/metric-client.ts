@@ -1,7 +1,7 @@
 import type { LocalMetric, MetricDump } from '@/agent/metrics/metric-api';
 import type { CallAgent } from './local-client';
 
-/** A line of a chart, as Graphite tells it. */
+/** A series in Graphite's render format. */
 export interface RenderedSeries {
   readonly target: string;
   readonly datapoints: readonly (readonly [value: number | null, atSeconds: number])[];

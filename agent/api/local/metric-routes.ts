@@ -11,8 +11,8 @@ const GRAPHITE =
 const PROMETHEUS = /^\/api\/v1\/([\w/]+)$/;
 
 /**
- * `/metrics` for a Prometheus, `/list` and `/_ui_list` as the original has them, and all else as Graphite and Prometheus
- * answer it to Grafana. These are answered on the HTTP port too: none may change anything, or tell more than samples.
+ * Prometheus' `/metrics`, the original's `/list` and `/_ui_list`, and the Graphite and Prometheus
+ * query APIs. The HTTP port also serves these, so they must be read-only and expose only samples.
  */
 export const READING_METRIC_ROUTES: readonly Route[] = [
   {

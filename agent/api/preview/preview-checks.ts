@@ -17,7 +17,7 @@ export interface CheckPreviewDeps {
 interface Known {
   readonly state: PreviewedCheck['before'];
   readonly output: string;
-  /** Why that cannot be told here. */
+  /** Why the result cannot be determined here. */
   readonly doubt: string;
 }
 

@@ -7,7 +7,7 @@ import { collectedOfTree } from './collected-tree-json';
 /** How often each of them finds again what was recorded. */
 export const COLLECT_MS = 10_000;
 
-/** Collectors that find what a recording says, as often as they are told to run. */
+/** Collectors that return recorded data on each run. */
 export class RecordedCollectors implements CollectorValues {
   readonly #clock: Clock;
   readonly #trees = new Map<string, Json>();

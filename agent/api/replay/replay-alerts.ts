@@ -7,7 +7,7 @@ import type { CheckReport } from '@/common/monitoring/check-report';
 const PEOPLE = 'people';
 const SOURCE = { name: 'replay', url: null };
 
-/** What people would be told of one node, by the routes that a new server has. */
+/** Simulates one node's notifications with the default routes. */
 export class ReplayAlerts {
   readonly #node: string;
   readonly #engine = new AlertEngine({
@@ -54,7 +54,7 @@ export class ReplayAlerts {
     }
   }
 
-  /** What was told since somebody asked last. */
+  /** Notifications since the previous call. */
   take(): readonly string[] {
     const told = this.#told;
     this.#told = [];

@@ -32,9 +32,9 @@ export interface ReplayDeps {
 type Replayed = Required<ReplayedMoment>;
 
 /**
- * What the agent's own detectors, checks, roles and rules make of recorded data, on a clock that takes
- * no time; and what people would be told. Nothing of this machine is looked at.
- * @returns how all of it stands at the end of each moment
+ * Runs detectors, checks, roles, rules and alerting on recorded data with a simulated clock. It
+ * does not read this host.
+ * @returns the status after each step
  */
 export async function replayPack(
   { moments, ...recording }: PackRecording,

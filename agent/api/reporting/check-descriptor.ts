@@ -2,7 +2,7 @@ import { type CompiledCheck, checkExpressions } from '@/agent/monitoring/checks/
 import { PACK_LEVELS } from '@/common/base/pack';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 
-/** A check as its file defines it, to be told. */
+/** A check's definition, for reporting. */
 export function checkDescriptorOf(check: CompiledCheck): CheckDescriptor {
   const { id, file, definition } = check;
   const { way, group, summary, intervalMs, retryMs, attempts, forMs, delay } = definition;

@@ -22,7 +22,7 @@ export interface CheckReporterDeps {
 }
 
 interface Told {
-  /** Of all that is news at once. */
+  /** Digest of the fields that are reported immediately. */
   readonly news: string;
   readonly text: string;
   readonly atMs: number;
@@ -34,18 +34,17 @@ interface Why {
   json: string;
 }
 
-/** An output that merely differs is told so seldom: of a check with a problem, of one without. */
+/** Reporting intervals for output-only changes, of failing and passing checks. */
 const PROBLEM_TEXT_MS = 60_000;
 const WELL_TEXT_MS = 300_000;
 
 /**
- * Tells how checks stand: at once when one stands otherwise, now and then when only its words
- * differ. Costs nothing for a check about which there is nothing to say.
+ * Reports state changes immediately and output changes periodically. Unchanged checks cost nothing.
  */
 export class CheckReporter {
   readonly #deps: CheckReporterDeps;
   readonly #told = new Map<string, Told>();
-  /** When to tell those whose words differ. */
+  /** When each output change is due. */
   readonly #dueMs = new Map<string, number>();
   readonly #why = new Map<string, Why>();
   #cancel: Cancel | undefined;
@@ -60,7 +59,7 @@ export class CheckReporter {
     this.#told.clear();
   }
 
-  /** All checks that there are, those among them that were not told yet. */
+  /** Scans all checks for unreported ones. */
   look(): void {
     const present = this.#deps.reports();
     const ids = new Set(present.map(({ id }) => id));
@@ -98,7 +97,7 @@ export class CheckReporter {
     this.#deps.sink.add('checks', statusOf(report, json));
   }
 
-  /** What made it a problem is known in a moment, and told with the same report mostly. */
+  /** The explanation follows shortly, usually in the same report. */
   #askWhy(report: CheckReport): void {
     const { id } = report;
     const problem = problemOf(report);
@@ -150,13 +149,13 @@ export class CheckReporter {
   }
 }
 
-/** What is told at once when it is another. */
+/** Fields whose changes are reported immediately. */
 function newsOf({ state, sinceMs, applies, isFlapping, soft }: CheckReport): string {
   const trying = soft === null ? '' : `${soft.state} ${soft.attempt}`;
   return `${state} ${sinceMs} ${applies} ${isFlapping} ${trying}`;
 }
 
-/** What is told now and then. */
+/** Fields whose changes are reported periodically. */
 function textOf({ output, reason }: CheckReport): string {
   return reason === '' ? output : reason;
 }
@@ -167,7 +166,10 @@ function problemOf({ state, sinceMs }: CheckReport): string {
 
 const REASON_LENGTH = 1_024;
 
-/** How a check stands, to be told. @param explanationJson see `explanationJson` */
+/**
+ * A check's status, for reporting.
+ * @param explanationJson see `explanationJson`
+ */
 function statusOf(report: CheckReport, explanationJson: string): ReportedCheckStatus {
   const { id, state, sinceMs, applies, reason, output, isFlapping, soft } = report;
   return {

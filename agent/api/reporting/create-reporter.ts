@@ -25,7 +25,7 @@ export interface CreateReporterDeps {
   readonly membership?: (() => Membership | undefined) | undefined;
 }
 
-/** Tells what the parts of an agent know. */
+/** Creates the reporter for all agent components. */
 export function createReporter(deps: CreateReporterDeps): Reporter {
   const { clock, log, sink, packs, membership = () => undefined } = deps;
   const { checks, compliance, detection, generators, roles } = deps.monitoring;

@@ -30,7 +30,7 @@ const TEXT_LENGTHS = [4_000, 1_000, 250, 60];
 /** Never cut: waivers and links find things by them. */
 const NAMES = ['id', 'name'];
 
-/** Tells what the agent is set up to, each document when it has changed. */
+/** Reports each configuration document when it changes. */
 export class DocumentReporter {
   readonly #deps: DocumentReporterDeps;
   readonly #told = new Map<string, string>();

@@ -4,7 +4,7 @@ import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 /** As `CheckStanding.explanationJson` bounds it. */
 const LENGTH_MAX = 16_384;
 
-/** How deep an explanation is told when it is too long, tried one after the other. */
+/** Depths to try in turn until an explanation fits. */
 const DEPTHS = [Number.POSITIVE_INFINITY, 4, 2, 1, 0];
 
 /**

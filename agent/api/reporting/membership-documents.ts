@@ -21,8 +21,8 @@ const HELPERS_TOLD = 4;
 const SEEN_LENGTH_MAX = RESPONSE_LENGTH_MAX - 2_000;
 
 /**
- * How this agent sees its zone, and who is dead in others as far as it was told; off for one that does
- * not gossip. Who left another zone may be somewhere else by now.
+ * This agent's view of its zone, plus known dead members of other zones; off without gossip. A
+ * member that left another zone may have moved.
  */
 export function membershipDocument(membership: Membership | undefined): ReportedMembership {
   if (membership === undefined) return { gossip: 'off' };

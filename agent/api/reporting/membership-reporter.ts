@@ -18,12 +18,12 @@ export interface MembershipReporterDeps {
   readonly changed: (kind: SingleKind) => void;
 }
 
-/** What changes without a line of history, such as one more accuser, is told this much later at most. */
+/** Maximum reporting delay for changes without a history entry, such as another suspicion. */
 const LOOK_MS = 10_000;
 export const ROUND_TRIPS_MS = 60_000;
 const ARRIVALS: readonly MemberChange['change'][] = ['joined', 'returned', 'refuted'];
 
-/** Tells the server what happens in the cluster at once, and how far its members are each minute. */
+/** Reports cluster changes immediately and round-trip times every minute. */
 export class MembershipReporter {
   readonly #deps: MembershipReporterDeps;
   /** Who came within the last minute and was not reached yet: by id, when by the wall clock. */
@@ -37,14 +37,14 @@ export class MembershipReporter {
   start(): void {
     const { clock, cluster, random, sink, changed } = this.#deps;
     const unfollow = cluster.onChange((change) => {
-      // What happens in other zones is told by those who see it there.
+      // Members of other zones report their own changes.
       const isSeen = change.zone === cluster.zone || change.change === 'zone-changed';
       if (isSeen) sink.add('memberChanges', change);
       const hasArrived = isSeen && ARRIVALS.includes(change.change);
       if (hasArrived) this.#arrivedMs.set(change.id, clock.wallMs());
       changed('membership');
     });
-    // Agents that were started together do not tell together.
+    // Jitter spreads the reports of agents that start together.
     const firstMs = 1_000 + random.next() * (ROUND_TRIPS_MS / 4);
     this.#cancels = [
       unfollow,
@@ -59,8 +59,8 @@ export class MembershipReporter {
   }
 
   /**
-   * The server knows that a silent node is up from round trips alone, and one that has just come is in
-   * nobody's. Only who reached it tells: as many in a large zone as in a small one.
+   * Round trips are the server's only evidence that a stale node is up, and a new member has none
+   * yet. Only members that reached it report, so the cost is independent of zone size.
    */
   #look(): void {
     const { changed, clock, cluster } = this.#deps;

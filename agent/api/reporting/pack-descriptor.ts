@@ -13,7 +13,7 @@ const LIMITS = {
   hides: 8,
 };
 
-/** A pack that is in force, to be told; without what is secret. */
+/** An active pack without its secrets, for reporting. */
 export function packDescriptorOf(pack: Pack): PackDescriptor {
   const { name, manifest, level, directories, parameters, notLoaded } = pack;
   return {

@@ -16,13 +16,13 @@ export interface ReporterDeps {
   readonly checks: Pick<CheckReporterDeps, 'reports' | 'report' | 'explain'>;
 }
 
-/** Everything is told no more often: what a server refuses is not pressed upon it. */
+/** Minimum interval between full reports, in case the server keeps rejecting them. */
 const ALL_EVERY_MS = 60_000;
 const SOON_MS = 200;
 /** Where one change follows another, documents are written no more often than this. */
 const APART_MS = 2_000;
 
-/** Tells the server what this agent knows of checks, groups and packs: all of it once, then news. */
+/** Reports checks, groups and packs to the server: a full snapshot, then changes. */
 export class Reporter {
   readonly #deps: ReporterDeps;
   readonly #documents: DocumentReporter;
@@ -60,7 +60,7 @@ export class Reporter {
     else this.#cancelAgain = clock.after(delayMs, () => this.#tellAll());
   }
 
-  /** Documents of this kind may be others now; they are told in a moment, since several often are. */
+  /** Marks a document kind as changed. A short delay batches related changes. */
   #changed(kind: DocumentKind): void {
     this.#dirty.add(kind);
     if (this.#cancelSoon !== undefined) return;

@@ -9,7 +9,7 @@ import {
 } from '@/common/compliance/reported-rules';
 import { DOCUMENT_LENGTH_MAX } from '@/common/protocol/node-document';
 
-/** A file of rules and how this machine stands with it, to be told. */
+/** A rule file and its status on this host, for reporting. */
 export function rulesDescriptorOf(
   { id, pack, level, path, mode, intervalMs, rules, ...report }: ComplianceReport,
   compiled: Pick<CompiledRules, 'rules'>,

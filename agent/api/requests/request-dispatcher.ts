@@ -15,7 +15,7 @@ import {
 type Ask = AgentRequest['ask'];
 type QuestionOf<One extends Ask> = Extract<AgentRequest, { readonly ask: One }>;
 
-/** Who answers what; what is left out is refused. What they give is told as JSON. */
+/** Handlers by request kind. Other kinds are rejected. Results are sent as JSON. */
 export type RequestHandlers = {
   readonly [One in Ask]?: ((question: QuestionOf<One>) => unknown) | undefined;
 };
@@ -105,7 +105,7 @@ export class RequestDispatcher {
     }
   }
 
-  /** What takes too long goes on, and nobody hears of it; its place is given to the next. */
+  /** A timed-out handler keeps running, but loses its slot and its result is discarded. */
   #answerInTime(question: AgentRequest): Promise<Answer> {
     const limitMs = LIMITS_MS[question.ask] ?? LIMIT_MS;
     return new Promise((resolve) => {

@@ -17,9 +17,9 @@ export class SlackLink {
   #cancel: Cancel = () => undefined;
 
   /**
-   * @param url as Slack gave it for this connection
-   * @param take hears each envelope once it was acknowledged
-   * @throws {Error} for an address without encryption, except on this machine
+   * @param url the connection URL from Slack
+   * @param take receives each acknowledged envelope
+   * @throws {Error} for an unencrypted URL, except on loopback
    */
   constructor(url: string, clock: Clock, take: (envelope: SlackEnvelope) => void) {
     const { protocol, hostname } = new URL(url);

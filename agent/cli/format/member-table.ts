@@ -14,7 +14,7 @@ import { textWidth } from './text-width';
 export interface MemberTableOptions {
   readonly out: Output;
   readonly nowMs: number;
-  /** The id of the agent that tells it. */
+  /** The ID of the reporting agent. */
   readonly selfId: string;
 }
 

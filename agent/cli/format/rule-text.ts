@@ -23,7 +23,7 @@ export function ruleStateText(state: ComplianceState, out: Output): string {
   return out.paint(paint, `${shape} ${state}`);
 }
 
-/** States that a person has to do something about, or that nobody can tell. */
+/** States that need attention or are unknown. */
 const OPEN_STATES: readonly ComplianceState[] = ['error', 'drifted', 'unknown'];
 
 export function isOpen({ state }: Pick<RuleResult, 'state'>): boolean {

@@ -3,9 +3,8 @@ import { SERVICE_NAME, SERVICE_SUMMARY, type ServiceDefinition } from './service
 import { shellQuote } from './shell-quote';
 
 /**
- * A script for System V init, after the Linux Standard Base. init keeps nothing running that it
- * starts this way, so the script does: `keep` is a shell that starts the agent again two seconds
- * after it ended, until it is told to stop. Needs nothing but a POSIX shell.
+ * An LSB init script that needs only a POSIX shell. System V init does not supervise services, so
+ * the `keep` loop restarts the agent after two seconds until it is stopped.
  */
 export function initScript({ words, environment }: ServiceDefinition): string {
   return `#!/bin/sh

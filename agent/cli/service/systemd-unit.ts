@@ -6,13 +6,11 @@ const LOOKING = ['CAP_DAC_READ_SEARCH', 'CAP_SYS_PTRACE'];
 const WRITING = ['CAP_DAC_OVERRIDE', 'CAP_CHOWN', 'CAP_FOWNER', 'CAP_FSETID', 'CAP_SETFCAP'];
 
 /**
- * A unit for systemd, see systemd.service(5) and systemd.exec(5).
- *
- * The agent reads everything, and writes its own directory and what the machine's owner lets rules
- * change. What would hide or change what it shall report is left out: `ProtectHome`, `PrivateTmp` and
- * `PrivateDevices` take mounts and devices away, `ProtectHostname` keeps the name of the start for
- * ever, `PrivateNetwork`, `PrivateUsers` and `ProtectProc` are another machine's.
- * `MemoryDenyWriteExecute` ends Node.
+ * A systemd unit; see systemd.service(5) and systemd.exec(5). The agent reads everything, and
+ * writes its own directory and allowlisted paths. Options that would distort monitoring are
+ * omitted: `ProtectHome`, `PrivateTmp` and `PrivateDevices` hide mounts and devices,
+ * `ProtectHostname` freezes the host name, and `PrivateNetwork`, `PrivateUsers` and `ProtectProc`
+ * hide the host. `MemoryDenyWriteExecute` crashes Node.js.
  */
 export function systemdUnit(definition: ServiceDefinition): string {
   const { words, environment } = definition;

@@ -27,12 +27,12 @@ import type { SuspicionLimit } from './suspicion-limit';
 import type { ZoneVisibility } from './zone-visibility';
 
 /**
- * What became of a piece of news. `stale`: whoever told it should be told better; `behind`: it builds
- * on something that is not known here.
+ * The result of merging a broadcast. `stale`: the sender needs a correction; `behind`: it depends
+ * on unknown state.
  */
 export type MergeResult = 'new' | 'known' | 'stale' | 'behind' | 'dropped';
 
-/** All who are not known are one teller of events: else a thief of the zone's key makes itself a new one each time. */
+/** Unknown senders share one event quota, so that new identities cannot bypass it. */
 const UNKNOWN = '';
 
 interface LearnerParts {
@@ -55,7 +55,7 @@ interface LearnerParts {
   readonly onEvicted: () => void;
 }
 
-/** Takes news in: decides whether it is newer than what is known, and rightly signed, in this order. */
+/** Merges broadcasts, checking freshness before the signature. */
 export class BroadcastMerger {
   readonly #deps: GossipDeps;
   readonly #parts: LearnerParts;
@@ -89,7 +89,7 @@ export class BroadcastMerger {
     }
   }
 
-  /** What to tell whoever told stale news. */
+  /** The correction for a stale broadcast. */
   better(news: Broadcast): Broadcast | undefined {
     const { own, roster } = this.#parts;
     const subject = subjectOf(news);
@@ -180,7 +180,8 @@ export class BroadcastMerger {
     for (const [change, detail] of metadataChanges(former.card, news.card)) {
       history.add(news.card, change, detail);
     }
-    // It lost its last incarnation with the power: told so, it takes the next, and all hear of this run.
+    // It lost its last incarnation in a power cut. This makes it increment and announce the new
+    // run.
     if (isOfTwoRuns(former, news)) mail.send(member.address, { kind: 'news' }, [former]);
     if (roster.isStranger(member)) onMoved(member);
     else if (state === 'dead') onReturned(member);
@@ -252,7 +253,7 @@ export class BroadcastMerger {
     return isProven && limit.reproach(accuser, this.#deps.clock.nowMs());
   }
 
-  /** Of this run or the last: when it is of no more use, whoever carries it is told so. */
+  /** A suspicion from this run or the previous one. If obsolete, its sender is corrected. */
   #accusedByMe({ accusation }: SuspectBroadcast, member: Member | undefined): MergeResult {
     return member !== undefined && accusation.incarnation < member.incarnation ? 'stale' : 'known';
   }

@@ -5,7 +5,7 @@ export type LeftBroadcast = Extract<Broadcast, { readonly kind: 'left' }>;
 export type SuspectBroadcast = Extract<Broadcast, { readonly kind: 'accused' }>;
 export type EventBroadcast = Extract<Broadcast, { readonly kind: 'event' }>;
 
-/** What a piece of news is about: a later one of the same key takes its place. */
+/** A broadcast's subject. A later broadcast with the same key replaces it. */
 export function broadcastKey(news: Broadcast): string {
   switch (news.kind) {
     case 'alive':
@@ -54,7 +54,7 @@ export function isPresent(state: MemberStatus['state'] | undefined): boolean {
   return state === 'alive' || state === 'suspect';
 }
 
-/** Whether two runs of a member show the same incarnation, which lists do not tell apart. */
+/** Whether two runs of a member share an incarnation, which member lists cannot distinguish. */
 export function isOfTwoRuns(
   { card: one }: MetadataBroadcast,
   { card: other }: MetadataBroadcast,

@@ -1,6 +1,9 @@
 /** The knobs of the protocol. Take a preset; a field is changed where a test or a network demands it. */
 export interface GossipConfig {
-  /** One member is probed each interval; all of n within n of them. Longer: less traffic, later news. */
+  /**
+   * One member is probed per interval, so n members take n intervals. Longer: less traffic, slower
+   * detection.
+   */
   readonly probeIntervalMs: number;
   /**
    * How long an answer is awaited before helpers are asked. Follows the round trips measured
@@ -12,8 +15,8 @@ export interface GossipConfig {
   /** Members that are asked to probe whoever does not answer. */
   readonly helperCount: number;
   /**
-   * How often it and the helpers are asked, a time-out apart, while the probe lasts. Where a fifth of
-   * all packets is lost each round leaves one in 13 false suspicions, of which the whole zone hears.
+   * Rounds of direct and indirect probes, one timeout apart. At 20% packet loss, each round divides
+   * false suspicions by 13.
    */
   readonly helperRounds: number;
   /** The highest score of local health: interval and time-out of probes are scaled by 1 + score. */
@@ -26,16 +29,19 @@ export interface GossipConfig {
   readonly confirmationsExpected: number;
   /** How many of a zone probe a fresh suspect themselves, about; 0 for none. */
   readonly witnessesExpected: number;
-  /** A suspect is told of its accusers with the next packet that goes to it. */
+  /** The next packet to a suspect includes the suspicions against it. */
   readonly hasBuddy: boolean;
-  /** What a timer that fires late, because this agent was stopped, waits for packets before it judges. */
+  /** How long a timer that fires late, after a pause of this agent, waits for queued packets. */
   readonly graceMs: number;
-  /** While there is news, it goes to `gossipFanout` members each interval, beside what rides on probes. */
+  /**
+   * Pending broadcasts go to `gossipFanout` members per interval, in addition to piggybacking on
+   * probes.
+   */
   readonly gossipIntervalMs: number;
   readonly gossipFanout: number;
   /**
-   * A piece of news is sent `transmitFactor · (1 + ⌈log10(n + 1)⌉)` times by each member, which is how
-   * often each hears of it, so about e^-8 of a small zone miss it. Higher: fewer, and more traffic.
+   * Each member sends a broadcast `transmitFactor · (1 + ⌈log10(n + 1)⌉)` times, so about e^-8 of a
+   * small zone miss it. Higher: fewer misses, more traffic.
    */
   readonly transmitFactor: number;
   /**
@@ -43,7 +49,7 @@ export interface GossipConfig {
    * finds out by this, and then waits as one of two accusers does: together they are to stay within a minute.
    */
   readonly exchangeIntervalMs: number;
-  /** So often a relay compares lists with a relay of each neighbouring zone; news goes at once besides. */
+  /** Interval of push-pull with each neighbouring zone. Broadcasts are forwarded immediately. */
   readonly borderIntervalMs: number;
   /** A question over a stream waits this long for its answer; probes wait for `probeTimeoutMsMax`. */
   readonly exchangeTimeoutMs: number;
@@ -55,7 +61,7 @@ export interface GossipConfig {
   /** Whoever is alone asks its seeds again after this long, twice as long each time. */
   readonly rejoinIntervalMsMin: number;
   readonly rejoinIntervalMsMax: number;
-  /** A card that changes only in its counts of checks is told at most this often. */
+  /** Minimum interval between metadata broadcasts that change only check counts. */
   readonly cardIntervalMs: number;
   readonly eventKeptMs: number;
   /** More are not taken in: what one who holds the zone's key can make others remember is bounded. */

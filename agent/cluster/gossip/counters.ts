@@ -1,4 +1,4 @@
-/** Why a piece of news was not taken in. */
+/** Why a broadcast was dropped. */
 export const DROP_REASONS = [
   /** Its signature is not of whom it should be. */
   'signature',
@@ -8,7 +8,7 @@ export const DROP_REASONS = [
   'protocol',
   /** This one accused too many, or too fast, or is held for gone itself. */
   'accuser',
-  /** This one told too many events. */
+  /** The sender exceeded its event quota. */
   'sender',
   /** As many members are known as are remembered. */
   'full',

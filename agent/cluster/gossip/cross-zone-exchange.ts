@@ -86,7 +86,7 @@ export class CrossZoneExchange {
     return { kind: 'compared', buckets, standings: this.#standings(zone, buckets), news: [] };
   }
 
-  /** @returns what to tell whoever was behind */
+  /** @returns corrections for the sender */
   #learnAll(zone: string, news: readonly Broadcast[]): readonly Broadcast[] {
     const { crossing, learner } = this.#parts;
     return news.flatMap((piece) => {
@@ -181,8 +181,9 @@ export class CrossZoneExchange {
       const isHeldUp = standing !== undefined && isPresent(standing.state);
       return isHeldUp && standing.incarnation <= member.incarnation ? [member.news] : [];
     }
-    // Of their own members they hear whom they do not know, and who is said to be gone: it may object.
-    // And of a later card, which one that lost its state has to outbid; unless that would raise the dead there.
+    // A zone receives its own members only if they are unknown there or reported gone, so that they
+    // can refute. It also receives newer metadata, which a member that lost its state must
+    // supersede, unless that would revive a dead member.
     const isAtOdds =
       standing === undefined ||
       standing.incarnation === member.incarnation ||

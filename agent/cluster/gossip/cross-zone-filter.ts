@@ -14,19 +14,19 @@ interface CrossingParts {
   readonly roster: Roster;
   readonly learner: BroadcastMerger;
   readonly counters: GossipCounters;
-  /** Tells the relays of a neighbouring zone. */
+  /** Sends to the relays of a neighbouring zone. */
   readonly tell: (zone: string, news: Broadcast) => void;
 }
 
 /**
- * What comes in from another zone. The key of a lower one is in more hands than that of this: it opens
- * the way for news of that zone and of those below it. What it says of a member here or above is not
- * believed, and only brought to that member, who answers with a new card.
+ * Filters broadcasts from other zones. A child zone's key is more widely held, so it authorises
+ * only that zone and its descendants. Claims about members here or above are only forwarded to that
+ * member, which refutes them.
  */
 export class CrossZoneFilter {
   readonly #deps: GossipDeps;
   readonly #parts: CrossingParts;
-  /** When those above were last told what is held of one of theirs below. */
+  /** When a child zone's claim about a member was last forwarded upwards. */
   readonly #passedMs = new WeakMap<Member, number>();
 
   constructor(deps: GossipDeps, parts: CrossingParts) {

@@ -13,7 +13,7 @@ interface Item {
   transmits: number;
 }
 
-/** No piece of news is smaller. */
+/** The minimum size of a broadcast. */
 const NEWS_BYTES_MIN = 64;
 /** So many that do not fit are looked at before a packet goes without them. */
 const MISFITS_MAX = 6;
@@ -22,8 +22,8 @@ const ITEMS_MAX = 16_384;
 const STORM_SIZE = 64;
 
 /**
- * News on its way: what was sent least often goes first, and what was sent often enough is forgotten
- * (SWIM §4.1). Kept by rank and count, so that a packet costs as much as it holds.
+ * The broadcast queue: least-sent first, until the transmit limit (SWIM §4.1). Indexed by rank and
+ * count, so that filling a packet costs time in proportion to its size.
  */
 export class Dissemination {
   readonly #items = new Map<string, Item>();
@@ -74,8 +74,8 @@ export class Dissemination {
   }
 
   /**
-   * Somebody else tells it too: where much is on its way, that counts as sent, so that a storm of news,
-   * as after the start of a whole zone, costs half.
+   * Another member sent it too. With a long queue this counts as a transmission, which halves the
+   * cost of a storm such as a zone restart.
    */
   heard(key: string, transmitsMax: number): void {
     if (this.#items.size < STORM_SIZE) return;

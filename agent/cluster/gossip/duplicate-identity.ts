@@ -19,8 +19,8 @@ interface TwinParts {
 }
 
 /**
- * What this member hears of itself that it did not say in this run: it may be of the run before, or of
- * a copy of this machine that runs at the same time. Of two runs the later goes on.
+ * Handles broadcasts in this member's name that this run did not send. They come from an earlier
+ * run or a running clone. The later run wins.
  */
 export class DuplicateIdentity {
   readonly #deps: GossipDeps;
@@ -33,7 +33,7 @@ export class DuplicateIdentity {
     this.#parts = parts;
   }
 
-  /** @param news signed by this member's key, and not older than what it says itself */
+  /** Handles metadata signed with this member's key that is not older than its own. */
   hear(news: MetadataBroadcast): void {
     const { own } = this.#parts;
     const { bootEpochMs, incarnation } = news.card;

@@ -5,12 +5,12 @@ import { broadcastKey, type EventBroadcast } from './broadcast';
 import type { GossipDeps } from './gossip-deps';
 
 const OWN_A_MINUTE_MAX = 30;
-/** Of one other: clocks and ways differ, so it may seem to tell a few more. */
+/** The limit for other senders, with a margin for clock and network differences. */
 const OTHER_A_MINUTE_MAX = 60;
 const MINUTE_MS = 60_000;
 const EVENTS_MAX = 512;
 const BYTES_MAX = 262_144;
-/** Those that are over are remembered, so that nobody tells them anew. */
+/** Expired events are remembered to prevent replays. */
 const SEEN_MAX = 8_192;
 /** However old an event seems: the clock of its sender may be behind. */
 const KEPT_MS_MIN = 120_000;
@@ -41,7 +41,7 @@ export class EventLog {
     return [...this.#kept.values()].map(({ news }) => news);
   }
 
-  /** @returns whether it was seen before; if so it is remembered for as long as anybody tells it */
+  /** @returns whether it is a duplicate, which also extends its retention */
   recognise(news: EventBroadcast): boolean {
     const key = broadcastKey(news);
     const isSeen = this.#seen.delete(key);
@@ -71,7 +71,7 @@ export class EventLog {
     return { ...unsigned, signature: keys.sign(unsigned) };
   }
 
-  /** Whether this sender may tell one more now. */
+  /** Whether the sender is within its quota. */
   isWelcome(from: string): boolean {
     const nowMs = this.#deps.clock.nowMs();
     const rate = this.#rates.get(from);
@@ -79,7 +79,7 @@ export class EventLog {
     return rate.count < (from === this.#deps.keys.id ? OWN_A_MINUTE_MAX : OTHER_A_MINUTE_MAX);
   }
 
-  /** @param teller whose share of events it takes */
+  /** Adds an event and charges it to a sender's quota. */
   add(news: EventBroadcast, teller = news.event.from): void {
     const { clock, transport } = this.#deps;
     const key = broadcastKey(news);

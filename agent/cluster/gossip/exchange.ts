@@ -12,11 +12,11 @@ import { BUCKET_COUNT, bucketOf } from './status-hash';
 import { STREAM_FAILURES, type StreamFailure } from './stream-failure';
 import type { Transport } from './transport';
 
-/** News in one question or answer; what does not fit goes with the next. */
+/** Broadcast bytes per request or response. The rest waits for the next exchange. */
 const NEWS_BYTES_MAX = 1_048_576;
 /** A joiner asks on until it has all. */
 const ROUNDS_MAX = 64;
-/** Cards that are told at once to whoever had older ones; the rest follows with the next exchange. */
+/** Corrections sent immediately for stale metadata. The rest waits for the next exchange. */
 const CORRECTIONS_MAX = 4;
 /** Members that are probed, or pinged, because two lists differ in them. */
 const SETTLED_MAX = 8;
@@ -42,9 +42,8 @@ interface ExchangeParts {
 }
 
 /**
- * Push-pull: two members compare hashes of their lists, then, where these differ, the lists, and give
- * one another what each lacks. Nobody's judgement is taken over: news travels, and what is held for
- * dead by one and not by the other is probed.
+ * Push-pull: two members compare list hashes, then the differing parts, and exchange what each
+ * lacks. Verdicts are not copied: a member that only one side considers dead is probed.
  */
 export class Exchange {
   readonly #deps: GossipDeps;
@@ -55,13 +54,13 @@ export class Exchange {
     this.#parts = parts;
   }
 
-  /** @param isJoining this member knows nobody yet, and all others know what it is told */
+  /** @param isJoining this member knows no peers yet, so what it learns needs no rebroadcast */
   begin(address: string, isJoining: boolean, done: (outcome: ExchangeOutcome) => void): void {
     if (!isJoining) {
       this.#compare(address, false, 1, done);
       return;
     }
-    // Gives its card and is given all others at once: from then on it is told what all are told.
+    // Exchanges its own metadata for the full list, and receives normal gossip from then on.
     this.#give(address, { buckets: ALL_BUCKETS, standings: [] }, true, (outcome) => {
       if (outcome.is === 'failed') done(outcome);
       else this.#compare(address, true, ROUNDS_MAX, done);
@@ -130,7 +129,7 @@ export class Exchange {
   #compared({ buckets, events, isJoining }: StreamRequest & { kind: 'compare' }): StreamResponse {
     const { roster } = this.#parts;
     const own = roster.buckets();
-    // No hash tells that one who is dead here has left, as others know: those are asked about one at a time.
+    // Hashes do not distinguish dead from left, so dead members are queried one at a time.
     const dead = roster.deadCount === 0 ? undefined : roster.pickDead(this.#deps.random);
     const asked = dead === undefined ? undefined : bucketOf(dead.id);
     const differing = ALL_BUCKETS.filter((at) => own[at] !== buckets[at] || at === asked);
@@ -158,7 +157,7 @@ export class Exchange {
     for (const member of this.#some(gap.revived)) onRevived(member);
     const asTheySee = theirs.find(({ id }) => id === own.card.id);
     const isSelfLacked = (asTheySee?.incarnation ?? -1) < own.card.incarnation;
-    // Whoever holds this member for dead is told by a new incarnation, which it takes an accusation to get.
+    // Refuting a death needs a new incarnation, which only a suspicion triggers.
     if (asTheySee?.state === 'dead' && !isSelfLacked) {
       own.refute(asTheySee.incarnation, 'member list from an unexpected peer');
     }
@@ -185,8 +184,8 @@ export class Exchange {
   }
 
   /**
-   * What was told wrong is set right: a member that came back without its latest incarnation is heard
-   * only after it was told of that.
+   * Corrects stale broadcasts. A member that lost its latest incarnation is ignored until it learns
+   * it.
    */
   #learnAll(news: readonly Broadcast[], isSpread: boolean, toldBy: string): void {
     const { learner, mail, roster } = this.#parts;

@@ -22,7 +22,7 @@ export interface GossipDeps {
   /** The list to begin with, where all of a simulated zone know one another; an empty one otherwise. */
   readonly roster?: Roster;
   readonly facts: MetadataFacts;
-  /** How zones stand in one another, as far as this member was told; none for its own alone. */
+  /** The known zone hierarchy; absent for a single zone. */
   readonly places?: readonly ZonePlace[];
 }
 
@@ -30,7 +30,7 @@ export type Unsigned<T> = T extends { readonly signature: Signature }
   ? Omit<T, 'signature'>
   : never;
 
-/** This member's key, and the judge of what others have signed. */
+/** Signs with this member's key and verifies other members' signatures. */
 export interface MemberKeys {
   /** Of this member: the hash of `lineage.firstKey`. */
   readonly id: string;
@@ -38,8 +38,8 @@ export interface MemberKeys {
   /** Over what `news` says, by the newest key of the lineage. */
   sign(news: Unsigned<Broadcast>): Signature;
   /**
-   * @param lineage of whoever must have signed it: the card's own, the accuser's, the sender's; of
-   *   the subject for a `left`, where one by the master key is judged by that
+   * @param lineage of the required signer: the member, the suspecting member or the event's sender.
+   *   A `left` may also be signed with the master key.
    */
   verify(news: Broadcast, lineage: KeyLineage): boolean;
 }

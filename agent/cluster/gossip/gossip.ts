@@ -12,7 +12,7 @@ import type { ProbeOutcome } from './probe';
 import { STREAM_FAILURES } from './stream-failure';
 import { WallAnchor } from './wall-anchor';
 
-/** A leave is told for so long at most. */
+/** The maximum time spent broadcasting a leave. */
 const LEAVE_MS_MAX = 2_000;
 const LEAVE_STEP_MS = 50;
 
@@ -70,7 +70,7 @@ export class Gossip implements Membership {
     this.#parts.own.setFacts(facts);
   }
 
-  /** Zones stand otherwise in one another: who may be seen by now is so when it is told next. */
+  /** Updates the zone hierarchy. Newly visible members appear with their next broadcast. */
   setPlaces(places: readonly ZonePlace[]): void {
     const { border, horizon, strangers } = this.#parts;
     horizon.setPlaces(places);

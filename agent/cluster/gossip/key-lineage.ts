@@ -34,8 +34,8 @@ export function lineageUpTo(lineage: KeyLineage, publicKey: Uint8Array): KeyLine
 }
 
 /**
- * Whether each key was endorsed by the one before it.
- * @param isRight judges each signature; may remember what it found
+ * Whether each key was endorsed by its predecessor.
+ * @param isRight verifies a signature; may cache
  */
 export function isEndorsed(lineage: KeyLineage, isRight = isSignedBy): boolean {
   let key = lineage.firstKey;

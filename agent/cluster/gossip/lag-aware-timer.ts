@@ -3,14 +3,14 @@ import type { Transport } from './transport';
 
 /** A timer later than this did not fire for want of time: this agent was stopped, or starved. */
 const LATE_MS = 250;
-/** So often it waits for a transport that is behind: whoever floods a member shall not stop its judgement. */
+/** Maximum waits for a lagging transport, so that a flood cannot stop failure detection. */
 const WAITS_MAX = 3;
 
 interface Patience {
   readonly clock: Clock;
   readonly transport: Pick<Transport, 'isBehind'>;
   readonly graceMs: number;
-  /** Told of each delay. */
+  /** Called on each delay. */
   readonly onLate: () => void;
 }
 

@@ -32,9 +32,8 @@ type TextContext = Extract<TranscriptContext, 'opsbro gossip-letter v1' | 'opsbr
 const REMEMBERED_MAX = 512;
 
 /**
- * This member's key, and the judge of what others have signed. A signature costs a tenth of a
- * millisecond to check, and each piece of news arrives many times: so what was found right is
- * remembered by its hash.
+ * Signs and verifies broadcasts. Verification takes 0.1 ms and each broadcast arrives many times,
+ * so valid signatures are cached by hash.
  */
 export class MemberSignatures {
   #key: SigningKey;
@@ -72,10 +71,7 @@ export class MemberSignatures {
     return encodeProof({ lineage, signature: signer.sign(transcript(context, [text])) });
   }
 
-  /**
-   * @param lineage of whoever must have signed it: the card's own, the accuser's, the sender's; of
-   *   the subject for a `left`, where one by the master key is judged by that
-   */
+  /** See `MemberKeys.verify`. */
   verify(news: Broadcast, lineage: KeyLineage): boolean {
     if (news.kind === 'left' && news.by === 'master') {
       const masterKey = this.#masterKey();
@@ -109,8 +105,8 @@ export function signLeftByMaster(id: string, incarnation: number, master: Signer
 }
 
 /**
- * @param isRight judges what a key says of the next one; may remember what it found
- * @returns the member that signed a text; nothing where the proof shows nobody
+ * @param isRight verifies a key endorsement; may cache
+ * @returns the signing member, or undefined for an invalid proof
  */
 export function signerOfText(
   context: TextContext,
@@ -152,7 +148,7 @@ function transcriptOf(claim: Claim, bytes: Uint8Array): Uint8Array {
   ]);
 }
 
-/** @param parts all but one of a length that their number tells */
+/** @param parts all but one must have a length that follows from their count */
 function hashOf(what: 'news' | 'lineage', ...parts: readonly Uint8Array[]): string {
   const hash = createHash('sha256').update(what);
   for (const part of parts) hash.update(part);

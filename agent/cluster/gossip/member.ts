@@ -18,7 +18,7 @@ export class Member {
   /** Of one that is gone: what a relay says of it to other zones, or has given it up by. */
   verdict: SuspectBroadcast | null = null;
   roundTrip: RoundTrip | null = null;
-  /** Of the last run, and not heard of in this: dead for want of knowledge, not by evidence. */
+  /** Restored from the previous run and not yet seen: presumed dead, without evidence. */
   isRemembered = false;
 
   constructor(news: MetadataBroadcast, nowMs: number) {

@@ -14,9 +14,9 @@ export interface Membership {
   find(name: string): MemberView | undefined;
   /** 64 bits over the ids and states of this zone as this agent sees them, hexadecimal. */
   digest(): string;
-  /** Asks one address for its list; `done` with how many members it told, or why it did not. */
+  /** Requests the member list from an address. `done` receives the count or the failure. */
   join(address: string, done: (joined: Joined) => void): void;
-  /** Tells everybody that this agent goes; it stays silent from then on. `done` when it was told. */
+  /** Broadcasts a leave, calls `done`, and stays silent afterwards. */
   leave(done: () => void): void;
   /** Probes one member now. */
   ping(id: string, done: (answer: Pinged) => void): void;

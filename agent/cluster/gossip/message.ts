@@ -82,7 +82,7 @@ export const ANOTHER_MEMBER = 'another member listens here';
 
 /** Opens a stream; one question, one answer, and it is closed. */
 export type StreamRequest =
-  /** A probe where datagrams do not pass; a relay answers for those of zones below that it hears of, too. */
+  /** A probe for when UDP fails. A relay also responds for reachable members of child zones. */
   | { readonly kind: 'ping'; readonly target: string }
   /** Push-pull, first step: 32 buckets of the list by id, a 64-bit hash of the standings in each. */
   | {

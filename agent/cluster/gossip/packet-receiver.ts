@@ -23,7 +23,7 @@ import type { UnreachableZones } from './unreachable-zones';
 import type { ZoneRelay } from './zone-relay';
 import type { ZoneVisibility } from './zone-visibility';
 
-/** Of what somebody told wrong, so much is set right on the answer. */
+/** Maximum corrections per response. */
 const CORRECTIONS_MAX = 4;
 /** Whoever is set right is so at most this often, lest two that differ answer one another for ever. */
 const CORRECTION_INTERVAL_MS = 200;
@@ -46,7 +46,7 @@ interface PostParts {
   readonly onDiffering: (address: string) => void;
 }
 
-/** All that comes in: news first, then what the message itself asks for. */
+/** Handles incoming packets: broadcasts first, then the message. */
 export class PacketReceiver implements Receiver {
   readonly #deps: GossipDeps;
   readonly #parts: PostParts;
@@ -142,7 +142,7 @@ export class PacketReceiver implements Receiver {
     return zone === '' || zone === this.#parts.horizon.zone;
   }
 
-  /** Members of a lower zone tell news over its key, and have nothing else to ask here. */
+  /** Members of a child zone may only send broadcasts, under their zone's key. */
   #hearNeighbour({ address, zone }: Sender, { kind, news }: Packet): void {
     const { border, counters, crossing, horizon } = this.#parts;
     if (kind !== 'news' || !horizon.isNeighbour(zone)) {
@@ -171,8 +171,8 @@ export class PacketReceiver implements Receiver {
   }
 
   /**
-   * A suspect, or one that is held for dead, spoke: it should know who accuses it. One that was sent away
-   * should know that too: nobody else tells it any more.
+   * Broadcasts that a suspected, dead or evicted sender needs, because no one else sends them to
+   * it.
    */
   #troubles(address: string): readonly Broadcast[] {
     const member: Member | undefined = this.#parts.roster.troubledAt(address);

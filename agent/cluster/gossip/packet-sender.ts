@@ -14,8 +14,8 @@ const LARGE_BYTES_MAX = 65_536;
 const NOTHING: readonly Broadcast[] = [];
 
 /**
- * All that leaves this member: packets with news on them, and, while there is news, a few packets
- * each interval to members by chance. A zone at rest hears nothing but probes.
+ * Sends packets with piggybacked broadcasts, plus periodic gossip to random members while
+ * broadcasts are pending. An idle zone sends only probes.
  */
 export class PacketSender {
   readonly #deps: GossipDeps;
@@ -35,7 +35,10 @@ export class PacketSender {
     this.#counters = counters;
   }
 
-  /** @param onSpread all that this member tells its zone @param onProof why a question was declined */
+  /**
+   * @param onSpread receives each broadcast of this member
+   * @param onProof receives the reason for a declined request
+   */
   follow(onSpread: (news: Broadcast) => void, onProof: (proof: Broadcast) => void): void {
     this.#onSpread = onSpread;
     this.#onProof = onProof;
@@ -52,7 +55,7 @@ export class PacketSender {
     this.#cancel = null;
   }
 
-  /** @param first news for this receiver, before what all are told */
+  /** @param first broadcasts for this receiver, placed before the queued ones */
   send(to: string, envelope: Envelope, first: readonly Broadcast[] = []): void {
     if (!this.#isOpen) return;
     this.#counters.packetsSent += 1;
@@ -88,12 +91,12 @@ export class PacketSender {
     });
   }
 
-  /** Somebody else tells this as well. */
+  /** Records that another member also sends this broadcast. */
   heard(news: Broadcast): void {
     this.#queue.heard(broadcastKey(news), this.#transmitsMax);
   }
 
-  /** Tells everybody. */
+  /** Broadcasts to all members. */
   spread(news: Broadcast, rank: (typeof RANKS)[keyof typeof RANKS] = RANKS.other): void {
     this.#queue.add(news, rank);
     this.#onSpread(news);

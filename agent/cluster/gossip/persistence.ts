@@ -34,7 +34,7 @@ export class Persistence {
     this.#parts = parts;
   }
 
-  /** Those of the last run: dead for want of knowledge until they are heard of, and asked as seeds are. */
+  /** Restores members of the previous run. They count as dead until seen, and serve as seeds. */
   recall(snapshot: Snapshot | undefined): void {
     const { membersMax } = this.#deps.config;
     const { own, roster } = this.#parts;

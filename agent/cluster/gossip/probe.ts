@@ -30,7 +30,7 @@ interface ProbePlan {
   readonly member: Member;
   /** After which an answer is late, for a healthy agent. */
   readonly timeoutMs: number;
-  /** What the member should hear first, such as who accuses it. */
+  /** Broadcasts that the member needs first, such as suspicions against it. */
   readonly buddy: readonly Broadcast[];
   readonly deps: ProbeDeps;
   readonly done: (outcome: ProbeOutcome) => void;

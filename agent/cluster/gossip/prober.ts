@@ -26,7 +26,7 @@ interface ProberParts {
   readonly onRevenant: (member: Member) => void;
 }
 
-/** Told the outcome of a probe; nothing where it was ended before. */
+/** Receives a probe's outcome, or undefined if it was cancelled. */
 type Asker = (outcome?: ProbeOutcome) => void;
 
 /** Probes one member each interval, and answers those who probe for others. */
@@ -136,7 +136,7 @@ export class Prober {
     this.#awaited.nack(sequence, from);
   }
 
-  /** Pings one member for another, and tells how it went: only members that are known, where they are. */
+  /** Runs an indirect probe for another member, only to a known member at its known address. */
   favour(asker: string, { sequence, target }: Packet & { readonly kind: 'ping-req' }): void {
     const { mail, roster } = this.#parts;
     const member = roster.get(target);

@@ -7,9 +7,9 @@ export const RELAYS = 2;
 export type RelayPreference = 'auto' | 'always' | 'never';
 
 /**
- * How a card tells it: who is a relay by configuration is not up for election, so `canRelay` is said
- * of those alone who are one only while they are needed.
- * @param isElected whether `electRelays` names it
+ * The relay fields of member metadata. Configured relays are not elected, so only candidates set
+ * `canRelay`.
+ * @param isElected whether `electRelays` selects it
  */
 export function relayFacts(
   wish: RelayPreference,

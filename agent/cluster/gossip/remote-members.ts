@@ -26,8 +26,8 @@ interface StrangersParts {
 }
 
 /**
- * Members of other zones. Nobody here probes or judges them: a card, a leave, or the word of one that
- * speaks for their zone says how they are, and the latest counts, in whatever order they come.
+ * Members of other zones are never probed here. Their state follows the latest metadata, leave or
+ * relay statement, regardless of arrival order.
  */
 export class RemoteMembers {
   readonly #deps: GossipDeps;
@@ -50,7 +50,7 @@ export class RemoteMembers {
   sentence(member: Member, news: SuspectBroadcast): MergeResult {
     const { limit, mail, roster } = this.#parts;
     if (!roster.isStranger(member)) {
-      // Abroad one of ours is held for dead, which is no charge here: it hears of it, and objects.
+      // Another zone considers a local member dead. Forward the claim so that it can refute it.
       mail.send(member.address, { kind: 'news' }, [news]);
       return 'known';
     }

@@ -15,7 +15,9 @@ export class Roster {
   /** Those that are up as far as is known, suspects too; probed ones of this round first. */
   protected readonly present: Member[] = [];
   readonly #dead: Member[] = [];
-  /** Suspects, the dead and those who left, by their addresses: each is told so when it speaks. */
+  /**
+   * Suspected, dead and departed members by address. Each is sent its state when it makes contact.
+   */
   readonly #troubled = new Map<string, Member>();
   /** Of other zones, those that are up and speak for theirs. */
   readonly #relays = new Map<string, Set<Member>>();

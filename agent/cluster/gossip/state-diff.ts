@@ -39,8 +39,8 @@ export function stateDiffTo(
 }
 
 /**
- * Of a member of another zone nobody judges: what was last said of it counts, and proves itself.
- * @param farewell what shows that it is gone, for one that is
+ * The latest signed broadcast about a member of another zone.
+ * @param farewell the proof that it is gone, if any
  */
 export function remoteBroadcast(
   member: Member,
@@ -76,7 +76,7 @@ function chargesOf(
   return isOpen ? (suspicion?.accusations ?? []) : [];
 }
 
-/** All that is known of the members in `buckets`, but for those of whom nothing was heard in this run. */
+/** The members in `buckets`, except those not seen during this run. */
 export function statusesIn(buckets: readonly number[], roster: Roster): MemberStatus[] {
   return [...membersIn(buckets, roster)].map((member) => member.standing);
 }
@@ -91,9 +91,9 @@ function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member
 }
 
 /**
- * Cards of the dead of whom the other never knew, and of those who left, stay untold. A newer card of a dead one is
- * told, since it may be the other's own, from before it lost its state; but not to whoever holds it for dead as well,
- * and would take it for back.
+ * Omits departed members, and dead ones that the peer never knew. Newer metadata of a dead member
+ * is sent, because it may be the peer's own from before a state loss, unless the peer also
+ * considers it dead and would revive it.
  */
 function lackedOf(member: Member, standing: MemberStatus | undefined): Broadcast | undefined {
   if (standing === undefined) return isPresent(member.state) ? member.news : undefined;

@@ -16,10 +16,7 @@ interface DatedStanding extends MemberStatus {
 
 const STATE_CODES = { alive: 1, suspect: 2 } as const;
 
-/**
- * Those who are gone do not count: who never knew one and who holds it for dead or left agree, so that nobody is
- * told of the dead of others and each list forgets its own.
- */
+/** Excludes dead and departed members, so that they do not spread and each list expires its own. */
 export function statusHash({ bootEpochMs, id, incarnation, state }: DatedStanding): Hash64 {
   if (state === 'dead' || state === 'left') return { low: 0, high: 0 };
   const halves = mix(incarnation / 2 ** 32) ^ mix(bootEpochMs ^ mix(bootEpochMs / 2 ** 32));

@@ -68,7 +68,7 @@ export class Suspicion {
     this.#cancel();
   }
 
-  /** It was judged, or nobody here judges any more. */
+  /** A verdict was reached, or failure detection has stopped. */
   get isOver(): boolean {
     return this.#isOver;
   }

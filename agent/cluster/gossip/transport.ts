@@ -36,10 +36,10 @@ export interface Transport extends Way {
   /** Sealed with the key of that zone; nothing arrives where this member has none. */
   wayTo(zone: string): Way;
 
-  /** Bytes of news that fit on a packet beside what it says itself. */
+  /** Bytes available for broadcasts in a packet. */
   readonly newsBytesMax: number;
 
-  /** Bytes of one piece of news on a packet; encoded once and remembered. */
+  /** A broadcast's encoded size, cached. */
   sizeOf(news: Packet['news'][number]): number;
 
   /** Whether packets have arrived that it has not come to hand over yet. */

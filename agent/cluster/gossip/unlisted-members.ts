@@ -17,9 +17,9 @@ interface UnlistedParts {
 }
 
 /**
- * Members of other zones that are up here, and in no list of the neighbour through which news of them
- * comes. No word of their end is to be waited for: there their last card was never heard, or is forgotten
- * since a restart. So a relay gives its own. Whoever is in a list after all is told, and objects.
+ * Remote members that are alive here but missing from the neighbouring zone's lists. That zone
+ * never saw them or has forgotten them, so the relay declares them gone. A live member refutes
+ * this.
  */
 export class UnlistedMembers {
   readonly #deps: GossipDeps;

@@ -6,7 +6,7 @@ import type { RemoteMembers } from './remote-members';
 import type { Roster } from './roster';
 import type { ZoneVisibility } from './zone-visibility';
 
-/** So many times in a row that lists were to be compared, and nobody of a zone was heard of. */
+/** Consecutive push-pull rounds without contact with a zone. */
 const MISSED_MAX = 12;
 
 interface SilentZonesParts {
@@ -17,14 +17,13 @@ interface SilentZonesParts {
 }
 
 /**
- * Of a zone that is gone as a whole nobody is left to say so. Its neighbours above do: a relay that has
- * heard of none of it for two minutes asks its fellows, and when they have not either, holds all of it for
- * gone. Whoever lives there after all is told, and objects.
+ * Detects the loss of a whole child zone. After two minutes without contact, a relay asks the other
+ * relays, and declares the zone's members gone if none has contact. A live member refutes this.
  */
 export class UnreachableZones {
   readonly #deps: GossipDeps;
   readonly #parts: SilentZonesParts;
-  /** When somebody of a zone was heard of here, or was first missed. */
+  /** When each zone was last seen, or first missed. */
   readonly #heardMs = new Map<string, number>();
   /** Whether the last exchange with each neighbouring zone succeeded. */
   readonly #links = new Map<string, boolean>();
@@ -45,7 +44,7 @@ export class UnreachableZones {
     return this.#links.get(zone);
   }
 
-  /** Whether this relay can speak for a member: it heard of its zone, or of one between, of late. */
+  /** Whether this relay recently had contact with the member's zone or one in between. */
   isVouchedFor(id: string): boolean {
     const member = this.#parts.roster.get(id);
     const zone = member === undefined ? undefined : this.#neighbourOf(member);
@@ -68,7 +67,7 @@ export class UnreachableZones {
     });
   }
 
-  /** One after another, until one has heard of it. */
+  /** Asks each relay in turn until one has contact. */
   #askFellows(lost: Member, [fellow, ...others]: readonly Member[], onNone: () => void): void {
     if (fellow === undefined) {
       onNone();
@@ -89,7 +88,7 @@ export class UnreachableZones {
     });
   }
 
-  /** The zone directly below, through which news of a member comes. */
+  /** The child zone through which a member's broadcasts arrive. */
   #neighbourOf({ news }: Member): string | undefined {
     const { horizon } = this.#parts;
     return horizon.below.find((each) => horizon.isWithin(each, news.card.zone));

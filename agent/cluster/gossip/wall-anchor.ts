@@ -3,7 +3,7 @@ import type { Clock } from '@/common/base/clock';
 /** Jitter between two readings stays below; a person who sets the date does not. */
 const JUMP_MS = 1_000;
 
-/** Tells moments of the monotonic clock by the wall clock: always the same, unless that was set. */
+/** Converts monotonic times to wall-clock times, consistently unless the wall clock is set. */
 export class WallAnchor {
   readonly #clock: Clock;
   #offsetMs: number;

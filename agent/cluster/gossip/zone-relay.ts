@@ -11,9 +11,9 @@ import type { UnlistedMembers } from './unlisted-members';
 import type { UnreachableZones } from './unreachable-zones';
 import type { ZoneVisibility } from './zone-visibility';
 
-/** Relays of a neighbouring zone that are told at once: one of them may be gone. */
+/** Relays contacted per neighbouring zone, in case one is down. */
 const TOLD_MAX = 2;
-/** News that waits for one zone; the rest is found by comparing lists. */
+/** Queued broadcasts per zone. Push-pull recovers the rest. */
 const WAITING_MAX = 1_024;
 /** After a start, or a reason to, lists are compared this soon. */
 const SOON_MS = 1_000;
@@ -31,8 +31,8 @@ interface BorderParts {
 }
 
 /**
- * What a relay does for its zone: tells the relays of neighbouring zones at once what those may know,
- * and compares lists with them now and then, since datagrams are lost.
+ * Forwards visible broadcasts to neighbouring relays immediately, and runs periodic push-pull to
+ * recover lost datagrams.
  */
 export class ZoneRelay {
   readonly #deps: GossipDeps;
@@ -99,7 +99,7 @@ export class ZoneRelay {
     });
   }
 
-  /** This member tells its own zone something. */
+  /** Called for each broadcast to this member's own zone. */
   told(news: Broadcast): void {
     const { own, silent } = this.#parts;
     const isNew = own.card.isRelay && !this.#isSpeaking;
@@ -130,11 +130,11 @@ export class ZoneRelay {
     if (!this.#isRunning || !own.card.isRelay) return;
     const verdict = verdicts.farewellOf(member);
     if (verdict !== null) this.#spread(verdict, member.news.card);
-    // Of few relays on a bad way none may hear it.
+    // With few relays on a lossy link, all may miss it.
     this.soon();
   }
 
-  /** Nothing waits to be told to other zones. */
+  /** Nothing is queued for other zones. */
   get isTold(): boolean {
     return this.#cancelTelling === null;
   }

@@ -54,7 +54,7 @@ export class ZoneVisibility {
     return relation === 'same' || relation === 'below';
   }
 
-  /** The neighbour through which news of a zone comes; none for this one, and for those beside it. */
+  /** The neighbour that leads to a zone; undefined for this zone and its siblings. */
   wayTo(zone: string): string | undefined {
     if (this.#tree.relation(this.zone, zone) === 'above') return this.above ?? undefined;
     return this.below.find((each) => this.isWithin(each, zone));

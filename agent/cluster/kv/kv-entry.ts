@@ -50,7 +50,7 @@ type EntryHead = z.infer<typeof entryHead>;
 /** One write to a key. Of two the greater `version` counts, wherever and in whatever order they meet. */
 export interface KvEntry
   extends Pick<EntryHead, 'key' | 'stamp' | 'writer' | 'endsMs' | 'coversMs'> {
-  /** The stamp, and what tells apart two writes of one stamp. */
+  /** The timestamp and a tie-breaker. */
   readonly version: string;
   readonly signed: SignedEntry;
 }

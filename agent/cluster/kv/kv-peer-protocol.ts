@@ -26,7 +26,7 @@ export const kvRequest = z.discriminatedUnion('ask', [
   z.object({ ask: z.literal('compare'), digest: z.array(z.string().max(64)).length(BUCKET_COUNT) }),
   /** Answered with the entries of the first of these keys. */
   z.object({ ask: z.literal('give'), keys: z.array(key).min(1).max(ENTRIES_MAX) }),
-  /** Answered with how many were news. */
+  /** The response is the number of new entries. */
   z.object({ ask: z.literal('take'), entries }),
 ]);
 

@@ -41,14 +41,14 @@ const COMPARE_MS = 30_000;
 const GATHER_MS = 50;
 /** What was written earlier most know by now: who lacks it finds it by comparing. */
 const NEWS_MS = 60_000;
-/** In a letter that nobody asked for: whoever sends more of them does not do so in good faith. */
+/** Invalid signatures tolerated in an unsolicited request. */
 const FORGED_MAX = 10;
-/** Each who hears news tells so many others: of a thousand all but some twenty hear it so. */
+/** Fan-out of a new write. It reaches about 98% of the members. */
 const TOLD_COUNT = 4;
 
 /**
- * Carries writes through a zone (Demers et al., 1987): news is told from agent to agent at once, and
- * what somebody has missed is found when two of them compare hashes.
+ * Replicates writes through a zone by rumour mongering, and repairs gaps by comparing hashes
+ * (Demers et al., 1987).
  */
 export class KvPeers {
   readonly #deps: KvPeersDeps;
@@ -76,7 +76,7 @@ export class KvPeers {
     this.#cancelTell?.();
   }
 
-  /** Others of the zone hear of this entry. */
+  /** Broadcasts an entry to the zone. */
   tell({ key }: Pick<KvEntry, 'key'>): void {
     this.#news.add(key);
     this.#cancelTell ??= this.#deps.clock.after(GATHER_MS, () => this.#tellNews());
@@ -158,7 +158,7 @@ export class KvPeers {
     return this.#take(kvEntries.parse(given));
   }
 
-  /** @returns how many were news there */
+  /** @returns how many entries were new to the peer */
   async #offer(other: MemberMetadata, entries: readonly KvEntry[]): Promise<number> {
     return kvAccepted.parse(
       await this.#ask(other, { ask: 'take', entries: fittingEntries(entries) }),

@@ -15,7 +15,7 @@ export const TOMBSTONES_MAX = 4_096;
 /** Two halves of a zone that were both filled while they were apart fit together. */
 const TAKEN_BYTES_MAX = 2 * KV_LIMITS.totalBytes;
 const REFUSED_MAX = 8_192;
-/** What is over by this clock may not be so once that is mended. */
+/** An entry that looks expired may be valid once this clock is corrected. */
 const REFUSED_MS = 600_000;
 
 export interface KvReplicaDeps {
@@ -117,9 +117,9 @@ export class KvReplica {
   }
 
   /**
-   * Written here while this clock was ahead: others take it only when its time has come, and until
-   * then nobody could write after it. So it gives way to whatever comes. It looks the same when this
-   * clock has gone back since, which another member's tells apart; until that is heard, it counts.
+   * Whether the entry was written while the local clock was ahead. Peers reject it and it would
+   * block later writes, so any incoming write replaces it. A clock that went back looks the same,
+   * so the entry counts until a peer's clock confirms the error.
    */
   isMisdated({ writer, version }: KvEntry): boolean {
     const { clock, nodeId } = this.#deps;

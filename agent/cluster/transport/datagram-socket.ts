@@ -68,7 +68,7 @@ export class DatagramSocket {
     this.#socket.send(bytes, port, target, this.#sent);
   }
 
-  /** Lets it send to and hear a group and all of a network, as far as the machine can. */
+  /** Enables multicast and broadcast where the host supports them. */
   hearAll(group: string): void {
     attempt(() => this.#socket.setBroadcast(true));
     attempt(() => this.#socket.setMulticastTTL(1));

@@ -3,7 +3,7 @@ import { ByteReader } from '../gossip/codec/byte-reader';
 import { ByteWriter } from '../gossip/codec/byte-writer';
 import { unlessMalformed } from '../gossip/codec/packet-codec';
 
-/** Who is there? Told apart from packets of gossip by its first byte. */
+/** A discovery message, distinguished from gossip by its first byte. */
 export type DiscoveryMessage =
   | { readonly kind: 'detect'; readonly nonce: Uint8Array }
   | ({ readonly kind: 'detected'; readonly nonce: Uint8Array } & Detected);

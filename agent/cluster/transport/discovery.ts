@@ -19,7 +19,7 @@ export interface DiscoveryOptions {
   readonly isSealed: boolean;
   /** Of this agent. */
   readonly zone: string;
-  /** Where all agents of a network hear. */
+  /** The discovery port shared by all agents. */
   readonly port: number;
   readonly send: (plaintext: Uint8Array, to: SocketAddress, zone: string) => void;
   readonly received: (bytes: Buffer, from: SocketAddress) => void;
@@ -59,14 +59,14 @@ export class Discovery {
     this.#options = options;
   }
 
-  /** What this agent says of itself; until it is told nothing is answered. */
+  /** Sets this agent's discovery response. Requests are ignored until then. */
   announce(self: () => Detected): void {
     this.#self = self;
   }
 
   /**
-   * Has the socket of gossip reach all of a network, and hears what is sent to all. Where gossip does
-   * not hear that by itself there are sockets for it, shared with the other agents of the machine.
+   * Enables broadcast on the gossip socket. If that socket cannot receive broadcasts, opens extra
+   * sockets shared with the host's other agents.
    */
   async open(main: DatagramSocket, address: SocketAddress): Promise<void> {
     main.hearAll(GROUP);
@@ -160,7 +160,7 @@ interface InterfaceAddress {
   readonly internal: boolean;
 }
 
-/** Where all of each network of this machine hear; without a key only itself. */
+/** The broadcast address of each network; only loopback without a key. */
 function broadcastAddresses(isSealed: boolean): string[] {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   return broadcastsOf(all, isSealed);

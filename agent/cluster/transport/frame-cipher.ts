@@ -50,10 +50,10 @@ export interface FrameCipher {
   readonly overheadBytes: number;
   /** @returns nothing where there is no key for that zone */
   sealDatagram(plaintext: Uint8Array, zone: string): Buffer | undefined;
-  /** @param isFlooded only those of a run that was heard before are opened: the others cost twice as much */
+  /** @param isFlooded decrypt only frames of known runs, because others cost twice as much */
   openDatagram(frame: Buffer, isFlooded?: boolean): Decrypted | DropCause;
   sealQuestion(plaintext: Uint8Array, zone: string): EncryptedRequest | undefined;
-  /** Judges a question by its first bytes, before the rest of it is waited for. */
+  /** Validates a request's header before waiting for its body. */
   judgeQuestion(start: Buffer): DropCause | undefined;
   openQuestion(frame: Buffer): DecryptedRequest | DropCause;
 }

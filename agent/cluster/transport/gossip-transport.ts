@@ -28,13 +28,13 @@ import type { DropCause, TransportCounters } from './transport-counters';
 const DATAGRAM_BYTES_MAX = 1_400;
 
 /**
- * Forged datagrams in a second, a tenth of a processor's work, beyond which it is a flood. A newcomer is then
- * reached by streams until one of its datagrams comes early in a second.
+ * Forged datagrams per second that count as a flood (10% of a CPU). New members then use TCP until
+ * one of their datagrams arrives early in a second.
  */
 const FORGED_MAX = 2_000;
 const SECOND_MS = 1_000;
 
-/** What whoever runs twice is told, instead of silence. */
+/** The response to a duplicate instance. */
 const STALE =
   'A newer instance of this agent is known: this one is a clone, or its clock was set back.';
 

@@ -14,8 +14,8 @@ export interface InboundStream {
 }
 
 /**
- * All whose streams are open, in the order in which they came. Every address has its share of the
- * places, so that one full of strangers keeps nobody else waiting.
+ * Open streams in arrival order. Each address has a quota, so that unauthenticated clients cannot
+ * block others.
  */
 export class InboundStreams {
   readonly #limits: StreamLimits;

@@ -35,9 +35,8 @@ const KEYS_MAX = 16_384;
 const NOTHING = new Uint8Array();
 
 /**
- * Frames under the keys of zones. Each sender's run has a key of its own, so that its counters are
- * nonces and tell what was taken before. What is not authentic changes nothing, and costs no more
- * than finding that out.
+ * Encrypts frames with zone keys. Each run of a sender has its own derived key, so that counters
+ * serve as nonces and detect replays. Unauthentic frames change no state.
  */
 export class KeyCipher implements FrameCipher {
   readonly overheadBytes = HEAD_BYTES + TAG_BYTES;
@@ -115,7 +114,7 @@ export class KeyCipher implements FrameCipher {
     return encryptFrame(deriveKey(zoneKey, 'answer', head, question), head, plaintext);
   }
 
-  /** All that can be told without opening anything. */
+  /** The checks that need no decryption. */
   #judge(purpose: Purpose, frame: Buffer): Judged | DropCause {
     const { keyring, seal, epoch, guard } = this.#options;
     const head = readHead(frame);

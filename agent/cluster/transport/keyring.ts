@@ -27,9 +27,9 @@ export class Keyring {
   }
 
   /**
-   * Puts these in the place of all: of several to be used in a zone the first is.
-   * @returns zones whose key was used until now and opens nothing any more: this agent missed a change,
-   *   and whoever has that key may have told it anything meanwhile
+   * Replaces all keys. The first primary key of a zone wins.
+   * @returns zones whose previous primary key is gone: this agent missed a rotation, so its state
+   *   is untrusted
    */
   replace(entries: readonly KeyEntry[]): readonly string[] {
     const before = [...this.#used.values()];

@@ -94,7 +94,7 @@ export class LocalOnly implements PeerFilter {
 
 type Trust = 'trusted' | 'other' | 'nobody';
 
-/** Who is gone already cannot be told from another user. */
+/** A closed socket cannot be distinguished from another user's. */
 function causeOf(trust: Trust): DropCause | undefined {
   return trust === 'trusted' ? undefined : 'other-user';
 }
@@ -111,7 +111,7 @@ function isSame(one: SocketAddress, other: SocketAddress): boolean {
   return one.port === other.port && one.host === other.host;
 }
 
-/** Whether a socket there hears at that address. */
+/** Whether a socket bound to `local` receives traffic for `address`. */
 function hears(local: SocketAddress, address: SocketAddress): boolean {
   return local.port === address.port && (local.host === address.host || isWildcard(local.host));
 }

@@ -18,8 +18,8 @@ const STATES: Readonly<Record<string, SocketRow['state']>> = {
 };
 
 /**
- * The sockets of this machine, of both versions of IP; `undefined` where no kernel tells.
- * Source: `/proc/net/tcp` and its like, see proc_pid_net(5).
+ * This host's IPv4 and IPv6 sockets, or `undefined` if unavailable. Source: `/proc/net/tcp` and
+ * related files; see proc_pid_net(5).
  */
 export function readSockets(protocol: 'udp' | 'tcp'): readonly SocketRow[] | undefined {
   const texts = [`/proc/net/${protocol}`, `/proc/net/${protocol}6`].flatMap(textOf);

@@ -6,8 +6,8 @@ const READ_A_TURN = 32;
 const STANDING_MS_MAX = 1_000;
 
 /**
- * Whether a socket's queue stands, as CoDel asks it (RFC 8289). A member that is short of processor and works
- * through it in order answers every probe too late, is accused, and is then probed by all: it would never catch up.
+ * Detects a standing queue as in CoDel (RFC 8289). A CPU-starved member that processes it in order
+ * responds late to every probe, attracts more probes and never catches up.
  */
 export class StandingQueue {
   readonly #clock: Clock;

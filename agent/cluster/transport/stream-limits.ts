@@ -1,4 +1,4 @@
-/** What strangers may take of a member by streams, before and after it knows who they are. */
+/** Resource limits for streams, before and after authentication. */
 export const STREAM_LIMITS = {
   /** Opened by others and read, at once. */
   streams: 16,

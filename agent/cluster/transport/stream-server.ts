@@ -28,7 +28,7 @@ export interface StreamServerOptions {
 /** A question of somebody who has the key of a zone. */
 export interface IncomingRequest {
   readonly from: { readonly seal: string; readonly zone: string; readonly address: string };
-  /** A later run of its sender is known: it is told so, and nothing else. */
+  /** A later run of the sender is known, so it receives only a rejection. */
   readonly isStale: boolean;
   readonly body: StreamBody;
   /** Says yes, after which the socket is the caller's: paused, with what came behind the question. */
@@ -78,7 +78,7 @@ export class StreamServer {
   #welcome(socket: Socket): void {
     const { counters } = this.#options;
     counters.streamsIn += 1;
-    // What goes wrong with it is told by its end.
+    // Failures are handled when the socket closes.
     socket.on('error', () => undefined);
     const host = unmapped(socket.remoteAddress ?? '');
     const cause = this.#causeAgainst(socket, host);

@@ -8,7 +8,7 @@ const KEY_BYTES = 32;
 export interface ZoneKey {
   readonly zone: string;
   readonly bytes: Uint8Array;
-  /** Tells which key sealed a frame, and nothing of it. */
+  /** Identifies the key of a frame without revealing it. */
   readonly id: number;
   /** What keys of senders are derived from: HKDF-Extract of `bytes` (RFC 5869 §2.2). */
   readonly root: KeyObject;
@@ -25,8 +25,8 @@ export function makeZoneKeyText(): string {
 }
 
 /**
- * @param place where the text stands, for whoever has to mend it
- * @throws {AppError} INVALID for what is no key, with what to do
+ * @param place the text's location, for the error message
+ * @throws {AppError} INVALID for a malformed key
  */
 export function parseZoneKeyText(text: string, place: string): Uint8Array {
   const trimmed = text.trim();

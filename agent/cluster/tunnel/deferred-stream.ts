@@ -5,8 +5,8 @@ import { messageOf } from '@/common/base/errors';
 export type OpenStream = (signal: AbortSignal) => Promise<Duplex>;
 
 /**
- * A stream whose other end is still being reached: what is written meanwhile waits, and whoever
- * writes more is told to. One that is not reached ends with the error that `open` gave.
+ * A stream that is still connecting. Writes wait with backpressure. If `open` fails, the stream
+ * ends with its error.
  */
 export class DeferredStream extends Duplex {
   readonly #giveUp = new AbortController();

@@ -4,7 +4,7 @@ import type { Intake } from './intake';
 import { type ListenAddress, listenText } from './listen-address';
 import { lostPackets } from './lost-packets';
 
-/** What every listener tells of itself, beside what it received. */
+/** The metrics that every listener reports about itself. */
 export const LISTENER_SHAPE = {
   listens_on: fact('Listen address.'),
   senders: gauge('count', 'Addresses that sent data since the last run.'),

@@ -15,7 +15,7 @@ interface Held<Entry> {
 export interface RegistryLimits {
   /** Series that one sender may bring. */
   readonly perSenderMax: number;
-  /** After so long without a word a series is not told any more. */
+  /** A series is no longer reported after this idle time. */
   readonly idleMs: number;
   /** Series that all senders together may bring; 1,900 unless given. */
   readonly seriesMax?: number;
@@ -23,8 +23,8 @@ export interface RegistryLimits {
 
 const SERIES_MAX = 1_900;
 /**
- * A name counts for so long after its last word, though it is not told any more. So whoever makes up
- * names all the time fills his own share, and not the server's store.
+ * An idle name counts against the quota for this long, so that name churn cannot fill the server's
+ * store.
  */
 const FORGET_MS = 24 * 3_600_000;
 
@@ -61,7 +61,7 @@ export class ReceivedRegistry<Entry extends RegistryEntry> {
     return entry;
   }
 
-  /** Those that were heard of lately enough to be told; what is long over is forgotten. */
+  /** Returns the active series and removes expired ones. */
   present(nowMs: number): Entry[] {
     const present: Entry[] = [];
     for (const [key, { entry, source, heardMs }] of this.#held) {

@@ -123,8 +123,8 @@ class Sender {
   }
 
   /**
-   * Says why, if there is something to say, and hears no more. What still comes is read and dropped
-   * until the next run ends the connection: closed at once, it would take the words with it.
+   * Sends the reason, if any, and discards input until the next run closes the connection. Closing
+   * immediately could lose the message.
    */
   #part(words: string): void {
     this.#rest = Buffer.alloc(0);

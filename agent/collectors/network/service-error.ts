@@ -71,7 +71,7 @@ function ofCertificate(cause: unknown): readonly [ServiceErrorKind, string] | un
   return kind === undefined || reason === undefined ? undefined : [kind, reason];
 }
 
-/** Of a name with two addresses, such as localhost, Node tells both failures as one. */
+/** Node.js aggregates the failures of a name with several addresses, such as localhost. */
 function codeOf(cause: unknown): string {
   const { code, errors } = Object(cause) as { code?: unknown; errors?: unknown };
   const inner = Array.isArray(errors) ? Object(errors[0]).code : undefined;

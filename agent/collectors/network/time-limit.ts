@@ -1,11 +1,9 @@
 import { setMaxListeners } from 'node:events';
 
 /**
- * Ends with the run or after so long: sooner than the run is abandoned, so that a service which
- * hangs is told as such, and not as a collector that does.
- *
- * `AbortSignal.any` would lose the limit: Node 20 holds the signals that it is made of weakly, and
- * when one of them is collected nobody is told that its time was up.
+ * Aborts with the run or after a shorter timeout, so that a hung service is not reported as a hung
+ * collector. `AbortSignal.any` is unsuitable: Node.js 20 holds its sources weakly and can collect
+ * the timeout.
  */
 export function timeLimit(signal: AbortSignal, limitMs: number): AbortSignal {
   const controller = new AbortController();

@@ -20,7 +20,7 @@ export interface DnsProbe {
 export interface DnsFinding extends ProbeFinding {
   readonly latencyMs: number;
   readonly answerCount: number;
-  /** In order, and as many as are worth telling. */
+  /** Sorted and limited in number. */
   readonly answers: readonly string[];
 }
 

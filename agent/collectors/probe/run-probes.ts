@@ -2,7 +2,7 @@ import type { CollectContext } from '../define-collector';
 import { mapConcurrently } from '../network/map-concurrently';
 import { timeLimit } from '../network/time-limit';
 
-/** What every probe can tell of what it was sent to. */
+/** The result fields common to all probes. */
 export interface ProbeFinding {
   readonly up: number;
   /** Why it is not up. */
@@ -49,7 +49,7 @@ export async function runProbes<Target extends Probed, Finding extends ProbeFind
   return new Map(targets.map((target, index) => [target, findings[index] ?? { up: 0 }]));
 }
 
-/** Part of what is told is what somebody else says, who may go on and on. */
+/** Problem texts can include unbounded remote output. */
 const PROBLEM_LENGTH_MAX = 200;
 
 /** What a probe finds that is not up. */

@@ -8,7 +8,7 @@ export interface SocketTimes {
   address?: string;
 }
 
-/** Watches a socket that is just being opened. Each phase is told without the ones before. */
+/** Times each connection phase of a new socket separately. */
 export function watchSocket(socket: Socket, nowMs: () => number): SocketTimes {
   const times: SocketTimes = {};
   const beganMs = nowMs();

@@ -40,7 +40,7 @@ export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFindi
     ...{ host, port },
     ...(isIP(servername) === 0 && { servername }),
     ...(ca !== undefined && { ca }),
-    // Judged below: a certificate that is wrong is what this looks for.
+    // Validated below, because the probe must report invalid certificates.
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });

@@ -13,7 +13,7 @@ export interface ServicePresence {
   readonly name: string;
   /** Its processes, as the kernel names them: the first fifteen characters. */
   readonly programs: readonly string[];
-  /** Where the program does not tell it apart: a word of the command line of its process. */
+  /** A command-line word that identifies the process if its program name does not. */
   readonly commandWord?: string;
   /** Under what names it is started with the machine: units of systemd, scripts of other inits. */
   readonly services: readonly string[];
@@ -30,7 +30,7 @@ interface Refused {
   readonly outcome: MissingConfiguration;
 }
 
-/** What tells whether a service is on this machine, before anybody knocks at its port. */
+/** Detects whether a service is on this host without connecting to it. */
 export class ServiceWatch {
   readonly #signs: ServicePresence;
   readonly #answeredMs = new WeakMap<Host, number>();

@@ -1,4 +1,4 @@
-/** How to mend what only a parameter can: a sentence for whoever reads the collector's state. */
+/** The suggested fix for a missing secret parameter. */
 export function setSecretFix(pack: string, parameter: string): string {
   return `Set it with: opsbro packs parameters set ${pack} ${parameter} -, and the value on standard input.`;
 }

@@ -18,7 +18,10 @@ export interface Replacement {
   /** What is left out is as it was. */
   readonly rights: Rights;
   write(file: FileHandle): Promise<void>;
-  /** The last word before it takes its place. @throws {AppError} when it shall not */
+  /**
+   * Validates the file before it is moved into place.
+   * @throws {AppError} to reject it
+   */
   approve(file: FileHandle): Promise<void>;
 }
 

@@ -22,7 +22,7 @@ interface OwnNode extends Pick<SwitchPeersDeps, 'cluster'> {
 /** Without its server an agent has asked some of its peers by then. */
 const FIRST_WORD_MS = 10_000;
 
-/** What the server tells this node not to change: all while the fleet is paused, and waived rules. */
+/** Server-side restrictions on changes: the fleet pause and waivers. */
 export class FleetRestrictions implements EnforcementFollower {
   /** Rules are enforced only after this: the fleet may have been paused while the agent was down. */
   readonly ready: Promise<void>;

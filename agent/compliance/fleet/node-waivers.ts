@@ -16,7 +16,7 @@ export interface NodeWaiversDeps {
 const state = z.object({ waivers: z.array(nodeWaiver).readonly(), clockSkewMs: z.number() });
 type State = z.output<typeof state>;
 
-/** The waivers that the server told last. They outlive the agent, and end without a server. */
+/** The server's latest waivers. They survive restarts and expire without a server. */
 export class NodeWaivers {
   readonly #deps: NodeWaiversDeps;
   readonly #stored: StoredState<State>;

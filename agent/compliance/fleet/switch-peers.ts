@@ -25,16 +25,16 @@ export interface SwitchPeersDeps {
 
 const TOPIC = 'switch';
 const ROUND_MS = 1_000;
-/** News is told for so many rounds. */
+/** Rounds for which a change is broadcast. */
 const ROUNDS = 6;
 const CUT_OFF_FANOUT = 3;
 /** How often an agent without its server asks another one. */
 const ASK_MS = 4_000;
 
 /**
- * Carries the kill switch through a zone: two agents show each other what they hold, and both keep
- * the later. News is told unasked, since an agent whose packets are dropped believes for a while that
- * it has a server. A zone at rest that has its server sends nothing.
+ * Replicates the kill switch through a zone: two agents compare states and keep the later one.
+ * Changes are pushed, because an agent notices a lost server only after a delay. An idle zone with
+ * a server sends nothing.
  */
 export class SwitchPeers {
   readonly #deps: SwitchPeersDeps;
@@ -58,7 +58,10 @@ export class SwitchPeers {
     this.#cancel();
   }
 
-  /** What is held is news. Whom the server did not reach is likely among others like it, and tells more. */
+  /**
+   * Broadcasts a new state. An agent that learned it from a peer sends more, since its neighbours
+   * probably lack the server too.
+   */
   spread(from: 'server' | 'peer'): void {
     this.#fanout = from === 'peer' ? CUT_OFF_FANOUT : 1;
     this.#roundsLeft = ROUNDS;

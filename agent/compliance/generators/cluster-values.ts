@@ -13,12 +13,12 @@ import type { MemberView } from '@/common/fleet/member';
 
 /** The cluster as this agent knows it. */
 export interface KnownNodes {
-  /** Itself among them, none without gossip; missing while it is too early to tell. */
+  /** Includes this node; empty without gossip; missing during warm-up. */
   readonly members: () => readonly MemberView[] | Missing;
   readonly nodeId: string;
 }
 
-/** For so long after its start an agent that knows nobody has not heard of the others yet. */
+/** For this long after a start, an empty member list counts as incomplete. */
 const ALONE_MS = 30_000;
 
 export function knownNodes(

@@ -85,7 +85,7 @@ export class CheckEntry {
     return this.life.state === 'critical' ? [] : this.#missed(way.expectEveryMs, at);
   }
 
-  /** It has run, and could not tell anything yet. */
+  /** Records a run that had no data yet. */
   wait({ nowMs }: Instant): void {
     this.#heardMs = nowMs;
   }

@@ -52,7 +52,7 @@ interface CheckRunnerDeps {
   readonly onEnd?: (events: readonly CheckHistoryEntry[]) => void;
 }
 
-/** What somebody else found out and tells. */
+/** A passive check result. */
 export interface SubmittedResult {
   readonly state: ResultState;
   readonly output: string;
@@ -185,8 +185,8 @@ export class CheckRunner {
   }
 
   /**
-   * Runs it now, whenever its turn would be.
-   * @throws {AppError} NOT_FOUND; CONFLICT for a check whose results others tell
+   * Runs a check immediately.
+   * @throws {AppError} NOT_FOUND; CONFLICT for a passive check
    */
   async run(name: string): Promise<CheckReport> {
     const entry = this.#find(name);

@@ -2,7 +2,7 @@ import type { Sample } from '@/agent/collectors/report-sink';
 import type { SeriesDescription } from '@/common/base/metric';
 import { measureOf, type PerfValue } from '@/common/monitoring/perfdata';
 
-/** A plugin whose labels change all the time shall not fill the store with series. */
+/** Prevents a plugin with changing labels from filling the store. */
 export const SERIES_MAX = 100;
 
 /** The performance data of one check as series; a series keeps its description from run to run. */

@@ -2,7 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import type { CheckResult } from '@/common/monitoring/check';
 import type { CheckEntry } from './check-entry';
 
-/** By then collectors have run, those that tell rates twice; one that has not is not coming. */
+/** Enough time for every working collector to run, twice for rates. */
 const WARM_UP_MS = 60_000;
 
 /**

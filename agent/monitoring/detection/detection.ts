@@ -37,7 +37,7 @@ export type DetectorPack = Pick<Pack, 'name' | 'parameters'> & {
   readonly files: Pick<Pack['files'], 'detectors'>;
 };
 
-/** What somebody who asked for a run is told. */
+/** The result of a manual run. */
 export interface DetectorRun {
   readonly card: DetectorDescriptor;
   /** The groups that it did not give before. */
@@ -93,7 +93,7 @@ export class Detection {
     this.#schedule.collectorRan(name);
   }
 
-  /** @param listener is told whenever the node comes into a group or leaves one; never throws */
+  /** @param listener called when the node joins or leaves a group; must not throw */
   onGroupChange(listener: (change: GroupChange) => void): void {
     this.#deps.groups.onChange(listener);
   }

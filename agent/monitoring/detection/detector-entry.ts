@@ -6,7 +6,7 @@ import type { GroupOrigin } from './group-memberships';
 
 /** A run of a detector whose collectors have nothing to say yet, or whose rule fails. */
 export interface Finding extends Detected {
-  /** What it gives may be more than this run could tell. */
+  /** This run's groups may be incomplete. */
   readonly isUnsettled: boolean;
   /** The data are on their way: a collector that it reads from has not run. */
   readonly isEarly: boolean;
@@ -18,8 +18,8 @@ type Standing = Pick<DetectorEntry, 'state' | 'reason' | 'sinceMs' | 'settledMs'
 const REASON_LENGTH = 1_024;
 
 /**
- * A membership outlasts a detector that cannot tell by so much: neither a restart nor a broken
- * collector shall make a node leave its groups, and no group shall stay for ever on an old word.
+ * How long a membership survives an inconclusive detector. A restart or collector failure must not
+ * remove groups, but stale groups must expire.
  */
 const HOLD_MS = 3_600_000;
 
@@ -31,7 +31,7 @@ export class DetectorEntry {
   state: DetectorState = 'pending';
   reason = '';
   sinceMs: number;
-  /** Monotonic time of the last run that could tell, or since when one is waited for. */
+  /** Monotonic time of the last conclusive run, or of the start of the wait. */
   settledMs: number;
 
   constructor(

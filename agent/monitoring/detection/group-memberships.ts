@@ -7,7 +7,7 @@ export interface GroupOrigin {
   readonly detector: string;
 }
 
-/** As many as a node may tell. */
+/** The protocol's limit per node. */
 const MEMBERSHIPS_MAX = 512;
 
 /** In which groups the node is, and for which reasons: it stays in one while a reason is left. */

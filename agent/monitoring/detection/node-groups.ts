@@ -51,7 +51,7 @@ export class NodeGroups {
     for (const change of changes) this.#tell(change);
   }
 
-  /** @param listener is told whenever the node comes into a group or leaves one; never throws */
+  /** @param listener called when the node joins or leaves a group; must not throw */
   onChange(listener: (change: GroupChange) => void): void {
     this.#listeners.push(listener);
   }

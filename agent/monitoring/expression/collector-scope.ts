@@ -35,7 +35,7 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
       return new Missing(`collector ${name}: ${report.state}, ${report.reason}`);
     const ageMs = clock.wallMs() - data.atMs;
     if (ageMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * report.intervalMs)) {
-      // An age would make another reason each time: it is told from when on it counts.
+      // An age would change the reason on every run, so the text uses a fixed value.
       return new Missing(
         `collector ${name} has had no data since ${formatExact(data.atMs, 'UTC')}`,
       );

@@ -17,7 +17,7 @@ export interface MachineFactsOptions {
 /** Never waits for the other end of a pipe that somebody put where a file should be. */
 const OPEN_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 const PIECE_BYTES = 65_536;
-/** Names of variables that hold what an output of a check shall not show. */
+/** Variable names whose values must not appear in check output. */
 const SECRET_NAME = /secret|token|passw|key|credential|auth|cookie|seed/i;
 const PLATFORMS: Readonly<Record<string, string>> = { win32: 'windows' };
 

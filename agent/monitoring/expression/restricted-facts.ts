@@ -3,10 +3,9 @@ import type { HostFacts } from '@/common/expression/host-facts';
 const ONLY_THERE = 'available only on the node itself: opsbro evaluator eval';
 
 /**
- * What an expression that came over the network may ask of the machine: what agent and cluster know
- * already. Its files, environment, packages and network are for who is at the machine. Whoever asked
- * what it is told why, where the value is missing.
- * @param onRefusal called whenever something else is asked
+ * Limits remote expressions to data that the agent and cluster already have. Files, environment,
+ * packages and network access return a missing value with the reason.
+ * @param onRefusal called for each restricted access
  */
 export function restrictedFacts(
   { platform, textDigest, cluster }: HostFacts,

@@ -17,9 +17,8 @@ const WTMPDB_PATHS = ['/var/log/wtmp.db', '/var/lib/wtmpdb/wtmp.db'];
 const TAIL_BYTES = 1_048_576;
 
 /**
- * What the machine wrote down of a time: packages, sign-ins, starts. Logs that are not there, or were
- * rotated since, tell nothing.
- * @returns the last one first
+ * Package changes, logins and boots in a period. Missing and rotated logs are skipped.
+ * @returns newest first
  */
 export async function hostEvents(
   { root, architecture }: HostEventsDeps,

@@ -29,10 +29,9 @@ export interface Joined extends Enrolled {
 }
 
 /**
- * Lets this node into a server: the server proves by the fingerprint of the join string that it is
- * the right one, and only then is anything said of the node. The secret signs and stays here.
- * The same node again is told the same and uses nothing up.
- * @throws {AppError} with the server's words when it refuses; UNREACHABLE when it does not answer
+ * Enrols this node. The server must match the join string's fingerprint before any node data is
+ * sent. The secret only signs and is never transmitted. A repeat is idempotent and consumes no use.
+ * @throws {AppError} with the server's reason; UNREACHABLE without a response
  */
 export async function joinServer(options: JoinOptions): Promise<Joined> {
   const { host, port } = options.join;

@@ -1,6 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
 
-/** What tells one machine, and one boot of it, from another; empty where there is no such thing. */
+/** The machine and boot IDs; empty where unavailable. */
 export interface MachineIds {
   /** See machine-id(5). */
   readonly machineId: string;

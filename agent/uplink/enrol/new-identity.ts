@@ -21,8 +21,8 @@ export interface NewIdentity {
 }
 
 /**
- * Makes another node of this machine. What waits in the outbox goes with the old identity: it holds
- * reports of the machine that this one was copied from, and nobody can tell the two apart any more.
+ * Gives this host a new node identity. The outbox goes with the old one, because its reports cannot
+ * be distinguished from those of the clone's source.
  */
 export function makeNewIdentity(dataDirectory: string): NewIdentity {
   identityDirectory(dataDirectory);

@@ -21,7 +21,7 @@ export function floorBytes({ totalBytes }: DiskSpace): number {
   return Math.min(FLOOR_BYTES_MAX, Math.max(FLOOR_BYTES_MIN, totalBytes * FLOOR_SHARE));
 }
 
-/** @returns how many bytes are missing to the floor; 0 where there is room, or nobody can tell. */
+/** @returns the bytes needed to reach the minimum free space; 0 if sufficient or unknown */
 export function missingBytes(read: ReadSpace, directory: string): number {
   try {
     const space = read(directory);

@@ -18,9 +18,9 @@ const ledger = z.object({
 });
 
 /**
- * What was lost and not told yet: one burst, however long the outage. Kept in a file, since the
- * agent may be restarted before anybody listens. Entering the same cause twice counts it once:
- * a loss is entered before it is made, and a kill between the two must not double it.
+ * Unreported data loss, merged into one burst and persisted across restarts. Entries are
+ * idempotent, because a loss is recorded before the deletion and a crash in between must not double
+ * it.
  */
 export class LossLedger {
   readonly #path: string;

@@ -30,7 +30,7 @@ export const packRequest = z.discriminatedUnion('ask', [
 
 export type PackRequest = z.input<typeof packRequest>;
 
-/** Letters are JSON, and keys are bytes. */
+/** Requests are JSON, but keys are binary. */
 const bytes = z
   .base64()
   .max(128)

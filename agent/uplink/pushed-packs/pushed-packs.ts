@@ -240,7 +240,7 @@ export class PushedPacks implements PackFollower {
     log.info('server packs applied', { scope, revision: order.revision });
   }
 
-  /** An agent that ended meanwhile goes on with it when it hears of the server again. */
+  /** An interrupted agent resumes this when it reconnects. */
   async #undo(folder: RevisionFolder): Promise<void> {
     const undone = folder.undone();
     if (undone === undefined) return;

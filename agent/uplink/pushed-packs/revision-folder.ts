@@ -32,7 +32,7 @@ import type { ActiveDeployment } from './verify-deployment';
 
 const ORDER_FILE = 'order.json';
 
-/** There until what the rules of the revision before changed is taken back. */
+/** Exists until the previous revision's changes are reverted. */
 const UNDONE_FILE = 'undone.json';
 
 const orderFile = z.strictObject({
@@ -173,7 +173,7 @@ export class RevisionFolder {
     fsyncDirectory(this.#root);
   }
 
-  /** The revision before, whose changes are still to be taken back. */
+  /** The previous revision, if its changes still need reverting. */
   undone(): RolledBackRevision | undefined {
     try {
       const text = readFileSync(join(this.#link, UNDONE_FILE), 'utf8');
@@ -183,7 +183,7 @@ export class RevisionFolder {
     }
   }
 
-  /** Its changes are taken back. */
+  /** Call after its changes are reverted. */
   forgetUndone(): void {
     unlinkIfThere(join(this.#link, UNDONE_FILE));
   }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** A revision that the server took back, until what its rules changed here is taken back too. */
+/** A rolled-back revision whose local changes are not yet reverted. */
 export const rolledBackRevision = z.strictObject({
   scope: z.string(),
   revision: z.number(),

@@ -18,7 +18,7 @@ export const CHANNEL_KIND_NAMES = [
 
 export type ChannelKindName = (typeof CHANNEL_KIND_NAMES)[number];
 
-/** What a kind of channel must be told, by the names of its fields. What is not there is empty. */
+/** A channel's settings by field name. Absent fields are empty. */
 export type ChannelValues = Readonly<Record<string, string>>;
 
 /** One line of the form for a channel. */
@@ -46,7 +46,7 @@ export interface FieldProblem {
   readonly problem: string;
 }
 
-/** A medium through which people are told: one file in `kinds/`. */
+/** A notification channel type, defined by one file in `kinds/`. */
 export interface ChannelKind {
   readonly name: ChannelKindName;
   readonly label: string;
@@ -54,12 +54,12 @@ export interface ChannelKind {
   readonly help: string;
   /** Those of its URLs; the first is the one that we write. */
   readonly schemes: readonly string[];
-  /** An address that the service itself hands out, which may be pasted as it is. */
+  /** Matches the service's own URLs, which can be pasted unchanged. */
   readonly pasted?: RegExp;
   readonly fields: readonly ChannelField[];
   /**
-   * A program reads it that keeps incidents apart: it hears of each, in as many messages as that takes, while
-   * people are told of the worst, and how many more there are.
+   * The receiver tracks incidents, so it gets all of them, split over several messages if needed.
+   * Other channels get the worst ones and a count.
    */
   readonly hearsAll?: true;
   /** Incidents can be taken there too, and are when somebody takes them here. */

@@ -21,11 +21,11 @@ export interface HttpRequest {
 }
 
 export interface ResponseVerdict {
-  /** Why it did not take the message, in a sentence that says what to mend; absent when it did. */
+  /** Why the message was rejected and how to fix it; absent on success. */
   readonly refusal?: string;
   /** It may take it later. */
   readonly isBusy?: boolean;
-  /** It takes it once somebody has mended the channel, as the sentence says. */
+  /** Delivery can succeed after the channel is fixed. */
   readonly isMendable?: boolean;
   /** Conversations that further messages go on with; to be kept, and given to the next message. */
   readonly threads?: Threads;

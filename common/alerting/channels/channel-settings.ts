@@ -34,9 +34,8 @@ export const channelSettings = z
   });
 
 /**
- * Reads a line such as `slack://xoxb:…@alerts`, those of shoutrrr and Apprise, or the address that
- * the service itself hands out.
- * @throws {AppError} saying what is missing or wrong, never with a secret in it
+ * Parses a URL such as `slack://xoxb:…@alerts`, a shoutrrr or Apprise URL, or the service's own.
+ * @throws {AppError} with the cause, never with a secret
  */
 export function parseChannelUrl(text: string): ChannelSettings {
   const url = readChannelUrl(text);

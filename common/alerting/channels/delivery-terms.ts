@@ -4,8 +4,8 @@ import { CHANNEL_KIND_NAMES } from './channel-kind';
 import { CHANNEL_KINDS } from './channel-kinds';
 
 /**
- * What alerting goes by when it tells a channel.
- * @param kind one that only a later version knows is told as people are
+ * A channel's delivery rules.
+ * @param kind unknown kinds are treated as read by people
  */
 export function deliveryTerms(kind: string, terms: ChannelTerms): DeliveryTerms {
   const name = CHANNEL_KIND_NAMES.find((one) => one === kind);

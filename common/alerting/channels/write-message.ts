@@ -25,7 +25,7 @@ export function writeMessage(
   return CHANNEL_KINDS[kind].requests({ message: told, values, texts, threads });
 }
 
-/** Who must hear of all incidents gets several messages, none of them with so many. */
+/** Channels that receive every incident get split messages, which stay below this limit. */
 function ofTheWorst(message: AlertMessage): AlertMessage {
   const { incidents, leftOut } = message;
   if (incidents.length <= DETAILED_MAX) return message;

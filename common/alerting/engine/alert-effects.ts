@@ -32,13 +32,13 @@ export interface IncidentLine {
   readonly kind: 'opened' | 'changed' | 'told' | 'acknowledged' | 'released' | 'closed';
   /** For people; of `told`, the title that went out. */
   readonly text: string;
-  /** Who was told; null for all else. */
+  /** The notified channel; null for other events. */
   readonly channelId: string | null;
 }
 
 /**
- * What must outlive the process, as the effects said it last. The new engine is then shown how all
- * subjects stand, also those that are well, and told to forget those that are not there any more.
+ * The engine's persistent state. A restored engine must be given the status of all subjects,
+ * including OK ones, and must forget those that no longer exist.
  */
 export interface SavedAlerts {
   /** The highest number that an incident ever had; 0 for none. */

@@ -17,7 +17,7 @@ import type { Suppression } from './suppression';
 
 export interface AlertEngineOptions {
   readonly settings: AlertSettings;
-  /** What an earlier engine left; without it, nobody was told anything yet. */
+  /** The previous engine's state; absent on a first start. */
   readonly saved?: SavedAlerts;
   /** Names a new incident; by default numbers go on from what was saved. */
   readonly newId?: () => string;
@@ -27,8 +27,8 @@ export interface AlertEngineOptions {
 const OBSERVE_MS = 1_000;
 
 /**
- * Decides who is told of what, and when: compares how subjects stand with what each channel was told.
- * It is handed the wall clock's time, and does nothing between calls.
+ * Decides on notifications by comparing each subject's status with each channel's notification log.
+ * Callers supply the time, and it does nothing between calls.
  */
 export class AlertEngine {
   readonly #clock: EngineClock;
@@ -85,7 +85,9 @@ export class AlertEngine {
     }
   }
 
-  /** Subjects that are not watched any more: who was told of a problem is told that this ended it. */
+  /**
+   * Removes subjects that are no longer monitored, and notifies channels that their problems ended.
+   */
   forget(keys: readonly string[], wallMs: number): void {
     const nowMs = this.#read(wallMs);
     for (const key of keys) {
@@ -209,7 +211,7 @@ export class AlertEngine {
     );
   }
 
-  /** What is well can only be hidden: its end is told through silences and acknowledgements. */
+  /** An OK subject can only be hidden. Silences and acknowledgements do not suppress recoveries. */
   readonly #holdOf = (subject: Subject): Suppression | null => {
     const { condition, incident } = subject;
     const hidden = this.#reach.hiding(condition);

@@ -10,13 +10,13 @@ export interface DeliveryTerms extends ChannelTerms {
   readonly hearsAcks?: boolean;
 }
 
-/** All that people decided, and what the engine must know of the fleet to judge by. */
+/** Alert configuration and the fleet data that the engine needs. */
 export interface AlertSettings {
   /** Routes in evaluation order. */
   readonly routes: readonly AlertRoute[];
-  /** By the id of the channel; one that is not here is told nothing. */
+  /** By channel ID. Other channels are not notified. */
   readonly channels: Readonly<Record<string, DeliveryTerms>>;
-  /** Channels that are switched off for now: they hear the end of what they were told when they are on again. */
+  /** Disabled channels, which receive pending recoveries when re-enabled. */
   readonly pausedChannelIds?: readonly string[];
   /** Those that are over may be left out. */
   readonly silences: readonly Silence[];

@@ -1,10 +1,9 @@
 import type { Condition } from '../alert';
 
 /**
- * By what something belongs to others that are wrong, the most telling first: `needs:db.main` for what
- * that role explains, then what its condition brings along, then the same check of any node. Nodes
- * belong to those of their zone, and alerts of another monitor to those of their name.
- * @param needed the role that explains it; null for none
+ * Grouping keys, most specific first: a failing dependency (`needs:db.main`), the condition's own
+ * causes, then the check. Nodes group by zone and external alerts by name.
+ * @param needed the failing role that explains it, or null
  */
 export function causesOf(condition: Condition, needed: string | null): readonly string[] {
   const { kind, zone, check, key, causes = [] } = condition;

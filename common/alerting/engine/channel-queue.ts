@@ -10,11 +10,11 @@ const RESERVE_SHARE = 0.2;
 interface Waited {
   /** Incidents, in all. */
   readonly all: number;
-  /** Of those that are told now. */
+  /** The number included in this notification. */
   readonly told: number;
 }
 
-/** What one channel is about to be told, and how much it may be told still. */
+/** A channel's pending notifications and rate limit. */
 export class ChannelQueue {
   readonly channelId: string;
   /** By the id of the incident. */
@@ -30,7 +30,7 @@ export class ChannelQueue {
     this.#sentMs = sentMs;
   }
 
-  /** What it is to hear of an incident; undefined when it knows all. */
+  /** Sets an incident's pending notification; undefined if the channel is up to date. */
   put(incidentId: string, news: PendingNotification | undefined): void {
     if (news === undefined) this.#news.delete(incidentId);
     else this.#news.set(incidentId, news);
@@ -60,7 +60,7 @@ export class ChannelQueue {
     return { all: waited, told: late.length };
   }
 
-  /** When something is to be told next. */
+  /** When the next notification is due. */
   nextMs(nowMs: number, terms: ChannelTerms): number {
     const freeMs = this.#freeMs(nowMs, terms, false);
     const urgentMs = this.#freeMs(nowMs, terms, true);

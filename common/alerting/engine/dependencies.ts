@@ -21,9 +21,9 @@ interface Role {
 }
 
 /**
- * Which checks are wrong because of a role that theirs needs. That has a problem for a node when it has
- * one there, or on all nodes that play it where this one does not. No problem explains a worse one, nor
- * what went wrong long after it: somebody may have taken it, and would hear of nothing else for weeks.
+ * Finds checks that fail because of a required role. A role fails for a node if it fails there or,
+ * when the node lacks it, on all of its members. A problem never inhibits a more severe or much
+ * later one, because an acknowledgement could then hide it for weeks.
  */
 export class Dependencies {
   readonly #roles = new Map<string, Role>();
@@ -102,8 +102,8 @@ export class Dependencies {
   }
 
   /**
-   * A check is as low as the lowest role that looks at it, and a node is below all. What explains must be
-   * lower than what it explains: so each explanation ends at something that people hear of.
+   * A check has the height of its lowest role, and a node is lowest. A cause must be lower than its
+   * effect, so every chain ends at a problem that is notified.
    */
   #heightOf(key: string): number {
     const roles = this.#rolesOf.get(key);

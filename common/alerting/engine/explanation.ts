@@ -10,14 +10,14 @@ export interface OpenProblem {
   readonly incidentId: string | null;
   /** Channels that know of it. */
   readonly toldChannelIds: readonly string[];
-  /** Why nobody is told, or nobody more; null when all know who should. */
+  /** Why notifications are suppressed; null if they are not. */
   readonly hold: Suppression | null;
 }
 
 interface Reasons {
   readonly routing: Routing;
   readonly holdOf: (subject: Subject) => Suppression | null;
-  /** When the channel hears the next news of the incident; undefined when it knows all. */
+  /** When the channel's next notification is due; undefined if it is up to date. */
   readonly dueMsOf: (channelId: string, incidentId: string) => number | undefined;
   readonly nowMs: number;
 }

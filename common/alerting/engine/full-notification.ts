@@ -5,8 +5,8 @@ import { writeMessage } from './message-writer';
 import { OpenIncident } from './open-incident';
 
 /**
- * An incident as whoever knows nothing of it would be told, all at once.
- * @param incident with its subjects as they were then
+ * The complete notification for a channel that does not know the incident.
+ * @param incident with its subjects at that time
  */
 export function fullNotification(
   incident: Incident,

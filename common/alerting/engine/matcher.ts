@@ -3,7 +3,7 @@ import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import type { Condition, Severity, SubjectKind } from '../alert';
 import type { AlertMatcher } from '../alert-matcher';
 
-/** @param severity as which it counts: what it is now, or what was told of it */
+/** @param severity the current or last notified severity */
 export type Matches = (condition: Condition, severity: Severity | 'ok') => boolean;
 
 /** One thing that a matcher asks for. */

@@ -5,10 +5,9 @@ import type { NotifiedChannel, NotifiedIncident } from './notified';
 const HOUR_MS = 3_600_000;
 
 /**
- * What two know together that told people apart from one another: a server that was away and an agent,
- * or the halves of a cluster. Of each thing the later word counts, so that neither the order nor a
- * repetition matters. What both opened an incident for goes on in the older one; the other one's ends,
- * and says so to whoever was told of it.
+ * Merges the states of two notifiers, such as a server and an agent or two partitions. The later
+ * update wins, so merging is commutative and idempotent. Of duplicate incidents the older
+ * continues, and the other is closed with a notification.
  */
 export function mergeSaved(one: SavedAlerts, other: SavedAlerts): SavedAlerts {
   const told = joinBy([...one.told, ...other.told], toldKey, joinTold);
@@ -131,7 +130,7 @@ function endDoubles(incidents: readonly Incident[]): Incident[] {
   });
 }
 
-/** One followed the other: that somebody has still to hear of the end of the first makes them no doubles. */
+/** Consecutive incidents are not duplicates, even while the first one's recovery is pending. */
 function wasOverBefore({ closedMs }: Incident, { openedMs }: Incident): boolean {
   return closedMs !== null && closedMs <= openedMs;
 }

@@ -25,7 +25,7 @@ export interface NotificationDraft {
   readonly notes: readonly string[];
 }
 
-/** What one channel is told, after its ledgers hold it. */
+/** Builds a channel's message after its notification logs are updated. */
 export function writeMessage(
   news: readonly PendingNotification[],
   telling: NotificationDraft,
@@ -54,12 +54,12 @@ function kindOf(news: readonly PendingNotification[]): MessageKind {
   return order.find((kind) => news.some((one) => one.kind === kind)) ?? 'update';
 }
 
-/** What began so long before its incident may have been told in an earlier one: it was not watched for a while. */
+/** A problem this much older than its incident may have been notified in an earlier one. */
 const OLD_MS = 600_000;
 
 /**
- * Follows from what is told, so that who tells it again after a crash does so under the same id, and that
- * no other message ever has it: receivers drop what they have seen.
+ * Derived from the content, so that a resend after a crash has the same unique ID and receivers can
+ * drop it.
  */
 function idOf(news: readonly PendingNotification[], channelId: string): string {
   const facts = news.map(({ incident, changes }) => {

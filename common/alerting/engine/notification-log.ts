@@ -1,7 +1,7 @@
 import { isWorse, type Severity } from '../alert';
 import type { NotifiedIncident, NotifiedSubject } from './notified';
 
-/** What one channel was told of one incident, while that is open. */
+/** One channel's notifications about one open incident. */
 export class NotificationLog {
   readonly channelId: string;
   readonly subjects: Map<string, NotifiedSubject>;
@@ -12,7 +12,7 @@ export class NotificationLog {
   open = 0;
   /** It differs from what was written. */
   isChanged = false;
-  /** As bad as it was ever told that something is. */
+  /** The highest severity notified so far. */
   worst: Severity | 'ok' = 'ok';
 
   constructor(channelId: string, told?: NotifiedIncident) {
@@ -25,7 +25,7 @@ export class NotificationLog {
     this.isChanged = false;
   }
 
-  /** @returns what it was told and not taken back; undefined when it holds all to be well */
+  /** @returns the notified problem, or undefined if the channel considers the subject OK */
   openOf(key: string): NotifiedSubject | undefined {
     const told = this.subjects.get(key);
     return told?.severity === 'ok' ? undefined : told;

@@ -1,6 +1,6 @@
 import type { Severity } from '../alert';
 
-/** What one channel was told of one incident. Nothing goes out but the difference to this. */
+/** What a channel knows about an incident. Only differences from this are sent. */
 export interface NotifiedIncident {
   readonly channelId: string;
   readonly incidentId: string;
@@ -9,7 +9,7 @@ export interface NotifiedIncident {
   readonly lastMs: number;
   /** Who sees to it, as the last of them said; null for nobody. */
   readonly takenBy: string | null;
-  /** By the key of the subject; `ok` once its end was told. */
+  /** By subject key; `ok` after the recovery was sent. */
   readonly subjects: Readonly<Record<string, NotifiedSubject>>;
 }
 

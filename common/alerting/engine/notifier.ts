@@ -11,8 +11,8 @@ import { Routing } from './routing';
 import type { Suppression } from './suppression';
 
 /**
- * As many incidents as a program is told in one message: PagerDuty takes 120 events a minute, and two may be
- * due for each.
+ * Incidents per message to a program. PagerDuty accepts 120 events a minute, and each incident may
+ * need two.
  */
 export const PART_MAX = 50;
 
@@ -21,7 +21,7 @@ const PAUSED_MS_MAX = 7 * 86_400_000;
 
 type HoldOf = (subject: Subject) => Suppression | null;
 
-/** Finds what channels do not know yet, and tells them when it is time. */
+/** Finds pending notifications and sends them when due. */
 export class Notifier {
   readonly #queues = new Map<string, ChannelQueue>();
   #settings: AlertSettings;
@@ -40,7 +40,7 @@ export class Notifier {
     this.routing = new Routing(settings);
   }
 
-  /** Which routes are asked at this hour; whoever was judged before is due when that changes. */
+  /** Updates the active routes. A change makes evaluated incidents due again. */
   look(nowMs: number): void {
     this.routing.look(nowMs);
   }
@@ -59,7 +59,7 @@ export class Notifier {
     return Math.min(nextMs, this.routing.nextMs);
   }
 
-  /** Sends what is due, at once for each channel, and judges again what was told. */
+  /** Sends due notifications in one batch per channel, then re-evaluates their incidents. */
   tell(holdOf: HoldOf, nodesDown: number, effects: EffectsDraft): void {
     const { nowMs } = effects;
     const told = new Set<OpenIncident>();
@@ -103,7 +103,7 @@ export class Notifier {
     for (const queue of this.#queues.values()) queue.put(incident.id, undefined);
   }
 
-  /** When a channel hears the next news of an incident; undefined when it knows all. */
+  /** When a channel's next notification is due; undefined if it is up to date. */
   dueMsOf(channelId: string, incidentId: string): number | undefined {
     return this.#queues.get(channelId)?.dueMsOf(incidentId);
   }

@@ -15,7 +15,7 @@ export interface Subject {
   incident: OpenIncident | null;
 }
 
-/** An incident of which something may come still, with what each channel was told of it. */
+/** An incident that may still cause notifications, with each channel's log. */
 export class OpenIncident {
   readonly id: string;
   readonly cause: string;
@@ -26,7 +26,7 @@ export class OpenIncident {
   ack: Acknowledgement | null = null;
   readonly subjects = new Map<string, Subject>();
   readonly ledgers = new Map<string, NotificationLog>();
-  /** Since when each channel has something to hear. */
+  /** Since when each channel has had a pending notification. */
   readonly pendingMs = new Map<string, number>();
   /** Those that changed since the last moment, for its history. */
   readonly changed = new Set<Subject>();
@@ -36,7 +36,7 @@ export class OpenIncident {
   dueMs = 0;
   /** It differs from what was written. */
   isChanged = false;
-  /** An earlier engine judged it last. */
+  /** Last evaluated by a previous engine. */
   isRestored = false;
   /** Its history has begun. */
   isKnown = false;

@@ -12,7 +12,7 @@ export interface PendingNotification {
   readonly incident: OpenIncident;
   readonly kind: Exclude<MessageKind, 'test'>;
   readonly changes: readonly Change[];
-  /** When it is told at the latest. */
+  /** The deadline for sending it. */
   readonly dueMs: number;
   /** From when on it may go along with something else. */
   readonly earliestMs: number;
@@ -24,7 +24,7 @@ export interface PendingNotification {
 
 export interface Change {
   readonly subject: Subject;
-  /** Undefined for what the channel was not told of, or holds to be over. */
+  /** Undefined if the channel knows no open problem for the subject. */
   readonly from: NotifiedSubject | undefined;
 }
 
@@ -36,7 +36,7 @@ export interface Comparison {
 
 export interface ComparisonContext {
   readonly routing: Routing;
-  /** Why nobody is told of it now; of what is well, why nobody can be sure. */
+  /** Why notifications are suppressed or, for an OK subject, why its status is uncertain. */
   readonly holdOf: (subject: Subject) => Suppression | null;
   readonly nowMs: number;
 }
@@ -56,7 +56,7 @@ interface Draft {
   ended: number;
 }
 
-/** Compares how an incident stands with what each channel was told of it. */
+/** Compares an incident's status with each channel's notification log. */
 export function compareWithNotified(incident: OpenIncident, court: ComparisonContext): Comparison {
   const subjects = [...incident.subjects.values()].map((subject) => ({
     subject,
@@ -93,14 +93,14 @@ class Drafts {
     this.#court = court;
   }
 
-  /** What was told of it and is not so any more. */
+  /** Finds changes since the last notification. */
   compare(subject: Subject, hold: Suppression | null): void {
     const { condition } = subject;
     for (const ledger of this.#incident.ledgers.values()) {
       const from = ledger.openOf(condition.key);
       const terms = this.#court.routing.termsOf(ledger.channelId);
       if (from === undefined || terms === undefined || !isNews(subject, from, hold)) continue;
-      // Outside its hours it hears of nothing but the end.
+      // Outside its hours, a channel receives only recoveries.
       const { routing } = this.#court;
       const isWrong = condition.severity !== 'ok';
       if (isWrong && routing.isOff(ledger.channelId, condition, from.severity)) continue;
@@ -186,7 +186,7 @@ class Drafts {
     return news;
   }
 
-  /** Where incidents are taken as here, that is told at once: others are called there meanwhile. */
+  /** Channels that track acknowledgements get them immediately, to stop their own escalation. */
   #handOver(
     { channelId, open, takenBy }: NotificationLog,
     other: PendingNotification | undefined,
@@ -215,7 +215,7 @@ class Drafts {
     const isWorst = draft.changes.some(({ subject }) =>
       isWorse(subject.condition.severity, ledger?.worst ?? 'ok'),
     );
-    // What is new, over or worse than ever is told soon; everything else keeps a distance.
+    // New, resolved and worsened problems are sent promptly. Other updates are spaced out.
     const earliestMs =
       ledger === undefined || isOver || isWorst ? 0 : ledger.lastMs + draft.intervalMs;
     const fresh = draft.isEscalated ? 'escalation' : 'problem';
@@ -257,13 +257,13 @@ function isNewlyCritical({ subject: { condition }, from }: Change): boolean {
   return condition.severity === 'critical' && from?.severity !== 'critical';
 }
 
-/** While it comes and goes, and that was told, nothing else is. */
+/** After a flapping notification, nothing more is sent until it ends. */
 function isNews({ condition }: Subject, told: NotifiedSubject, hold: Suppression | null): boolean {
   if (hold !== null || (told.isFlapping && condition.isFlapping)) return false;
   return told.severity !== condition.severity || told.isFlapping !== condition.isFlapping;
 }
 
-/** Some want to hear of problems alone. */
+/** Some routes do not send recoveries. */
 function isUnwanted(
   { condition }: Subject,
   told: NotifiedSubject,

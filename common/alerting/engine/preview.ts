@@ -8,7 +8,7 @@ import { Routing } from './routing';
 import { readCalendar, type SilenceSpan } from './silence-calendar';
 import { SilenceWatch } from './silence-watch';
 
-/** Who would hear of something, if it were so now. */
+/** The recipients of a hypothetical alert. */
 export interface Audience {
   /** The evaluated routes, in order. */
   readonly routes: readonly EvaluatedRoute[];
@@ -36,8 +36,8 @@ export interface NotifiedRecipient {
 }
 
 /**
- * "Who would be told of this, and why?", for the form of a route.
- * @param conditions what went wrong together, the worst first
+ * Previews the recipients and reasons for the route form.
+ * @param conditions the grouped problems, most severe first
  */
 export function audienceOf(
   conditions: readonly Condition[],

@@ -8,7 +8,7 @@ type Hidden = Extract<Suppression, { by: 'node-down' | 'node-returned' | 'relays
 const NODE_DOWN: Hidden = { by: 'node-down', untilMs: null };
 const RELAYS_DOWN: Hidden = { by: 'relays-down', untilMs: null };
 
-/** What cannot be seen, because of the node that it is on or the relays that it is heard through. */
+/** Finds subjects hidden by a failed node or failed relays. */
 export class Reachability {
   relays: AlertFleet['relays'];
   /** By their ids. */

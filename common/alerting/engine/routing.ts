@@ -4,7 +4,7 @@ import type { AlertSettings, DeliveryTerms } from './alert-settings';
 import { compileMatcher, type Matches } from './matcher';
 import { type RouteShift, shiftOf } from './route-calendar';
 
-/** A channel that should hear of something, after how long, and at which pace. */
+/** A channel to notify, with its delay and intervals. */
 export interface Recipient {
   readonly channelId: string;
   readonly afterMs: number;
@@ -22,7 +22,7 @@ interface Watched {
 /** A route that takes something, since when. */
 type Taken = Pick<Recipient, 'route' | 'sinceMs'>;
 
-/** Who should hear of what, as people decided. Until somebody looked at the time, routes with hours are not asked. */
+/** Resolves recipients. Routes with active hours are skipped until the time is set. */
 export class Routing {
   readonly #routes: readonly Watched[];
   readonly #channels: AlertSettings['channels'];
@@ -70,8 +70,8 @@ export class Routing {
   }
 
   /**
-   * Whether the channel was told of it by a route that does not take it at this hour, be it that another
-   * one with hours comes first, and hears it by no other.
+   * Whether the channel's only route for this alert is inactive now, or is shadowed by another
+   * timed route.
    */
   isOff(channelId: string, condition: Condition, told: Severity | 'ok'): boolean {
     let isTaken = false;
@@ -87,7 +87,7 @@ export class Routing {
     );
   }
 
-  /** Each channel once, as early as any route tells it. */
+  /** Each channel once, with its shortest delay. */
   seatsOf(condition: Condition, severity: Severity | 'ok'): readonly Recipient[] {
     const routes = this.#taken(condition, severity);
     const places = routes.map(({ route, sinceMs }) => `${this.#placeOf(route)}/${sinceMs}`);
@@ -137,15 +137,12 @@ export class Routing {
   }
 }
 
-/**
- * When a channel is to hear of what waits for somebody since then: those whose hours begin later do not
- * hear of all steps at once.
- */
+/** When an escalation is due. A route that becomes active later does not fire all steps at once. */
 export function dueMsOf({ sinceMs, afterMs }: Recipient, waitingMs: number): number {
   return Math.max(waitingMs, sinceMs) + afterMs;
 }
 
-/** Better told too much than nothing: a group set that cannot be read leaves nobody out. */
+/** Fails open: an invalid group expression matches everything. */
 function matcherOf({ matcher }: AlertRoute): Matches {
   try {
     return compileMatcher(matcher);

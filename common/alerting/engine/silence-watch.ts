@@ -79,7 +79,7 @@ export class SilenceWatch {
   }
 }
 
-/** Better told too much than nothing: one that cannot be read silences nothing. */
+/** Fails open: an invalid silence matches nothing. */
 function watch(silence: Silence): readonly Watched[] {
   try {
     const matches = compileMatcher(silence.matcher);

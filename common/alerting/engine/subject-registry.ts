@@ -10,7 +10,7 @@ export class SubjectRegistry {
   hasNew = false;
   readonly #orders = new Map<string, number>();
 
-  /** What is in an incident of which somebody has still to hear the end, and in a later one, is in the later. */
+  /** A subject in both a resolving incident and a later one belongs to the later one. */
   restore(incident: OpenIncident): void {
     for (const [key, subject] of incident.subjects) {
       const known = this.#subjects.get(key);
@@ -92,7 +92,7 @@ export class SubjectRegistry {
   }
 }
 
-/** What comes and goes is as bad as it gets, all the while: so that nobody hears of each turn. */
+/** A flapping subject keeps its worst severity, so that transitions cause no notifications. */
 function steadied(condition: Condition, before: Condition): Condition {
   if (!condition.isFlapping || !isWorse(before.severity, condition.severity)) return condition;
   return { ...condition, severity: before.severity };

@@ -1,4 +1,4 @@
-/** Why nobody is told of something that is wrong, or not yet. */
+/** Why a problem's notifications are suppressed or delayed. */
 export type Suppression =
   | {
       readonly by: 'silence';
@@ -15,7 +15,7 @@ export type Suppression =
       /** Null for as long as the incident is open. */
       readonly untilMs: number | null;
     }
-  /** Its node is down, or came back a moment ago; or all relays are down through which it is heard. */
+  /** Its node is down or has just returned, or all of its relays are down. */
   | {
       readonly by: 'node-down' | 'node-returned' | 'relays-down';
       readonly untilMs: number | null;
@@ -33,10 +33,10 @@ export type Suppression =
   | { readonly by: 'other-hours' }
   /** Routes lead to channels that take nothing so slight, or are not there any more. */
   | { readonly by: 'no-channel' }
-  /** What comes together is told together, and later steps wait for the first. */
+  /** The group wait, which later escalation steps also wait for. */
   | { readonly by: 'gathering'; readonly untilMs: number };
 
-/** It is wanted, or a consequence of something else, that nobody hears of it. */
+/** Whether the suppression is deliberate or caused by another problem. */
 export function isIntentional({ by }: Suppression): boolean {
   return !['no-route', 'no-channel', 'other-hours', 'gathering'].includes(by);
 }

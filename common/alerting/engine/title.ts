@@ -1,6 +1,6 @@
 import { type Condition, SEVERITIES, type Severity } from '../alert';
 
-/** One thing as somebody was told of it. */
+/** A subject as named in a notification. */
 export interface Named {
   readonly condition: Condition;
   readonly severity: Severity;
@@ -58,9 +58,9 @@ const ARE: Readonly<Record<Tense, string>> = {
 };
 
 /**
- * What went wrong, in one line: `12 nodes of lan are down`, `linux.disks is critical on db-1`.
- * @param subjects of one cause, at least one
- * @param relays of their zone, where its other nodes are heard through them alone
+ * A one-line title, such as `linux.disks is critical on db-1`.
+ * @param subjects at least one, with a common cause
+ * @param relays of their zone, if its other nodes are reachable only through them
  */
 export function titleOf(
   subjects: readonly Named[],

@@ -26,7 +26,7 @@ function testCase(id: string, rule: RuleResult): string {
   return `    <testcase ${named}><${element} message="${message}"/></testcase>\n`;
 }
 
-/** What cannot be told is no success. */
+/** An unknown result is not a success. */
 function elementOf({ state }: RuleResult): 'failure' | 'error' | 'skipped' | undefined {
   if (state === 'drifted') return 'failure';
   if (state === 'error' || state === 'unknown') return 'error';

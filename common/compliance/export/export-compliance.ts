@@ -4,7 +4,7 @@ import { complianceHtml } from './compliance-html';
 import { complianceJunit } from './compliance-junit';
 import { complianceSarif } from './compliance-sarif';
 
-/** How a machine stands with its rules, to be handed to somebody else. */
+/** A host's compliance status, for export. */
 export interface ComplianceExport {
   readonly host: string;
   readonly atMs: number;

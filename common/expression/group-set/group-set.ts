@@ -33,7 +33,7 @@ export function isGroupName(text: string): boolean {
 /** The form of such a name, for people. */
 export const GROUP_NAME_FORM = `letters, digits and _, plus . : @ / + = - after the first character; at most ${GROUP_LENGTH_MAX} characters`;
 
-/** @returns tells whether a node that is in these groups is meant */
+/** @returns a predicate on a node's groups */
 export function compileGroupSet(set: GroupSet): (groups: ReadonlySet<string>) => boolean {
   switch (set.is) {
     case 'every-node':

@@ -8,6 +8,6 @@ export const TEMPLATE_LIMITS = {
   steps: 1_000_000,
   /** Tags within tags. */
   depth: 32,
-  /** Absent values that are told one by one. */
+  /** Missing values that are listed individually. */
   missing: 20,
 } as const;

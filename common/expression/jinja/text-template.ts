@@ -16,8 +16,8 @@ import { Variables } from './variables';
 export interface TextTemplate {
   readonly source: string;
   /**
-   * Writes it. What is missing is written as nothing, as Jinja does, and told beside it.
-   * @throws {ExpressionError} where an operation cannot be done, or it grows too large
+   * Renders the template. As in Jinja, missing values are empty; they are also returned separately.
+   * @throws {ExpressionError} for an invalid operation or oversized output
    */
   render(around: EvaluationContext): Rendered;
   /** As `render`, asking the machine what functions want to know of it. @throws {ExpressionError} */

@@ -12,7 +12,7 @@ interface Scale {
   readonly ticks: readonly number[];
 }
 
-/** Told apart by people who see no red or green, too (Okabe and Ito). */
+/** A colour-blind-safe palette (Okabe and Ito). */
 const COLOURS = ['#0072b2', '#e69f00', '#009e73', '#cc79a7', '#56b4e9', '#d55e00', '#6b6b6b'];
 const FONT_PIXELS = 11;
 const LEFT = 56;

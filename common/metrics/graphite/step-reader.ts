@@ -17,7 +17,7 @@ const MEDIUM_STEP_SECONDS = 300;
 /** A longer window is of long steps, or too much to read sample by sample. */
 const WINDOW_SECONDS_MAX = 3 * HOUR_SECONDS;
 
-/** Where no metric has two samples to tell. */
+/** The step used if no metric has two samples. */
 const STEP_SECONDS = 60;
 
 /** Chunks of samples, and hourly averages, that one request may have read: a second's work or so. */

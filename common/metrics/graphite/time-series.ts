@@ -34,7 +34,7 @@ export function endOf({ startSeconds, stepSeconds, values }: TimeSeries): number
   return startSeconds + stepSeconds * values.length;
 }
 
-/** A series made of another one by a function, which its name then tells. */
+/** A series derived by a function and named after it. */
 export function derived(
   series: TimeSeries,
   name: string,

@@ -182,7 +182,7 @@ export class BitReader {
         held = (held << 8) | (bytes[position++] ?? 0);
         heldBits += 8;
       }
-      // 1 where it needs that bit, without a branch: no processor can foresee which do.
+      // 1 if the extra bit is needed. Branch-free, because the outcome is unpredictable.
       const longer = (shortMax - (held >>> (heldBits - bits))) >>> 31;
       heldBits -= bits + longer;
       target[index] = (held >>> heldBits) - (short & -longer);

@@ -104,7 +104,7 @@ export function packSeries(values: Float64Array, column: number): Uint8Array {
   return sealed(writer.finish());
 }
 
-/** Where the times of a series are, as `packSeries` was told; that much may be read of a damaged one too. */
+/** The time column given to `packSeries`. Readable even from a damaged series. */
 export function columnOf(bytes: Uint8Array): number {
   return (bytes[0] as number) >>> (8 - GROUP_BITS);
 }

@@ -98,7 +98,7 @@ function greatestCommon(a: number, b: number): number {
   return b === 0 ? a : greatestCommon(b, a % b);
 }
 
-/** As `%`, which is ten times faster when told that both are integers of 32 bits. */
+/** Like `%`, but ten times faster for 32-bit integers. */
 function remainder(value: number, divisor: number): number {
   return value < 2 ** 31 && divisor < 2 ** 31 ? (value | 0) % (divisor | 0) : value % divisor;
 }

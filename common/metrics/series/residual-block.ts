@@ -8,7 +8,7 @@ import {
   type Truncated,
 } from './bit-stream';
 
-/** Six bits tell the code of a block: a Rice parameter, or one of these. */
+/** A block's six-bit code is a Rice parameter or one of the values below. */
 const CODE_BITS = 6;
 const ALL_ZERO = 63;
 const RANGE = 62;

@@ -31,7 +31,7 @@ export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): Chan
     return inOneLine(settings, message, again);
   };
 
-  /** Tells a message that is too much for a channel from a channel that takes none. */
+  /** Distinguishes an oversized message from a channel that rejects everything. */
   async function inOneLine(
     { kind, values }: ChannelSettings,
     message: AlertMessage,

@@ -3,7 +3,7 @@ import type { Threads } from '@/common/alerting/channels/channel-request';
 /** What came of a message: taken, never to be taken as it is, or to be tried again. */
 export interface DeliveryOutcome {
   readonly is: 'delivered' | 'refused' | 'failed';
-  /** One sentence: what the receiver said, or what is to be mended; without secrets. */
+  /** The receiver's response or the suggested fix, without secrets. */
   readonly response: string;
   /** When the receiver wants to be asked again. */
   readonly retryAfterMs?: number;
@@ -14,7 +14,7 @@ export interface DeliveryOutcome {
 /** Rarely enough that no mail server takes it for an attack on the account. */
 const MEND_PAUSE_MS = 300_000;
 
-/** Not the message is wrong but its channel: it waits until somebody has mended that. */
+/** The channel is misconfigured, so the message waits until it is fixed. */
 export function misconfigured(response: string): DeliveryOutcome {
   return { is: 'failed', response, retryAfterMs: MEND_PAUSE_MS };
 }

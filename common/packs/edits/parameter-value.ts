@@ -9,8 +9,8 @@ import { redactCredentials } from '@/common/base/redact';
 import { splitTarget, unknownOption } from '@/common/base/target-line';
 
 /**
- * What somebody wrote on a command line, as a value of the parameter.
- * @throws {AppError} INVALID with what was expected; the text of a secret is not told
+ * Parses a command-line value for a parameter.
+ * @throws {AppError} INVALID with the expected format, never with a secret value
  */
 export function parameterValueOf(
   name: string,

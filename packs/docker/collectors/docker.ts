@@ -137,7 +137,7 @@ async function askImages(api: EngineApi, signal: AbortSignal) {
   }
 }
 
-/** What one container does not tell in time is left out, and is no reason to doubt the engine. */
+/** A container that times out is omitted without marking the engine as failed. */
 async function askContainer(
   api: EngineApi,
   listed: ListedContainer,

@@ -13,7 +13,7 @@ import { openUdpPort } from '@/agent/collectors/listener/udp-port';
 import { gauge, received } from '@/agent/collectors/shape';
 import { GraphiteWindow } from '../graphite-window';
 
-/** Each run tells what has come since the one before. */
+/** Each run reports the data received since the previous one. */
 export default defineCollector({
   name: 'graphite',
   summary: 'Graphite plaintext metrics received over TCP and UDP.',

@@ -71,7 +71,7 @@ export default defineCollector({
   },
 });
 
-/** An answer a second and a line a proxy: so many are told one by one. */
+/** The maximum number of individually reported proxies. */
 const PROXIES_MAX = 60;
 const SERVERS_MAX = 150;
 const NAMES_MAX = 50;

@@ -6,7 +6,7 @@ import { type Mount, parseMountinfo } from '../mounts/mount-table';
 export interface CgroupFolder {
   readonly version: 1 | 2;
   readonly folder: string;
-  /** The cgroup's path as the kernel tells it to the agent. */
+  /** The cgroup path as seen by the agent. */
   readonly path: string;
   /** Whether it is the top of what can be seen, because that has a limit. */
   readonly atTop: boolean;
@@ -105,7 +105,7 @@ function choose(host: Host, hierarchy: Hierarchy, atTop?: boolean): CgroupFolder
   return { version, folder: mount.point, path: '/', atTop: false };
 }
 
-/** A path is told from the root of the hierarchy, of which a container sees only a part mounted. */
+/** Paths start at the hierarchy's root, but a container mounts only a subtree. */
 function folderOf(mount: Mount, path: string): string | undefined {
   const relative = posix.relative(mount.root, path);
   return relative.startsWith('..') ? undefined : posix.join(mount.point, relative);

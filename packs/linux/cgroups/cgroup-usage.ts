@@ -21,7 +21,7 @@ export function readMemory(host: Host, cgroups: BoundingCgroups) {
   };
 }
 
-/** Processor time of the bounding cgroup in seconds since it was made, and its quota in cores. */
+/** The limiting cgroup's total CPU seconds, and its quota in cores. */
 export function readCpu(host: Host, cgroups: BoundingCgroups) {
   const cgroup = cgroups.cpu;
   if (cgroup === undefined) return undefined;

@@ -35,7 +35,7 @@ const FOLDERS = [
 const FILES_MAX = 300;
 const SIZE_BYTES_MAX = 262_144;
 
-/** Tells whether a file is the same on two machines, or as it was, without its text. */
+/** Lets files be compared across hosts and time without exposing their content. */
 export default defineCollector({
   name: 'configuration_files',
   summary: 'Hashes of world-readable system configuration files.',

@@ -74,7 +74,7 @@ function rememberedSensors(host: Host): Memory {
   return known;
 }
 
-/** Intel's processors say so; a guest may see that too, and is not let near the sensor. */
+/** Intel CPUs advertise a sensor, even to guests that cannot read it. */
 function canMeasureItself(host: Host): boolean {
   const cpuinfo = host.tryText('/proc/cpuinfo') ?? '';
   const flags = /^flags\s*:(.*)$/m.exec(cpuinfo)?.[1]?.split(' ') ?? [];

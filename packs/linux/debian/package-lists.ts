@@ -16,7 +16,7 @@ export interface PackageList {
   readonly priority: 'normal' | 'reluctant' | 'manual';
 }
 
-/** Lists that this can read; apt may be told to keep them in other formats. */
+/** Supported list formats. apt can be configured to use others. */
 const READABLE = /_Packages(\.gz|\.lz4)?$/;
 const ANY = /_Packages(\.\w+)?$/;
 

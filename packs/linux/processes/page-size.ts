@@ -3,9 +3,8 @@ import type { Host } from '@/agent/collectors/host';
 const USUAL_BYTES = 4_096;
 
 /**
- * The size of a memory page in bytes: 4 KiB on most machines, 16 or 64 KiB on some of ARM and POWER.
- * The kernel tells the agent's own memory once in pages and once in kilobytes; between the two
- * readings it may change a little, hence the nearest power of two.
+ * The page size in bytes: usually 4 KiB, or 16 or 64 KiB on ARM and POWER. Derived from the agent's
+ * memory in pages and in kilobytes, rounded to a power of two because the readings are not atomic.
  */
 export function readPageSize(host: Host): number {
   const pages = Number(host.tryText('/proc/self/statm')?.split(' ')[1]);

@@ -4,10 +4,10 @@ export interface ProcessStat {
   readonly name: string;
   /** One letter: R running, S sleeping, D blocked, Z zombie, T or t stopped, I idle. */
   readonly state: string;
-  /** Processor time since its start, in the kernel's hundredths of a second. */
+  /** Total CPU time in hundredths of a second. */
   readonly ticks: number;
   readonly threads: number;
-  /** When it started, in ticks since boot; with the pid it tells one process from every other. */
+  /** Start time in ticks since boot. With the PID, it identifies a process. */
   readonly startTicks: number;
   readonly residentPages: number;
   /** A worker of the kernel: it has no memory of its own. */

@@ -5,7 +5,7 @@ import { type ProcessStat, parseProcessStat } from './process-stat';
 export interface KnownProcess extends ProcessStat {
   readonly pid: number;
   readonly readMs: number;
-  /** Of one processor, between the last two readings; `undefined` until there are two. */
+  /** Percent of one CPU between the last two readings; initially `undefined`. */
   readonly cpuPercent: number | undefined;
 }
 
@@ -94,7 +94,7 @@ function restOf({ isKernel, state, cpuPercent }: KnownProcess): Rest | undefined
   return state === 'S' && cpuPercent === 0 ? ASLEEP : undefined;
 }
 
-/** The kernel tells user space of a hundred ticks a second, whatever its own clock does. */
+/** User space always sees 100 ticks per second. */
 const MS_PER_TICK = 10;
 
 function cpuPercentSince(

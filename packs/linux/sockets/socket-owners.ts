@@ -11,8 +11,8 @@ const SEARCH_MS_MIN = 60_000;
 const SEARCH_MS_MAX = 600_000;
 
 /**
- * Which process holds which socket. Nothing but a look at every open file of every process tells
- * that, so it is done when a socket is new, at most once a minute, and else every ten minutes.
+ * Maps sockets to processes. This scans all open files, so it runs every ten minutes, or at most
+ * once a minute for new sockets.
  */
 export class SocketOwners {
   #names = new Map<string, string>();

@@ -42,7 +42,7 @@ export class RememberedTables {
   }
 }
 
-/** @param totals tell whether there are too many connections to count them one by one. */
+/** @param totals used to skip per-connection counting on busy hosts */
 async function readSocketTables(
   host: Host,
   totals: SocketTotals | undefined,

@@ -29,8 +29,8 @@ const MARKS: readonly (readonly [Field, RegExp, string])[] = [
 ];
 
 /**
- * Whose machine this is, by what it tells of itself and without asking anybody: `ec2`, `azure`,
- * `hetzner`; `none` for one that bears no hoster's mark.
+ * Detects the hosting provider from local data only: `ec2`, `azure`, `hetzner` and others, or
+ * `none`.
  */
 export function detectHosting(host: Host): string {
   for (const [field, mark, hosting] of MARKS) {

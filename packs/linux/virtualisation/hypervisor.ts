@@ -1,8 +1,8 @@
 import type { Host } from '@/agent/collectors/host';
 
 /**
- * On which hypervisor this machine runs, `none` on bare metal (the first domain of Xen is that too),
- * `unknown` when the processor says that there is one and nothing tells which.
+ * The hypervisor: `none` on bare metal and Xen dom0, or `unknown` if the CPU reports an
+ * unidentified one.
  */
 export function detectHypervisor(host: Host): string {
   if (isFirstXenDomain(host)) return 'none';

@@ -8,7 +8,7 @@ import type { MailRequest } from '@/common/alerting/channels/channel-request';
 import { isLoopback } from '@/common/alerting/channels/loopback';
 import { sendMail } from '@/common/node/delivery/send-mail';
 
-/** A mail for each event that somebody wants to hear of, in the words of the pack's templates. */
+/** Sends a templated email for each selected event. */
 export default defineHandler({
   name: 'mail',
   summary: 'Sends an email to the configured contacts, if enabled.',

@@ -1,4 +1,4 @@
-/** What INFO tells, by its own names; see https://redis.io/docs/latest/commands/info/. */
+/** INFO fields by name; see https://redis.io/docs/latest/commands/info/. */
 export type Info = ReadonlyMap<string, string>;
 
 /** @param text lines such as `used_memory:1048576`, with headings such as `# Memory` between them */
@@ -11,7 +11,7 @@ export function parseInfo(text: string): Info {
   return info;
 }
 
-/** @returns `undefined` where this version does not tell it, or it is no number */
+/** @returns `undefined` for an absent or non-numeric field */
 export function numberIn(info: Info, key: string): number | undefined {
   const text = info.get(key);
   const value = text === undefined || text === '' ? Number.NaN : Number(text);

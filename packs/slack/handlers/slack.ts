@@ -4,7 +4,7 @@ import { postJson } from '@/common/alerting/channels/channel-request';
 import { slackRefusal } from '@/common/alerting/channels/kinds/slack';
 import { sendHttp } from '@/common/node/delivery/send-http';
 
-/** A message for each event that somebody wants to hear of, in the words of the pack's templates. */
+/** Sends a templated message for each selected event. */
 export default defineHandler({
   name: 'slack',
   summary: 'Posts to the configured Slack channel, if enabled for this host or its group.',

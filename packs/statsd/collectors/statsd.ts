@@ -8,7 +8,7 @@ import { received } from '@/agent/collectors/shape';
 import { readSettings, type StatsdSettings } from '../settings';
 import { StatsdWindow } from '../statsd-window';
 
-/** Each run is a flush: it tells what has come since the one before. */
+/** Each run flushes the data received since the previous one. */
 export default defineCollector({
   name: 'statsd',
   summary: 'Received StatsD counters, gauges, timers, sets and histograms.',

@@ -5,8 +5,8 @@ import { wholeNumbers } from '../whole-numbers';
 const share = (doing: string) => gauge('percent', `Percentage of CPU time spent ${doing}.`);
 
 /**
- * The ten shares of one processor add up to 100. The kernel counts the time of guests once more as
- * user and nice time; here it is taken out of those, as mpstat(1) does.
+ * A CPU's ten shares add up to 100. The kernel includes guest time in user and nice time; it is
+ * subtracted here, as in mpstat(1).
  */
 const SHARES = group({
   '%user': share('in user mode'),
@@ -47,7 +47,7 @@ export default defineOpenCollector({
   },
 });
 
-/** On larger machines nobody looks at each processor, and ten series for each would be thousands. */
+/** Larger hosts omit per-CPU series, which would number thousands. */
 const SINGLE_MAX = 128;
 
 /** The columns of `/proc/stat` in their order. Kernels before 2.6.33 have fewer: the rest is 0. */
@@ -109,9 +109,8 @@ function growth(cpu: string, jiffies: readonly number[], rate: CollectContext['r
 }
 
 /**
- * `undefined` on the first run, and when a main column went back: the processor was taken away and
- * put back, and a wrong share is worse than none. The others may go back a little by themselves
- * (proc_stat(5) says so of iowait) and then count as nothing.
+ * `undefined` on the first run and when a main counter decreases after CPU hotplug. Other counters,
+ * such as iowait, can decrease normally (proc_stat(5)) and then count as zero.
  */
 function sharesOf(grown: CpuTimes): CpuShares | undefined {
   const { user, nice, system, idle } = grown;

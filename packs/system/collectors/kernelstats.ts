@@ -57,11 +57,10 @@ export default defineOpenCollector({
 const RATES = ['ctxt', 'intr', 'processes', 'pgfault', 'pgmajfault'] as const;
 
 /**
- * Adds the first number of every line of `text` to `stats`, under the word before it. Lines of single
- * processors are left to the collector `cpustats`; what follows the first number in `/proc/stat` is
- * one number for each interrupt, thousands on a large machine.
- * @param path names the file in errors.
- * @throws {Error} when a line is not a word and a number.
+ * Adds each line's first number to `stats` under its name. Skips per-CPU lines, which `cpustats`
+ * reads, and the per-interrupt counts of `/proc/stat`.
+ * @param path names the file in errors
+ * @throws {Error} for a malformed line
  */
 export function readTotals(path: string, text: string, stats: Record<string, number>): void {
   for (let at = 0; at < text.length; ) {

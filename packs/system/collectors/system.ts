@@ -69,7 +69,7 @@ export default defineCollector({
   },
 });
 
-/** Processors do not change under a running agent, and asking is expensive: once for each host. */
+/** Cached per host, because CPU details are constant and expensive to read. */
 const known = new WeakMap<Host, Promise<Processors>>();
 
 function processorsOf(host: Host): Promise<Processors> {

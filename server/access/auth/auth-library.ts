@@ -76,7 +76,7 @@ export function authLibraryOptions(deps: AuthLibraryDeps) {
         disabledAt: { type: 'date', input: false, required: false },
       },
     },
-    // Never prolonged by the library: seven days are the end, and idleness is told from `updatedAt`.
+    // The library never extends a session beyond seven days. Idle time is derived from `updatedAt`.
     session: {
       expiresIn: SESSION_LIFE_MS_MAX / 1_000,
       disableSessionRefresh: true,

@@ -13,7 +13,7 @@ interface DoorkeeperDeps {
   readonly recentTokens: TokenLookup;
 }
 
-/** Tells who asks, by token or by cookie. A token that does not count is never overlooked. */
+/** Authenticates by token or cookie. An invalid token is never ignored. */
 export function createAuthenticator({ auth, tokens, recentTokens }: DoorkeeperDeps) {
   return {
     /**

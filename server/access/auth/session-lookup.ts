@@ -39,7 +39,7 @@ interface RecognitionDeps {
   readonly sessions: SessionStore;
 }
 
-/** Tells whose session it is, and lets go of those that are idle or belong to a disabled account. */
+/** Finds a session's user, and ends sessions that are idle or belong to a disabled account. */
 export function createSessionLookup({ clock, log, sessions }: RecognitionDeps) {
   /** A disk that is full takes nothing, and still people may look. */
   async function seen(id: string, address: string, nowMs: number): Promise<void> {

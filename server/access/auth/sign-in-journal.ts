@@ -25,8 +25,8 @@ export type SignInJournal = ReturnType<typeof createSignInJournal>;
 const LAST_TRY = 10;
 
 /**
- * Writes down what the authentication library has done; it commits by itself, so what is written
- * comes right after, and a failure to write is told to the log and not to the person.
+ * Audits the authentication library's actions after it commits them. A failed write is logged, not
+ * shown to the user.
  */
 export function createSignInJournal(deps: SignInJournalDeps) {
   const { database, audit, timeline, bus, limiter, log } = deps;

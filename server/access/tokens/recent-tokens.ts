@@ -2,7 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import type { AuthenticatedSession } from '../auth/session-lookup';
 import type { TokenLookup } from './token-lookup';
 
-/** As long as an open socket may outlive its token, where the news of that is lost. */
+/** Matches how long a socket can outlive its token if the revocation event is lost. */
 const KEPT_MS = 1_000;
 
 export interface RecentTokensDeps {

@@ -21,7 +21,7 @@ export type TokenLookup = ReturnType<typeof createTokenLookup>;
 /** How exactly it is known when a token was used last; each time it is written down costs. */
 const USED_EVERY_MS = 60_000;
 
-/** Tells whose token it is: it acts as its owner, with what the owner may do at this moment. */
+/** Finds a token's owner. The token acts with the owner's current permissions. */
 export function createTokenLookup(deps: TokenLookupDeps) {
   const { database, clock, log, tokens, limiter } = deps;
 

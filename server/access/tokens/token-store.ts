@@ -80,7 +80,7 @@ export function createTokenStore(database: Database) {
       );
     },
 
-    /** Kept, so that the list goes on telling what it was used for. */
+    /** Keeps the row, so that its usage stays visible. */
     async revoke(sql: Sql, id: string, at: Date): Promise<void> {
       await sql.query(
         'UPDATE "ApiToken" SET "revokedAt" = $2 WHERE id = $1 AND "revokedAt" IS NULL',

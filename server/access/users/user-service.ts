@@ -47,7 +47,7 @@ type Desk = ReturnType<typeof createDesk>;
 /** What every change has in common. */
 function createDesk({ database, clock, users, audit, timeline, origin }: UserServiceDeps) {
   return {
-    /** One account, its change and the row that tells of it, all or nothing. */
+    /** Changes an account and writes its audit entry atomically. */
     change: (
       by: Actor,
       userId: string,

@@ -32,13 +32,13 @@ const NODES_MAX = 2_000;
 const ROWS_MAX = 200;
 const WORST_MAX = 5;
 const TICKS = 200;
-/** Nodes are looked at until then; whoever waits is told how many were left out. */
+/** The time budget. The result counts the skipped nodes. */
 const WORK_MS = 5_000;
 
 /**
- * What a check alerted people of, and what it would have with other values: from stored samples, by
- * its own expressions, the steps of every check and the engine that tells people.
- * @throws {AppError} INVALID for a value that its parameter cannot have
+ * Compares a check's alerts under current and proposed values by replaying stored samples through
+ * its expressions, the check lifecycle and the alert engine.
+ * @throws {AppError} INVALID for an invalid parameter value
  */
 export async function backtest(deps: BacktestDeps, request: BacktestRequest): Promise<Backtest> {
   const { clock } = deps;

@@ -86,7 +86,7 @@ export async function recordDeliveryFailure(
 function channelOf({ terms, sent, deliveredAt, troubleAt, trouble, ...row }: Row): StoredChannel {
   return {
     ...row,
-    // What cannot be read is told all that a new channel is.
+    // Unreadable terms fall back to the defaults.
     terms: channelTerms.safeParse(terms).data ?? channelTerms.parse({}),
     sentMs: sent,
     deliveredMs: deliveredAt?.getTime() ?? null,

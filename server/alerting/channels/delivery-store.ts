@@ -147,7 +147,7 @@ export async function dropWaiting(
   );
 }
 
-/** A channel was mended: what waits for it is tried at once. */
+/** Retries a channel's queued messages immediately after it is fixed. */
 export async function retryWaitingNow(sql: Sql, channelId: string, nowMs: number): Promise<void> {
   await sql.query(
     `UPDATE "AlertDelivery" SET at = $2 WHERE "channelId" = $1 AND state = 'waiting'`,
@@ -171,7 +171,7 @@ interface StoredDelivery {
   readonly response: string;
 }
 
-/** Who was told of it, newest first. */
+/** An incident's deliveries, newest first. */
 export function deliveriesOfIncident(sql: Sql, id: bigint): Promise<readonly DeliveryRow[]> {
   return findDeliveries(sql, `"incidentIds" @> ARRAY[$1::int8]`, id, OF_INCIDENT_MAX);
 }

@@ -42,8 +42,8 @@ export interface DeliveryWorkerDeps {
 }
 
 /**
- * How long a message is tried that tells of the past alone. What is wrong still is never given up: alerting
- * holds it to be told, so that people would hear of nothing but its end.
+ * The retry period for messages about resolved problems. Those about open problems are never
+ * dropped, because the engine considers them sent.
  */
 const PATIENCE_MS = 7 * 24 * 3_600_000;
 const PAUSES_MS = [5, 15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds * 1_000);
@@ -73,7 +73,7 @@ export class DeliveryWorker {
     this.#arm(0);
   }
 
-  /** Something was put into the queue, or a channel was mended. */
+  /** Call after queueing a message or fixing a channel. */
   wake(): void {
     this.#arm(0);
   }
@@ -150,7 +150,7 @@ export class DeliveryWorker {
       if (channel === undefined) {
         return dropWaiting(database, channelId, { reason: 'the channel was removed', nowMs });
       }
-      // Somebody may mend it meanwhile.
+      // It may be fixed in the meantime.
       if (!channel.isOn) {
         const beforeMs = nowMs - PATIENCE_MS;
         return dropWaiting(database, channelId, {
@@ -163,7 +163,7 @@ export class DeliveryWorker {
     }
   }
 
-  /** What is late by now is told at once, or in as few messages as the channel takes. */
+  /** Merges late messages into as few as the channel allows. */
   async #gathered(
     { kind, terms }: StoredChannel,
     waiting: readonly Waiting[],
@@ -208,7 +208,7 @@ export class DeliveryWorker {
     this.#tell(channel, outcome, end.state);
   }
 
-  /** A channel that hears of no end, or was off when it came, would be told late that what is over goes on. */
+  /** Avoids reporting a resolved problem as open to a channel that got no recovery. */
   async #current({ terms }: StoredChannel, message: AlertMessage): Promise<AlertMessage> {
     const { database, clock } = this.#deps;
     if (!isLate(message, clock.wallMs())) return message;
@@ -252,7 +252,7 @@ interface Attempt {
   readonly attempts: number;
   readonly nowMs: number;
   readonly createdMs: number;
-  /** Nothing of what it tells is wrong any more. */
+  /** All of its problems are resolved. */
   readonly isOver: boolean;
 }
 

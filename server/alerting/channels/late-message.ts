@@ -4,18 +4,17 @@ import { detailed } from '@/common/alerting/engine/detailed';
 import { chunked } from '@/common/base/chunked';
 import { utcText } from '@/server/platform/utc-text';
 
-/** What is told within this time is told in time. */
+/** A message older than this is late. */
 const LATE_MS = 300_000;
 
 const CHANGES_MAX = 10;
 const SPANS_MAX = 5;
 
 /**
- * What several messages that could not be delivered would have said: how everything stands by now, and when
- * what is over was wrong.
+ * Merges undelivered messages into the current status, with the periods of resolved problems.
  * @param messages at least one, oldest first
- * @param incidentsMax of one message; for channels that are told of the worst, there is none
- * @returns the worst first, in as few messages as that takes; they have the ids of the last of those
+ * @param incidentsMax per message; absent for channels that get only the worst
+ * @returns as few messages as possible, worst first, with the IDs of the latest inputs
  */
 export function mergeMessages(
   messages: readonly AlertMessage[],
@@ -66,7 +65,7 @@ function merged(before: MessageIncident, after: MessageIncident): MessageInciden
   };
 }
 
-/** Nobody has heard of it in between. */
+/** Intermediate states were never delivered. */
 function worstOf({ from, to }: MessageChange): Severity | 'ok' {
   return isWorse(to, from) ? to : from;
 }

@@ -46,7 +46,7 @@ export function testMessage(source: MessageSource, by: string, nowMs: number): A
   };
 }
 
-/** A real message once more, to try a channel out: nobody who reads it takes it for news. */
+/** Marks a real message as a test. */
 export function asTest(message: AlertMessage, by: string): AlertMessage {
   const numbers = message.incidents.map(({ id }) => id).join(', ');
   return {

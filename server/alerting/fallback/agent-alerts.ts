@@ -5,11 +5,11 @@ import { FallbackConfigFeed } from './fallback-config-feed';
 import { saveFallbackLog } from './fallback-log-store';
 import { createNodeAlerts, type NodeAlerts, type NodeAlertsDeps } from './node-alerts';
 
-/** What agents are told of alerts, and what they say to it. */
+/** The alerting side of agent sessions. */
 export interface AgentAlerts {
-  /** What this node needs to tell people without a server, now and whenever it changes, until `signal` ends. */
+  /** Streams a node's fallback configuration until `signal` aborts. */
   follow(nodeId: string, signal: AbortSignal): AsyncIterable<FallbackConfig>;
-  /** What it told people while no server did: alerting goes on from that. */
+  /** Records the node's fallback notifications, from which alerting continues. */
   told(nodeId: string, told: SavedAlerts): Promise<void>;
   readonly ask: NodeAlerts;
 }

@@ -39,15 +39,15 @@ interface WrittenOrders {
   readonly text: string;
 }
 
-/** Nothing for a node that is not to tell anybody: tokens of channels go to no more machines than needed. */
+/** Only notifiers receive channel secrets. */
 export type FallbackConfigOf = (nodeId: string) => WrittenOrders;
 
 interface Edition {
-  /** The zone of each node that may tell people. */
+  /** The zone of each notifier. */
   readonly tellers: ReadonlyMap<string, string>;
   readonly plan: Plan;
   readonly saved: SavedAlerts;
-  /** As far as they were asked for; under `undefined` for nodes that tell nobody. */
+  /** Filled on demand. The key `undefined` is for nodes that do not notify. */
   readonly byZone: Map<string | undefined, WrittenOrders>;
   /** Until the next is read. */
   readonly restMs: number;
@@ -59,7 +59,7 @@ interface Edition {
  */
 const REST_MS_PER_HUNDRED_NODES = 50;
 
-/** An agent takes frames of a megabyte; what it does not know to be told it may tell once more. */
+/** Agent frames are limited to a megabyte. Omitted notifications may be sent again. */
 const PART_BYTES_MAX = {
   channels: 200_000,
   routes: 100_000,
@@ -68,7 +68,7 @@ const PART_BYTES_MAX = {
   told: 300_000,
 } as const;
 
-/** What agents need to tell people while no server does; read once for all of them. */
+/** Reads the fallback configuration once for all agents. */
 export class FallbackConfigCache {
   readonly #deps: FallbackConfigCacheDeps;
   readonly #editions: SharedRead<Edition>;

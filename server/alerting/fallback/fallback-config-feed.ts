@@ -7,7 +7,7 @@ import {
   type FallbackConfigOf,
 } from './fallback-config-cache';
 
-/** What changes together is told together. */
+/** Batches simultaneous changes. */
 const GATHER_MS = 2_000;
 
 interface Follower {

@@ -3,7 +3,7 @@ import { savedAlerts } from '@/common/protocol/saved-alerts';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 
-/** What an agent told people while no server did. */
+/** An agent's fallback notifications. */
 export interface FallbackLog {
   readonly nodeId: string;
   readonly nodeName: string;
@@ -46,7 +46,7 @@ export async function findFallbackLogs(sql: Sql): Promise<readonly FallbackLog[]
   });
 }
 
-/** Alerting goes on from it; what was heard since then stays. */
+/** Deletes merged logs and keeps newer ones. */
 export async function deleteFallbackLogs(
   sql: Sql,
   { nodeId, at }: Pick<FallbackLog, 'nodeId' | 'at'>,

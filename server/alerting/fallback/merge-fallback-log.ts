@@ -27,8 +27,8 @@ export interface MergeFallbackLogDeps {
 }
 
 /**
- * Joins what agents told people while no server did into what this one knows, so that nothing is told
- * twice and no end is forgotten. For before an engine begins.
+ * Merges agents' fallback notifications before an engine starts, so that nothing is sent twice and
+ * no recovery is lost.
  */
 export async function mergeFallbackLog({
   database,
@@ -76,7 +76,7 @@ function changedOf<Item>(
   return after.filter((item) => known.get(keyOf(item)) !== JSON.stringify(item));
 }
 
-/** For the page of an incident: who was told, and by whom. */
+/** Incident history entries: who was notified, and by whom. */
 async function linesOf(
   sql: Sql,
   { nodeName, told: said }: FallbackLog,

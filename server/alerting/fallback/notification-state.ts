@@ -6,8 +6,8 @@ import { grouped } from '@/common/base/grouped';
 const TEXT_CHARACTERS_MAX = 200;
 
 /**
- * What people were told of some subjects.
- * @param bytesMax as much of it as fits, the newest incidents first
+ * The notification state of some subjects.
+ * @param bytesMax the size limit; newer incidents have priority
  */
 export function savedOf(
   saved: SavedAlerts,

@@ -8,12 +8,12 @@ const AWAY_MS_MIN = 5_000;
 /** Who was silent for longer before that was gone already. */
 const TOGETHER_MS = 60_000;
 
-/** What they told people, and what nodes silenced meanwhile, may come just behind the first report. */
+/** Fallback logs and local silences may arrive just after the first report. */
 const WORD_MS = 4_000;
 
 /**
- * Whether all are back who may have told people while this server was away. What one of them told may
- * be about any node of its zone: until it has said so, the server would tell it again.
+ * Whether all fallback notifiers have reconnected. Until then, the server could repeat a
+ * notification about any node of their zones.
  */
 export class NotifierReturn {
   readonly #sql: Sql;

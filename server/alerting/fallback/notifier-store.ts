@@ -3,15 +3,15 @@ import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 
-/** Of a zone that gossips, so many: one of them tells, the others go on when it is gone. */
+/** Notifiers per zone: one is active and the others are standbys. */
 const TELLERS_MAX = 5;
 /** Who reported so much earlier than the last of its zone is passed over. */
 const BEHIND_SECONDS = 600;
 
 /**
- * Who tells people of alerts while no server does: of each zone some, the same ones as long as they report.
- * Those that may speak for it come first, then those that gossip with nobody and tell of themselves alone.
- * An agent says itself what it is, and whoever is here learns the secrets of all channels: hence the limit.
+ * Selects each zone's fallback notifiers, which stay the same while they report. Gossiping members
+ * come before standalone agents. The number is limited because agents declare their own role and
+ * notifiers receive all channel secrets.
  * @returns the zone of each
  */
 export async function findNotifiers(sql: Sql): Promise<ReadonlyMap<string, string>> {
@@ -33,7 +33,7 @@ export async function findNotifiers(sql: Sql): Promise<ReadonlyMap<string, strin
   return new Map(rows.map(({ id, zone }) => [id, zone]));
 }
 
-/** Whether the first may say what the other can not say itself now: as what it told people, that counts for its zone. */
+/** Whether a notifier may report for another node, which must be in its zone. */
 export async function maySpeakFor(
   sql: Sql,
   nodeId: string,

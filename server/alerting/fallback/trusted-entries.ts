@@ -6,10 +6,9 @@ import type { FallbackLog } from './fallback-log-store';
 import { savedOf } from './notification-state';
 
 /**
- * What of an agent's word counts. It may say what people were told of its own nodes, through channels
- * that there are, and that somebody at a node sees to it; nothing else that people decided, and nothing
- * that lies ahead.
- * @param saved what this server knows of the same incidents
+ * Filters an agent's log. It accepts notifications about its own nodes through existing channels,
+ * and node acknowledgements, but no other user decisions or future times.
+ * @param saved the server's state of the same incidents
  */
 export function trustedEntries(
   { told, nodeIds }: Pick<FallbackLog, 'told' | 'nodeIds'>,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Acknowledgement, acknowledgement } from '@/common/alerting/silence';
 import type { Sql } from '@/server/db/database';
 
-/** Somebody took an incident, or gave it back, and the engine has not heard of it yet. */
+/** An acknowledgement or release that the engine has not processed. */
 export interface AckRequest {
   readonly incidentId: string;
   readonly askedId: string;
@@ -12,7 +12,10 @@ export interface AckRequest {
 
 const asked = z.object({ id: z.string(), ack: acknowledgement.nullable() });
 
-/** Is shown at once, and holds when the engine has heard of it. @returns its title; undefined when it is over */
+/**
+ * Visible immediately, and effective once the engine processes it.
+ * @returns the incident's title; undefined if it is resolved
+ */
 export async function requestAck(
   sql: Sql,
   incidentId: string,
@@ -41,7 +44,7 @@ export async function findAckRequests(sql: Sql): Promise<readonly AckRequest[]> 
   });
 }
 
-/** The engine has heard of them; what was asked since then stays. */
+/** Completes processed requests and keeps newer ones. */
 export async function completeAcks(sql: Sql, acks: readonly AckRequest[]): Promise<void> {
   if (acks.length === 0) return;
   await sql.query(

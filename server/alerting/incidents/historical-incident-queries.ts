@@ -10,8 +10,7 @@ import { readIncident } from './incident-store';
 const LAG_MS = 60_000;
 
 /**
- * An incident with everything in it as it was when it was at its worst, the worst first: what people
- * were told, though all may be well by now.
+ * An incident with each subject at its worst, most severe first, even if resolved.
  * @throws {AppError} NOT_FOUND
  */
 export async function findHistoricalIncident(sql: Sql, incidentId: string): Promise<Incident> {

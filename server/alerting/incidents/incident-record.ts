@@ -20,7 +20,7 @@ export interface MemberRow {
   readonly hold: Suppression | null;
 }
 
-/** A row of "AlertIncident", but for what people decide and who was told. */
+/** A row of "AlertIncident", without user decisions and notifications. */
 export interface IncidentColumns {
   readonly id: string;
   readonly cause: string;
@@ -43,7 +43,7 @@ export interface IncidentColumns {
   readonly check: string;
 }
 
-/** Why nobody is told of what is wrong, by the key of the subject; only of what is. */
+/** Suppression reasons by subject key, for suppressed subjects only. */
 export type Suppressions = ReadonlyMap<string, Suppression | null>;
 
 const RANKS: Readonly<Record<Severity | 'ok', number>> = {
@@ -184,7 +184,7 @@ function standingOf(
   return isHeld ? 'held' : 'needs-you';
 }
 
-/** That of all, where nobody is told of any. */
+/** The incident's suppression, if all of its subjects are suppressed. */
 function holdOf(open: readonly IncidentSubject[], holds: Suppressions): Suppression | null {
   const all = open.map(({ condition }) => holds.get(condition.key) ?? null);
   return all.every((hold) => hold !== null) ? (all[0] ?? null) : null;

@@ -93,8 +93,8 @@ async function readIncidents(
 }
 
 /**
- * Those of some incidents that are over, by their number.
- * @param isSettled only those of which nobody is told anything any more
+ * The resolved incidents among the given ones, by number.
+ * @param isSettled only those without pending notifications
  */
 export async function findEnded(
   sql: Sql,
@@ -174,7 +174,7 @@ export async function writeMembers(sql: Sql, rows: readonly MemberRow[]): Promis
   );
 }
 
-/** An acknowledgement that the engine has not heard of yet stays. */
+/** Preserves unprocessed acknowledgements. */
 export async function writeIncidents(sql: Sql, rows: readonly IncidentColumns[]): Promise<void> {
   if (rows.length === 0) return;
   await sql.query(
@@ -193,7 +193,7 @@ export async function writeIncidents(sql: Sql, rows: readonly IncidentColumns[])
   );
 }
 
-/** What channels were told, and how much they were sent lately. */
+/** Saves the channels' notification logs and recent message counts. */
 export async function writeNotified(
   sql: Sql,
   { told, channels }: Pick<AlertEffects, 'told' | 'channels'>,

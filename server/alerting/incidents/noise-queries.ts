@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 const ROWS_MAX = 20;
 /** What ends within this time ends by itself. */
 const SHORT_MS = 300_000;
-/** Who waits longer before he tells anybody hears of real problems too late. */
+/** A longer delay would report real problems too late. */
 const PATIENT_MS = 900_000;
 /** Fewer are bad luck, more are a habit. */
 const HABIT_MIN = 5;

@@ -3,7 +3,7 @@ import type { Sql } from '@/server/db/database';
 import { findNodeRoles } from '@/server/fleet/nodes/document-store';
 import { findSilences } from './silence-store';
 
-/** Tells of nodes whether they are in maintenance now. */
+/** Finds which nodes are in maintenance. */
 export async function findMaintenance(sql: Sql, nowMs: number): Promise<MaintenanceTest> {
   const silences = await findSilences(sql, nowMs, 'maintenance');
   return maintenanceAt(silences, await findNodeRoles(sql, silences), nowMs);

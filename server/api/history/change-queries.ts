@@ -11,7 +11,7 @@ import { CHANGES_JSON, firstMoment } from './snapshot-store';
 
 /** Nodes that are read: after a year each of them has all of its parts anew. */
 const NODES_MAX = 25;
-/** Entries of a part that count, to tell where much happened. */
+/** The maximum entries counted per part when ranking activity. */
 const COUNTED_MAX = 20;
 const EXAMPLES_MAX = 5;
 

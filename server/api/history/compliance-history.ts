@@ -15,7 +15,7 @@ import type { Sql } from '@/server/db/database';
 import { findStatusesAt } from '@/server/fleet/nodes/node-event-store';
 import { findSnapshots } from './snapshot-store';
 
-/** How rules stood on all nodes at a moment, as `standing-rules-sql.ts` tells it of now. */
+/** The rule status of all nodes at a past time. */
 export async function rulesAt(
   sql: Sql,
   atMs: number,

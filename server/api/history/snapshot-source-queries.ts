@@ -142,7 +142,7 @@ function partsOf(
   );
 }
 
-/** Without what is empty; what a node can tell is more than what has to be remembered of it. */
+/** Drops empty entries and limits the size of a snapshot. */
 function bounded(entries: readonly (readonly (string | null | undefined)[])[]): SnapshotEntries {
   const kept = new Map<string, string>();
   let characters = 0;

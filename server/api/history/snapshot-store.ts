@@ -124,7 +124,7 @@ function isWhole({ before, changes }: NewSnapshot): boolean {
   return before.changed + JSON.stringify(changes).length > before.whole;
 }
 
-/** Deletes what is older than it is kept; whatever tells how the time after that began stays. */
+/** Deletes expired snapshots, except those that define the start of the retained period. */
 export async function expireSnapshots(database: Database, nowMs: number): Promise<void> {
   const { rows } = await database.query<{ id: string }>('SELECT id FROM "Node" ORDER BY id');
   for (const { id } of rows) {

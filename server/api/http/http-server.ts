@@ -41,7 +41,7 @@ export interface HttpServerDeps {
   readonly hosts: HostRule;
   /** Who asks, behind proxies that are trusted; without it, whoever the socket names. */
   readonly addressOf?: ClientAddress;
-  /** The certificate is one that browsers trust: tells them never to come in plain text again. */
+  /** Enables HSTS, for a certificate that browsers trust. */
   readonly isStrict?: boolean;
   readonly development: boolean;
   readonly log: Log;
@@ -63,7 +63,7 @@ const OWN_HEADERS = [
 
 export interface HttpServer {
   readonly server: Server;
-  /** What browsers are told to wait for. */
+  /** Sets the startup step shown to browsers. */
   waitFor(step: string): void;
   serve(handlers: Handlers): void;
 }

@@ -36,10 +36,9 @@ export function createHostRule(names: readonly string[], origin?: string): HostR
 }
 
 /**
- * Whether a request came from one of our own pages. `Origin` is set by the browser and cannot be
- * changed by a page; it must be the very host (and port) that the request was sent to, by the same
- * scheme: a page that came in plain text may be anybody's on the way.
- * @param scheme that of the door: `https:` or `http:`
+ * Whether `Origin`, which pages cannot forge, matches the request's host, port and scheme. The
+ * scheme matters because a plaintext page can be tampered with.
+ * @param scheme of the listener: `https:` or `http:`
  */
 export function isSameOrigin(
   origin: string | undefined,

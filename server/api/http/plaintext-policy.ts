@@ -6,10 +6,10 @@ import { type AddressRange, isWithin, parseAddress } from '@/server/platform/add
 export type PlaintextPolicy = (request: IncomingMessage) => boolean;
 
 /**
- * Judged by the peer of the socket: plain text is for this machine alone. What a trusted proxy hands
- * on came as that says in `X-Forwarded-Proto`, whichever way it reaches us; whoever uses a proxy's
- * address without a word of forwarding is a program beside the proxy, such as the agent there.
- * @param trusted the proxies' addresses; none to believe nobody
+ * Allows plaintext only from local socket peers. For a trusted proxy, `X-Forwarded-Proto` decides.
+ * A request from its address without forwarding headers comes from another program on that host,
+ * such as its agent.
+ * @param trusted the proxy addresses, if any
  */
 export function createPlaintextPolicy(trusted: readonly AddressRange[]): PlaintextPolicy {
   return ({ headers, socket }) => {

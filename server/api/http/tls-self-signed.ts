@@ -9,10 +9,10 @@ import { parseAddress } from '@/server/platform/address-range';
 import { checkCertificate, type TlsCertificate } from './tls-certificate';
 
 const DAY_MS = 86_400_000;
-/** Browsers refuse longer ones even when a person has told them to trust it. */
+/** Browsers reject longer validity, even for manually trusted certificates. */
 const VALID_MS = 397 * DAY_MS;
 const RENEW_MS = 60 * DAY_MS;
-/** A machine whose clock is behind shall not find it good from tomorrow on. */
+/** Allows for clients with a slow clock. */
 const BACKDATED_MS = DAY_MS;
 const NAMES_MAX = 64;
 

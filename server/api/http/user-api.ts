@@ -18,7 +18,7 @@ import { type Handler, pathOf } from './http-server';
 import { headersOf } from './request-headers';
 import { serveCalls } from './serve-calls';
 
-/** A page that comes back sends all that it waits for at once; what a stranger sends is a flood. */
+/** Allows a reconnecting page's burst of requests, but not a flood. */
 const MESSAGES_AT_ONCE_MAX = 256;
 
 /** JSON as tRPC frames it on the socket of pages and scripts. */
@@ -36,7 +36,7 @@ export const userWire = {
   },
 };
 
-/** Far above what a page sends: whatever a stranger sends is unpacked before it is refused. */
+/** Far above what pages send. Bodies are parsed before authentication. */
 const BODY_BYTES_MAX = 64 * 1024;
 const BASE_PATH = '/api/trpc/';
 /** Those that bring whole packs or values; who may not call them is refused before anything is unpacked. */
@@ -53,7 +53,7 @@ const FRAME_BYTES_MAX = 256 * 1024;
 const TOKEN_WAIT_MS = 5_000;
 /** Sockets of which nobody knows yet whose they are. */
 const WAITING_MAX = 256;
-/** Of a socket whose rights have ended or changed; the client connects anew and is told then. */
+/** Close code for changed permissions. The client reconnects to learn them. */
 const CLOSE_RIGHTS = 4401;
 
 /** The router for people and scripts: over HTTP at `/api/trpc`, over WebSocket at `/ws`. */

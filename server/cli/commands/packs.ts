@@ -25,7 +25,7 @@ interface PushOptions extends ReasonOptions {
   readonly replace?: boolean;
 }
 
-/** `packs …`: what the server hands out to all nodes, or to those of a zone. */
+/** `packs …`: global and zone deployments. */
 export function addPackCommands(program: Command, tools: CliTools): void {
   const packs = topicOf(program, 'packs', 'Deploy packs to nodes.');
   const command = (path: string, summary: string) =>

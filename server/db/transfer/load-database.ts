@@ -5,11 +5,11 @@ import { quoteName, readTableShapes, type TableShape } from './table-shape';
 import { rowsOf, type TransferSession } from './transfer-session';
 
 export interface LoadOptions {
-  /** Told after each part: rows of `table` so far. */
+  /** Called after each batch with the table's row count so far. */
   readonly onRows?: (table: string, rows: number) => void;
 }
 
-/** The embedded database keeps all of its WAL until it is told to checkpoint. */
+/** The embedded database keeps all WAL until an explicit checkpoint. */
 const CHECKPOINT_BYTES = 64 * 1024 * 1024;
 
 /**

@@ -15,8 +15,8 @@ import { withKeys } from './stream-parts';
 import { type TransferEvent, type TransferJob, transferJob } from './transfer-job';
 import { writeBackup } from './write-backup';
 
-// The other end of `runTransferProcess`: one line with the job comes in, lines with news go out.
-// When whoever asked is gone, so is the reason to go on.
+// The child of `runTransferProcess`: reads a job line and writes progress lines. It exits with its
+// parent.
 
 const PRIORITY = 10;
 const STEP_EVERY = 64;

@@ -35,7 +35,7 @@ async function writeFileWhole(path: string, fill: (sink: Sink) => Promise<void>)
   const draft = `${path}.new`;
   unlinkIfThere(draft);
   const file = await open(draft, 'wx', 0o600);
-  // Of a stream that is torn down because of it, a pipeline tells that it was aborted.
+  // Kept separately, because the pipeline reports only an abort.
   let refusal: unknown;
   try {
     await fill(async (chunks) => {

@@ -10,8 +10,8 @@ import type { Sql } from '@/server/db/database';
 const DETECTORS_MAX = 50;
 
 /**
- * The detectors behind a group: those that give it to some node, with how they stand everywhere.
- * Where nodes have different ones under one name, as by another level, each is told for itself.
+ * The detectors that assign a group, with their fleet status. Different definitions with one name
+ * are listed separately.
  */
 export async function detectorsOf(sql: Sql, group: string): Promise<GroupDetector[]> {
   const named = await sql.query<{ key: string }>(GIVING, [group]);
@@ -26,7 +26,7 @@ const DEFINITION = `json - '{state,reason,gives,sinceMs}'::text[]`;
 /** Nodes that are asked which other detectors could give it; most have the same ones. */
 const NODES_LOOKED_AT = 200;
 
-/** Which detectors give it is told by the rows of its members; reading all their documents takes long. */
+/** Uses the members' rows, which is faster than reading their documents. */
 const GIVING = `
   WITH alike AS MATERIALIZED (
     SELECT DISTINCT memberships FROM "Node" WHERE "memberOf" @> ARRAY[$1::text]

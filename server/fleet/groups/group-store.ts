@@ -20,7 +20,7 @@ export type GroupStore = ReturnType<typeof createGroupStore>;
 
 const NAMES_SHOWN = 5;
 
-/** Groups as nodes are in them: from their rows, and from what they told of the reasons. */
+/** Group memberships and their reported reasons. */
 export function createGroupStore(database: Database) {
   return {
     async list(): Promise<GroupList> {
@@ -90,9 +90,9 @@ export function createGroupStore(database: Database) {
 }
 
 /**
- * Why a node is in its groups: what people gave it stands in its own row, all else it told. Of a
- * given one it told since when it has known it.
- * @param node the alias of its row
+ * A node's membership reasons. Assigned groups come from its row, and other groups and all times
+ * from its reports.
+ * @param node the row's alias
  */
 function reasonsSql(node: string): string {
   return `

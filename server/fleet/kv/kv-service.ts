@@ -38,9 +38,9 @@ export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) 
   }
 
   /**
-   * The audit log has who wrote what over what before any node hears of it. Generators write files by
-   * these values, as root: so it takes the same right as changing their parameters.
-   * @throws {AppError} FORBIDDEN with what is missing
+   * Audits the old and new value before the write is sent. Generators use these values as root, so
+   * it needs the same permission as changing their parameters.
+   * @throws {AppError} FORBIDDEN with the missing permission
    */
   async function record(nodeId: string, key: string, after: object | null, by: Actor) {
     const action = after === null ? 'kv.delete' : 'kv.put';

@@ -45,7 +45,7 @@ type Compared = Pick<ZonePartition, 'zone' | 'views' | 'disagreements' | 'disagr
 /** Who sees whom differently, by what one of each group answered. */
 export function compareViews(zone: string, asked: readonly RequestedView[]): Compared {
   const ofZone = asked.map(({ answer }) => {
-    // Of other zones each hears sooner or later, which splits none.
+    // Views of other zones converge later and do not indicate a partition.
     return answer.is === 'list' ? answer.list.members.filter((one) => one.zone === zone) : null;
   });
   const lists = ofZone.map((members) => members && statesOf(members));

@@ -69,8 +69,8 @@ export type RecordMemberChanges = (
 ) => Promise<readonly TimelineEntry[]>;
 
 /**
- * Takes down what members tell of one another, each change once: by its subject, the incarnation in
- * which it happened, and what it was. Who tells the same later is added as a witness.
+ * Records each membership change once, by subject, incarnation and kind. Later reporters become
+ * witnesses.
  */
 export function createMemberRecorder(
   entries: Pick<TimelineStore, 'add' | 'reword'>,
@@ -193,7 +193,7 @@ const RECORD = `
     AND NOT event.witnesses @> excluded.witnesses
   RETURNING id, "subjectId", name, zone, change, at, detail, accusations, "timelineId"`;
 
-/** Deletes what happened before; for a chore that runs now and then. */
+/** Deletes expired membership events. */
 export async function expireMemberEvents(database: Database, beforeMs: number): Promise<void> {
   await database.query('DELETE FROM "MemberEvent" WHERE at < $1', [new Date(beforeMs)]);
 }

@@ -17,7 +17,7 @@ export interface MembershipModuleDeps {
   readonly questions: RequestService;
 }
 
-/** What nodes tell of one another: judged, and shown. */
+/** Evaluates and serves the membership that nodes report. */
 export function openMembershipModule(deps: MembershipModuleDeps) {
   const { database, questions, claims } = deps;
   const opinions = createOpinionStore(database);

@@ -48,7 +48,7 @@ export function createMembershipService(deps: MembershipServiceDeps) {
   return {
     ...reads,
     ...questions,
-    /** Nodes that told something of the cluster; of those given, or of all. */
+    /** Streams nodes that report cluster changes, optionally filtered. */
     watch: changedNodes(deps, 'members'),
   };
 }

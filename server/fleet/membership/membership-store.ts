@@ -14,7 +14,7 @@ const NODES_MAX = 2_000;
 
 export type MembershipStore = ReturnType<typeof createMembershipStore>;
 
-/** What nodes tell of the cluster, in PostgreSQL; it stands in their documents. */
+/** Reads cluster reports from node documents. */
 export function createMembershipStore(database: Database) {
   return {
     async nodes(): Promise<readonly TopologyNode[]> {
@@ -27,7 +27,7 @@ export function createMembershipStore(database: Database) {
       return rows;
     },
 
-    /** Everything that was measured in the last minute it was told of. */
+    /** All measurements of the last reported minute. */
     async edges(): Promise<readonly TopologyEdge[]> {
       const { rows } = await database.query<{ from: string; ms: unknown }>(
         `SELECT "nodeId" AS "from", json -> 'ms' AS ms FROM "NodeDocument"
@@ -40,7 +40,7 @@ export function createMembershipStore(database: Database) {
       });
     },
 
-    /** What a node last told of itself. */
+    /** A node's latest report about itself. */
     async own(nodeId: string): Promise<{ told: MembershipOn; toldMs: number } | undefined> {
       const { rows } = await database.query<{ json: unknown; at: Date }>(
         `SELECT json, at FROM "NodeDocument"

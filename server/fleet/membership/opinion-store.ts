@@ -5,7 +5,7 @@ import { isLiveSql } from '../nodes/status-sql';
 /** A node whose peers may know better than its last report. */
 export interface SuspectedNode {
   readonly id: string;
-  /** As it last told; while it does not gossip, the one that it was put into, or empty for none. */
+  /** The last reported zone. Without gossip, the assigned zone or empty. */
   readonly zone: string;
   readonly lastReportMs: number;
   readonly state: MemberState | '';
@@ -22,7 +22,7 @@ export interface Opinion {
 
 export type OpinionStore = ReturnType<typeof createOpinionStore>;
 
-/** What nodes tell of one another, in PostgreSQL. */
+/** Stores what nodes report about each other. */
 export function createOpinionStore(database: Database) {
   return {
     /**
@@ -46,7 +46,7 @@ export function createOpinionStore(database: Database) {
       return rows;
     },
 
-    /** @returns false when the node has reported since it was judged */
+    /** @returns false if the node has reported since the verdict */
     async note(sql: Sql, { id, lastReportMs }: SuspectedNode, found: Noted): Promise<boolean> {
       const { affected } = await sql.query(
         `UPDATE "Node" SET "peerState" = $2, "peerConfirmedAt" = $3

@@ -17,13 +17,13 @@ export interface PeerFailureDetectorDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  /** Only the server that holds it judges. */
+  /** Only the holder runs failure detection. */
   readonly claim: Claim;
 }
 
-/** Witnesses fall silent without telling: so it is looked now and then too. */
+/** Also polled, because witnesses become stale without an event. */
 const ROUND_MS = 5_000;
-/** Whoever dies is told by all at once: they are heard together. */
+/** Batches the simultaneous reports of a failure. */
 const GATHER_MS = 250;
 /** Silent for longer than this, its peers are asked for: before the page would say "no data". */
 const DOUBT_MS = 15_000;
@@ -41,7 +41,7 @@ export class PeerFailureDetector {
   #looking: Promise<void> = Promise.resolve();
   #cancel: Cancel | undefined;
   #dueMs = Number.POSITIVE_INFINITY;
-  /** Something was told since the last look began. */
+  /** A report has arrived since the last round began. */
   #isTold = false;
 
   constructor(deps: PeerFailureDetectorDeps) {

@@ -25,7 +25,7 @@ export async function findNodeRoles(
 
 export type DocumentStore = ReturnType<typeof createDocumentStore>;
 
-/** What nodes told of their set-up, each document whole. */
+/** Stores the nodes' configuration documents. */
 export function createDocumentStore(database: Database) {
   return {
     /**
@@ -41,7 +41,7 @@ export function createDocumentStore(database: Database) {
       if (lists.some(({ kind }) => kind === 'check')) await sql.query(DROP_CHECKS, placeOf(origin));
     },
 
-    /** All of a kind that a node told, by key; those of another version are left out. */
+    /** A node's documents of a kind by key, except incompatible ones. */
     async list<Kind extends DocumentKind>(
       nodeId: string,
       kind: Kind,
@@ -54,7 +54,7 @@ export function createDocumentStore(database: Database) {
       return rows.flatMap(({ json }) => readDocument(kind, json) ?? []);
     },
 
-    /** @returns `undefined` when the node has told none, or one of another version */
+    /** @returns `undefined` for an absent or incompatible document */
     async find<Kind extends DocumentKind>(
       nodeId: string,
       kind: Kind,

@@ -36,7 +36,7 @@ export async function recordStatuses(sql: Sql, before: Date, now: Date): Promise
   );
 }
 
-/** When any node was last heard, by whichever server; undefined where none ever was. */
+/** The latest report of any node to any server, if any. */
 export async function lastSeenMs(sql: Sql): Promise<number | undefined> {
   const { rows } = await sql.query<{ at: Date | null }>(
     'SELECT max("lastReportAt") AS at FROM "Node"',
@@ -97,7 +97,7 @@ export async function findStatusesAt(
   return new Map(rows.map(({ id, state }) => [id, state]));
 }
 
-/** Deletes what is older; the last one before that stays, since it tells how the time after it began. */
+/** Deletes expired events, except the last, which defines the start of the retained period. */
 export async function expireNodeEvents(database: Database, beforeMs: number): Promise<void> {
   await database.query(
     `DELETE FROM "NodeEvent" event WHERE at < $1 AND EXISTS (

@@ -24,7 +24,7 @@ const systemFacts = z.object({
   public_ip: text.optional(),
 });
 
-/** Facts are a stranger's text: what does not look as expected is left out here, and kept as facts. */
+/** Facts are untrusted. Malformed values are omitted here but stay in the raw facts. */
 export function nodeFactsOf(facts: readonly NewFacts[]): NodeFacts {
   const system = facts.find(({ collector }) => collector === 'system');
   const parsed = systemFacts.safeParse(parseJson(system?.json ?? ''));

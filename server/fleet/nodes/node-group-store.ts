@@ -1,9 +1,9 @@
 import type { Sql } from '@/server/db/database';
 
 /**
- * Every group of a node, as SQL: those that people gave it, and those that it told of itself. What
- * it repeats of the given ones is passed over, since it may not have heard of a change yet.
- * @param given an expression for those that people gave
+ * SQL for a node's assigned and reported groups. Its echo of assigned groups is ignored, because it
+ * may be outdated.
+ * @param given an expression for the assigned groups
  */
 export function memberOfSql(given: string): string {
   return `ARRAY(SELECT name FROM (
@@ -15,7 +15,7 @@ export function memberOfSql(given: string): string {
     ) AS every ORDER BY name COLLATE "C")`;
 }
 
-/** Why a node is in its groups by what it told, always in the same order, as SQL. */
+/** SQL for a node's reported membership reasons, in a stable order. */
 const MEMBERSHIPS = `coalesce((
     SELECT jsonb_agg(DISTINCT membership - 'sinceMs')
     FROM "NodeDocument" told, jsonb_array_elements(told.json->'memberships') AS membership
@@ -23,7 +23,7 @@ const MEMBERSHIPS = `coalesce((
       AND membership->>'source' <> 'given'
   ), '[]')`;
 
-/** After the node told other groups. */
+/** Call after a node reports changed groups. */
 export async function saveMemberOf(sql: Sql, nodeId: string): Promise<void> {
   await sql.query(
     `UPDATE "Node" SET "memberOf" = ${memberOfSql('groups')}, memberships = ${MEMBERSHIPS}

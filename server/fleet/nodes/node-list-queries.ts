@@ -13,10 +13,10 @@ export interface FoundNodes {
 }
 
 /**
- * Finds nodes in SQL of its own: Prisma neither looks for a part of a word in an array, nor takes
- * `%` and `_` as themselves, nor sorts by anything but a column.
- * @param nowMs by which states are told
- * @throws {AppError} INVALID for a group set that is none, with the place in its text
+ * Uses raw SQL, because Prisma cannot match substrings in arrays, escape `%` and `_`, or sort by
+ * expressions.
+ * @param nowMs the time at which states are evaluated
+ * @throws {AppError} INVALID for an invalid group expression, with its position
  */
 export async function searchNodes(
   sql: Sql,

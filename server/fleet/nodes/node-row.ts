@@ -45,7 +45,7 @@ export function nodeRow(node: StoredRow): Unmarked<NodeRow> {
   };
 }
 
-/** By what a page tells how a node stands. */
+/** The fields from which pages derive a node's status. */
 export function signsOf({
   admission,
   lastReportAt,

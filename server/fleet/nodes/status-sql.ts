@@ -25,7 +25,7 @@ export function isLiveSql({ node, staleBefore }: StandingParts): string {
     AND NOT ${isGone('dead', node)} AND NOT ${isGone('left', node)})`;
 }
 
-/** Whether its peers hold it so, and it has not been heard since that was confirmed: never null. */
+/** Whether peers confirmed this state and the node has not reported since. Never null. */
 export function isGone(state: 'dead' | 'left', node?: string): string {
   const row = columnsOf(node);
   return `(${row.peerState} = '${state}'

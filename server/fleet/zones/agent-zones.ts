@@ -22,9 +22,9 @@ export interface AgentZonesDeps {
   readonly progress: ZoneProgress;
 }
 
-/** What agents are told of zones, and what they say to it. */
+/** The zone side of agent sessions. */
 export interface AgentZones {
-  /** What this node is told, now and whenever it changes, until `signal` ends. */
+  /** Streams a node's zone configuration until `signal` aborts. */
   follow(nodeId: string, self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneConfig>;
   /** What the node has of that. */
   confirm(nodeId: string, taken: ZonesApplied): Promise<void>;
@@ -94,7 +94,7 @@ interface Asker {
   readonly mayRelay: boolean;
 }
 
-/** @returns what it is told, and the names of the keys in that, as `issuedKey` has them */
+/** @returns the configuration and its key names, in `issuedKey` format */
 async function compose(
   deps: AgentZonesDeps,
   book: PeerRegistry,

@@ -9,10 +9,10 @@ export function issuedKey({ zone, id }: Pick<StoredKey, 'zone' | 'id'>): string 
 }
 
 /**
- * Notes the keys that a node is about to get, so that all of them can be changed when it is shut out:
- * what it says that it has is its own word, and no longer tells of a zone that it was moved out of.
+ * Records the keys issued to a node, so that all can be rotated on revocation. Its own report is
+ * untrusted and omits former zones.
  * @param asked `keys`: lines of `issuedKey`
- * @returns false when it must not get them: it was shut out, removed or moved since they were read
+ * @returns false if the node was revoked, removed or moved since the keys were read
  */
 export async function recordIssued(
   sql: Sql,

@@ -40,8 +40,8 @@ export class PeerRegistry {
   }
 
   /**
-   * Of its zone, and of those in the zone above that may relay: the next after it in the ring of their ids.
-   * So each is named about as often as any other, and no part of a zone hears of itself alone.
+   * The node's successors in the ID ring of its zone and of the parent zone's relay candidates.
+   * This spreads load and keeps the zone connected.
    */
   async peersOf({ nodeId, zone, parent }: Asker): Promise<ZoneConfig['peers']> {
     const { zones } = await this.#list.since(this.#clock.nowMs());

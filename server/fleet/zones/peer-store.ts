@@ -22,7 +22,10 @@ export async function listGossipers(sql: Sql, nowMs: number): Promise<readonly G
   return rows;
 }
 
-/** Keeps where a node gossips. @returns whether it may tell people of its zone, or of itself, otherwise than before */
+/**
+ * Saves a node's gossip address.
+ * @returns whether its fallback notifier eligibility changed
+ */
 export async function saveSelf(
   sql: Sql,
   nodeId: string,
@@ -39,8 +42,8 @@ export async function saveSelf(
 }
 
 /**
- * Keeps what a node has, and where it gossips.
- * @returns whether the others should be told of it: it moved, and there are few to begin with
+ * Saves a node's applied configuration and gossip address.
+ * @returns whether to update its peers, because it moved and they know few others
  */
 export async function saveApplied(
   sql: Sql,

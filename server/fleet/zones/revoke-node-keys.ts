@@ -20,10 +20,9 @@ export interface RevokeKeysDeps {
 }
 
 /**
- * Begins to change the keys that a node has, before it is shut out: those of its zone, of the zones
- * directly below, which relays get, and of all others whose present key it was given once, such as the
- * zone that it was moved out of. It is told no new one. A change that is under way begins anew, since the
- * node may have its key already.
+ * Starts rotating every key that a node to be revoked holds: those of its zone, child zones and
+ * former zones. It receives no new key. A running rotation restarts, because the node may have that
+ * key already.
  */
 export async function rotateKeysOf(
   sql: Sql,

@@ -178,7 +178,7 @@ function keyChanges(deps: ZoneServiceDeps) {
   };
 }
 
-/** Makes a change, one at a time, and has all agents told. */
+/** Applies changes serially and pushes them to all agents. */
 async function changed(
   { database, bus }: ZoneServiceDeps,
   change: (sql: Sql, zones: readonly StoredZone[]) => Promise<void>,

@@ -122,7 +122,7 @@ function identityOf(deps: NodeAdmissionDeps) {
       }),
 
     /**
-     * Deletes a node with all that is known of it. Its agent, if it still runs, is a stranger then.
+     * Deletes a node and its data. Its agent can no longer authenticate.
      * @throws {AppError} NOT_FOUND
      */
     async remove(nodeId: string, by: Actor): Promise<void> {
@@ -148,11 +148,11 @@ interface Change {
   readonly from: readonly NodeRecord['admission'][];
   readonly action: string;
   readonly kind: TimelineKind;
-  /** What pages are told that show who is let in. */
+  /** The event for enrolment pages. */
   readonly what: EnrolmentChange;
   /** What follows the node's name on the timeline; empty for a node that is gone. */
   readonly text: string;
-  /** What the agent is told when its session ends. */
+  /** The reason sent to the agent when its session ends. */
   readonly reason: string;
   readonly after?: object;
   apply(sql: Sql, node: NodeRecord): Promise<void>;
@@ -225,9 +225,9 @@ async function setAdmission(
 }
 
 /**
- * The ticket of the chosen one is the node's from here on; the others are remembered, so that they
- * are told to become nodes of their own and do not bring the identity into doubt again.
- * @throws {AppError} NOT_FOUND for a claimant that is none
+ * Assigns the identity to the chosen host. The others are remembered and instructed to create new
+ * identities, so that the conflict does not recur.
+ * @throws {AppError} NOT_FOUND for an unknown claimant
  */
 async function resolveIdentityConflict(
   sql: Sql,

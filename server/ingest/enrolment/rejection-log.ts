@@ -11,7 +11,7 @@ export interface Refusal {
   readonly reason: string;
 }
 
-/** Writes down who was refused at the door. */
+/** Records rejected enrolments. */
 export interface RejectionLog {
   note(refusal: Refusal): Promise<void>;
   /** Somebody came with a token that nobody ever made: anyone can make up any number of those. */
@@ -23,9 +23,8 @@ const WINDOW_MS = 60_000;
 const ROWS_MAX = 300;
 
 /**
- * One audit row for each refusal, up to 300 a minute; how many more there were, and how many came
- * with a token that there never was, is told in one. The log cannot be pruned, and a stranger must
- * not be able to fill it.
+ * Writes one audit entry per rejection, up to 300 a minute. The excess and unknown tokens share a
+ * summary entry, because unauthenticated clients must not fill a log that cannot be pruned.
  */
 export function createRejectionLog(deps: {
   readonly audit: Pick<AuditService, 'recordAlone'>;
@@ -45,7 +44,7 @@ export function createRejectionLog(deps: {
     });
   }
 
-  /** What of the last minute has no row of its own is told with the first refusal after it. */
+  /** Writes the previous minute's summary at the next rejection. */
   async function tellCounts(): Promise<void> {
     const nowMs = clock.nowMs();
     if (nowMs < windowEndMs) return;

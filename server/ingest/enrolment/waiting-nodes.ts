@@ -5,7 +5,7 @@ import { duplicateIdentitiesOf, duplicateView } from '@/server/fleet/nodes/dupli
 
 const SHOWN_MAX = 500;
 
-/** Who stands at the door, the longest first. */
+/** Nodes awaiting approval, oldest first. */
 export async function waitingNodes({ prisma }: Database): Promise<WaitingNodes> {
   const nodes = await prisma.node.findMany({
     where: { admission: { in: ['pending', 'quarantined'] } },

@@ -17,9 +17,8 @@ export interface EnrolmentFilter {
 const KNOWN_MAX = 500;
 
 /**
- * Who comes to the door from now on, and what becomes of it. Of a token it begins with how those
- * stand that came with it before, and says so again when news may have been missed: whoever made a
- * join string waits for its machine, however often the connection breaks.
+ * Streams enrolment events. For a token, it sends the status of earlier enrolments first and after
+ * missed events, so that a reconnecting page loses none.
  */
 export async function* watchEnrolment(
   { database, bus }: WatchDeps,

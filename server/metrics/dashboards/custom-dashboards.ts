@@ -30,7 +30,7 @@ export class CustomDashboards {
     };
   }
 
-  /** One that is wrong has no panels, and its text, so that it can be mended. */
+  /** An invalid dashboard has no panels, but includes its text for editing. */
   find(name: string): (ShownDashboard & { readonly text: string }) | undefined {
     const file = this.#files.read(name);
     if (file === undefined) return undefined;

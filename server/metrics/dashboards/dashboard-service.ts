@@ -19,7 +19,7 @@ export interface DashboardServiceDeps extends CustomDashboardsDeps {
   readonly documents: Pick<DocumentStore, 'list'>;
 }
 
-/** Pages of charts: those of packs as nodes tell them, and own ones, which are files. */
+/** Serves pack dashboards reported by nodes and custom ones stored as files. */
 export function createDashboardService(deps: DashboardServiceDeps) {
   const { database, documents } = deps;
   const own = new CustomDashboards(deps);

@@ -3,7 +3,7 @@ import type { ShownDashboard } from '@/common/metrics/dashboard-view';
 import { ALL_KEYS, readDocument } from '@/common/protocol/node-document';
 import type { Database } from '@/server/db/database';
 
-/** Those that packs of any node define, by id; of several forms the one that was told last. */
+/** All pack dashboards by ID. The latest reported version wins. */
 export async function readPackDashboards(database: Database): Promise<readonly ShownDashboard[]> {
   const { rows } = await database.query<{ json: string }>(
     `SELECT (SELECT json::text FROM "NodeDocument" one

@@ -72,7 +72,7 @@ export class CatalogueBuilder {
   }
 }
 
-/** Tells the words of a path that are the metric's own from those that a label says. */
+/** Separates the metric's own path components from label values. */
 function pathWords(metric: string, path: string, labels: Labels): PathWord[] {
   const own = metric.toLowerCase().split('.').map(asSegment);
   const said = Object.entries(labels).map(([label, value]) => ({

@@ -28,7 +28,7 @@ export interface ExploreServiceDeps {
   readonly graphite: Pick<GraphiteService, 'session'>;
 }
 
-/** More lines cannot be told apart; the highest are shown, and it is said how many there are. */
+/** More lines are unreadable, so charts show the highest and a total count. */
 const LINES_MAX = 24;
 const NODES_TOLD_MAX = 100;
 
@@ -59,8 +59,8 @@ export function createExploreService({ database, graphite, clock }: ExploreServi
     },
 
     /**
-     * The lines of some targets, all in the same buckets. What is wrong with a target is told beside it.
-     * @throws {AppError} INVALID for the group set
+     * The targets' lines in common buckets, with an error per failed target.
+     * @throws {AppError} INVALID for an invalid group expression
      */
     async chart({ targets, fromMs, toMs, points, ...choice }: ExploreQuery): Promise<Explored> {
       const isAll = choice.group.trim() === '' && choice.nodeId === '';

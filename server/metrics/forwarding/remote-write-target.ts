@@ -73,7 +73,7 @@ async function outcomeOf(response: Response): Promise<ForwardEnd> {
     };
   }
   const isLater = response.status === 429 || response.status >= 500;
-  // A wrong password is mended by people, and then all of it is wanted.
+  // Keep the samples until an operator fixes the credentials or URL.
   const isOurs = [401, 403, 404].includes(response.status);
   const reason = `returned HTTP ${response.status}${said === '' ? '' : `: ${said}`}`;
   return { is: isLater || isOurs ? 'later' : 'refused', reason };

@@ -11,7 +11,7 @@ import { saveSource } from '../storage/source-store';
 import { droppedOf, type IdentifyDeps, identifySeries } from './identify-series';
 import type { SeriesBatch } from './series-batch';
 
-/** Requests that wait for the database; beyond it whoever sends is told to come back. */
+/** Maximum requests queued for the database. Further senders must retry. */
 const WAITING_MAX = 64;
 
 export interface SampleReceiverDeps {

@@ -25,8 +25,8 @@ const ROWS_AT_ONCE = 16;
 const SEALED_TOPIC = 'sealed';
 
 /**
- * Keeps the memory of this server equal to the journal that it shares with others. News are quick:
- * rows are read as they are told. What was not heard is found by comparing all ids every `CHECK_MS`.
+ * Synchronises memory with the shared journal. Announced rows are read immediately, and missed ones
+ * are found by comparing IDs every `CHECK_MS`.
  */
 export class JournalFollower {
   readonly #deps: JournalFollowerDeps;
@@ -59,7 +59,7 @@ export class JournalFollower {
     this.#arm();
   }
 
-  /** Tells the others that hours before `hour`, which may be infinite, are sealed. */
+  /** Announces that the hours before `hour`, which may be infinite, are sealed. */
   tellSealed(hour: number): void {
     this.#deps.database.channel.tell(SEALED_TOPIC, String(hour));
   }

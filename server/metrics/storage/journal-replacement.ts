@@ -16,7 +16,7 @@ function sumOf(ids: readonly number[]): number {
   return ids.reduce((sum, id) => sum + id, 0);
 }
 
-/** For the other servers. Empty when it would be too long to tell; followers then read the snapshot. */
+/** The message for other servers. Empty if too long, in which case they read the snapshot. */
 export function replacementText(removed: readonly number[], added: readonly number[]): string {
   const text = [removed.length, sumOf(removed), ...added].join(' ');
   return text.length > BODY_BYTES_MAX ? '' : text;

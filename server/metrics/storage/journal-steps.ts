@@ -47,8 +47,9 @@ export function deletionSteps(
 }
 
 /**
- * One VACUUM after all changes would take seconds. When one fails the checkpoint goes on.
- * @returns is told how many bytes were written or deleted
+ * Vacuums incrementally, because one final VACUUM takes seconds. A failure does not stop the
+ * checkpoint.
+ * @returns a callback for the bytes written or deleted
  */
 export function vacuumAsItChanges(sql: Sql, log: Log): (sizeBytes: number) => Promise<void> {
   let changedBytes = 0;

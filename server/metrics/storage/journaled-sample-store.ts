@@ -296,7 +296,7 @@ export class JournaledSampleStore implements SampleStore {
   }
 }
 
-/** Pages read the same chunk again and again; a person needs to hear of its damage once. */
+/** Logs each damaged chunk once, although pages read it repeatedly. */
 function createCorruptionLog(log: Log): { report: DamageReport; count(): number } {
   const told = new Set<string>();
   return {

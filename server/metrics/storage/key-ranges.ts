@@ -1,9 +1,7 @@
 /**
- * For a FROM: the rows of a table whose key is an id and a time, with an id of `$1` and a time from `$2` to `$3`.
- *
- * Not `id = ANY($1) AND time BETWEEN $2 AND $3`: by its statistics the newest week or hour has no rows, so the
- * planner would take the index of times, which is for deleting, and read all series to find some. A comparison
- * of rows fits the primary key alone. The limit cuts nothing; it tells the planner how few there are.
+ * A FROM item for rows with an ID in `$1` and a time from `$2` to `$3`. With `ANY` and `BETWEEN`,
+ * stale statistics make the planner choose the time index and scan all series. A row comparison
+ * fits only the primary key. The limit removes nothing and only guides the estimate.
  */
 export function keyRanges(table: string, id: string, time: string): string {
   const key = `"${id}", "${time}"`;

@@ -84,5 +84,5 @@ async function lastSealed(
   return found;
 }
 
-/** Damage is told where samples are read for their own sake. */
+/** Damage is reported by ordinary sample reads. */
 function ignore(): void {}

@@ -148,7 +148,7 @@ function stepped(form: number, before: number, step: number): number {
   return form === WHOLES ? before + step : (hundredths(before) + step) / 100;
 }
 
-/** `Math.round` branches on what it rounds, and a processor cannot foresee measured values. */
+/** `Math.round` branches on its input, which is unpredictable for measurements. */
 function hundredths(value: number): number {
   return Math.floor(value * 100 + 0.5);
 }

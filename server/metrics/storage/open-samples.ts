@@ -28,9 +28,9 @@ interface Page {
 }
 
 interface OpenSamplesOptions {
-  /** Told of each chunk of which samples are let go, before they are. */
+  /** Called before a chunk's samples are released. */
   readonly onRelease?: (chunk: OpenChunk) => void;
-  /** Told of each series that gets a sample while it has none. */
+  /** Called when an empty series gets a sample. */
   readonly onFirst?: (seriesId: number) => void;
   /** Of one series and hour, repeats included. */
   readonly hourSamplesMax?: number;

@@ -15,7 +15,7 @@ const ROWS_AT_ONCE = 16;
 /** A COMMIT that was not answered for so long may have happened without us. */
 const COMMIT_MS_MAX = 90_000;
 
-/** What servers tell one another: a row came; a snapshot replaced rows. */
+/** Inter-server topics: a new row, and a snapshot that replaced rows. */
 export const ROW_TOPIC = 'journal-row';
 export const REPLACED_TOPIC = 'journal-replaced';
 
@@ -127,13 +127,10 @@ export class SampleJournal {
   }
 
   /**
-   * Makes memory hold what the journal holds: reads rows that other servers wrote, and forgets those
-   * that a snapshot replaced. Ids are compared one by one, since they commit out of order.
-   *
-   * @param replaced of the last snapshot, if it was told: when all of its rows were held here, there
-   *   is nothing new in it to read.
-   * @returns `outdated` when rows were replaced that had not come here yet. What became of their
-   *   samples is not known then, so memory is to be made anew: `forgetAll`, then `replay`.
+   * Reads other servers' rows and drops those replaced by a snapshot. IDs are compared
+   * individually, because they commit out of order.
+   * @param replaced the last announced snapshot, which is skipped if all of its rows were loaded
+   * @returns `outdated` if unread rows were replaced; call `forgetAll`, then `replay`
    */
   async follow(replaced: Replacement | undefined): Promise<'same' | 'outdated'> {
     const before = [...this.#applied.keys()];
@@ -260,7 +257,7 @@ export class SampleJournal {
     return this.#applied.has(id) || this.#damaged.has(id) || this.#underWay.has(id);
   }
 
-  /** Their transactions ended without us; if one was committed, its row is read like a stranger's. */
+  /** Their outcome is unknown. A committed row is read like another server's. */
   #forgetLostCommits(): void {
     const beforeMs = this.#deps.clock.nowMs() - COMMIT_MS_MAX;
     for (const [id, sinceMs] of this.#underWay) {

@@ -16,7 +16,7 @@ export class SampleMemory {
   /** While they are made anew: what they will be. */
   #fresh: OpenSamples | undefined;
 
-  /** @param onFirst told of each series that gets a sample while it has no open ones */
+  /** @param onFirst called when a series without open samples gets one */
   constructor(onFirst: (seriesId: number) => void) {
     this.open = new OpenSamples({
       onFirst,

@@ -19,7 +19,7 @@ export interface SampleStoreDeps {
   readonly openBytesMax?: number;
   /** To seal and to checkpoint, where several servers share the database. Held by default. */
   readonly claim?: Claim;
-  /** Told of frames that another server took in, as soon as they are readable here. */
+  /** Receives other servers' frames once they are readable here. */
   readonly onForeignFrame?: (frame: SeriesFrame) => void;
 }
 
@@ -90,10 +90,10 @@ export interface SampleStore {
   /** Takes up what the last process left in the journal. Before anything else, once. */
   open(): Promise<void>;
 
-  /** Hears nothing of other servers any more, and waits for what is under way. */
+  /** Stops following other servers and waits for pending work. */
   close(): Promise<void>;
 
-  /** Takes up what other servers have committed so far, instead of waiting to be told. */
+  /** Loads other servers' commits without waiting for their announcements. */
   catchUp(): Promise<void>;
 
   /**

@@ -24,7 +24,7 @@ export interface SealDeps {
   /** Two servers that seal the same hour would undo one another's work. */
   readonly claim: Claim;
   readonly counts: SealCounts;
-  /** Told of sealed chunks that cannot be read and are replaced by what there is now. */
+  /** Receives unreadable sealed chunks, which are replaced by the current data. */
   readonly onDamage: DamageReport;
   readonly signal?: AbortSignal | undefined;
 }
@@ -156,7 +156,7 @@ async function knownSeries(sql: Sql, seriesIds: readonly number[]): Promise<Read
   return new Set(rows.map(({ id }) => id));
 }
 
-/** Once a day a series, so that those which are over can be told from the others. */
+/** Marks each series once a day, to distinguish active from ended ones. */
 async function markAlive(sql: Sql, seriesIds: readonly number[], atMs: number): Promise<void> {
   await sql.query(
     'UPDATE "Series" SET "liveDay" = $2 WHERE id = ANY($1::int[]) AND "liveDay" < $2',

@@ -33,7 +33,7 @@ export async function lockSealed(sql: Sql): Promise<void> {
   await sql.query('SELECT pg_advisory_xact_lock($1)', [WRITE_LOCK]);
 }
 
-/** What is sealed of some hours from `first` to before `end`, whole. What is damaged is told, and left out. */
+/** Reads the sealed hours from `first` to before `end`. Damaged chunks are reported and skipped. */
 export async function readGroups(
   sql: Sql,
   { groups, first, end }: GroupHours,

@@ -25,7 +25,7 @@ export interface SealedChunk {
   readonly data: Uint8Array;
 }
 
-/** Told of each chunk that cannot be read; it is left out. */
+/** Receives each unreadable chunk, which is skipped. */
 export type DamageReport = (damage: { seriesId: number; startMs: number; error: unknown }) => void;
 
 /** Sealed samples of some hours by series. */

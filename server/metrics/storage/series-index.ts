@@ -19,7 +19,7 @@ export const SERIES_PER_NODE_MAX = 10_000;
 /** In place of an id, for a series that is not kept. The database counts from one. */
 export const NOT_STORED = 0;
 
-/** What servers tell one another: this node has new series, or none any more. */
+/** Inter-server topic: a node's series were added or removed. */
 const TOPIC = 'series';
 
 const DAY_MS = 86_400_000;
@@ -88,7 +88,7 @@ export class SeriesIndex {
     this.#clock = clock;
   }
 
-  /** Hears from now on of what other servers do to series. */
+  /** Starts following other servers' series changes. */
   follow(): Cancel {
     return this.#database.channel.follow(TOPIC, {
       hear: (nodeId) => this.#change(nodeId),

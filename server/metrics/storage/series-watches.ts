@@ -21,12 +21,12 @@ export class SeriesWatches {
     this.#store = store;
   }
 
-  /** Tells those who watch a node what was just taken in of it. */
+  /** Publishes new frames to a node's watchers. */
   publish(nodeId: string, frames: readonly SeriesFrame[]): void {
     for (const { reader } of this.#watches.get(nodeId) ?? []) reader.put(frames);
   }
 
-  /** Tells those who watch any of its series: which node it is of is not known. */
+  /** Publishes by series, because the frame's node is unknown. */
   publishForeign(frame: SeriesFrame): void {
     for (const ofNode of this.#watches.values()) {
       for (const watch of ofNode) {

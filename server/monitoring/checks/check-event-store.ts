@@ -40,7 +40,7 @@ function rowOf(nodeId: string, event: CheckHistoryEntry): Json[] {
   return [{ nodeId, check, at: new Date(event.atMs).toISOString(), kind, from, to, output }];
 }
 
-/** Deletes what happened before; for a chore that runs now and then. */
+/** Deletes expired check events. */
 export async function expireCheckEvents(database: Database, beforeMs: number): Promise<void> {
   for (;;) {
     const { affected } = await database.query(

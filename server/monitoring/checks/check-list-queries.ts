@@ -46,7 +46,7 @@ function rankSql(ranks: readonly number[], values: SqlValue[]): string {
   return `c.rank = ANY($${values.push(ranks)}::int2[])`;
 }
 
-/** What is told of them at once; the list has the rest. */
+/** The maximum problems in a summary. The list has the rest. */
 const PROBLEMS_MAX = 50;
 const RANKS = PROBLEM_STATES.map(rankOf);
 

@@ -49,7 +49,7 @@ export interface StoredCheck extends SortedRow, StoredSigns {
   readonly softSince: Date | null;
   /** Only where some results do not count yet: it says how many it takes. */
   readonly card: unknown;
-  /** Of what is wrong: why nobody hears of it, as alerting last found. */
+  /** A problem's suppression at the last alert evaluation. */
   readonly hold: Suppression | null;
   readonly lastResultAt: Date | null;
   readonly durationMs: number | null;

@@ -39,8 +39,8 @@ export interface ReportedStatuses {
 }
 
 /**
- * Takes how checks stand, unless that is older than what is here or of a check that is gone.
- * @param told of each node once: when a switch dies hundreds tell at once, and go in one statement
+ * Saves check statuses in one statement, except outdated ones and those of removed checks. Each
+ * node may appear only once.
  */
 export async function saveStatuses(sql: Sql, told: readonly ReportedStatuses[]): Promise<void> {
   const some = told.filter(({ standings }) => standings.length > 0);
@@ -106,7 +106,7 @@ const COLUMNS = [
 
 const NAMES = COLUMNS.map(([name]) => `"${name}"`);
 
-/** An agent that has started again tells a problem before it can say why: it is the one it explained. */
+/** A restarted agent reports a problem before its explanation, so the previous one is kept. */
 const EXPLANATION = `COALESCE(excluded.explanation, CASE
     WHEN "NodeCheck".state = excluded.state AND "NodeCheck".since = excluded.since
     THEN "NodeCheck".explanation END)`;

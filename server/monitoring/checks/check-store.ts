@@ -12,7 +12,7 @@ import { findVitalStates } from './vital-state-queries';
 /** A check of one node with what was kept of why it is as it is. */
 export interface StoredCheckDetail {
   readonly row: CheckRow;
-  /** Parts of a `CheckExplanation`, of when it became a problem; as the agent told them. */
+  /** The reported `CheckExplanation` parts from when the problem began. */
   readonly explanation: unknown;
 }
 

@@ -17,7 +17,7 @@ export type RoleStore = ReturnType<typeof createRoleStore>;
 
 const DEFINITIONS_MAX = 20;
 
-/** Roles as nodes told them; what a silent node said is counted apart. Times are handed in. */
+/** Reported roles, with stale nodes counted separately. Callers supply the time. */
 export function createRoleStore(database: Database) {
   return {
     async list(nowMs: number): Promise<RoleRow[]> {

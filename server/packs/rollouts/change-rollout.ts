@@ -15,7 +15,7 @@ export interface ChangeTools {
   readonly clock: Clock;
 }
 
-/** As the timeline tells it. */
+/** Timeline wording. */
 const WORDS = {
   pause: 'paused',
   resume: 'resumed',

@@ -20,7 +20,7 @@ export interface Observed {
   readonly scope: string;
   /** Those only; every node that the packs are for where it is left out. */
   readonly nodeIds?: readonly string[] | null;
-  /** Rules that drifted before are no news. */
+  /** Earlier drift is ignored. */
   readonly sinceMs: number;
   readonly nowMs: number;
 }
@@ -55,7 +55,7 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
   }));
 }
 
-/** Why a rule has not mended what it found lately, as its node told of it last. */
+/** The last reported reason why recent drift was not remediated. */
 const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
   SELECT told ->> 'reason' FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS told
   WHERE file."nodeId" = rule."nodeId" AND file.kind = 'rules' AND file.key = rule.rules

@@ -10,8 +10,7 @@ interface Undoing {
 }
 
 /**
- * Hands out what was there before, to everybody: as a new revision, since agents take nothing older
- * than what they run.
+ * Deploys the previous content to all nodes as a new revision, because agents reject older ones.
  */
 export function rollBack(
   sql: Sql,

@@ -57,7 +57,7 @@ export class RolloutDriver {
         const step = await database.transaction((sql) => this.#advance(sql, scope));
         if (step !== undefined) await this.#tell(scope, step);
       } catch (error) {
-        // The others go on, and what goes wrong there is taken back.
+        // Other rollouts must still advance or roll back.
         log.warn('failed to check a rollout', { scope, reason: messageOf(error) });
       }
     }
@@ -104,8 +104,8 @@ export class RolloutDriver {
 }
 
 /**
- * How nodes stand to it, as far as agents have to hear of it. Whoever has not taken it is told once more
- * from time to time: a server may have ended between its look and what it was to tell.
+ * The rollout state that agents need. Pending nodes are notified again periodically, in case a
+ * server stopped before publishing.
  */
 function turnsOf({ nodes, lookedMs }: Rollout): string {
   const told = (sinceMs: number) => Math.floor((lookedMs - sinceMs) / TOLD_AGAIN_MS);

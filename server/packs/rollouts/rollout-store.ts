@@ -192,7 +192,7 @@ export async function revisionFor(sql: Sql, scope: string, nodeId: string): Prom
   return rows[0] ?? { revision: 0, isForAll: false };
 }
 
-/** Revisions before this one that were taken back, the newest first; as many as an agent is told. */
+/** Earlier rolled-back revisions, newest first, up to the protocol's limit. */
 export async function undoneBefore(sql: Sql, scope: string, revision: number): Promise<number[]> {
   const { rows } = await sql.query<{ revision: number }>(
     `SELECT number AS revision FROM "PackRollout", unnest(superseded || revision) AS number
@@ -203,7 +203,7 @@ export async function undoneBefore(sql: Sql, scope: string, revision: number): P
   return rows.map((row) => row.revision);
 }
 
-/** Whether a revision was handed out to all: at once, or at the end of its roll-out. */
+/** Whether a revision was deployed to all nodes, at once or by a completed rollout. */
 export async function wasEverywhere(sql: Sql, scope: string, revision: number): Promise<boolean> {
   const { rows } = await sql.query(
     `SELECT FROM "PackRollout" WHERE scope = $1 AND $2 = ANY(superseded || revision) AND state <> 'done'`,

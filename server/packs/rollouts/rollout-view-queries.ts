@@ -43,7 +43,7 @@ export async function viewRollouts(
 
 const UNDOINGS_MAX = 200;
 
-/** What nodes tell of changes that they took back with it, first where something is left to do. */
+/** Changes that nodes reverted with the rollout, incomplete ones first. */
 async function undoingsOf(
   sql: Sql,
   { scope, revision, superseded, state, createdMs }: StoredRollout,

@@ -3,7 +3,7 @@ import type { Json } from '@/common/base/json';
 import { storable } from '@/common/base/text';
 import { type Actor, sourceName } from '../actor';
 
-/** One change, as those who make it tell of it. */
+/** A change to record in the audit log. */
 export interface AuditChange {
   readonly by: AuditAuthor;
   /** `<noun>.<verb>`, such as `node.edit`. */
@@ -30,7 +30,7 @@ export interface UnauthenticatedClient {
 export type AuditFields = Omit<AuditRow, 'seq' | 'atMs'>;
 
 const TEXT_LENGTH_MAX = 512;
-/** Of `before` and of `after`, as JSON: a change is told, not archived. */
+/** The JSON size limit of `before` and `after`. */
 const JSON_LENGTH_MAX = 16_384;
 
 export function auditFields(change: AuditChange): AuditFields {

@@ -15,11 +15,10 @@ const written = z.strictObject({
 });
 
 /**
- * How far the log reached when this server last looked, kept outside of the database in
- * `audit.head`: a chain by itself cannot tell that its newest rows were removed. It is written
- * after the commit, so it may lag behind the log and never leads it.
- * @param directory the server's part of the data directory
- * @param name of the file, of one that is to take its place
+ * Stores the last known log position outside the database, in `audit.head`, because a hash chain
+ * cannot detect truncation. It is written after the commit, so it never leads the log.
+ * @param directory the server's data directory
+ * @param name another file name, for a staged replacement
  */
 export function createAuditHead(directory: string, name = AUDIT_HEAD) {
   const path = join(directory, name);

@@ -29,8 +29,8 @@ export async function verifyChain(store: Rows, head: AuditLink | undefined): Pro
 }
 
 /**
- * @param reached told of `from` and of each row that follows as it should
- * @returns the last of these, and what is wrong with the row after it
+ * @param reached called for `from` and each valid row after it
+ * @returns the last valid row and the next row's error
  */
 export async function followChain(
   store: Rows,

@@ -14,7 +14,7 @@ import { BackupService } from './backup-service';
 import { removeStaleCopies, takeBackup } from './take-backup';
 
 export interface BackupConfig {
-  /** `backups/` in the server's part of the data directory unless told otherwise. */
+  /** Default: `backups/` in the server's data directory. */
   readonly directory?: string | undefined;
   readonly intervalMs: number;
   readonly keep: number;

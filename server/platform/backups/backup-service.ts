@@ -34,7 +34,7 @@ const OVERDUE_MS = 2 * 86_400_000;
 /** Makes backups, one at a time, and proves each by a restore into a database of its own. */
 export class BackupService {
   readonly #deps: BackupServiceDeps;
-  /** Since when none being here is this server's to tell. */
+  /** Since when this server is responsible for reporting missing backups. */
   #dutyFromMs: number;
   readonly #ending = new AbortController();
   #running: BackupState['running'] = null;
@@ -66,8 +66,8 @@ export class BackupService {
   }
 
   /**
-   * Returns when it is written; its test goes on behind, and `list` tells of it.
-   * @throws {AppError} CONFLICT while another is under way; BUSY when there is not enough space.
+   * Returns once the backup is written. Verification continues and appears in `list`.
+   * @throws {AppError} CONFLICT during another backup; BUSY without enough space
    */
   async create(by: AuditAuthor, wanted: CreateBackup): Promise<BackupRow> {
     const written = deferred<BackupRow>();
@@ -81,7 +81,7 @@ export class BackupService {
       await this.#prove(name);
       return backup;
     });
-    // After it was written a failure is the test's, which state and list tell.
+    // Later failures come from verification and appear in the state and list.
     return await Promise.race([written.promise, all]);
   }
 

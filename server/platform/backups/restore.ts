@@ -129,9 +129,8 @@ interface FilledAndTold extends Filled {
 }
 
 /**
- * What lets somebody in by itself must not be good again, if it was revoked or used up since the
- * backup was made: which of it was, a backup cannot know. Users and nodes stay as they were then,
- * since otherwise nobody and nothing would come back; whoever restores is told to look at them.
+ * Credentials that may have been revoked or used since the backup must not become valid again.
+ * Users and nodes are kept so that they can reconnect, and the operator is asked to review them.
  */
 const FORGET = [
   `DELETE FROM "Session"`,

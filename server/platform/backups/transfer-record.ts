@@ -30,9 +30,9 @@ export async function recordTransfer(
 }
 
 /**
- * The file that says how far the log reaches, ready to be swapped in together with the database:
- * the one that is there tells of another log, and is kept.
- * @param folder the server's part of the data directory
+ * Stages the audit head for swapping with the database. The existing one belongs to another log and
+ * is preserved.
+ * @param folder the server's data directory
  */
 export function swapOfHead(folder: string, link: AuditLink, wallMs: number): Swap {
   const fresh = `${AUDIT_HEAD}.restoring`;

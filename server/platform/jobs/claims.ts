@@ -28,10 +28,9 @@ const LOOK_MS = 2_000;
 const TOPIC = 'claims';
 
 /**
- * Which server does what only one may do: sealing samples, telling of silence, backups. A claim is a
- * row that its holder renews every `LOOK_MS`; when it was not renewed for `LEASE_MS` by the clock of
- * the database, the next server that looks takes over: at most 8 s after a kill -9. A server that
- * stops gives its claims back at once.
+ * Elects one server for singleton jobs: sealing, staleness detection and backups. The holder renews
+ * a row every `LOOK_MS`. After `LEASE_MS` without renewal, by the database's clock, another takes
+ * over: at most 8 s after kill -9. A clean stop releases claims immediately.
  */
 export class Claims {
   readonly #deps: ClaimsDeps;

@@ -7,13 +7,13 @@ export type LiveEvent =
   | { readonly kind: 'node'; readonly nodeId: string }
   | { readonly kind: 'collectors'; readonly nodeId: string }
   | { readonly kind: 'desired'; readonly nodeId: string }
-  /** What agents are told of zones; of one, or of all where it is empty. */
+  /** Zone configuration changed for one node, or for all if empty. */
   | { readonly kind: 'zones'; readonly nodeId: string }
   /** The packs of a scope have another revision. */
   | { readonly kind: 'packs'; readonly scope: string }
   /** How checks stand, what happened to them, or what defines them: packs too. */
   | { readonly kind: 'checks'; readonly nodeId: string }
-  /** How a node stands with its rules, or what happened to them. */
+  /** A node's rule status or events. */
   | { readonly kind: 'rules'; readonly nodeId: string }
   /** The kill switch has moved, or waivers are others. */
   | { readonly kind: 'enforcement' }
@@ -28,7 +28,7 @@ export type LiveEvent =
     }
   /** The groups of a node, what detects them, or its roles. */
   | { readonly kind: 'groups'; readonly nodeId: string }
-  /** What a node tells of the cluster: its members, what happened to them, how far they are. */
+  /** A node's cluster report: members, events or round-trip times. */
   | { readonly kind: 'members'; readonly nodeId: string }
   /** Somebody's rights ended or changed: of a person, of one session, or of one token. */
   | {
@@ -37,7 +37,7 @@ export type LiveEvent =
       readonly sessionId?: string;
       readonly tokenId?: string;
     }
-  /** News of other servers may have been missed: whoever relies on them looks for himself. */
+  /** Events from other servers may have been missed, so subscribers must reload. */
   | { readonly kind: 'resync' }
   /** Sessions of a node end, all but the holder's; empty for all. */
   | {
@@ -46,7 +46,7 @@ export type LiveEvent =
       readonly holder: string;
       readonly reason: string;
     }
-  /** A machine came to the door, or what stands there was decided about. */
+  /** An enrolment request or decision. */
   | {
       readonly kind: 'enrolment';
       readonly what: EnrolmentChange;
@@ -55,9 +55,8 @@ export type LiveEvent =
       readonly tokenId: string;
     }
   /**
-   * Of alerting: an incident, or what was sent of it; what people decided about one; silences, routes
-   * and channels; what another monitor said; what an agent told people, and that others may do that.
-   * `id`: of which one, or nothing.
+   * An alerting change: incidents, deliveries, acknowledgements, settings, external alerts,
+   * fallback logs or notifiers. `id` names the item, if any.
    */
   | {
       readonly kind: 'alerts';
@@ -79,7 +78,7 @@ type Listener = (key: string, event: LiveEvent) => void;
 
 export type Bus = ReturnType<typeof createBus>;
 
-/** What happens, told to whoever listens now. */
+/** Delivers events to current subscribers. */
 export function createBus() {
   /** By kind: each agent follows several things, and each report is an event that none of them is for. */
   const listeners = new Map<LiveEvent['kind'], Set<Listener>>();
@@ -91,13 +90,13 @@ export function createBus() {
   }
 
   return {
-    /** Tells who listens here, and on the other servers. */
+    /** Publishes locally and to other servers. */
     publish(event: LiveEvent): void {
       deliver(event);
       forward?.(event);
     },
 
-    /** Tells who listens here: another server has published it. */
+    /** Delivers another server's event locally. */
     deliver,
 
     /** Where published events go beside this server, see `shareBus`. */

@@ -6,11 +6,9 @@ export interface MailboxOptions {
 }
 
 /**
- * What a slow reader has not fetched yet: the newest message of each key, so that memory is bounded
- * by the number of keys and nobody reads old news first. It has one reader, who takes batches until
- * it is closed: by its signal, by leaving a loop over it, or by `using`.
- *
- * A class and its own iterator, since each session of an agent holds several for months.
+ * Buffers the newest message per key for one slow reader, which bounds memory and skips outdated
+ * messages. It closes on its signal, a loop exit or `using`. It is a class and its own iterator to
+ * save memory, because each agent session holds several.
  */
 export class Mailbox<Message> implements AsyncIterableIterator<readonly Message[]>, Disposable {
   readonly #signal: AbortSignal | undefined;

@@ -33,9 +33,8 @@ const NODE_KINDS = [
 const NODES_MAX = 10_000;
 
 /**
- * Makes the bus of this server one with those of the others on the same database. Events cross as
- * they are; of timeline entries only the ids do, and they are read back. When news may have been
- * missed, everybody who watches a node, a desired state or the timeline is told to look again.
+ * Connects the buses of servers that share a database. Timeline entries cross as IDs and are read
+ * back. After missed events, watchers of nodes, desired state and the timeline reload.
  */
 export async function shareBus({ bus, database, entries, log }: SharedBusDeps): Promise<SharedBus> {
   const { channel } = database;

@@ -11,7 +11,7 @@ export interface TimelineRelayDeps {
   readonly log: Log;
 }
 
-/** Ids that are remembered, so that nothing is told twice; what is older was told long ago. */
+/** Recent IDs, remembered for deduplication. */
 const SEEN_MAX = 2_000;
 const MISSED_MAX = 1_000;
 
@@ -19,7 +19,7 @@ const MISSED_MAX = 1_000;
 export class TimelineRelay {
   readonly #deps: TimelineRelayDeps;
   readonly #seen = new Set<string>();
-  /** Entries up to it were told before anything is remembered. */
+  /** Entries up to this ID were already published. */
   #floor: string;
   #told: string[] = [];
   #reading: Promise<void> | undefined;

@@ -21,10 +21,10 @@ export interface RequestServiceDeps {
 
 export interface RequestService {
   /**
-   * Asks the agent of a node, wherever it is connected.
-   * @returns what `AgentRequest` says of each question: data of a stranger, to be checked
-   * @throws {AppError} in words for people: NOT_FOUND for an unknown node, UNREACHABLE for one that
-   * is not connected or does not answer, BUSY while too much is asked; or as the agent refuses it
+   * Sends a request to a node's agent through whichever server it is connected to.
+   * @returns the untrusted response described by `AgentRequest`
+   * @throws {AppError} NOT_FOUND for an unknown node; UNREACHABLE without a connection or response;
+   *   BUSY with too many requests; or the agent's error
    */
   ask(nodeId: string, question: AgentRequest, options?: RequestOptions): Promise<Json>;
 }

@@ -15,13 +15,13 @@ export interface TimelineServiceDeps {
 export type TimelineService = ReturnType<typeof createTimelineService>;
 
 interface ChangeQuery {
-  /** What happened to all is told too. */
+  /** Fleet-wide events are included too. */
   readonly nodeIds: readonly string[];
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** More marks than this cannot be told apart on a chart. */
+/** More markers make a chart unreadable. */
 const CHANGES_MAX = 200;
 
 /** Entries that are read at once for a page that comes back. */
@@ -68,7 +68,7 @@ export function createTimelineService({ database, entries, bus, clock }: Timelin
       return found.flat().sort((a, b) => a.atMs - b.atMs);
     },
 
-    /** Writes down what the server itself saw or somebody did, and tells the pages. */
+    /** Records and publishes a server observation or user action. */
     async record(entry: {
       readonly kind: TimelineKind;
       readonly nodeId: string | null;

@@ -38,7 +38,7 @@ interface Row {
 
 export type TimelineStore = ReturnType<typeof createTimelineStore>;
 
-/** What entries are about that tell of joins, deaths and leaves of members. */
+/** The subject of entries about member joins, failures and leaves. */
 export const CLUSTER_SUBJECT = 'cluster';
 
 /** Rows of one statement: others wait for the connection meanwhile. */
@@ -165,7 +165,7 @@ async function findWithin(
 /** How long it is known what happened: a year, and its comparison. */
 export const ENTRIES_RETENTION_MS = 400 * 86_400_000;
 
-/** Deletes what happened before; for a chore that runs now and then. */
+/** Deletes expired timeline entries. */
 export async function expireEntries(database: Database, beforeMs: number): Promise<void> {
   for (;;) {
     const { affected } = await database.query(

@@ -54,7 +54,7 @@ function byZoneAndName(one: DetectedMember, other: DetectedMember): number {
   );
 }
 
-/** Who has another key hears the question, and cannot read it. */
+/** Agents with another key receive the request but cannot decrypt it. */
 function whyNone({ isSealed, zone }: ClusterStatus): string {
   const remedy = 'install the key with "opsbro gossip zone key import".';
   return isSealed

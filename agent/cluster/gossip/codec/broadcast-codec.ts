@@ -14,7 +14,7 @@ import { ByteReader, Malformed } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 import { readMetadata, writeMetadata } from './metadata-codec';
 
-/** News without what proves it. */
+/** A broadcast without its signature. */
 export type Claim =
   | Pick<Extract<Broadcast, { kind: 'alive' }>, 'kind' | 'card'>
   | Pick<Extract<Broadcast, { kind: 'left' }>, 'kind' | 'id' | 'incarnation' | 'by'>
@@ -34,15 +34,15 @@ interface Encoded {
   readonly claim: Uint8Array;
 }
 
-/** News is immutable; what came over the wire goes on as it came, since a later agent may say more. */
+/** Broadcasts are immutable and forwarded byte for byte, because newer agents may add fields. */
 const encodings = new WeakMap<Broadcast, Encoded>();
 
-/** The bytes of a piece of news on a packet; encoded once. */
+/** A broadcast's cached wire encoding. */
 export function broadcastBytes(news: Broadcast): Uint8Array {
   return encodingOf(news).whole;
 }
 
-/** What the signature of a piece of news stands for, as it was signed. */
+/** The bytes that a broadcast's signature covers. */
 export function signedBytes(news: Broadcast): Uint8Array {
   return encodingOf(news).claim;
 }
@@ -104,10 +104,13 @@ function writeEvent(out: ByteWriter, event: ClusterEvent): void {
   out.moment(event.atMs);
 }
 
-/** Each piece of news comes from many members: it is looked at once. */
+/** Each broadcast arrives from many members but is decoded once. */
 const recent = new BoundedCache<string, Broadcast>(512);
 
-/** Reads one piece of news. @throws {Malformed} */
+/**
+ * Reads one broadcast.
+ * @throws {Malformed}
+ */
 export function readBroadcast(from: ByteReader): Broadcast {
   const start = from.at;
   const kind = from.word(KINDS);

@@ -9,7 +9,7 @@ const ADDRESS_LENGTH_MAX = 64;
 /** What a packet says itself takes at most: kind, sequence, target, and an address of a helper. */
 export const PACKET_HEAD_BYTES_MAX = 1 + 4 + 17 + 1 + ADDRESS_LENGTH_MAX;
 
-/** A packet as it goes under the seal: what it says itself, then news until the end. */
+/** A packet's plaintext: the message, followed by broadcasts. */
 export function encodePacket(packet: Packet): Uint8Array<ArrayBuffer> {
   const out = new ByteWriter();
   out.word(KINDS, packet.kind);
@@ -25,7 +25,7 @@ export function decodePacket(bytes: Uint8Array): Packet | undefined {
   return unlessMalformed(() => readPacket(new ByteReader(bytes)));
 }
 
-/** By its first byte alone, which costs nothing beside its news. */
+/** Reads only the first byte, without decoding broadcasts. */
 export function isAck(bytes: Uint8Array): boolean {
   return unlessMalformed(() => new ByteReader(bytes).word(KINDS)) === 'ack';
 }
@@ -51,7 +51,10 @@ function readPacket(from: ByteReader): Packet {
   }
 }
 
-/** News until the end of the bytes. @throws {Malformed} */
+/**
+ * Reads all remaining broadcasts.
+ * @throws {Malformed}
+ */
 export function readBroadcasts(from: ByteReader): Broadcast[] {
   const all: Broadcast[] = [];
   while (from.left > 0) all.push(readBroadcast(from));

@@ -68,7 +68,7 @@ function seconds(atMs: number): number {
   return Math.floor(atMs / 1_000);
 }
 
-/** How much of a message is told where there is little room, from all of it on. */
+/** Levels of detail, from the full message to the shortest. */
 export const SIZES = [
   { incidents: 20, changes: 40, characters: 1_000 },
   { incidents: 20, changes: 10, characters: 300 },

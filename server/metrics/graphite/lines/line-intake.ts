@@ -39,7 +39,7 @@ export class LineIntake implements LineListener {
   #isFinishing = false;
   #toldMs = Number.NEGATIVE_INFINITY;
 
-  /** @param onFull told when to stop reading, and when to go on */
+  /** @param onFull called to pause and resume reading */
   constructor(deps: LineIntakeDeps, onFull: (isFull: boolean) => void) {
     this.#deps = deps;
     this.#onFull = onFull;

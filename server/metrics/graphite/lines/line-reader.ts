@@ -11,7 +11,7 @@ const DIGITS_MAX = 15;
 
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 
-/** Hears what lines say. */
+/** Receives parsed lines. */
 export interface LineListener {
   /**
    * @param name a sign for each byte

@@ -69,9 +69,8 @@ async function keepSources(sql: Sql, words: readonly string[]): Promise<Readonly
 }
 
 /**
- * All together: a statement for each source would take three times as long.
- * @returns ids by name, of those that are kept. The index forgets its signs when another server tells of new
- *   series, even while this goes on.
+ * One statement for all sources, which is three times faster.
+ * @returns the stored IDs by name, because another server can invalidate the index meanwhile
  */
 async function resolveNames(
   sources: ReadonlyMap<string, Names>,
