@@ -92,19 +92,19 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
     openPages(deps.projectDirectory, deps.development),
   ]);
   deps.onStep('reading the journal');
-  let doors: ReturnType<typeof openDoors> | undefined;
+  let listeners: ReturnType<typeof openListeners> | undefined;
   const { services, sessions, stop } = await wireServices({
     ...deps,
     oidc,
     database,
     origin: url,
     connections: () => ({
-      agents: doors?.agents.sockets.clients.size ?? 0,
-      pages: doors?.people.sockets.clients.size ?? 0,
+      agents: listeners?.agents.sockets.clients.size ?? 0,
+      pages: listeners?.people.sockets.clients.size ?? 0,
     }),
   });
-  const opened = openDoors(deps, { services, sessions, database, pages });
-  doors = opened;
+  const opened = openListeners(deps, { services, sessions, database, pages });
+  listeners = opened;
   const { people, agents, stopWatching } = opened;
 
   const setUpLink = async () => {
@@ -126,7 +126,7 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
     async close() {
       stopWatching();
       await local.close();
-      people.tellToReconnect();
+      people.requestReconnect();
       http.server.close();
       for (const socket of [...people.sockets.clients, ...agents.sockets.clients]) {
         socket.close(1012, 'the server is stopping');
@@ -166,7 +166,7 @@ interface Rooms {
 }
 
 /** Everything that answers on the port. */
-function openDoors(deps: OpenServerDeps, { services, sessions, database, pages }: Rooms) {
+function openListeners(deps: OpenServerDeps, { services, sessions, database, pages }: Rooms) {
   const { http, log, addressOf, isPrivate, clock, hosts } = deps;
   const people = createUserApi(services, log.part('api'));
   const agents = createAgentApi(sessions, log.part('agents'), {
@@ -186,14 +186,14 @@ function openDoors(deps: OpenServerDeps, { services, sessions, database, pages }
   });
   const install = createInstallHandler({
     files: createAgentFiles(join(deps.projectDirectory, 'dist/agent')),
-    door: () => doorOf(deps.url, deps.tls?.()),
+    door: () => listenerOf(deps.url, deps.tls?.()),
   });
   http.serve(createHandlers({ services, database, people, pages, install }));
   return { people, agents, stopWatching };
 }
 
 /** How other machines come in: what of the certificate they cannot check by an authority, they pin. */
-function doorOf(url: string, tls: TlsView | undefined) {
+function listenerOf(url: string, tls: TlsView | undefined) {
   const spkiPin = tls?.mode === 'own' ? tls.spkiPin : null;
   return { isEncrypted: url.startsWith('https:'), spkiPin };
 }

@@ -56,18 +56,18 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
   const tls = await openTlsFor(config, { ...deps, directory });
   const isStrict = tls?.view().mode === 'given';
   const http = createHttpServer({ hosts, addressOf, isStrict, development, log });
-  const door =
+  const listener =
     tls === undefined
       ? http.server
       : createTlsPort({ http: http.server, tls, hosts, clock: deps.clock, log });
-  const port = await listen(door, config.host, config.port);
-  const local = await listenLocally(door, config.host, port);
+  const port = await listen(listener, config.host, config.port);
+  const local = await listenLocally(listener, config.host, port);
   const { url, agentUrl } = publicUrlsOf({ ...config, port, isEncrypted: tls !== undefined });
   deps.onListening(url);
-  function closeDoor(): void {
+  function closeListener(): void {
     tls?.stop();
     local?.close();
-    door.close();
+    listener.close();
   }
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -102,12 +102,12 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
       ownCertificate: tls?.ownFingerprint(),
       reloadTls: async () => tls?.reload(),
       async close() {
-        closeDoor();
+        closeListener();
         await open.close();
       },
     };
   } catch (error) {
-    closeDoor();
+    closeListener();
     http.server.closeAllConnections();
     throw startFailure(error, config.dataDirectory);
   }

@@ -100,7 +100,7 @@ function tlsProblemsOf({ tls, clock }: WireDeps): string[] {
   return tls === undefined ? [] : tlsProblems(tls(), clock.wallMs());
 }
 
-async function tellStart(timeline: TimelineService, version: string): Promise<void> {
+async function reportStart(timeline: TimelineService, version: string): Promise<void> {
   const text = `the server ${version} started`;
   await timeline.record({ kind: 'server-started', nodeId: null, actor: 'server', text });
 }
@@ -147,7 +147,7 @@ function createHealth(deps: WireDeps, { backupPart, samplePart, ...parts }: Heal
 }
 
 /** Opens the pushed configuration topics: zones, alerts, packs and change restrictions. */
-async function openToldParts(
+async function openPushedTopics(
   deps: ZoneModuleDeps &
     AgentEnforcementDeps &
     AlertingModuleDeps &
@@ -210,7 +210,14 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const questionPart = openRequestModule({ ...shared, log: log.part('questions') });
   const { door, questions } = questionPart;
   const { identity } = enrolmentPart;
-  const told = await openToldParts({ ...deps, ...shared, timeline, claims, identity, questions });
+  const told = await openPushedTopics({
+    ...deps,
+    ...shared,
+    timeline,
+    claims,
+    identity,
+    questions,
+  });
   const { zonePart, alerting, revisionPart } = told;
   const ingestTools = { ...enrolmentPart, log: log.part('agents') };
   const ingest = openIngestModule({ ...shared, ...told.doors, questions: door, ...ingestTools });
@@ -220,7 +227,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const memberPart = openMembershipModule({ ...shared, ...memberTools });
   const ruleTools = { ...samplePart.services, bus, claims, log: log.part('rules') };
   const rulePart = openRulesModule({ ...deps, ...ruleTools });
-  const { revisions, packDesk: editor } = revisionPart.services;
+  const { revisions, packEditor: editor } = revisionPart.services;
   const formTools = {
     database,
     revisions,
@@ -240,7 +247,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   await claims.start();
 
   const health = createHealth(deps, { samplePart, committer: ingest.committer, loop, backupPart });
-  await tellStart(timeline, deps.version);
+  await reportStart(timeline, deps.version);
   return {
     services: {
       clock,

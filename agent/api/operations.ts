@@ -86,7 +86,7 @@ export function ruleOperations(parts: OpenCompliance) {
     pauseChanges(reason: string | undefined): string {
       if (reason === undefined) {
         pause.resume();
-        enforcer.endFights();
+        enforcer.resetLoops();
       } else pause.pause(reason);
       return pause.reason() ?? '';
     },

@@ -58,10 +58,10 @@ export interface AlertClient {
  */
 export function openAlertClient(tools: Pick<CommandTools, 'environment' | 'agent'>): AlertClient {
   const call = serverByToken(tools.environment);
-  return call === undefined ? doorOfNode(tools) : doorOfToken(call, tools);
+  return call === undefined ? nodeClient(tools) : tokenClient(call, tools);
 }
 
-function doorOfNode({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
+function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
   /** @throws {AppError} FORBIDDEN for another node */
   async function clientOf(node: string) {
     const client = await agent();
@@ -129,7 +129,7 @@ function needsToken(): AppError {
   return new AppError('FORBIDDEN', help);
 }
 
-function doorOfToken(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): AlertClient {
+function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): AlertClient {
   async function idOf(name: string): Promise<string> {
     return name === '.' ? (await (await agent()).info()).nodeId : nodeIdOf(name, call);
   }

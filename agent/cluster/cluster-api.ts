@@ -45,7 +45,7 @@ export interface ClusterApi {
    * POST /v1/events with `{"type": "deploy", "payload": "…"}`; POST /agent/event
    * @throws {AppError} INVALID for what is no event, BUSY for too many
    */
-  tellEvent(type: string, payload: string): ClusterEvent;
+  broadcastEvent(type: string, payload: string): ClusterEvent;
 }
 
 /** That a member left, by the master key of its zone. */

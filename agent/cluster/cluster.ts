@@ -40,7 +40,7 @@ const AGAIN_MS = 30_000;
 
 const COMES_BACK = 'run "opsbro gossip join" or restart it to rejoin.';
 
-type Standing = Pick<ClusterStatus, 'state' | 'reason'>;
+type Status = Pick<ClusterStatus, 'state' | 'reason'>;
 
 /**
  * The part of an agent that gossips: opens what its zone and its keys allow, and opens it anew when
@@ -59,7 +59,7 @@ export class Cluster {
   #isStarted = false;
   #serverSeeds: readonly string[] = [];
   #places: () => readonly ZonePlace[] = () => [];
-  #standing: Standing = { state: 'off', reason: 'Gossip has not started yet.' };
+  #status: Status = { state: 'off', reason: 'Gossip has not started yet.' };
   #live: LiveMembership | undefined;
   /** One after another: what is opened by one is closed by the next. */
   #work: Promise<unknown> = Promise.resolve();
@@ -94,14 +94,14 @@ export class Cluster {
     return this.#live?.wire.isSealed ?? false;
   }
 
-  get standing(): Standing {
-    return this.#standing;
+  get standing(): Status {
+    return this.#status;
   }
 
   /** @throws {AppError} CONFLICT with why this agent does not gossip */
   demand(): LiveMembership {
     if (this.#live !== undefined) return this.#live;
-    throw new AppError('CONFLICT', this.#standing.reason);
+    throw new AppError('CONFLICT', this.#status.reason);
   }
 
   /** Of whatever zone and run of gossip, from now on. */
@@ -197,7 +197,7 @@ export class Cluster {
 
   /** After a leave, a join is the way back. */
   async ready(): Promise<LiveMembership> {
-    if (this.#standing.state === 'left') await this.start();
+    if (this.#status.state === 'left') await this.start();
     return this.demand();
   }
 
@@ -209,12 +209,12 @@ export class Cluster {
 
   /** Leaves the old zone first, which would otherwise mark this member dead. */
   async #reopen(): Promise<void> {
-    if (!this.#isStarted || this.#standing.state === 'left') return;
+    if (!this.#isStarted || this.#status.state === 'left') return;
     const live = this.#live;
-    this.#standing = { state: 'off', reason: 'Gossip is restarting.' };
+    this.#status = { state: 'off', reason: 'Gossip is restarting.' };
     const hasMoved = live !== undefined && live.gossip.self.card.zone !== this.#zone;
     if (hasMoved) await this.#sayGoodbye(live);
-    await this.#close(this.#standing);
+    await this.#close(this.#status);
     await this.#open();
   }
 
@@ -223,15 +223,15 @@ export class Cluster {
     if (this.#live !== undefined || !this.#isStarted) return;
     const { choice, keys, log } = this.#deps;
     if (!choice.isEnabled) {
-      this.#standing = { state: 'off', reason: 'Gossip is disabled: gossip.enabled is false.' };
+      this.#status = { state: 'off', reason: 'Gossip is disabled: gossip.enabled is false.' };
       return;
     }
     try {
       this.#use(await this.#openWire(listeningOf(choice, keys.has(this.#zone))));
     } catch (error) {
       const reason = messageOf(error);
-      if (reason !== this.#standing.reason) log.error('gossip cannot start', { reason });
-      this.#standing = { state: 'refused', reason };
+      if (reason !== this.#status.reason) log.error('gossip cannot start', { reason });
+      this.#status = { state: 'refused', reason };
       const { clock } = this.#deps;
       this.#cancelAgain = clock.after(AGAIN_MS, () => void this.#then(() => this.#open()));
     }
@@ -268,7 +268,7 @@ export class Cluster {
       },
       onEvent: (event) => tell(this.#eventListeners, event),
     });
-    this.#standing = { state: 'on', reason: '' };
+    this.#status = { state: 'on', reason: '' };
     log.info('gossip started', { zone: this.#zone, address: wire.address, sealed: wire.isSealed });
     this.#live.start(this.#seeds());
   }
@@ -280,12 +280,12 @@ export class Cluster {
     void this.#then(() => this.#close({ state: 'left', reason }));
   }
 
-  async #close(standing: Standing): Promise<void> {
+  async #close(status: Status): Promise<void> {
     this.#cancelAgain?.();
     this.#isLeaving = false;
     const live = this.#live;
     this.#live = undefined;
-    this.#standing = standing;
+    this.#status = status;
     await live?.stop();
   }
 

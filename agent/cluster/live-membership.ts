@@ -129,7 +129,7 @@ export class LiveMembership {
   factsChanged(): void {
     this.#cancelFacts ??= this.#deps.clock.after(FACTS_EVERY_MS, () => {
       this.#cancelFacts = undefined;
-      this.#tellFacts();
+      this.#reportFacts();
     });
   }
 
@@ -160,7 +160,7 @@ export class LiveMembership {
     });
   }
 
-  #tellFacts(): void {
+  #reportFacts(): void {
     if (this.#mayElect) this.#elect();
     const facts = this.#facts();
     const told = JSON.stringify(facts);

@@ -16,11 +16,11 @@ export interface SignedPeerRpcDeps {
 const CONTEXT = 'opsbro gossip-letter v1';
 
 /** `text` is what was signed, to the letter; `proof` is base64. */
-const signedLetter = z.object({ text: z.string(), proof: z.base64() });
+const signedRequest = z.object({ text: z.string(), proof: z.base64() });
 
 const count = z.number().int().min(0);
 
-const writtenLetter = z.object({
+const encodedRequest = z.object({
   topic: z.string(),
   to: memberId,
   /** Of the receiver and of the sender, when their runs began. */
@@ -50,7 +50,7 @@ export class SignedPeerRpc implements PeerRpc {
   send(to: RpcReceiver, topic: string, body: unknown): Promise<unknown> {
     const { epoch, keys, streams } = this.#deps;
     const [address = ''] = to.addresses;
-    const written: z.input<typeof writtenLetter> = {
+    const written: z.input<typeof encodedRequest> = {
       ...{ topic, to: to.id, toEpochMs: to.bootEpochMs, epochMs: epoch.valueMs },
       ...{ number: this.#number++, body },
     };
@@ -60,18 +60,18 @@ export class SignedPeerRpc implements PeerRpc {
   }
 
   serve(topic: string, answer: RpcHandler): void {
-    this.#deps.streams.serve(topic, (letter) => {
-      const read = this.#read(letter);
+    this.#deps.streams.serve(topic, (request) => {
+      const read = this.#read(request);
       return read?.topic === topic ? answer({ id: read.from }, read.body) : undefined;
     });
   }
 
   /** @returns undefined for a request that is unsigned, misaddressed or replayed */
-  #read(letter: unknown) {
-    const signed = signedLetter.safeParse(letter);
+  #read(request: unknown) {
+    const signed = signedRequest.safeParse(request);
     if (!signed.success) return undefined;
     const { proof, text } = signed.data;
-    const written = writtenLetter.safeParse(parseJson(text));
+    const written = encodedRequest.safeParse(parseJson(text));
     const from = signerOfText(CONTEXT, text, Buffer.from(proof, 'base64'));
     if (!written.success || from === undefined) return undefined;
     const { epoch, keys } = this.#deps;
@@ -80,7 +80,7 @@ export class SignedPeerRpc implements PeerRpc {
     return isMeant && this.#isNew(from, written.data) ? { ...written.data, from } : undefined;
   }
 
-  #isNew(from: string, { epochMs, number }: z.output<typeof writtenLetter>): boolean {
+  #isNew(from: string, { epochMs, number }: z.output<typeof encodedRequest>): boolean {
     const known = this.#taken.get(from);
     if (known !== undefined && epochMs < known.epochMs) return false;
     const window = known?.epochMs === epochMs ? known : new ReplayWindow(epochMs, -1);

@@ -3,7 +3,7 @@ import type { CollectorStatus } from '@/common/fleet/collector';
 import type { CollectorLifecycle, RunEnd } from './collector-lifecycle';
 import type { ReportSink } from './report-sink';
 
-interface Told {
+interface Reported {
   readonly state: string;
   readonly reason: string;
   readonly intervalMs: number;
@@ -18,7 +18,7 @@ const EVENT_TEXT_MAX = 1_024;
 export class CollectorReporter {
   readonly #sink: ReportSink;
   readonly #clock: Clock;
-  readonly #told = new Map<string, Told>();
+  readonly #reported = new Map<string, Reported>();
   readonly #facts = new Map<string, string>();
 
   constructor(sink: ReportSink, clock: Clock) {
@@ -29,30 +29,30 @@ export class CollectorReporter {
   runEnded(before: CollectorStatus, life: CollectorLifecycle, { result, atMs }: RunEnd): void {
     const { status } = life;
     if (result.kind === 'data') this.#sink.samples(atMs, result.flattened.news);
-    this.#tellFacts(life);
-    this.#tellStatus(status);
-    this.#tellChange(before, status);
+    this.#reportFacts(life);
+    this.#reportStatus(status);
+    this.#reportChange(before, status);
   }
 
   /** Sends a status even if it is unchanged. */
   status(status: CollectorStatus): void {
     const { collector, state, reason, intervalMs } = status;
-    this.#told.set(collector, { state, reason, intervalMs, atMs: this.#clock.nowMs() });
+    this.#reported.set(collector, { state, reason, intervalMs, atMs: this.#clock.nowMs() });
     this.#sink.status(status);
   }
 
-  #tellStatus(status: CollectorStatus): void {
-    const told = this.#told.get(status.collector);
-    const isNews =
-      told === undefined ||
-      told.state !== status.state ||
-      told.reason !== status.reason ||
-      this.#clock.nowMs() - told.atMs >= STATUS_REPEAT_MS;
-    if (isNews) this.status(status);
+  #reportStatus(status: CollectorStatus): void {
+    const reported = this.#reported.get(status.collector);
+    const isChanged =
+      reported === undefined ||
+      reported.state !== status.state ||
+      reported.reason !== status.reason ||
+      this.#clock.nowMs() - reported.atMs >= STATUS_REPEAT_MS;
+    if (isChanged) this.status(status);
   }
 
   /** An error keeps the facts that were known; a machine without the thing has none. */
-  #tellFacts(life: CollectorLifecycle): void {
+  #reportFacts(life: CollectorLifecycle): void {
     const { name } = life.collector;
     const json = life.data?.factsJson ?? '';
     if (json === (this.#facts.get(name) ?? '')) return;
@@ -60,7 +60,7 @@ export class CollectorReporter {
     this.#sink.facts(name, life.data?.facts ?? null);
   }
 
-  #tellChange(before: CollectorStatus, { collector, state, reason }: CollectorStatus): void {
+  #reportChange(before: CollectorStatus, { collector, state, reason }: CollectorStatus): void {
     if (before.state === state) return;
     if (before.state === 'pending' && (state === 'ok' || state === 'not-eligible')) return;
     const why = reason === '' ? '' : `: ${reason.replace(/\.$/, '')}`;

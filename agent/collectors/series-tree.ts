@@ -45,12 +45,12 @@ export function seriesNodeAt(
   if (known !== undefined) return known;
   const place = makePlace(parent, shorten(name), options.label);
   // Devices and mounts may differ in case alone: their labels keep them apart.
-  if (options.label === undefined) refuseTwin(parent, place, run);
+  if (options.label === undefined) rejectDuplicate(parent, place, run);
   parent.children.set(name, place);
   return place;
 }
 
-function refuseTwin(parent: SeriesNode, place: SeriesNode, run: number): void {
+function rejectDuplicate(parent: SeriesNode, place: SeriesNode, run: number): void {
   for (const sibling of parent.children.values()) {
     if (sibling.key === place.key && sibling.seenRun === run) {
       throw new Error(`${place.path}: two keys differ only in case`);

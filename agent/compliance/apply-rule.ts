@@ -58,7 +58,7 @@ export async function applyRule(rule: WantedRule, keeping: ApplyContext): Promis
   if (mode === 'audit' || finding.changes.length === 0) {
     return { ...outcome('drifted', waiver ?? finding.remark), differences: finding.differences };
   }
-  return enforced(finding, (changes) => mend(rule, finding, keeping, changes));
+  return enforced(finding, (changes) => remediate(rule, finding, keeping, changes));
 }
 
 /** What is to be changed follows from the machine as it is now, not from what other rules read before. */
@@ -97,7 +97,7 @@ async function enforced(
   }
 }
 
-async function mend(
+async function remediate(
   rule: WantedRule,
   finding: Finding,
   keeping: ApplyContext,

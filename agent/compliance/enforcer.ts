@@ -86,13 +86,13 @@ export class Enforcer {
   }
 
   /** Records a compliant run and the changes that it needed. */
-  ran(author: ChangeAuthor, mended: readonly Change[]): void {
+  ran(author: ChangeAuthor, remediated: readonly Change[]): void {
     const { fights, clock } = this.#deps;
-    fights.ran(author, mended.map(objectOf), clock.wallMs());
+    fights.ran(author, remediated.map(objectOf), clock.wallMs());
   }
 
   /** Rules may change again what they were fighting over. */
-  endFights(): void {
+  resetLoops(): void {
     this.#deps.fights.forget();
   }
 

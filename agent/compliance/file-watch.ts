@@ -33,7 +33,7 @@ export class FileWatch {
   readonly #paths = new Map<string, ReadonlySet<string>>();
   readonly #folders = new Map<string, FSWatcher>();
   readonly #pending = new Map<string, Cancel>();
-  readonly #toldMs = new Map<string, number>();
+  readonly #reportedMs = new Map<string, number>();
 
   constructor(deps: FileWatchDeps) {
     this.#deps = deps;
@@ -85,16 +85,16 @@ export class FileWatch {
     // It says its own name when it is removed, and nothing after that.
     if (name === posix.basename(folder)) this.#close(folder);
     const path = posix.join(folder, name ?? '');
-    for (const [rules, paths] of this.#paths) if (paths.has(path)) this.#tell(rules);
+    for (const [rules, paths] of this.#paths) if (paths.has(path)) this.#report(rules);
   }
 
-  #tell(rules: string): void {
+  #report(rules: string): void {
     if (this.#pending.has(rules)) return;
     const { clock, onChange } = this.#deps;
-    const sinceMs = clock.nowMs() - (this.#toldMs.get(rules) ?? Number.NEGATIVE_INFINITY);
+    const sinceMs = clock.nowMs() - (this.#reportedMs.get(rules) ?? Number.NEGATIVE_INFINITY);
     const cancel = clock.after(Math.max(SETTLE_MS, AGAIN_MS - sinceMs), () => {
       this.#pending.delete(rules);
-      this.#toldMs.set(rules, clock.nowMs());
+      this.#reportedMs.set(rules, clock.nowMs());
       onChange(rules);
     });
     this.#pending.set(rules, cancel);

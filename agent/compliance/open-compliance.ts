@@ -37,7 +37,7 @@ export interface ComplianceOptions
   readonly fleet?: Pick<FleetRestrictions, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
   readonly dataDirectory: string;
   /** How much may be changed at a time, and how often; see `ChangeBudget` and `RemediationLoops`. */
-  readonly limits?: BudgetLimits & Pick<RemediationLoopsDeps, 'mendsMax'>;
+  readonly limits?: BudgetLimits & Pick<RemediationLoopsDeps, 'remediationsMax'>;
   /** `PATH` of the programs that rules run. */
   readonly searchPath: string;
   /** Where the machine's owner says what may be changed; `/etc/opsbro`. */
@@ -94,13 +94,13 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
       log,
       path: join(directory, `follow-ups-${source.kind}.json`),
     });
-    const keeper = new Compliance({
+    const stateWriter = new Compliance({
       ...{ ...options, onRun, source, machine, enforcer, turn, memory, owed, followUps, root },
       waiverOf: waivers[source.kind],
       ready: recovered.then(() => fleet?.ready),
     });
-    fleet?.onChange(() => keeper.retry());
-    return keeper;
+    fleet?.onChange(() => stateWriter.retry());
+    return stateWriter;
   };
   return {
     compliance: keeping({
@@ -149,7 +149,11 @@ function createEnforcer(
     confinement: (change) =>
       service === 'confined' ? confinementRefusal(change, root) : undefined,
     budget: new ChangeBudget({ log, directory, limits: options.limits }),
-    fights: new RemediationLoops({ log, directory, mendsMax: options.limits?.mendsMax }),
+    fights: new RemediationLoops({
+      log,
+      directory,
+      remediationsMax: options.limits?.remediationsMax,
+    }),
     journal,
   });
 }

@@ -28,14 +28,14 @@ const state = z.object({
   ),
 });
 type State = z.output<typeof state>;
-type Fight = State['fights'][string];
+type Loop = State['fights'][string];
 
 export interface RemediationLoopsDeps {
   readonly log: Log;
   /** Where they are kept over restarts. */
   readonly directory: string;
   /** This many remediations within ten runs indicate a loop. */
-  readonly mendsMax?: number | undefined;
+  readonly remediationsMax?: number | undefined;
 }
 
 /**
@@ -43,40 +43,40 @@ export interface RemediationLoopsDeps {
  * operator must decide. Only successful changes count, once per run.
  */
 export class RemediationLoops {
-  readonly #mendsMax: number;
+  readonly #remediationsMax: number;
   readonly #stored: StoredState<State>;
   readonly #runs: Map<string, State['runs'][string]>;
-  readonly #fights: Map<string, Fight>;
+  readonly #loops: Map<string, Loop>;
 
-  constructor({ log, directory, mendsMax = MENDS_MAX }: RemediationLoopsDeps) {
-    this.#mendsMax = mendsMax;
+  constructor({ log, directory, remediationsMax = MENDS_MAX }: RemediationLoopsDeps) {
+    this.#remediationsMax = remediationsMax;
     this.#stored = new StoredState({ log, path: join(directory, 'fights.json'), form: state });
     const { runs = {}, fights = {} } = this.#stored.read() ?? {};
     this.#runs = new Map(Object.entries(runs));
-    this.#fights = new Map(Object.entries(fights));
+    this.#loops = new Map(Object.entries(fights));
   }
 
   /** Why a rule may not change this, as a sentence. */
   refusal(object: string, { rule, version }: ChangeAuthor, wallMs: number): string | undefined {
-    const fight = this.#fights.get(object);
-    if (fight?.versions[rule] !== version || !isFrozen(fight, wallMs)) return undefined;
-    return fightText(object, fight);
+    const loop = this.#loops.get(object);
+    if (loop?.versions[rule] !== version || !isFrozen(loop, wallMs)) return undefined;
+    return loopText(object, loop);
   }
 
   /** Records a compliant run and the changes that it needed, if any. */
-  ran({ rule, version }: ChangeAuthor, mended: readonly string[], wallMs: number): void {
-    const isOver = this.#endFights(rule, version, wallMs);
+  ran({ rule, version }: ChangeAuthor, remediated: readonly string[], wallMs: number): void {
+    const isOver = this.#resetLoops(rule, version, wallMs);
     const known = this.#runs.get(rule);
-    if (known === undefined && mended.length === 0) {
+    if (known === undefined && remediated.length === 0) {
       if (isOver) this.#write();
       return;
     }
     const before = known?.version === version ? known.mended : [];
-    const runs = [...before, [...new Set(mended)]].slice(-RUNS_KEPT);
+    const runs = [...before, [...new Set(remediated)]].slice(-RUNS_KEPT);
     if (runs.some((each) => each.length > 0)) this.#runs.set(rule, { version, mended: runs });
     else this.#runs.delete(rule);
-    for (const object of new Set(mended)) {
-      if (this.#mendsOf(rule, object) >= this.#mendsMax) this.#freeze(object, wallMs);
+    for (const object of new Set(remediated)) {
+      if (this.#remediationsOf(rule, object) >= this.#remediationsMax) this.#freeze(object, wallMs);
     }
     this.#write();
   }
@@ -84,29 +84,29 @@ export class RemediationLoops {
   /** A person says that rules may go on. */
   forget(): void {
     this.#runs.clear();
-    this.#fights.clear();
+    this.#loops.clear();
     this.#write();
   }
 
   /** Those that are long ago, and those in which this rule wanted something else than now. */
-  #endFights(rule: string, version: string, wallMs: number): boolean {
-    const before = this.#fights.size;
-    for (const [object, fight] of this.#fights) {
+  #resetLoops(rule: string, version: string, wallMs: number): boolean {
+    const before = this.#loops.size;
+    for (const [object, fight] of this.#loops) {
       const { [rule]: fought = version } = fight.versions;
-      if (fought !== version || !isFrozen(fight, wallMs)) this.#fights.delete(object);
+      if (fought !== version || !isFrozen(fight, wallMs)) this.#loops.delete(object);
     }
-    return this.#fights.size < before;
+    return this.#loops.size < before;
   }
 
-  #mendsOf(rule: string, object: string): number {
+  #remediationsOf(rule: string, object: string): number {
     return this.#runs.get(rule)?.mended.filter((each) => each.includes(object)).length ?? 0;
   }
 
   #freeze(object: string, sinceMs: number): void {
     // Others may each have set a line of their own in the same file: once is no fight.
-    const rules = [...this.#runs].filter(([rule]) => this.#mendsOf(rule, object) > 1);
+    const rules = [...this.#runs].filter(([rule]) => this.#remediationsOf(rule, object) > 1);
     const versions = Object.fromEntries(rules.map(([rule, { version }]) => [rule, version]));
-    this.#fights.set(object, { sinceMs, versions });
+    this.#loops.set(object, { sinceMs, versions });
     // After the end of the fight they begin anew.
     for (const [rule, { version, mended }] of rules) {
       const others = mended.map((each) => each.filter((one) => one !== object));
@@ -115,16 +115,16 @@ export class RemediationLoops {
   }
 
   #write(): void {
-    const [runs, fights] = [Object.fromEntries(this.#runs), Object.fromEntries(this.#fights)];
+    const [runs, fights] = [Object.fromEntries(this.#runs), Object.fromEntries(this.#loops)];
     this.#stored.write({ version: 1, runs, fights });
   }
 }
 
-function isFrozen({ sinceMs }: Fight, wallMs: number): boolean {
+function isFrozen({ sinceMs }: Loop, wallMs: number): boolean {
   return sinceMs <= wallMs && wallMs - sinceMs < FROZEN_MS;
 }
 
-function fightText(object: string, { versions }: Fight): string {
+function loopText(object: string, { versions }: Loop): string {
   const [first = '', ...others] = Object.keys(versions);
   const who =
     others.length === 0

@@ -34,7 +34,7 @@ export interface RuleStateStoreDeps {
 export class RuleStateStore {
   readonly #deps: RuleStateStoreDeps;
   readonly #reports: Map<string, Kept>;
-  readonly #keeper: StateWriter;
+  readonly #stateWriter: StateWriter;
   #history: readonly RuleEvent[];
 
   constructor(deps: RuleStateStoreDeps) {
@@ -42,7 +42,7 @@ export class RuleStateStore {
     const { reports, history } = this.#read();
     this.#reports = new Map(Object.entries(reports));
     this.#history = history;
-    this.#keeper = new StateWriter({ clock: deps.clock, write: () => this.#write() });
+    this.#stateWriter = new StateWriter({ clock: deps.clock, write: () => this.#write() });
   }
 
   /** Oldest first. */
@@ -61,7 +61,7 @@ export class RuleStateStore {
     this.#history = [...this.#history, ...events].slice(-HISTORY_MAX);
     const states = (report: Kept | undefined) => report?.rules.map(({ state }) => state).join();
     if (events.length > 0 || states(before) !== states({ sinceMs, rules })) {
-      this.#keeper.remember(true);
+      this.#stateWriter.remember(true);
     }
   }
 
@@ -71,7 +71,7 @@ export class RuleStateStore {
   }
 
   stop(): void {
-    this.#keeper.stop();
+    this.#stateWriter.stop();
   }
 
   #read(): Omit<z.output<typeof file>, 'version'> {

@@ -35,7 +35,7 @@ export async function undoRevision(
   { clock, enforcer, keepers }: UndoRevisionDeps,
 ): Promise<readonly RuleEvent[]> {
   // One that is under way may still change something.
-  await Promise.all(keepers.map((keeper) => keeper.settled()));
+  await Promise.all(keepers.map((stateWriter) => stateWriter.settled()));
   const present = new Set(keepers.flatMap(rulesOf));
   const undoings = new Map<string, Undoing>();
   for (const entry of enforcer.changesSince(sinceMs).toReversed()) {
@@ -103,8 +103,8 @@ async function attempt(
 }
 
 /** Those that are enforced, as the journal has them, with their versions. */
-function rulesOf(keeper: Pick<Compliance, 'definitions'>): string[] {
-  return keeper
+function rulesOf(stateWriter: Pick<Compliance, 'definitions'>): string[] {
+  return stateWriter
     .definitions()
     .filter(({ definition }) => definition.mode === 'enforce')
     .flatMap(({ id, rules }) =>

@@ -66,7 +66,7 @@ interface Waiting {
  */
 export class SampleStore {
   readonly #options: SampleStoreOptions;
-  readonly #book: SeriesRegistry;
+  readonly #registry: SeriesRegistry;
   readonly #fine: SampleTier;
   readonly #hours: SampleTier;
   #draft = new SampleDraft();
@@ -84,7 +84,7 @@ export class SampleStore {
     const { clock, directory, log, seriesMax = SERIES_MAX } = options;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     this.#options = options;
-    this.#book = new SeriesRegistry(join(directory, 'series'), seriesMax, clock.nowMs());
+    this.#registry = new SeriesRegistry(join(directory, 'series'), seriesMax, clock.nowMs());
     const journalBytes = Math.min(JOURNAL_BYTES_MAX, options.bytes * JOURNAL_SHARE);
     this.#hours = new SampleTier({
       directory: join(directory, 'hours'),
@@ -121,7 +121,7 @@ export class SampleStore {
     this.#tickMs = atMs;
     for (const { series, value, atMs: ownMs = atMs } of samples) {
       if (!Number.isFinite(value) || !(ownMs >= 0 && ownMs < TIME_MS_MAX)) continue;
-      const id = this.#book.numberOf(series, nowMs);
+      const id = this.#registry.numberOf(series, nowMs);
       if (id !== undefined) this.#draft.add(Math.round(ownMs), id, value);
     }
     this.#cancelClose ??= this.#options.clock.after(CLOSE_DELAY_MS, () => void this.flush());
@@ -129,7 +129,7 @@ export class SampleStore {
 
   /** Every series that has a number, silent ones too. */
   series(): StoredSeries[] {
-    return this.#book.all();
+    return this.#registry.all();
   }
 
   /** Samples with `fromMs <= time < toMs`, of the series that have any. */
@@ -164,9 +164,9 @@ export class SampleStore {
 
   status(): SampleStoreStatus {
     return {
-      series: this.#book.size,
+      series: this.#registry.size,
       bytes: this.#fine.bytes + this.#hours.bytes,
-      refusedSeries: this.#book.refusedCount,
+      refusedSeries: this.#registry.refusedCount,
       lostSamples: this.#lostSamples,
       fault: this.#fault,
     };
@@ -197,7 +197,7 @@ export class SampleStore {
 
   async #write(): Promise<void> {
     try {
-      if (!this.#book.isSaved) await this.#book.save();
+      if (!this.#registry.isSaved) await this.#registry.save();
       for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
         this.#fine.append(next.wallMs, next.record);
         this.#waiting.shift();

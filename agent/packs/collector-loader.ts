@@ -40,7 +40,7 @@ export async function loadCollectors(
       loaded.push(await loadCollector(file, pack, ready.get(file.path)));
     }
   }
-  return refuseTwins(loaded.sort(byPack));
+  return rejectDuplicates(loaded.sort(byPack));
 }
 
 async function loadCollector(
@@ -98,7 +98,7 @@ function byPack(left: PackedCollector, right: PackedCollector): number {
 }
 
 /** The first one stays; the others say where the name was taken. */
-function refuseTwins(loaded: readonly PackedCollector[]): PackedCollector[] {
+function rejectDuplicates(loaded: readonly PackedCollector[]): PackedCollector[] {
   const packOf = new Map<string, string>();
   return loaded.flatMap((packed) => {
     const name = packed.kind === 'ready' ? packed.collector.name : packed.name;

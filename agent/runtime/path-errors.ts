@@ -33,11 +33,11 @@ export function pathErrors(
     const pathProblem: PathProblem = (path) =>
       Object.hasOwn(problems, path.root) ? problems[path.root]?.(path) : undefined;
     const strict = { ...language, pathProblem };
-    const judges = packValidators(strict);
+    const validators = packValidators(strict);
     const inFiles = PACK_FILE_KINDS.flatMap((kind) =>
       pack.files[kind]
         .filter(({ enabled }) => enabled)
-        .flatMap((file) => judges[kind]?.(file) ?? []),
+        .flatMap((file) => validators[kind]?.(file) ?? []),
     );
     return [...new Set([...inFiles, ...templateErrors({ packs: [pack] }, strict)])];
   });

@@ -35,8 +35,8 @@ const WAY_KEPT_MS = 120_000;
  */
 export class ClusterUplink {
   readonly #deps: ClusterUplinkDeps;
-  readonly #book: ZoneStore;
-  readonly #door: TunnelEndpoint;
+  readonly #store: ZoneStore;
+  readonly #endpoint: TunnelEndpoint;
   #served: Wire | undefined;
   #cancelLook: Cancel = () => undefined;
   #reachedMs = Number.NEGATIVE_INFINITY;
@@ -45,13 +45,13 @@ export class ClusterUplink {
   constructor(deps: ClusterUplinkDeps) {
     const { clock, log, dataDirectory, cluster, uplink } = deps;
     this.#deps = deps;
-    this.#book = new ZoneStore({
+    this.#store = new ZoneStore({
       dataDirectory,
       log: log.part('zones'),
       self: () => this.#self(),
       onChange: (known, keyZones) => this.#told(known, keyZones),
     });
-    this.#door = new TunnelEndpoint({
+    this.#endpoint = new TunnelEndpoint({
       clock,
       log: log.part('relay'),
       isRelay: () => cluster.membership?.self.card.isRelay ?? false,
@@ -63,10 +63,10 @@ export class ClusterUplink {
   /** Call before the cluster starts, so that it uses the last assigned zone. */
   start(): void {
     const { cluster, uplink } = this.#deps;
-    if (this.#book.known !== undefined) this.#told(this.#book.known, []);
-    uplink.follow({ zones: this.#book });
+    if (this.#store.known !== undefined) this.#told(this.#store.known, []);
+    uplink.follow({ zones: this.#store });
     uplink.onKeyChanged(() => cluster.identityChanged());
-    cluster.setPlaces(() => this.#book.known?.zones ?? this.#zonesOfFiles());
+    cluster.setPlaces(() => this.#store.known?.zones ?? this.#zonesOfFiles());
     uplink.setRelays(
       new MemberRelays(() => {
         const { membership, places, wire } = cluster;
@@ -78,7 +78,7 @@ export class ClusterUplink {
 
   stop(): void {
     this.#cancelLook();
-    this.#door.stop();
+    this.#endpoint.stop();
   }
 
   /** Without the help of others, now or moments ago. */
@@ -88,7 +88,7 @@ export class ClusterUplink {
 
   /** What this agent passes on for others. */
   tunnels(): TunnelCounts {
-    return this.#door.counts();
+    return this.#endpoint.counts();
   }
 
   #told({ zone, peers }: KnownZones, keyZones: readonly string[]): void {
@@ -129,9 +129,9 @@ export class ClusterUplink {
   #look(): void {
     const { clock, cluster } = this.#deps;
     const { wire } = cluster;
-    if (wire !== this.#served) wire?.tunnels.serve(this.#door);
+    if (wire !== this.#served) wire?.tunnels.serve(this.#endpoint);
     this.#served = wire;
-    this.#book.selfChanged();
+    this.#store.selfChanged();
     this.#lookAtWay();
     this.#cancelLook = clock.after(LOOK_EVERY_MS, () => this.#look());
   }

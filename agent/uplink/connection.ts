@@ -27,18 +27,18 @@ export class Connection {
   #socket: WebSocket | undefined;
   #channel: Channel | undefined;
   #error: AppError | undefined;
-  #tellEnd: (error: AppError) => void = () => undefined;
+  #signalEnd: (error: AppError) => void = () => undefined;
 
   constructor(url: string, clock: Clock, dial: (() => Duplex) | undefined) {
     this.#clock = clock;
     this.#dial = dial;
     this.ended = new Promise((resolve) => {
-      this.#tellEnd = resolve;
+      this.#signalEnd = resolve;
     });
-    let tellOpen = () => {};
+    let signalOpen = () => {};
     this.opened = this.#untilEnd(
       new Promise<void>((resolve) => {
-        tellOpen = resolve;
+        signalOpen = resolve;
       }),
     );
     const socketClient = createWSClient({
@@ -46,7 +46,7 @@ export class Connection {
       // `ws` has what tRPC uses of the browser's class; only the types differ.
       WebSocket: this.#socketClass() as unknown as typeof globalThis.WebSocket,
       experimental_encoder: linkEncoder((error) => this.end(error)),
-      onOpen: () => tellOpen(),
+      onOpen: () => signalOpen(),
       onClose: (event) => this.end(new AppError('UNREACHABLE', closeReason(event?.code))),
       retryDelayMs: () => 0,
     });
@@ -90,7 +90,7 @@ export class Connection {
   end(error: AppError): void {
     if (this.#error !== undefined) return;
     this.#error = error;
-    this.#tellEnd(error);
+    this.#signalEnd(error);
     for (const reject of this.#waiting) reject(error);
     this.#waiting.clear();
     this.#socket?.terminate();

@@ -159,7 +159,7 @@ export class Reconnector {
     const isWayBad = way !== undefined && connectedAtMs === undefined;
     if (isWayBad || reason.code === 'UNREACHABLE') this.route.failed(way);
     const refused = reason.code !== 'UNREACHABLE' && reason.code !== 'BUSY';
-    if (!this.#stopped) this.#tellEnd(refused, reason);
+    if (!this.#stopped) this.#signalEnd(refused, reason);
     return {
       refused,
       connectedMs: connectedAtMs === undefined ? 0 : clock.nowMs() - connectedAtMs,
@@ -200,7 +200,7 @@ export class Reconnector {
     this.#setStatus({ state: 'connected', reason: '', clockSkewMs, through });
   }
 
-  #tellEnd(refused: boolean, { message }: AppError): void {
+  #signalEnd(refused: boolean, { message }: AppError): void {
     const state = refused ? 'refused' : 'waiting';
     if (this.#status.state !== state || this.#status.reason !== message) {
       this.#options.log.warn(refused ? 'rejected by the server' : 'not connected to the server', {

@@ -47,7 +47,7 @@ export interface SessionOptions extends Followers {
 }
 
 /** The server's limit on listed ranges. A full list may be truncated. */
-const RANGES_TOLD_MAX = 1_000;
+const LISTED_RANGES_MAX = 1_000;
 
 /** @param asked what the server asks, unchecked @returns nothing for what is no question */
 export type HandleRequest = (asked: unknown) => Promise<AgentResponse | undefined>;
@@ -69,7 +69,7 @@ export class Session {
     const missing = epoch.taken.takeMissing(
       opened.received.filter((range) => range.epoch === epoch.epoch),
     );
-    const isMissing = missing > 0 && opened.received.length < RANGES_TOLD_MAX;
+    const isMissing = missing > 0 && opened.received.length < LISTED_RANGES_MAX;
     if (isMissing) onMissing(missing);
     const { protocol } = opened;
     if (isMissing || epoch.learntProtocol(protocol)) onForgotten();

@@ -58,7 +58,7 @@ export interface Uplink {
   /** Who answers what the server asks; without one, nobody does. */
   onQuestion(answer: HandleRequest): void;
   /** Calls the listener when the server needs a full report. */
-  onForgotten(tellAll: () => void): void;
+  onForgotten(reportAll: () => void): void;
   /** Calls when the key of this node is another, which the server knows by then. */
   onKeyChanged(changed: () => void): void;
   /** Adds configuration receivers, effective from the next session. */
@@ -98,12 +98,12 @@ class LinkedUplink implements Uplink {
   readonly #credentials: Credentials;
   readonly #outbox: Outbox;
   readonly #collector: ReportCollector;
-  readonly #keeper: Reconnector;
+  readonly #reconnector: Reconnector;
   readonly #applier: DesiredApplier;
   readonly #guard = new RepeatGuard();
   #epoch: EpochState;
   #stopping = false;
-  #tellAll: () => void = () => undefined;
+  #reportAll: () => void = () => undefined;
   #followers: Followers = {};
   #answer: HandleRequest = async () => undefined;
 
@@ -129,7 +129,7 @@ class LinkedUplink implements Uplink {
     });
     this.#collector = this.#makeCollector();
     this.sink = this.#sinkOf(this.#collector);
-    this.#keeper = new Reconnector({
+    this.#reconnector = new Reconnector({
       url,
       credentials: this.#credentials,
       hello: helloOf(options),
@@ -147,9 +147,9 @@ class LinkedUplink implements Uplink {
           random,
           log,
           onDesired: (said) => this.#applier.take(said),
-          onDrained: () => this.#tellLoss(),
+          onDrained: () => this.#reportLoss(),
           onMissing: (reports) => this.#tell('samples-lost', describeMissing(reports)),
-          onForgotten: () => this.#tellAll(),
+          onForgotten: () => this.#reportAll(),
           ...this.#followers,
           onQuestion: (asked) => this.#answer(asked),
         }),
@@ -176,8 +176,8 @@ class LinkedUplink implements Uplink {
     this.#answer = answer;
   }
 
-  onForgotten(tellAll: () => void): void {
-    this.#tellAll = tellAll;
+  onForgotten(reportAll: () => void): void {
+    this.#reportAll = reportAll;
   }
 
   onKeyChanged(changed: () => void): void {
@@ -190,11 +190,11 @@ class LinkedUplink implements Uplink {
 
   setRelays(relays: Relays): void {
     // Plain text ends on this machine, and would be read by whoever passes it on.
-    if (this.#url.startsWith('wss:')) this.#keeper.route.setRelays(relays);
+    if (this.#url.startsWith('wss:')) this.#reconnector.route.setRelays(relays);
   }
 
   dialServer(hops: number): Duplex {
-    const { way, route } = this.#keeper;
+    const { way, route } = this.#reconnector;
     return way === undefined || route.relays === undefined
       ? connectTcp(this.#url)
       : route.relays.dial(way, hops);
@@ -202,7 +202,7 @@ class LinkedUplink implements Uplink {
 
   status(): UplinkStatus {
     return {
-      ...this.#keeper.status,
+      ...this.#reconnector.status,
       serverUrl: this.#options.serverUrl,
       outbox: this.#outbox.status,
       desiredRevision: this.#applier.current.revision,
@@ -210,24 +210,24 @@ class LinkedUplink implements Uplink {
   }
 
   askAlerts(request: AgentAlertRequest): Promise<unknown> {
-    return this.#keeper.askAlerts(request);
+    return this.#reconnector.askAlerts(request);
   }
 
   changeKey(): void {
     this.#credentials.makeNextKey();
-    this.#keeper.reconnect('Key rotation was requested.');
+    this.#reconnector.reconnect('Key rotation was requested.');
   }
 
   start(): void {
     this.#collector.start();
-    this.#keeper.start();
+    this.#reconnector.start();
   }
 
   async stop(): Promise<void> {
     this.#stopping = true;
     this.#collector.stop();
-    await Promise.race([this.#keeper.drained(), this.#afterMs(STOP_MS_MAX)]);
-    await this.#keeper.stop();
+    await Promise.race([this.#reconnector.drained(), this.#afterMs(STOP_MS_MAX)]);
+    await this.#reconnector.stop();
     await this.#outbox.close();
   }
 
@@ -240,7 +240,7 @@ class LinkedUplink implements Uplink {
       add: (section, ...items) => collector.add(section, ...items),
       event: (event) => {
         collector.event(event);
-        if (event.kind === 'clock-jumped') this.#keeper.reconnect('The system clock changed.');
+        if (event.kind === 'clock-jumped') this.#reconnector.reconnect('The system clock changed.');
       },
     };
   }
@@ -251,14 +251,14 @@ class LinkedUplink implements Uplink {
       ...{ clock, log, epoch: this.#epoch },
       nextEpoch: () => this.#nextEpoch(),
       appliedRevision: () => this.#applier.appliedRevision,
-      isHeard: () => this.#keeper.isConnected,
+      isHeard: () => this.#reconnector.isConnected,
       onReport: (report, series) => this.#keep(report, series),
     });
   }
 
   #keep(report: Report, series: readonly AnnouncedSeries[]): void {
     this.#outbox.append(report, series);
-    this.#keeper.offer(report);
+    this.#reconnector.offer(report);
   }
 
   /** As if the agent had been restarted: a session of its own, the former reports a backlog. */
@@ -267,18 +267,18 @@ class LinkedUplink implements Uplink {
     this.#epoch = new EpochState(newEpoch(clock, random));
     log.info('all slots are used, starting a new epoch', { epoch: this.#epoch.epoch });
     void this.#outbox.beginEpoch(this.#epoch.epoch);
-    this.#keeper.reconnect('Starting a new epoch.');
+    this.#reconnector.reconnect('Starting a new epoch.');
     return this.#epoch;
   }
 
   /** One event for a burst of losses, once everything that was kept has been sent. */
-  #tellLoss(): void {
-    const loss = this.#outbox.untoldLoss;
+  #reportLoss(): void {
+    const loss = this.#outbox.unreportedLoss;
     if (loss === null || this.#stopping) return;
     this.#tell('samples-lost', describeLoss(loss));
-    if (loss.reports > 0) this.#tellAll();
+    if (loss.reports > 0) this.#reportAll();
     this.#collector.close();
-    this.#outbox.lossTold();
+    this.#outbox.markLossReported();
   }
 
   #tell(kind: AgentEvent['kind'], text: string): void {

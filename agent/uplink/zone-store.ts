@@ -44,7 +44,7 @@ export class ZoneStore implements ZoneFollower {
   #known: KnownZones | undefined;
   /** Set once the server has sent it during this run. */
   #held: readonly string[] | undefined;
-  #toldSelf = '';
+  #reportedSelf = '';
 
   constructor(options: ZoneStoreOptions) {
     this.#options = options;
@@ -90,14 +90,14 @@ export class ZoneStore implements ZoneFollower {
 
   /** Reports this agent's state if it has changed. */
   selfChanged(): void {
-    if (this.#held === undefined || JSON.stringify(this.self()) === this.#toldSelf) return;
+    if (this.#held === undefined || JSON.stringify(this.self()) === this.#reportedSelf) return;
     const taken = this.#taken();
     for (const tell of this.#listeners) tell(taken);
   }
 
   #taken(): ZonesApplied {
     const self = this.self();
-    this.#toldSelf = JSON.stringify(self);
+    this.#reportedSelf = JSON.stringify(self);
     return { held: [...(this.#held ?? [])], self };
   }
 

@@ -5,7 +5,7 @@ import { machineText } from './text';
 
 const level = z.enum(PACK_LEVELS);
 
-const parameterTold = z.strictObject({
+const reportedParameter = z.strictObject({
   name: machineText(64, 1),
   type: z.enum(PARAMETER_TYPES),
   help: machineText(1_024),
@@ -24,9 +24,9 @@ const parameterTold = z.strictObject({
     .default([]),
 });
 
-export type ReportedParameter = z.infer<typeof parameterTold>;
+export type ReportedParameter = z.infer<typeof reportedParameter>;
 
-const fileTold = z.strictObject({
+const reportedFile = z.strictObject({
   kind: z.enum([...PACK_FILE_KINDS, 'collectors']),
   name: machineText(200, 1),
   level,
@@ -41,15 +41,15 @@ export const packDescriptor = z.strictObject({
   summary: machineText(512),
   level,
   directories: z.array(z.strictObject({ level, path: machineText(4_096) })).max(16),
-  parameters: z.array(parameterTold).max(200),
-  files: z.array(fileTold).max(500),
+  parameters: z.array(reportedParameter).max(200),
+  files: z.array(reportedFile).max(500),
   /** Unsupported files, such as Python modules of the original OpsBro. */
   notLoaded: z.array(machineText(4_096)).max(200),
 });
 
 export type PackDescriptor = z.infer<typeof packDescriptor>;
 
-const packFaultTold = z.strictObject({
+const reportedPackError = z.strictObject({
   pack: machineText(64),
   level,
   path: machineText(4_096),
@@ -57,6 +57,6 @@ const packFaultTold = z.strictObject({
   message: machineText(2_048),
 });
 
-export const reportedPackErrors = z.strictObject({ faults: z.array(packFaultTold).max(200) });
+export const reportedPackErrors = z.strictObject({ faults: z.array(reportedPackError).max(200) });
 
 export type ReportedPackErrors = z.infer<typeof reportedPackErrors>;

@@ -39,7 +39,7 @@ export interface DayScore extends Score {
 export const SCORE_DAYS = 90;
 
 export const NO_RULES: RuleCounts = Object.fromEntries(
-  RULE_STATUSES.map((standing) => [standing, 0]),
+  RULE_STATUSES.map((status) => [status, 0]),
 ) as RuleCounts;
 
 export function scoreOf(counts: RuleCounts): Score {
@@ -59,8 +59,8 @@ export function byNeed(one: Pick<RuleRow, 'counts'>, other: Pick<RuleRow, 'count
 
 /** Of several rules taken together. */
 export function sumOfRules(rows: readonly RuleRow[]): RuleCounts {
-  const sum = (standing: (typeof RULE_STATUSES)[number]) =>
-    rows.reduce((total, { counts }) => total + counts[standing], 0);
+  const sum = (status: (typeof RULE_STATUSES)[number]) =>
+    rows.reduce((total, { counts }) => total + counts[status], 0);
   return Object.fromEntries(RULE_STATUSES.map((one) => [one, sum(one)])) as RuleCounts;
 }
 

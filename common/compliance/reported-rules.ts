@@ -14,7 +14,7 @@ const difference = z.strictObject({
   found: machineText(REPORTED_TEXT_LENGTH),
 });
 
-const ruleTold = z.strictObject({
+const reportedRule = z.strictObject({
   name: machineText(200, 1),
   /** Display name, if the rule has one. */
   title: machineText(200, 1).exactOptional(),
@@ -29,7 +29,7 @@ const ruleTold = z.strictObject({
   differences: z.array(difference).max(REPORTED_DIFFERENCES_MAX),
 });
 
-export type ReportedRule = z.infer<typeof ruleTold>;
+export type ReportedRule = z.infer<typeof reportedRule>;
 
 /** A node's rule file and the status of each rule. */
 export const rulesDescriptor = z.strictObject({
@@ -42,7 +42,7 @@ export const rulesDescriptor = z.strictObject({
   mode: z.enum(COMPLIANCE_MODES),
   intervalMs: z.number().int().min(0),
   /** In execution order. */
-  rules: z.array(ruleTold).max(512),
+  rules: z.array(reportedRule).max(512),
 });
 
 export type RulesDescriptor = z.infer<typeof rulesDescriptor>;

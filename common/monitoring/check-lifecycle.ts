@@ -107,8 +107,8 @@ function untilDue(
   turn: ResultTurn,
   at: Instant,
 ): SoftState | null {
-  const isNews = state === 'stale' || (state === 'pending' && turn.state === 'ok');
-  if (isNews || turn.state === state || at.nowMs >= turn.countsNowMs) return null;
+  const isChanged = state === 'stale' || (state === 'pending' && turn.state === 'ok');
+  if (isChanged || turn.state === state || at.nowMs >= turn.countsNowMs) return null;
   return nextAttempt(soft?.state === turn.state ? soft : null, turn.state, at);
 }
 

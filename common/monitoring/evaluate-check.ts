@@ -56,7 +56,7 @@ class Variables implements RootScope {
 
 /** Without asking the machine; for a check that needs not. */
 export function evaluateCheck(check: CheckPrograms, surroundings: ContextOf): CheckEvaluation {
-  return judged(() => {
+  return evaluated(() => {
     const variables = new Variables();
     const around = surroundings(variables);
     for (const [name, program] of check.variables) {
@@ -165,7 +165,7 @@ function isMet(value: Value | null): boolean {
   return value !== null && !(value instanceof Missing) && isTrue(value);
 }
 
-function judged(run: () => CheckEvaluation): CheckEvaluation {
+function evaluated(run: () => CheckEvaluation): CheckEvaluation {
   try {
     return run();
   } catch (error) {

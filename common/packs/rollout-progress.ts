@@ -83,15 +83,15 @@ export function evaluateRollout(
   const nodes = rollout.nodes.flatMap((node) => {
     const seen = observed.get(node.nodeId);
     const known = unseenMs === 0 ? node : { ...node, sinceMs: node.sinceMs + unseenMs };
-    return seen === undefined ? [] : [judgeNode(known, seen, rollout, nowMs)];
+    return seen === undefined ? [] : [evaluateNode(known, seen, rollout, nowMs)];
   });
-  const judged = { ...rollout, nodes, lookedMs: nowMs };
+  const evaluated = { ...rollout, nodes, lookedMs: nowMs };
   const failed = nodes.find(({ state }) => state === 'failed');
   if (failed !== undefined) {
     const name = observed.get(failed.nodeId)?.name ?? failed.nodeId;
-    return { ...judged, state: 'undone', reason: `${name}: ${failed.reason}` };
+    return { ...evaluated, state: 'undone', reason: `${name}: ${failed.reason}` };
   }
-  if (rollout.state === 'paused') return judged;
+  if (rollout.state === 'paused') return evaluated;
   const doubtful = nodes.find(({ reason }) => reason !== '');
   const name = observed.get(doubtful?.nodeId ?? '')?.name;
   const reason = doubtful === undefined ? '' : `${name}: ${doubtful.reason}`;
@@ -99,13 +99,13 @@ export function evaluateRollout(
   const isBegun = ({ nodeId, state }: RolloutNode) =>
     state === 'handed' ||
     (state === 'taken' && observed.get(nodeId)?.signs.some(({ isAhead }) => isAhead === true));
-  if (nodes.some(isBegun)) return { ...judged, heldMs: 0, reason };
+  if (nodes.some(isBegun)) return { ...evaluated, heldMs: 0, reason };
   // Somewhere in a large fleet a check is always in doubt: it holds the next wave, and not the time.
   const heldMsMax = doubtful === undefined ? rollout.plan.holdMs : rollout.plan.holdMs - 1;
-  return { ...judged, heldMs: Math.min(rollout.heldMs + passedMs, heldMsMax), reason };
+  return { ...evaluated, heldMs: Math.min(rollout.heldMs + passedMs, heldMsMax), reason };
 }
 
-function judgeNode(
+function evaluateNode(
   node: RolloutNode,
   seen: ObservedNode,
   rollout: Rollout,
@@ -119,15 +119,15 @@ function judgeNode(
     case 'handed':
       return become(node, takes(node, seen, node.pinned ?? rollout.revision, nowMs), nowMs);
     case 'taken':
-      return become(node, standing(node, seen, nowMs), nowMs);
+      return become(node, status(node, seen, nowMs), nowMs);
     default:
       return node;
   }
 }
 
-type Standing = readonly [state: RolloutNodeState, reason: string];
+type Status = readonly [state: RolloutNodeState, reason: string];
 
-function become(node: RolloutNode, [state, reason]: Standing, nowMs: number): RolloutNode {
+function become(node: RolloutNode, [state, reason]: Status, nowMs: number): RolloutNode {
   return { ...node, state, reason, sinceMs: state === node.state ? node.sinceMs : nowMs };
 }
 
@@ -137,7 +137,7 @@ function takes(
   { refused, refusal, presence, ...seen }: ObservedNode,
   revision: number,
   nowMs: number,
-): Standing {
+): Status {
   if (refused === revision) return ['failed', `revision rejected: ${refusal}`];
   if (seen.revision === revision) return ['taken', 'revision just applied'];
   if (presence === 'gone') return ['queued', ''];
@@ -149,11 +149,11 @@ function takes(
 }
 
 /** How a node does with the revision. */
-function standing(
+function status(
   { known, sinceMs }: RolloutNode,
   { presence, signs }: ObservedNode,
   nowMs: number,
-): Standing {
+): Status {
   if (presence === 'gone') return ['failed', 'stopped reporting after applying the revision'];
   if (presence === 'unsure') return ['taken', 'no recent reports'];
   const fresh = signs.filter(({ key, rank }) => rank < (known[key] ?? Number.POSITIVE_INFINITY));

@@ -37,11 +37,11 @@ const POINTS_MAX = 20_000;
 
 /** Gathers what is sent until it is flushed; each value keeps the time that it came with. */
 export class GraphiteWindow {
-  readonly #book: ReceivedRegistry<Track>;
+  readonly #registry: ReceivedRegistry<Track>;
   #points = 0;
 
   constructor(limits: RegistryLimits) {
-    this.#book = new ReceivedRegistry(limits);
+    this.#registry = new ReceivedRegistry(limits);
   }
 
   /** @returns why the line is refused */
@@ -52,7 +52,7 @@ export class GraphiteWindow {
     // Whole seconds, as the protocol has them: values of one moment travel together.
     const atMs = Math.floor(atSeconds) * 1_000;
     if (atMs < wallMs - PAST_MS_MAX || atMs > wallMs + FUTURE_MS_MAX) return 'wrong_time';
-    const track = this.#book.entry(name.path, { source, nowMs }, () => ({
+    const track = this.#registry.entry(name.path, { source, nowMs }, () => ({
       seriesCount: 1,
       series: describeReceived('graphite.metrics', name, {
         unit: 'count',
@@ -69,7 +69,7 @@ export class GraphiteWindow {
   flush(nowMs: number): Received {
     const standing: Sample[] = [];
     const news: Sample[] = [];
-    for (const track of this.#book.present(nowMs)) {
+    for (const track of this.#registry.present(nowMs)) {
       const { series, newest } = track;
       if (newest !== undefined) standing.push({ series, ...newest });
       for (const [atMs, value] of track.news) news.push({ series, atMs, value });

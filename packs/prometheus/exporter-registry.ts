@@ -43,13 +43,13 @@ export interface Scrape {
 /** The series of all exporters from run to run, and what of their answers was refused. */
 export class ExporterRegistry {
   readonly refused = Object.fromEntries(REASONS.map((why) => [why, 0])) as Record<Reason, number>;
-  readonly #book: ReceivedRegistry<Track>;
+  readonly #registry: ReceivedRegistry<Track>;
 
   readonly #upSeries = new Map<string, SeriesDescription | undefined>();
   #previous = new Map<string, SeriesDescription>();
 
   constructor(limits: RegistryLimits) {
-    this.#book = new ReceivedRegistry({ ...limits, seriesMax: SERIES_MAX });
+    this.#registry = new ReceivedRegistry({ ...limits, seriesMax: SERIES_MAX });
   }
 
   /** What an answer holds; of two values of one series the later counts. */
@@ -94,7 +94,7 @@ export class ExporterRegistry {
 
   /** Lets go of what has not been seen for a day. */
   forget(nowMs: number): void {
-    this.#book.present(nowMs);
+    this.#registry.present(nowMs);
   }
 
   #sample(
@@ -107,7 +107,7 @@ export class ExporterRegistry {
     }
     const { job, instance } = scrape.target.labels;
     const source = `${job} ${instance}`;
-    const track = this.#book.entry(`${source} ${written}`, { source, nowMs }, () =>
+    const track = this.#registry.entry(`${source} ${written}`, { source, nowMs }, () =>
       describe(written, scrape),
     );
     if (typeof track === 'string') return track as Reason;

@@ -34,13 +34,13 @@ const MEMBERS_MAX = 50_000;
 /** Gathers what is sent until it is flushed. */
 export class StatsdWindow {
   readonly #percentiles: readonly number[];
-  readonly #book: ReceivedRegistry<Bucket & { readonly place: Place }>;
+  readonly #registry: ReceivedRegistry<Bucket & { readonly place: Place }>;
   readonly #room: MemberRoom = { left: MEMBERS_MAX };
   #flushedMs: number;
 
   constructor({ percentiles, ...limits }: StatsdWindowOptions, nowMs: number) {
     this.#percentiles = percentiles;
-    this.#book = new ReceivedRegistry(limits);
+    this.#registry = new ReceivedRegistry(limits);
     this.#flushedMs = nowMs;
   }
 
@@ -54,7 +54,7 @@ export class StatsdWindow {
     const line = readStatsdLine(text);
     if (typeof line === 'string') return line;
     const place = PLACES[line.type];
-    const bucket = this.#book.entry(`${place} ${line.name.path}`, { source, nowMs }, () =>
+    const bucket = this.#registry.entry(`${place} ${line.name.path}`, { source, nowMs }, () =>
       Object.assign(this.#bucket(place, line.name), { place }),
     );
     return typeof bucket === 'string' ? bucket : bucket.take(line);
@@ -69,7 +69,7 @@ export class StatsdWindow {
       Place,
       Sample[]
     >;
-    for (const bucket of this.#book.present(nowMs)) {
+    for (const bucket of this.#registry.present(nowMs)) {
       flushed[bucket.place].push(...bucket.flush(seconds));
     }
     return flushed;

@@ -91,10 +91,10 @@ export class AlertDispatcher {
   }
 
   /** @returns whether there is something to send */
-  async look(news: DispatchInput): Promise<boolean> {
+  async look(events: DispatchInput): Promise<boolean> {
     const { database, clock } = this.#deps;
-    if (news.isSettings) await this.#configure();
-    for await (const { conditions, gone } of this.#feed.look(news)) {
+    if (events.isSettings) await this.#configure();
+    for await (const { conditions, gone } of this.#feed.look(events)) {
       this.#engine.observe(conditions, clock.wallMs());
       this.#engine.forget(gone, clock.wallMs());
     }

@@ -23,9 +23,9 @@ const DEAF_MS = 15_000;
 export class AlertLeaderJob {
   readonly #deps: AlertLeaderJobDeps;
   readonly #stop = new AbortController();
-  #desk: AlertDispatcher | undefined;
+  #dispatcher: AlertDispatcher | undefined;
   readonly #news = new PendingEvents();
-  readonly #tellers: NotifierReturn;
+  readonly #notifiers: NotifierReturn;
   /** Since when reports have arrived, while waiting for fallback notifiers. */
   #listening: Listening | undefined;
   #lookedMs: number;
@@ -38,12 +38,12 @@ export class AlertLeaderJob {
   constructor(deps: AlertLeaderJobDeps) {
     this.#deps = deps;
     this.#lookedMs = deps.clock.nowMs();
-    this.#tellers = new NotifierReturn(deps.database, deps.clock);
+    this.#notifiers = new NotifierReturn(deps.database, deps.clock);
   }
 
   /** Null while another server does it, or none can. */
   get lookedMs(): number | null {
-    return this.#desk === undefined ? null : this.#lookedMs;
+    return this.#dispatcher === undefined ? null : this.#lookedMs;
   }
 
   start(): void {
@@ -81,34 +81,35 @@ export class AlertLeaderJob {
     const startMs = clock.nowMs();
     try {
       if (this.#deps.claim.isHeld) await this.#round(startMs);
-      else this.#desk = undefined;
+      else this.#dispatcher = undefined;
     } catch (error) {
       // What it holds is not what the database has: the next one goes on from there.
-      this.#desk = undefined;
+      this.#dispatcher = undefined;
       log.warn('failed to evaluate alerts', { reason: messageOf(error) });
     }
     this.#spentMs = clock.nowMs() - startMs;
-    const nextMs = this.#desk?.nextMs ?? Number.POSITIVE_INFINITY;
+    const nextMs = this.#dispatcher?.nextMs ?? Number.POSITIVE_INFINITY;
     const restMs = Math.min(ROUND_MS, nextMs - clock.wallMs());
     this.#arm(Math.max(GATHER_MS, this.#spentMs, restMs));
   }
 
   async #round(nowMs: number): Promise<void> {
-    if (this.#desk === undefined && !(await this.#tellers.isOver())) {
+    if (this.#dispatcher === undefined && !(await this.#notifiers.isOver())) {
       this.#listening ??= { nowMs, wallMs: this.#deps.clock.wallMs() };
       return;
     }
-    const before = this.#news.takeTold() ? undefined : this.#desk;
+    const before = this.#news.consumeFallbackLog() ? undefined : this.#dispatcher;
     const isNew = before === undefined;
-    const desk =
-      before ?? (await AlertDispatcher.open(this.#deps, this.#desk?.listening ?? this.#listening));
-    this.#desk = desk;
+    const dispatcher =
+      before ??
+      (await AlertDispatcher.open(this.#deps, this.#dispatcher?.listening ?? this.#listening));
+    this.#dispatcher = dispatcher;
     this.#listening = undefined;
-    if (!isNew && nowMs - this.#lookedMs > DEAF_MS) desk.listenAnew();
+    if (!isNew && nowMs - this.#lookedMs > DEAF_MS) dispatcher.listenAnew();
     const isAll = isNew || this.#news.isAll;
     const news = this.#news.take(nowMs);
-    const found = isAll ? { ...news, ...(await desk.everything()) } : news;
-    if (await desk.look(found)) this.#deps.onMessages();
+    const found = isAll ? { ...news, ...(await dispatcher.everything()) } : news;
+    if (await dispatcher.look(found)) this.#deps.onMessages();
     this.#lookedMs = this.#deps.clock.nowMs();
   }
 }

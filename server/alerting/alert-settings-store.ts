@@ -27,7 +27,7 @@ export async function readAlertSettings(
   ];
   const channels = all.filter(({ isOn }) => isOn);
   return {
-    routes: [...routesOfTrouble(channels), ...routes.map(({ route }) => route)],
+    routes: [...failureRoutes(channels), ...routes.map(({ route }) => route)],
     channels: Object.fromEntries(
       channels.map(({ id, kind, terms }) => [id, deliveryTerms(kind, terms)]),
     ),
@@ -39,7 +39,7 @@ export async function readAlertSettings(
 }
 
 /** Routes a channel's failure to all other channels, regardless of configured routes. */
-function routesOfTrouble(channels: readonly StoredChannel[]): readonly AlertRoute[] {
+function failureRoutes(channels: readonly StoredChannel[]): readonly AlertRoute[] {
   return channels.flatMap((failing) => {
     const others = channels.filter(({ id, trouble }) => id !== failing.id && trouble === null);
     if (failing.trouble === null) return [];

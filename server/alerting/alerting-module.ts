@@ -51,18 +51,18 @@ export async function openAlertingModule(deps: AlertingModuleDeps) {
   if ((await listChannels(database)).length === 0) seal.makeKey();
   const source = { name: hostname(), url: origin };
   const worker = new DeliveryWorker({ ...deps, courier, claim, seal });
-  const keeper = new AlertLeaderJob({ ...deps, claim, source, onMessages: () => worker.wake() });
+  const leaderJob = new AlertLeaderJob({ ...deps, claim, source, onMessages: () => worker.wake() });
 
   /** Of several channels one is enough. */
   async function isWorking(): Promise<boolean> {
-    const { lookedMs } = keeper;
+    const { lookedMs } = leaderJob;
     if (lookedMs === null || clock.nowMs() - lookedMs > WORKING_MS) return false;
     const channels = (await listChannels(database)).filter(({ isOn }) => isOn);
     return channels.length === 0 || channels.some(({ trouble }) => trouble === null);
   }
 
   const heartbeat = new HeartbeatSender({ ...deps, seal, isWorking });
-  keeper.start();
+  leaderJob.start();
   worker.start();
   heartbeat.start();
   const silences = createSilenceService(deps);
@@ -77,7 +77,7 @@ export async function openAlertingModule(deps: AlertingModuleDeps) {
     },
     async stop(): Promise<void> {
       await heartbeat.stop();
-      await keeper.stop();
+      await leaderJob.stop();
       await worker.stop();
     },
   };

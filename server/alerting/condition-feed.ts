@@ -74,9 +74,9 @@ export class ConditionFeed {
 
   /** Everything that has to do with a problem, now or before. */
   async everything(): Promise<Changed> {
-    const troubled = await findFailingNodes(this.#deps.database);
+    const failing = await findFailingNodes(this.#deps.database);
     const known = [...this.#wrong.keys()].filter((nodeId) => nodeId !== '');
-    return { nodeIds: new Set([...troubled, ...known]), isOutside: true };
+    return { nodeIds: new Set([...failing, ...known]), isOutside: true };
   }
 
   /** A part after the other, so that many changes hold up nobody. */

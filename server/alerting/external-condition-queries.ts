@@ -17,7 +17,7 @@ export async function findExternalConditions(
   sql: Sql,
   nowMs: number,
 ): Promise<readonly Condition[]> {
-  const [told, failing] = await Promise.all([findTold(sql, nowMs), findFailing(sql, nowMs)]);
+  const [told, failing] = await Promise.all([findNotified(sql, nowMs), findFailing(sql, nowMs)]);
   return [...told, ...failing, ...(await findRollbackConditions(sql, nowMs))];
 }
 
@@ -41,7 +41,7 @@ interface StoredExternal {
   readonly link: string;
 }
 
-async function findTold(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
+async function findNotified(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
   const { rows } = await sql.query<StoredExternal>(
     `SELECT fingerprint, name, severity, since, text, labels, link FROM "AlertExternal"
      WHERE "saidAt" >= $1 AND ("expiresAt" IS NULL OR "expiresAt" > $2)

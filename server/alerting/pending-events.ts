@@ -37,7 +37,7 @@ export class PendingEvents {
   }
 
   /** Whether a fallback log has arrived, which makes the current dispatcher outdated. */
-  takeTold(): boolean {
+  consumeFallbackLog(): boolean {
     const isTold = this.#isTold;
     this.#isTold = false;
     return isTold;
@@ -46,11 +46,11 @@ export class PendingEvents {
   take(nowMs: number): DispatchInput {
     const isSettings = this.#isSettings || this.isAll || nowMs - this.#settingsMs >= SETTINGS_MS;
     if (isSettings) this.#settingsMs = nowMs;
-    const news = { nodeIds: this.#nodeIds, isOutside: this.#isOutside || isSettings, isSettings };
+    const events = { nodeIds: this.#nodeIds, isOutside: this.#isOutside || isSettings, isSettings };
     this.#nodeIds = new Set();
     this.isAll = false;
     this.#isOutside = false;
     this.#isSettings = false;
-    return news;
+    return events;
   }
 }

@@ -63,7 +63,7 @@ export interface Services
   readonly questions: RequestService;
   readonly received: SampleReceiver;
   readonly revisions: RevisionService;
-  readonly packDesk: PackEditor;
+  readonly packEditor: PackEditor;
   readonly rollouts: RolloutService;
   readonly thresholds: ThresholdService;
   readonly timeline: TimelineService;

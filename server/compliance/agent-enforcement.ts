@@ -25,15 +25,15 @@ export class AgentEnforcement {
   /** The orders for this node, now and whenever they change, until `signal` ends. */
   async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<EnforcementConfig> {
     using changes = this.#deps.bus.follow(['enforcement', 'resync'], signal);
-    let told = (await this.#read(nodeId))(nodeId);
-    yield told;
+    let reported = (await this.#read(nodeId))(nodeId);
+    yield reported;
     for await (const events of changes) {
       for (const event of events) {
         const read = this.#reads.get(event) ?? this.#read();
         this.#reads.set(event, read);
         const orders = (await read)(nodeId);
-        if (JSON.stringify(orders) !== JSON.stringify(told)) yield orders;
-        told = orders;
+        if (JSON.stringify(orders) !== JSON.stringify(reported)) yield orders;
+        reported = orders;
       }
     }
   }

@@ -49,9 +49,9 @@ async function tracesOf(
   span: { readonly fromMs: number; readonly untilMs: number },
 ): Promise<{ readonly traces: DriftCause[]; readonly note: string }> {
   try {
-    const told = hostEvents.safeParse(await ask(nodeId, { ask: 'traces', ...span }));
-    if (told.success)
-      return { traces: told.data.map((each) => ({ ...each, actor: '' })), note: '' };
+    const reported = hostEvents.safeParse(await ask(nodeId, { ask: 'traces', ...span }));
+    if (reported.success)
+      return { traces: reported.data.map((each) => ({ ...each, actor: '' })), note: '' };
     return {
       traces: [],
       note: 'The agent returned an invalid response.',

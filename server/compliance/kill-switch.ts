@@ -51,7 +51,7 @@ export async function moveSwitch(
   by: Actor | 'server',
   decide: (present: SwitchPosition) => SwitchPosition | undefined,
 ): Promise<void> {
-  const told = await database.transaction(async (sql) => {
+  const reported = await database.transaction(async (sql) => {
     const present = await lockSwitch(sql);
     const wanted = decide(present);
     if (wanted === undefined) return undefined;
@@ -71,8 +71,8 @@ export async function moveSwitch(
       : 'resumed changes by rules';
     return entries.add(sql, [{ atMs, kind, nodeId: null, actor, text }]);
   });
-  if (told === undefined) return;
+  if (reported === undefined) return;
   bus.publish({ kind: 'enforcement' });
   bus.publish({ kind: 'rules', nodeId: '' });
-  for (const entry of told) bus.publish({ kind: 'timeline', entry });
+  for (const entry of reported) bus.publish({ kind: 'timeline', entry });
 }

@@ -26,7 +26,7 @@ export const RULE_STATUS_SQL = `(
   FROM "NodeRule" one JOIN told ON told.id = one."nodeId") standing_rules`;
 
 /** The place of a standing in `RULE_STATUSES`, as SQL. */
-export function rankOf(standing: string): string {
+export function rankOf(status: string): string {
   const ranks = RULE_STATUSES.map((one, rank) => `WHEN '${one}' THEN ${rank}`);
-  return `CASE ${standing} ${ranks.join(' ')} END`;
+  return `CASE ${status} ${ranks.join(' ')} END`;
 }

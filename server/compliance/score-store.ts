@@ -50,9 +50,9 @@ export function addedUp<Row extends { readonly standing: string; readonly count:
 ): ReadonlyMap<string, RuleCounts> {
   const counts = new Map<string, RuleCounts>();
   for (const row of rows) {
-    const standing = RULE_STATUSES.find((one) => one === row.standing) ?? 'unknown';
+    const status = RULE_STATUSES.find((one) => one === row.standing) ?? 'unknown';
     const before = counts.get(keyOf(row)) ?? NO_RULES;
-    counts.set(keyOf(row), { ...before, [standing]: before[standing] + row.count });
+    counts.set(keyOf(row), { ...before, [status]: before[status] + row.count });
   }
   return counts;
 }

@@ -36,7 +36,7 @@ export interface Channel {
   /** Publishes asynchronously. A body has at most `BODY_BYTES_MAX`. */
   tell(topic: string, body: string): void;
   /** Publishes only if the transaction commits. */
-  tellWithin(sql: Sql, topic: string, body: string): Promise<void>;
+  publishWithin(sql: Sql, topic: string, body: string): Promise<void>;
   follow(topic: string, follower: Follower): Cancel;
 }
 
@@ -50,6 +50,6 @@ export const SINGLE_SERVER_CHANNEL: Channel = {
   others: [],
   showKey: async () => undefined,
   tell: () => undefined,
-  tellWithin: async () => undefined,
+  publishWithin: async () => undefined,
   follow: () => () => undefined,
 };

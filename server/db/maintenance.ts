@@ -30,7 +30,7 @@ export class Maintenance {
 
   constructor(options: MaintenanceOptions) {
     this.#options = options;
-    for (const { name } of CHORES) this.#doneMs.set(name, options.clock.nowMs());
+    for (const { name } of TASKS) this.#doneMs.set(name, options.clock.nowMs());
   }
 
   /** Looks once, then periodically until stopped. */
@@ -52,14 +52,14 @@ export class Maintenance {
   async #look(): Promise<void> {
     const walBytes = await this.#measure();
     if (!this.#options.hasSpace()) return;
-    for (const chore of CHORES) {
+    for (const task of TASKS) {
       if (this.#stopped) return;
-      const elapsedMs = this.#options.clock.nowMs() - (this.#doneMs.get(chore.name) ?? 0);
-      if (!chore.isDue(elapsedMs, walBytes)) continue;
-      for (const statement of await this.#statements(chore)) {
-        await this.#run(chore.name, statement);
+      const elapsedMs = this.#options.clock.nowMs() - (this.#doneMs.get(task.name) ?? 0);
+      if (!task.isDue(elapsedMs, walBytes)) continue;
+      for (const statement of await this.#statements(task)) {
+        await this.#run(task.name, statement);
       }
-      this.#doneMs.set(chore.name, this.#options.clock.nowMs());
+      this.#doneMs.set(task.name, this.#options.clock.nowMs());
     }
   }
 
@@ -67,18 +67,18 @@ export class Maintenance {
   async #measure(): Promise<number> {
     const { ask, clock } = this.#options;
     if (clock.nowMs() >= this.#sizeDueMs) {
-      const [size] = await ask<{ sizeBytes: number }>(SIZE, CHORE_LIMIT_MS);
+      const [size] = await ask<{ sizeBytes: number }>(SIZE, TASK_LIMIT_MS);
       this.sizeBytes = size?.sizeBytes ?? null;
       this.#sizeDueMs = clock.nowMs() + SIZE_PERIOD_MS;
     }
-    const [wal] = await ask<{ walBytes: number }>(WAL, CHORE_LIMIT_MS);
+    const [wal] = await ask<{ walBytes: number }>(WAL, TASK_LIMIT_MS);
     return wal?.walBytes ?? 0;
   }
 
-  async #statements(chore: Chore): Promise<readonly string[]> {
-    if ('statements' in chore) return chore.statements;
-    const tables = await this.#options.ask<{ name: string }>(tablesWhere(chore.of), CHORE_LIMIT_MS);
-    return tables.map(({ name }) => onTable(chore.command, name));
+  async #statements(task: Task): Promise<readonly string[]> {
+    if ('statements' in task) return task.statements;
+    const tables = await this.#options.ask<{ name: string }>(tablesWhere(task.of), TASK_LIMIT_MS);
+    return tables.map(({ name }) => onTable(task.command, name));
   }
 
   async #run(chore: string, statement: string): Promise<void> {
@@ -86,7 +86,7 @@ export class Maintenance {
     if (this.#stopped) return;
     const { ask, clock, log } = this.#options;
     const startedMs = clock.nowMs();
-    await ask(statement, CHORE_LIMIT_MS);
+    await ask(statement, TASK_LIMIT_MS);
     const tookMs = Math.round(clock.nowMs() - startedMs);
     log.debug('database maintenance', { chore, statement, tookMs });
   }
@@ -101,7 +101,7 @@ export class Maintenance {
   }
 }
 
-type Chore = {
+type Task = {
   readonly name: string;
   isDue(elapsedMs: number, walBytes: number): boolean;
 } & (
@@ -115,7 +115,7 @@ const MINUTE_MS = 60_000;
 /** One cheap statement each; at 10 MB/s the WAL grows by 100 MB in between. */
 const PERIOD_MS = 10_000;
 const SIZE_PERIOD_MS = MINUTE_MS;
-const CHORE_LIMIT_MS = 5 * MINUTE_MS;
+const TASK_LIMIT_MS = 5 * MINUTE_MS;
 const QUIET_DELAY_MS = 100;
 const QUIET_TRIES_MAX = 50;
 
@@ -125,7 +125,7 @@ const HOT_TABLES = ['Node', 'AgentEpoch', 'NodeCollector', 'NodeCheck', 'SampleJ
 /** A checkpoint writes some hundred bytes itself: less than this is nobody's work. */
 const WAL_BYTES_IDLE = 4096;
 
-const CHORES: readonly Chore[] = [
+const TASKS: readonly Task[] = [
   {
     name: 'checkpoint',
     isDue: (elapsedMs, walBytes) =>

@@ -142,7 +142,7 @@ async function assemble(
     ask: async (text, limitMs) =>
       toObjects(await connection.run((session) => session.query(text, [], limitMs))),
     waiting: () => connection.waiting,
-    hasSpace: () => (space.bytes ?? CHORE_BYTES_MIN) >= CHORE_BYTES_MIN,
+    hasSpace: () => (space.bytes ?? MAINTENANCE_BYTES_MIN) >= MAINTENANCE_BYTES_MIN,
     clock,
     log,
   });
@@ -208,7 +208,7 @@ const STATEMENT_LIMIT_MS = 30_000;
 const TRANSACTION_LIMIT_MS = 60_000;
 const FREE_BYTES_FLOOR = 256 * 1024 * 1024;
 /** More than a segment of the WAL, since a checkpoint may have to begin one. */
-const CHORE_BYTES_MIN = 24 * 1024 * 1024;
+const MAINTENANCE_BYTES_MIN = 24 * 1024 * 1024;
 
 /** An empty database beside the built worker, made by the build with the very same PGlite. */
 const TEMPLATE = './empty-database/';

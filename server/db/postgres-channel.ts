@@ -21,7 +21,7 @@ const HEARTBEAT_MS = 5_000;
 const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 5_000;
 const STATEMENT_LIMIT_MS = 5_000;
-const TOLD_AT_ONCE = 200;
+const PUBLISH_BATCH_MAX = 200;
 const OUTGOING_MAX = 10_000;
 
 /** Messages are `<server> <topic> <body>`. This topic reports lost messages. */
@@ -39,7 +39,7 @@ export class PostgresChannel implements Channel {
   readonly #followers = new Map<string, Set<Follower>>();
   #client: Client | undefined;
   #outgoing: string[] = [];
-  #isTelling = false;
+  #isPublishing = false;
   #isClosed = false;
   /** As of the last heartbeat. */
   #others: readonly OtherServer[] = [];
@@ -69,10 +69,10 @@ export class PostgresChannel implements Channel {
   tell(topic: string, body: string): void {
     if (this.#outgoing.length >= OUTGOING_MAX) this.#outgoing = [this.#envelope(GAP, '')];
     this.#outgoing.push(this.#envelope(topic, body));
-    void this.#tellAll();
+    void this.#publishAll();
   }
 
-  async tellWithin(sql: Sql, topic: string, body: string): Promise<void> {
+  async publishWithin(sql: Sql, topic: string, body: string): Promise<void> {
     await sql.query('SELECT pg_notify($1, $2)', [NAME, this.#envelope(topic, body)]);
   }
 
@@ -83,7 +83,7 @@ export class PostgresChannel implements Channel {
   }
 
   async close(): Promise<void> {
-    await this.#tellAll();
+    await this.#publishAll();
     this.#isClosed = true;
     this.#cancel();
     await this.#client?.end();
@@ -185,16 +185,16 @@ export class PostgresChannel implements Channel {
   }
 
   /** What gathers while one statement is under way goes with the next. */
-  async #tellAll(): Promise<void> {
-    if (this.#isTelling) return;
-    this.#isTelling = true;
+  async #publishAll(): Promise<void> {
+    if (this.#isPublishing) return;
+    this.#isPublishing = true;
     for (let client = this.#client; client !== undefined; client = this.#client) {
-      const batch = this.#outgoing.splice(0, TOLD_AT_ONCE);
+      const batch = this.#outgoing.splice(0, PUBLISH_BATCH_MAX);
       if (batch.length === 0) break;
       const notify = 'SELECT count(pg_notify($1, message)) FROM unnest($2::text[]) AS message';
       await client.query(notify, [NAME, batch]).catch((error) => this.#lose(client, error));
     }
-    this.#isTelling = false;
+    this.#isPublishing = false;
   }
 
   #hear(message: string): void {

@@ -80,9 +80,9 @@ function moved(report: Report, timeOf: (atMs: number) => number): Report {
 
 /** A check may well have stood as it does for longer than any backlog lasts. */
 function standingBy(timeOf: (atMs: number) => number) {
-  return (standing: ReportedCheckStatus): ReportedCheckStatus => {
-    const { sinceMs, lastResultMs } = standing;
+  return (status: ReportedCheckStatus): ReportedCheckStatus => {
+    const { sinceMs, lastResultMs } = status;
     const resultMs = lastResultMs === null ? null : timeOf(lastResultMs);
-    return { ...standing, sinceMs: timeOf(sinceMs), lastResultMs: resultMs };
+    return { ...status, sinceMs: timeOf(sinceMs), lastResultMs: resultMs };
   };
 }

@@ -83,7 +83,7 @@ export interface AgentConnection {
   alerts(signal: AbortSignal): AsyncIterable<FallbackConfig>;
 
   /** Records the agent's fallback notifications. */
-  alertsTold(told: SavedAlerts): Promise<void>;
+  alertsTold(reported: SavedAlerts): Promise<void>;
 
   /** What somebody at its machine asks about its alerts; see `AgentAlertRequest` for the answers. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;

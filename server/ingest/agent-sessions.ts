@@ -191,7 +191,7 @@ function createIntake(
   | 'confirmSwitch'
 > {
   const tables = new Map<string, SlotTable>();
-  let isExcessTold = false;
+  let isExcessRecorded = false;
 
   function tableOf(epoch: string): SlotTable {
     const known = tables.get(epoch);
@@ -209,7 +209,7 @@ function createIntake(
     questions: (signal) => deps.questions.follow(member(), signal),
     answer: (answer) => deps.questions.answer(member(), answer),
     alerts: (signal) => deps.agentAlerts.follow(member(), signal),
-    alertsTold: (told) => deps.agentAlerts.told(member(), told),
+    alertsTold: (reported) => deps.agentAlerts.told(member(), reported),
     askAlerts: (request) => deps.agentAlerts.ask(member(), request),
     packs: (wanted, signal) => {
       return deps.packs.follow({ nodeId: member(), handsOn: wanted?.handsOn ?? false }, signal);
@@ -223,8 +223,8 @@ function createIntake(
       const descriptions = series.map(({ slot: _slot, ...description }) => description);
       const ids = await deps.samples.resolve(deps.database, member(), descriptions);
       tableOf(run).announce(series, ids);
-      if (isExcessTold || !ids.includes(NOT_STORED)) return;
-      isExcessTold = true;
+      if (isExcessRecorded || !ids.includes(NOT_STORED)) return;
+      isExcessRecorded = true;
       await recordExcess(deps, member());
     },
 

@@ -17,6 +17,6 @@ export async function recordEntry(
   noticed: { readonly kind: TimelineKind; readonly nodeId: string; readonly text: string },
 ): Promise<void> {
   const entry = { ...noticed, atMs: clock.wallMs(), actor: 'server' };
-  const told = await database.transaction((sql) => entries.add(sql, [entry]));
-  for (const one of told) bus.publish({ kind: 'timeline', entry: one });
+  const reported = await database.transaction((sql) => entries.add(sql, [entry]));
+  for (const one of reported) bus.publish({ kind: 'timeline', entry: one });
 }

@@ -81,7 +81,7 @@ async function writeParts(
     await saveNodeFacts(sql, origin.nodeId, nodeFactsOf(facts));
   }
   await writeMonitoring(sql, arrivals);
-  const told: NewEntry[] = [];
+  const reported: NewEntry[] = [];
   const ofMembers: TimelineEntry[] = [];
   for (const { nodeId, report } of wave) {
     const generators = await findGenerators(sql, nodeId, report.ruleEvents);
@@ -90,8 +90,8 @@ async function writeParts(
       ...report.events,
       ...monitoringEntries({ ...report, ruleEvents }, generators),
     ];
-    told.push(...happened.map((entry) => ({ ...entry, nodeId, actor: 'agent' })));
+    reported.push(...happened.map((entry) => ({ ...entry, nodeId, actor: 'agent' })));
     ofMembers.push(...(await recordMembers(sql, nodeId, report.memberChanges)));
   }
-  return [...(await entries.add(sql, told)), ...ofMembers];
+  return [...(await entries.add(sql, reported)), ...ofMembers];
 }

@@ -40,7 +40,7 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
       const result = await openSession(deps, { proof, ...place });
       for (const entry of result.told) bus.publish({ kind: 'timeline', entry });
       if (result.kind === 'refused') {
-        if (result.isFound) tellQuarantine(result.nodeId, proof.hostname);
+        if (result.isFound) publishQuarantine(result.nodeId, proof.hostname);
         throw result.error;
       }
       const { nodeId, admission, ticket } = result.opened;
@@ -49,7 +49,7 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
       bus.publish({ kind: 'agent-session', nodeId, holder: sessionId, reason: REPLACED });
       bus.publish({ kind: 'node', nodeId });
       if (result.told.some(({ kind }) => kind === 'node-key-rotated')) {
-        tellEnrolment('key-changed', nodeId, proof.hostname);
+        publishEnrolment('key-changed', nodeId, proof.hostname);
       }
       log.info('session opened', { nodeId, admission, agentVersion: proof.agentVersion });
       return result;
@@ -76,15 +76,15 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
     },
   };
 
-  function tellEnrolment(what: EnrolmentChange, nodeId: string, name: string): void {
+  function publishEnrolment(what: EnrolmentChange, nodeId: string, name: string): void {
     bus.publish({ kind: 'enrolment', what, nodeId, name, tokenId: '' });
   }
 
-  function tellQuarantine(nodeId: string, name: string): void {
+  function publishQuarantine(nodeId: string, name: string): void {
     log.error('duplicate identity, node quarantined', { nodeId });
     const reason = 'duplicate node identity';
     bus.publish({ kind: 'agent-session', nodeId, holder: '', reason });
     bus.publish({ kind: 'node', nodeId });
-    tellEnrolment('quarantined', nodeId, name);
+    publishEnrolment('quarantined', nodeId, name);
   }
 }

@@ -37,7 +37,7 @@ export type OpenResult =
       readonly opened: SessionOpened;
       /** Of its clock, as of the session before; null for the first one. */
       readonly skewMsBefore: number | null;
-      readonly told: Told;
+      readonly told: Reported;
     }
   | {
       readonly kind: 'refused';
@@ -46,11 +46,11 @@ export type OpenResult =
       readonly error: AppError;
       /** A copy was found just now. */
       readonly isFound: boolean;
-      readonly told: Told;
+      readonly told: Reported;
     };
 
 /** What the timeline gained. */
-type Told = readonly TimelineEntry[];
+type Reported = readonly TimelineEntry[];
 
 const RANGES_MAX = 1_000;
 
@@ -131,11 +131,11 @@ async function letIn(
   const shown = asking.proof.ticket.length === 0 ? null : asking.proof.ticket;
   await takeDown(sql, deps, { ...node, ticket: shown, nextTicket: ticket }, asking);
   const isOldKey = isEqual(publicKey, node.publicKey);
-  const told = isOldKey ? [] : await adoptKey(sql, deps, node);
+  const reported = isOldKey ? [] : await adoptKey(sql, deps, node);
   const received = await receivedOf(sql, node.id);
   const isKeyAsked = node.rotateKeyAsked && isOldKey;
   const said = answer(deps, node, { admission: 'active', ticket, received, isKeyAsked });
-  return opened(node, said, told);
+  return opened(node, said, reported);
 }
 
 /** The first session of a new key: the one before it is worth nothing from here on. */
@@ -143,7 +143,7 @@ async function adoptKey(
   sql: Sql,
   { audit, entries, clock }: SessionStoreDeps,
   { id, name }: NodeRecord,
-): Promise<Told> {
+): Promise<Reported> {
   await sql.query(
     `UPDATE "Node" SET "publicKey" = "nextPublicKey", "nextPublicKey" = NULL WHERE id = $1`,
     [id],
@@ -228,7 +228,11 @@ function suspectOf({ proof, address }: SessionRequest): Suspect {
   return { hostname, machineId, bootId, ticket, address };
 }
 
-function opened({ clockSkewMs }: NodeRecord, answered: SessionOpened, told: Told = []): OpenResult {
+function opened(
+  { clockSkewMs }: NodeRecord,
+  answered: SessionOpened,
+  told: Reported = [],
+): OpenResult {
   return { kind: 'opened', opened: answered, skewMsBefore: clockSkewMs, told };
 }
 

@@ -5,7 +5,7 @@ import type { GroupChange } from '@/common/monitoring/detection';
 import type { Report } from '@/common/protocol/report';
 import { groupSubject, type NewEntry } from '@/server/platform/timeline/timeline-store';
 
-type Told = Pick<NewEntry, 'kind' | 'atMs' | 'text' | 'subject'>;
+type Reported = Pick<NewEntry, 'kind' | 'atMs' | 'text' | 'subject'>;
 
 const OUTPUT_LENGTH = 300;
 
@@ -16,7 +16,7 @@ const OUTPUT_LENGTH = 300;
 export function monitoringEntries(
   report: Report,
   generators: ReadonlySet<string> = new Set(),
-): readonly Told[] {
+): readonly Reported[] {
   const { checkEvents, groupChanges, ruleEvents } = report;
   return [
     ...checkEvents.flatMap(checkEntry),
@@ -26,7 +26,7 @@ export function monitoringEntries(
 }
 
 /** Only what begins or ends a problem; the rest is in the history of the check. */
-function checkEntry(event: CheckHistoryEntry): Told[] {
+function checkEntry(event: CheckHistoryEntry): Reported[] {
   if (event.kind !== 'state' || isProblem(event.from) === isProblem(event.to)) return [];
   const { check, to, atMs, output } = event;
   const [line = ''] = output.split('\n', 1);
@@ -40,7 +40,7 @@ function checkEntry(event: CheckHistoryEntry): Told[] {
 }
 
 /** Drift, its end, and every change that a rule made. */
-function ruleEntry(event: RuleEvent, isGenerator: boolean): Told[] {
+function ruleEntry(event: RuleEvent, isGenerator: boolean): Reported[] {
   const { rules, rule, title, from, to, atMs, text, changes } = event;
   const isWrong = (state: ComplianceState) => state === 'drifted' || state === 'error';
   if (isWrong(from) === isWrong(to) && changes.length === 0) return [];
@@ -64,7 +64,7 @@ const BY: Readonly<Record<GroupChange['source'], string>> = {
   hosting: 'reported by its hosting provider',
 };
 
-function groupEntry({ change, group, source, detector, atMs }: GroupChange): Told {
+function groupEntry({ change, group, source, detector, atMs }: GroupChange): Reported {
   const by = detector === '' ? BY[source] : `${BY[source]} by ${detector}`;
   const about = { atMs, subject: groupSubject(group) };
   return change === 'added'

@@ -32,13 +32,13 @@ const ANSWER_LENGTH_MAX = 300_000;
 
 export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
   const { database, bus, clock } = deps;
-  const desk = new DeploymentSigner(deps);
+  const signer = new DeploymentSigner(deps);
 
   async function ordersOf(receiver: PackReceiver): Promise<PackDeployments | undefined> {
     const zone = await zoneOfNode(database, receiver.nodeId);
     if (zone === undefined) return undefined;
-    const global = (await desk.find(GLOBAL_SCOPE, receiver))?.order ?? null;
-    const own = (await desk.find(scopeOfZone(zone), receiver))?.order ?? null;
+    const global = (await signer.find(GLOBAL_SCOPE, receiver))?.order ?? null;
+    const own = (await signer.find(scopeOfZone(zone), receiver))?.order ?? null;
     return { zone, global, own };
   }
 
@@ -67,7 +67,7 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       const zone = (await zoneOfNode(database, nodeId)) ?? '';
       const scopes = [GLOBAL_SCOPE, scopeOfZone(zone)];
       const receiver = { nodeId, handsOn: true };
-      const own = await Promise.all(scopes.map((scope) => desk.find(scope, receiver)));
+      const own = await Promise.all(scopes.map((scope) => signer.find(scope, receiver)));
       if (!hashes.every((hash) => own.some((known) => known?.hashes.has(hash)))) {
         throw new AppError('FORBIDDEN', "File not found in this node's current revisions.");
       }

@@ -19,7 +19,7 @@ export function openPacksModule(given: PacksModuleDeps) {
     services: {
       revisions: createRevisionService(deps),
       rollouts: createRolloutService(deps),
-      packDesk: createPackEditor(deps),
+      packEditor: createPackEditor(deps),
     },
     agents: createAgentPacks(deps),
     stop(): Promise<void> {

@@ -55,7 +55,7 @@ export const revisionRouter = router({
     .mutation(({ ctx, input }) => ctx.services.revisions.explain(input)),
 
   /** List packs with versions, node counts and server overrides. */
-  catalogue: viewerProcedure.query(({ ctx }) => ctx.services.packDesk.catalogue()),
+  catalogue: viewerProcedure.query(({ ctx }) => ctx.services.packEditor.catalogue()),
 
   /**
    * Compute the changes to overload, copy, promote, delete or update a pack. Nothing is deployed;
@@ -63,12 +63,12 @@ export const revisionRouter = router({
    */
   edit: operatorProcedure
     .input(ofScope.extend({ edit: packEdit }))
-    .mutation(({ ctx, input }) => ctx.services.packDesk.edit(input.scope, input.edit)),
+    .mutation(({ ctx, input }) => ctx.services.packEditor.edit(input.scope, input.edit)),
 
   /** List a pack's parameters for a scope, with types, help and current values. */
   parameters: operatorProcedure
     .input(ofScope.extend({ pack: z.string().regex(PACK_NAME_FORM) }))
-    .query(({ ctx, input }) => ctx.services.packDesk.parameters(input.scope, input.pack)),
+    .query(({ ctx, input }) => ctx.services.packEditor.parameters(input.scope, input.pack)),
 
   /** Record a pack's current inputs on a node, for replay tests. */
   record: operatorProcedure

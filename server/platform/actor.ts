@@ -26,6 +26,6 @@ export type ActorSource =
   | { readonly kind: 'console' };
 
 /** A source's name in the audit log and timeline. */
-export function sourceName(door: ActorSource): string {
-  return door.kind === 'token' ? `token:${door.name}` : door.kind;
+export function sourceName(source: ActorSource): string {
+  return source.kind === 'token' ? `token:${source.name}` : source.kind;
 }

@@ -58,7 +58,7 @@ export function authorise(
 
 function checkScope(
   policy: Policy,
-  door: Extract<Actor['door'], { kind: 'token' }>,
+  source: Extract<Actor['door'], { kind: 'token' }>,
   { path, type }: Call,
 ): void {
   if (policy.proven) {
@@ -68,11 +68,11 @@ function checkScope(
     );
   }
   // What its owner was given extra is not in every script of his: it has to be named.
-  if (policy.grant !== undefined && !door.scopes.includes(policy.grant)) {
-    throw new AppError('FORBIDDEN', `The token "${door.name}" lacks the scope ${policy.grant}.`);
+  if (policy.grant !== undefined && !source.scopes.includes(policy.grant)) {
+    throw new AppError('FORBIDDEN', `The token "${source.name}" lacks the scope ${policy.grant}.`);
   }
   const area = path.split('.', 1)[0] ?? '';
   const right = type === 'mutation' ? 'write' : 'read';
-  if (door.scopes.includes(`${area}:${right}`) || door.scopes.includes(`*:${right}`)) return;
-  throw new AppError('FORBIDDEN', `The token "${door.name}" lacks the scope ${area}:${right}.`);
+  if (source.scopes.includes(`${area}:${right}`) || source.scopes.includes(`*:${right}`)) return;
+  throw new AppError('FORBIDDEN', `The token "${source.name}" lacks the scope ${area}:${right}.`);
 }

@@ -124,7 +124,7 @@ function newsThatFits(transport: Transport): Broadcast[] {
     signature,
   });
   const fits = (news: readonly Broadcast[]) =>
-    news.reduce((sum, one) => sum + transport.sizeOf(one), 0) <= transport.newsBytesMax;
+    news.reduce((sum, one) => sum + transport.sizeOf(one), 0) <= transport.broadcastBytesMax;
   const first = [eventOf(512), eventOf(200)];
   const lengths = Array.from({ length: 513 }, (_, length) => length);
   const longest = lengths.findLast((length) => fits([...first, eventOf(length)]));

@@ -15,7 +15,7 @@ import { AlertFile } from './alert-file';
 export class AlertConfigStore implements AlertFollower {
   readonly #log: Log;
   readonly #ordersFile: AlertFile<FallbackConfig>;
-  readonly #toldFile: AlertFile<SavedAlerts | null>;
+  readonly #notificationFile: AlertFile<SavedAlerts | null>;
   readonly #listeners = new Set<() => void>();
   #orders: FallbackConfig | undefined;
   /** Places in the last orders of which this agent knows nothing. */
@@ -26,9 +26,9 @@ export class AlertConfigStore implements AlertFollower {
   constructor(dataDirectory: string, log: Log) {
     this.#log = log;
     this.#ordersFile = new AlertFile(dataDirectory, 'orders.json', fallbackConfig, log);
-    this.#toldFile = new AlertFile(dataDirectory, 'told.json', savedAlerts.nullable(), log);
+    this.#notificationFile = new AlertFile(dataDirectory, 'told.json', savedAlerts.nullable(), log);
     this.#orders = this.#ordersFile.read();
-    this.#unreported = this.#toldFile.read() ?? undefined;
+    this.#unreported = this.#notificationFile.read() ?? undefined;
   }
 
   /** Undefined until the server has sent a configuration. */
@@ -48,22 +48,22 @@ export class AlertConfigStore implements AlertFollower {
   }
 
   /** Records notifications sent by this agent or reported by a peer. */
-  keep(told: SavedAlerts): void {
-    this.#unreported = told;
-    this.#toldFile.write(told);
-    for (const tell of this.#listeners) tell();
+  keep(notified: SavedAlerts): void {
+    this.#unreported = notified;
+    this.#notificationFile.write(notified);
+    for (const notify of this.#listeners) notify();
   }
 
-  reported(told: SavedAlerts): void {
-    if (this.#unreported !== told) return;
+  reported(notified: SavedAlerts): void {
+    if (this.#unreported !== notified) return;
     if (this.#orders !== undefined) this.#keepOrders({ ...this.#orders, told: this.told });
     this.#unreported = undefined;
-    this.#toldFile.write(null);
+    this.#notificationFile.write(null);
   }
 
-  onUnreported(tell: () => void): Cancel {
-    this.#listeners.add(tell);
-    return () => this.#listeners.delete(tell);
+  onUnreported(notify: () => void): Cancel {
+    this.#listeners.add(notify);
+    return () => this.#listeners.delete(notify);
   }
 
   take(said: unknown): void {
@@ -95,9 +95,9 @@ const NEWS_MS = 1_800_000;
  * Removes resolved and expired incidents from the server's state. The fallback notifier started
  * from that state, so an incident that it no longer lists is closed.
  */
-function dropExpired(ordered: SavedAlerts, told: SavedAlerts): SavedAlerts {
-  const known = new Set(told.incidents.map(({ id }) => id));
-  const newest = Math.max(0, ...lastWords(told).values());
+function dropExpired(ordered: SavedAlerts, notified: SavedAlerts): SavedAlerts {
+  const known = new Set(notified.incidents.map(({ id }) => id));
+  const newest = Math.max(0, ...lastWords(notified).values());
   const words = lastWords(ordered);
   const incidents = ordered.incidents.filter(
     ({ id }) => known.has(id) || (words.get(id) ?? 0) > newest - NEWS_MS,

@@ -29,7 +29,7 @@ export interface AlertDispatcherDeps {
   /** What the reader of any message should know of its sender. */
   readonly notes: () => readonly string[];
   /** People know something else than before. */
-  readonly onTold: (told: SavedAlerts) => void;
+  readonly onNotified: (notified: SavedAlerts) => void;
 }
 
 /** What a moment has shown. */
@@ -42,7 +42,7 @@ export interface ObservedConditions {
 /** Alerting, while this agent does it: the engine of the server, and messages that go out at once. */
 export class AlertDispatcher {
   readonly #deps: AlertDispatcherDeps;
-  readonly #book: NotificationLog;
+  readonly #store: NotificationLog;
   #settings: DispatcherSettings;
   #written: string;
   #engine: AlertEngine;
@@ -57,13 +57,13 @@ export class AlertDispatcher {
     this.#deps = deps;
     this.#settings = settings;
     this.#written = JSON.stringify(settings);
-    this.#book = new NotificationLog(saved);
+    this.#store = new NotificationLog(saved);
     this.#engine = this.#newEngine();
   }
 
   /** What people know by now. */
   get told(): SavedAlerts {
-    return this.#book.known();
+    return this.#store.known();
   }
 
   /** All problems known to the engine. */
@@ -75,7 +75,7 @@ export class AlertDispatcher {
   look(settings: DispatcherSettings, { conditions, gone }: ObservedConditions): void {
     if (this.#sending !== undefined) return;
     const nowMs = this.#deps.clock.wallMs();
-    if (this.#book.release(nowMs)) this.#engine = this.#newEngine();
+    if (this.#store.release(nowMs)) this.#engine = this.#newEngine();
     this.#configure(settings, nowMs);
     this.#engine.observe(conditions, nowMs);
     this.#engine.forget(gone, nowMs);
@@ -84,13 +84,13 @@ export class AlertDispatcher {
     const { nextMs } = this.#engine;
     if (nextMs === null || nextMs > nowMs) return;
     const effects = this.#engine.advance(nowMs);
-    const messages = this.#book.take(effects, nowMs);
+    const messages = this.#store.take(effects, nowMs);
     const { incidents, told, endedSilenceIds } = effects;
     if ([incidents, told, endedSilenceIds].every(({ length }) => length === 0)) return;
     const byChannel = [...grouped(messages, ({ channelId }) => channelId).values()];
     this.#sending = Promise.all(byChannel.map((own) => this.#sendAll(own))).then(() => {
       this.#sending = undefined;
-      this.#deps.onTold(this.told);
+      this.#deps.onNotified(this.told);
     });
   }
 
@@ -125,7 +125,7 @@ export class AlertDispatcher {
   }
 
   #newEngine(): AlertEngine {
-    const saved = this.#book.known();
+    const saved = this.#store.known();
     const { random } = this.#deps;
     const { first, count } = AGENT_NUMBERS;
     const newId = () => String(first + Math.floor(random.next() * count));
@@ -135,18 +135,18 @@ export class AlertDispatcher {
   /** Those of one channel, until one of them has to be tried again. */
   async #sendAll(messages: readonly OutgoingMessage[]): Promise<void> {
     for (const one of messages) if (!(await this.#send(one))) return;
-    for (const { channelId } of messages) this.#book.reached(channelId);
+    for (const { channelId } of messages) this.#store.reached(channelId);
   }
 
   /** @returns false when it has to be tried again */
   async #send({ channelId, message }: OutgoingMessage): Promise<boolean> {
     const { clock, log, notes } = this.#deps;
-    const told = { ...message, notes: [...notes(), ...message.notes] };
-    const { is, response, retryAfterMs } = await this.#deliver(channelId, told);
+    const notified = { ...message, notes: [...notes(), ...message.notes] };
+    const { is, response, retryAfterMs } = await this.#deliver(channelId, notified);
     const titles = message.incidents.map(({ title }) => title);
-    if (is === 'failed') this.#book.missed(channelId, clock.wallMs(), retryAfterMs);
+    if (is === 'failed') this.#store.missed(channelId, clock.wallMs(), retryAfterMs);
     else
-      this.#book.reachedPart(
+      this.#store.reachedPart(
         channelId,
         message.incidents.map(({ id }) => id),
       );
@@ -157,7 +157,7 @@ export class AlertDispatcher {
 
   /** Those of incidents of which more may come. */
   #current(threads: Threads): Threads {
-    const ids = new Set(this.#book.known().incidents.map(({ id }) => id));
+    const ids = new Set(this.#store.known().incidents.map(({ id }) => id));
     return Object.fromEntries(Object.entries(threads).filter(([id]) => ids.has(id)));
   }
 

@@ -53,18 +53,18 @@ export class AlertPeerSender {
   }
 
   /** @returns whether it was taken */
-  async deliver(live: PeerRequestLink, to: string, letter: AlertPeerRequest): Promise<boolean> {
-    const answer = await this.ask(live, to, letter);
+  async deliver(live: PeerRequestLink, to: string, request: AlertPeerRequest): Promise<boolean> {
+    const answer = await this.ask(live, to, request);
     // Older agents never accept silences, so a retry is pointless.
-    return answer === true || (letter.kind === 'silences' && answer !== undefined);
+    return answer === true || (request.kind === 'silences' && answer !== undefined);
   }
 
   /** @returns undefined when nobody answers */
-  async ask({ membership, letters }: PeerRequestLink, to: string, letter: AlertPeerRequest) {
+  async ask({ membership, letters }: PeerRequestLink, to: string, request: AlertPeerRequest) {
     const receiver = membership.find(to)?.card;
     if (receiver === undefined) return undefined;
     try {
-      return await letters.send(receiver, ALERTS, letter);
+      return await letters.send(receiver, ALERTS, request);
     } catch (error) {
       this.#log.info('failed to send alert state to a peer', { to, reason: messageOf(error) });
       return undefined;

@@ -14,7 +14,7 @@ export interface RoleInputs {
   readonly isAlone: boolean;
   readonly hasServer: boolean;
   /** It has channels. */
-  readonly canTell: boolean;
+  readonly canNotify: boolean;
   readonly selfId: string;
   /** Of its zone; none for an agent that does not gossip. */
   readonly members: readonly Pick<MemberView, 'card' | 'state'>[];
@@ -22,13 +22,13 @@ export interface RoleInputs {
 
 /** Deterministic, so members with the same view choose the same notifier. */
 export function alertRole(signs: RoleInputs): AlertRole {
-  const { isAlone, hasServer, canTell, selfId, members } = signs;
+  const { isAlone, hasServer, canNotify, selfId, members } = signs;
   if (!isAlone) return { is: 'rest' };
-  if (members.length === 0) return canTell ? { is: 'tell', isWhole: true } : { is: 'rest' };
+  if (members.length === 0) return canNotify ? { is: 'tell', isWhole: true } : { is: 'rest' };
   const order = notifierRanking(members);
   // A server notifies for its own nodes, but does not know a standalone one.
   if (order.isServed)
-    return canTell && !hasServer ? { is: 'tell', isWhole: false } : { is: 'rest' };
+    return canNotify && !hasServer ? { is: 'tell', isWhole: false } : { is: 'rest' };
   const [first] = order.ids;
   if (first === undefined) return { is: 'rest' };
   return first === selfId ? { is: 'tell', isWhole: true } : { is: 'say', to: first };

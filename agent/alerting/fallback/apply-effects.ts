@@ -13,9 +13,11 @@ export function applyEffects(
   effects: Pick<AlertEffects, 'incidents' | 'told' | 'channels' | 'endedSilenceIds'>,
   nowMs: number,
 ): SavedAlerts {
-  const told = replaced(saved.told, effects.told, toldKey);
+  const notified = replaced(saved.told, effects.told, notificationKey);
   const recent = new Set(
-    told.filter(({ lastMs }) => lastMs > nowMs - REMEMBERED_MS).map(({ incidentId }) => incidentId),
+    notified
+      .filter(({ lastMs }) => lastMs > nowMs - REMEMBERED_MS)
+      .map(({ incidentId }) => incidentId),
   );
   const incidents = replaced(saved.incidents, effects.incidents, ({ id }) => id).filter(
     ({ id, isSettled, closedMs }) =>
@@ -25,13 +27,13 @@ export function applyEffects(
   return {
     lastNumber: saved.lastNumber,
     incidents,
-    told: told.filter(({ incidentId }) => ids.has(incidentId)),
+    told: notified.filter(({ incidentId }) => ids.has(incidentId)),
     channels: replaced(saved.channels, effects.channels, ({ channelId }) => channelId),
     endedSilenceIds: [...new Set([...saved.endedSilenceIds, ...effects.endedSilenceIds])],
   };
 }
 
-function toldKey({ incidentId, channelId }: NotifiedIncident): string {
+function notificationKey({ incidentId, channelId }: NotifiedIncident): string {
   return `${incidentId} ${channelId}`;
 }
 

@@ -67,7 +67,7 @@ export class FallbackAlerting {
   readonly #server: ServerWatch;
   readonly #problems = new ProblemRegistry();
   readonly #post: AlertPeerSender;
-  readonly #telling: FallbackNotifier;
+  readonly #notifier: FallbackNotifier;
   readonly #silences: LocalSilenceStore;
   readonly #asked: MemberAlerts;
   readonly #questions: AlertRequests;
@@ -89,19 +89,19 @@ export class FallbackAlerting {
     this.#isOwing = this.book.unreported !== undefined;
     this.#post = new AlertPeerSender(deps.log);
     this.#silences = new LocalSilenceStore(deps);
-    this.#telling = new FallbackNotifier({
+    this.#notifier = new FallbackNotifier({
       ...deps,
       problems: this.#problems,
       told: () => this.book.told,
       notes: () => this.#notes(),
-      onTold: (told) => {
-        this.book.keep(told);
+      onNotified: (notified) => {
+        this.book.keep(notified);
         this.#spread(this.#members());
       },
     });
     const [silences, post] = [this.#silences, this.#post];
     this.#asked = new MemberAlerts({
-      ...{ book: this.book, post, silences, self: deps.self, telling: this.#telling },
+      ...{ book: this.book, post, silences, self: deps.self, telling: this.#notifier },
       silencePost: new SilenceForwarder({ ...deps, book: silences, post }),
       members: () => this.#members(),
       role: () => this.#role,
@@ -140,20 +140,20 @@ export class FallbackAlerting {
 
   async stop(): Promise<void> {
     this.#cancel();
-    await this.#telling.close();
+    await this.#notifier.close();
   }
 
   #look(): void {
     const { clock, cluster, self } = this.#deps;
-    const letters = cluster.wire?.letters;
-    if (letters !== this.#wire) letters?.serve(ALERTS, (from, body) => this.#hear(from, body));
-    this.#wire = letters;
+    const rpc = cluster.wire?.letters;
+    if (rpc !== this.#wire) rpc?.serve(ALERTS, (from, body) => this.#hear(from, body));
+    this.#wire = rpc;
     this.#server.look();
-    const canTell = this.#plan().channels.length > 0;
-    this.#show(this.#server.tellerState(canTell));
+    const canNotify = this.#plan().channels.length > 0;
+    this.#show(this.#server.notifierState(canNotify));
     const { isAlone, hasServer } = this.#server;
     const members = this.#members();
-    this.#take(alertRole({ isAlone, hasServer, canTell, selfId: self().card.id, members }));
+    this.#take(alertRole({ isAlone, hasServer, canNotify, selfId: self().card.id, members }));
     this.#asked.lookAtSilences();
     this.#act(members);
     this.#cancel = clock.after(LOOK_EVERY_MS, () => this.#look());
@@ -192,8 +192,8 @@ export class FallbackAlerting {
     this.#roleMs = this.#deps.clock.nowMs();
     this.#post.forget();
     if (role.is === 'tell') return;
-    void this.#telling.close().then((hasTold) => {
-      this.#isOwing ||= hasTold;
+    void this.#notifier.close().then((hasNotified) => {
+      this.#isOwing ||= hasNotified;
     });
   }
 
@@ -204,7 +204,7 @@ export class FallbackAlerting {
     if (role.is !== 'tell' || clock.nowMs() - this.#roleMs < SETTLE_MS) return;
     const watched = role.isWhole && members.length > 0 ? members : [self()];
     this.#problems.note(self().card.id, problemsOf(checks()));
-    this.#telling.look(dispatcherSettings(this.#planOf(watched), watched), watched);
+    this.#notifier.look(dispatcherSettings(this.#planOf(watched), watched), watched);
     this.#spread(members);
   }
 
@@ -261,9 +261,9 @@ export class FallbackAlerting {
   }
 
   /** An active notifier continues from the merged state. */
-  async #inherit(told: SavedAlerts): Promise<void> {
-    await this.#telling.close();
-    this.book.keep(mergeSaved(this.book.told, told));
+  async #inherit(notified: SavedAlerts): Promise<void> {
+    await this.#notifier.close();
+    this.book.keep(mergeSaved(this.book.told, notified));
   }
 
   /** What readers should know of a message that no server sends. */

@@ -22,7 +22,7 @@ export class FallbackNotifier {
   readonly #deps: FallbackNotifierDeps;
   readonly #startedMs: number;
   readonly #seen = new Set<string>();
-  #desk: AlertDispatcher | undefined;
+  #dispatcher: AlertDispatcher | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(deps: FallbackNotifierDeps) {
@@ -32,17 +32,17 @@ export class FallbackNotifier {
 
   look(settings: DispatcherSettings, members: readonly MemberView[]): void {
     if (this.#closing !== undefined) return;
-    this.#desk ??= new AlertDispatcher(this.#deps, settings, this.#deps.told());
-    this.#desk.look(settings, this.#see(this.#desk, members));
+    this.#dispatcher ??= new AlertDispatcher(this.#deps, settings, this.#deps.told());
+    this.#dispatcher.look(settings, this.#see(this.#dispatcher, members));
   }
 
   /** @throws {AppError} see `AlertDispatcher.take` */
   take(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
-    if (this.#desk === undefined) {
+    if (this.#dispatcher === undefined) {
       const text = `Incident ${incidentId} has no notifier yet. Try again shortly.`;
       throw new AppError('NOT_FOUND', text);
     }
-    this.#desk.take(incidentId, ack, nodeId);
+    this.#dispatcher.take(incidentId, ack, nodeId);
   }
 
   /**
@@ -50,23 +50,23 @@ export class FallbackNotifier {
    * @returns whether anything may have been sent
    */
   async close(): Promise<boolean> {
-    const desk = this.#desk;
-    if (desk === undefined) {
+    const dispatcher = this.#dispatcher;
+    if (dispatcher === undefined) {
       // Closed by somebody else, who may still wait: what people know is written down after that.
       const isClosing = this.#closing !== undefined;
       await this.#closing;
       return isClosing;
     }
-    this.#desk = undefined;
-    this.#closing = desk.stop();
+    this.#dispatcher = undefined;
+    this.#closing = dispatcher.stop();
     await this.#closing;
     this.#closing = undefined;
     return true;
   }
 
-  #see(desk: AlertDispatcher, members: readonly MemberView[]): ObservedConditions {
+  #see(dispatcher: AlertDispatcher, members: readonly MemberView[]): ObservedConditions {
     const { clock, problems } = this.#deps;
-    const before = desk.problems();
+    const before = dispatcher.problems();
     const ids = new Set(members.map(({ card }) => card.id));
     const isGone = (id: string) => this.#seen.has(id) && !ids.has(id);
     const gone = before.filter(({ nodeId }) => isGone(nodeId ?? '')).map(({ key }) => key);

@@ -40,7 +40,7 @@ export function openRows(known: KnownAlerts, node: RequestedNode): readonly Inci
   const keys = new Set(open.flatMap((one) => one.subjects.map(({ condition }) => condition.key)));
   const alone = node.wrong
     .filter(({ key }) => !keys.has(key))
-    .flatMap((one) => untold(one, heldBy));
+    .flatMap((one) => unnotified(one, heldBy));
   return [...rows, ...alone].sort((one, other) => byWorst(one.severity, other.severity));
 }
 
@@ -102,19 +102,21 @@ function rowOf(
   const checks = new Set(subjects.map(({ condition }) => condition.check));
   const reasons = open.map(({ condition }) => heldBy(condition));
   const held = reasons.every((reason) => reason !== '') ? (reasons[0] ?? '') : '';
-  const toldMs = told.told.filter(({ incidentId }) => incidentId === id).map((one) => one.lastMs);
+  const notifiedMs = told.told
+    .filter(({ incidentId }) => incidentId === id)
+    .map((one) => one.lastMs);
   return {
     ...{ id, title, severity, worst, openedMs, closedMs, ack, held },
     ...{ open: open.length, subjects: subjects.length },
     node: { id: card.id, name: card.name },
     check: checks.size === 1 ? ([...checks][0] ?? null) : null,
-    standing: standingOf(ack !== null, held),
-    toldMs: toldMs.length === 0 ? null : Math.max(...toldMs),
+    standing: statusOf(ack !== null, held),
+    toldMs: notifiedMs.length === 0 ? null : Math.max(...notifiedMs),
   };
 }
 
 /** A problem that has not lasted long enough for a notification. */
-function untold(condition: Condition, heldBy: HeldText): readonly IncidentRow[] {
+function unnotified(condition: Condition, heldBy: HeldText): readonly IncidentRow[] {
   const { severity, check, nodeId, nodeName, sinceMs } = condition;
   if (severity === 'ok') return [];
   const held = heldBy(condition);
@@ -124,12 +126,12 @@ function untold(condition: Condition, heldBy: HeldText): readonly IncidentRow[] 
       ...{ id: '', title: `${check} is ${severity} on ${nodeName}`, severity, worst, check, held },
       ...{ openedMs: sinceMs, closedMs: null, open: 1, subjects: 1, ack: null, toldMs: null },
       node: { id: nodeId ?? '', name: nodeName },
-      standing: standingOf(false, held),
+      standing: statusOf(false, held),
     },
   ];
 }
 
-function standingOf(isTaken: boolean, held: string): IncidentRow['standing'] {
+function statusOf(isTaken: boolean, held: string): IncidentRow['standing'] {
   if (isTaken) return 'acknowledged';
   return held === '' ? 'needs-you' : 'held';
 }

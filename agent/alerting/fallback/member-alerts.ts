@@ -79,10 +79,10 @@ export class MemberAlerts {
     const { live, post, role, self, telling } = this.#deps;
     const [present, now] = [live(), role()];
     if (now.is === 'tell') return telling.take(incidentId, ack, self().card.id);
-    const letter = { kind: 'take', incidentId, ack } as const;
+    const request = { kind: 'take', incidentId, ack } as const;
     const answer =
       now.is === 'say' && present !== undefined
-        ? await post.ask(present, now.to, letter)
+        ? await post.ask(present, now.to, request)
         : 'No fallback notifier or server is available.';
     if (answer === true) return;
     const why = typeof answer === 'string' ? answer : 'The fallback notifier is not responding.';

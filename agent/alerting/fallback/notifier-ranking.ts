@@ -17,13 +17,13 @@ export interface NotifierRanking {
 export function notifierRanking(
   members: readonly Pick<MemberView, 'card' | 'state'>[],
 ): NotifierRanking {
-  const tellers = members
+  const notifiers = members
     .filter(({ state }) => state === 'alive' || state === 'suspect')
     .filter(({ card }) => card.teller !== 'none')
     .map(({ card }) => ({ id: card.id, teller: card.teller, rank: rankOf(card) }))
     .sort((one, other) => one.rank - other.rank || (one.id < other.id ? -1 : 1));
   return {
-    isServed: tellers.some(({ teller }) => teller === 'served'),
-    ids: tellers.map(({ id }) => id),
+    isServed: notifiers.some(({ teller }) => teller === 'served'),
+    ids: notifiers.map(({ id }) => id),
   };
 }

@@ -36,8 +36,8 @@ export class ServerWatch {
   }
 
   /** The state to advertise. An agent that has just started advertises none. */
-  tellerState(canTell: boolean): NotifierState {
-    if (!canTell) return 'none';
+  notifierState(canNotify: boolean): NotifierState {
+    if (!canNotify) return 'none';
     if (this.isAlone) return 'alone';
     return this.#servedMs === undefined ? 'none' : 'served';
   }

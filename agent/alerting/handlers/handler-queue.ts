@@ -36,8 +36,8 @@ export interface HandlerReport {
 const TIMEOUT_MS = 30_000;
 const WAITING_MAX = 100;
 /** A handler of checks may run every second; nobody reads that on a timeline. */
-const TOLD_EVERY_MS = 60_000;
-const TOLD_LENGTH = 300;
+const REPORT_INTERVAL_MS = 60_000;
+const REPORTED_LENGTH = 300;
 
 /** One handler with what waits for it. Whatever it does wrong stays here. */
 export class HandlerQueue {
@@ -53,8 +53,8 @@ export class HandlerQueue {
   #handled = 0;
   #failed = 0;
   #dropped = 0;
-  #toldMs = Number.NEGATIVE_INFINITY;
-  #untold = 0;
+  #reportedMs = Number.NEGATIVE_INFINITY;
+  #unreported = 0;
 
   constructor(tools: HandlerTools, packed: PackedHandler) {
     this.#tools = tools;
@@ -147,15 +147,15 @@ export class HandlerQueue {
   /** Reports the last result and the number of runs since the previous report. */
   #tell(): void {
     const { clock, ran } = this.#tools;
-    this.#untold += 1;
-    if (clock.nowMs() - this.#toldMs < TOLD_EVERY_MS) return;
+    this.#unreported += 1;
+    if (clock.nowMs() - this.#reportedMs < REPORT_INTERVAL_MS) return;
     const { state, text } = this.#last;
     const [line = ''] = text.trim().split('\n', 1);
-    const often = this.#untold === 1 ? '' : ` ${this.#untold} times`;
+    const often = this.#unreported === 1 ? '' : ` ${this.#unreported} times`;
     const end = `${state === 'error' ? ', which failed' : ''}${line === '' ? '' : `: ${line}`}`;
-    ran(`ran the handler ${this.#packed.id}${often}${end}`.slice(0, TOLD_LENGTH));
-    this.#toldMs = clock.nowMs();
-    this.#untold = 0;
+    ran(`ran the handler ${this.#packed.id}${often}${end}`.slice(0, REPORTED_LENGTH));
+    this.#reportedMs = clock.nowMs();
+    this.#unreported = 0;
   }
 
   #fail(error: unknown): void {

@@ -24,7 +24,7 @@ export interface ClusterClient {
   changeZone(zone: string): Promise<Pick<ClusterStatus, 'state' | 'reason'>>;
   reloadZoneKey(zone: string): Promise<void>;
   clusterEvents(): Promise<readonly ClusterEvent[]>;
-  tellEvent(type: string, payload: string): Promise<ClusterEvent>;
+  broadcastEvent(type: string, payload: string): Promise<ClusterEvent>;
 }
 
 /** A join tries each address of a name in turn, and a leave is broadcast for several seconds. */
@@ -55,6 +55,6 @@ export function createClusterClient(call: CallAgent): ClusterClient {
       await post(`/v1/zones/${encodeURIComponent(zone)}/reload-key`);
     },
     clusterEvents: () => get('/v1/events'),
-    tellEvent: (type, payload) => post('/v1/events', { type, payload }),
+    broadcastEvent: (type, payload) => post('/v1/events', { type, payload }),
   };
 }

@@ -77,7 +77,7 @@ export const CLUSTER_ROUTES: readonly Route[] = [
     path: /^\/v1\/events$/,
     answer(api, _name, body) {
       const { type, payload } = formOf(telling, body, '{"type": "deploy", "payload": "…"}');
-      return api.tellEvent(type, payload);
+      return api.broadcastEvent(type, payload);
     },
   },
 ];

@@ -69,7 +69,7 @@ export const ORIGINAL_CLUSTER_ROUTES: readonly Route[] = [
     answer(api, _name, body) {
       const type = new URLSearchParams(body).get('event_type');
       if (type === null) throw new AppError('INVALID', 'Expected a form with event_type.');
-      api.tellEvent(type, '');
+      api.broadcastEvent(type, '');
       return true;
     },
   },

@@ -21,7 +21,7 @@ export interface CheckReporterDeps {
   readonly explain: (id: string) => Promise<CheckExplanation>;
 }
 
-interface Told {
+interface Reported {
   /** Digest of the fields that are reported immediately. */
   readonly news: string;
   readonly text: string;
@@ -43,7 +43,7 @@ const WELL_TEXT_MS = 300_000;
  */
 export class CheckReporter {
   readonly #deps: CheckReporterDeps;
-  readonly #told = new Map<string, Told>();
+  readonly #reported = new Map<string, Reported>();
   /** When each output change is due. */
   readonly #dueMs = new Map<string, number>();
   readonly #why = new Map<string, Why>();
@@ -56,14 +56,14 @@ export class CheckReporter {
 
   /** Whoever listens knows nothing any more. */
   forget(): void {
-    this.#told.clear();
+    this.#reported.clear();
   }
 
   /** Scans all checks for unreported ones. */
   look(): void {
     const present = this.#deps.reports();
     const ids = new Set(present.map(({ id }) => id));
-    for (const id of this.#told.keys()) if (!ids.has(id)) this.#drop(id);
+    for (const id of this.#reported.keys()) if (!ids.has(id)) this.#drop(id);
     for (const report of present) this.changed(report, []);
   }
 
@@ -73,9 +73,9 @@ export class CheckReporter {
    */
   changed(report: CheckReport, events: readonly CheckHistoryEntry[]): void {
     const { id } = report;
-    const told = this.#told.get(id);
-    if (events.length > 0 || told?.news !== newsOf(report)) this.#tell(report, events);
-    else if (told.text !== textOf(report)) this.#tellLater(report, told.atMs);
+    const reported = this.#reported.get(id);
+    if (events.length > 0 || reported?.news !== urgentFieldsOf(report)) this.#tell(report, events);
+    else if (reported.text !== textOf(report)) this.#reportLater(report, reported.atMs);
     if (isProblem(report.state)) this.#askWhy(report);
     else this.#why.delete(id);
   }
@@ -91,7 +91,7 @@ export class CheckReporter {
     const why = this.#why.get(id);
     const json = why?.problem === problemOf(report) ? why.json : '';
     const atMs = this.#deps.clock.nowMs();
-    this.#told.set(id, { news: newsOf(report), text: textOf(report), atMs });
+    this.#reported.set(id, { news: urgentFieldsOf(report), text: textOf(report), atMs });
     this.#dueMs.delete(id);
     this.#deps.sink.add('checkEvents', ...events);
     this.#deps.sink.add('checks', statusOf(report, json));
@@ -117,9 +117,9 @@ export class CheckReporter {
       });
   }
 
-  #tellLater({ id, state }: CheckReport, toldMs: number): void {
+  #reportLater({ id, state }: CheckReport, reportedMs: number): void {
     if (this.#dueMs.has(id)) return;
-    const dueMs = toldMs + (isProblem(state) ? PROBLEM_TEXT_MS : WELL_TEXT_MS);
+    const dueMs = reportedMs + (isProblem(state) ? PROBLEM_TEXT_MS : WELL_TEXT_MS);
     this.#dueMs.set(id, dueMs);
     if (dueMs < this.#armedMs) this.#arm(dueMs);
   }
@@ -128,10 +128,10 @@ export class CheckReporter {
     this.#cancel?.();
     this.#armedMs = dueMs;
     const delayMs = Math.max(0, dueMs - this.#deps.clock.nowMs());
-    this.#cancel = this.#deps.clock.after(delayMs, () => this.#tellDue());
+    this.#cancel = this.#deps.clock.after(delayMs, () => this.#reportDue());
   }
 
-  #tellDue(): void {
+  #reportDue(): void {
     this.#cancel = undefined;
     this.#armedMs = Number.POSITIVE_INFINITY;
     const nowMs = this.#deps.clock.nowMs();
@@ -143,14 +143,14 @@ export class CheckReporter {
   }
 
   #drop(id: string): void {
-    this.#told.delete(id);
+    this.#reported.delete(id);
     this.#dueMs.delete(id);
     this.#why.delete(id);
   }
 }
 
 /** Fields whose changes are reported immediately. */
-function newsOf({ state, sinceMs, applies, isFlapping, soft }: CheckReport): string {
+function urgentFieldsOf({ state, sinceMs, applies, isFlapping, soft }: CheckReport): string {
   const trying = soft === null ? '' : `${soft.state} ${soft.attempt}`;
   return `${state} ${sinceMs} ${applies} ${isFlapping} ${trying}`;
 }

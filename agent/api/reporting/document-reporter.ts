@@ -33,7 +33,7 @@ const NAMES = ['id', 'name'];
 /** Reports each configuration document when it changes. */
 export class DocumentReporter {
   readonly #deps: DocumentReporterDeps;
-  readonly #told = new Map<string, string>();
+  readonly #reported = new Map<string, string>();
 
   constructor(deps: DocumentReporterDeps) {
     this.#deps = deps;
@@ -41,37 +41,37 @@ export class DocumentReporter {
 
   /** Whoever listens knows nothing any more: the next `tell` of each kind says everything. */
   forget(): void {
-    this.#told.clear();
+    this.#reported.clear();
   }
 
   /** Something of this kind may have changed. */
   tell(kind: DocumentKind): void {
     if (isSingle(kind)) {
-      this.#tellOne(kind, '', this.#deps.sources[kind]());
+      this.#reportOne(kind, '', this.#deps.sources[kind]());
       return;
     }
     const present = this.#deps.sources[kind]();
     const keys = present.map(keyOf).filter((key) => key !== '');
-    for (const one of present) this.#tellOne(kind, keyOf(one), one);
+    for (const one of present) this.#reportOne(kind, keyOf(one), one);
     const kept = new Set(keys);
-    for (const place of this.#told.keys()) {
+    for (const place of this.#reported.keys()) {
       const [ofKind, key = ''] = place.split(' ', 2);
-      if (ofKind === kind && key !== ALL_KEYS && !kept.has(key)) this.#told.delete(place);
+      if (ofKind === kind && key !== ALL_KEYS && !kept.has(key)) this.#reported.delete(place);
     }
-    this.#tellText(kind, ALL_KEYS, JSON.stringify([...keys].sort()));
+    this.#reportOutput(kind, ALL_KEYS, JSON.stringify([...keys].sort()));
   }
 
-  #tellOne(kind: DocumentKind, key: string, content: object): void {
+  #reportOne(kind: DocumentKind, key: string, content: object): void {
     const json = fitting(content);
     if (json.length > DOCUMENT_LENGTH_MAX || readDocument(kind, json) === undefined) {
       this.#deps.log.warn('failed to report a document', { kind, key, length: json.length });
-    } else this.#tellText(kind, key, json);
+    } else this.#reportOutput(kind, key, json);
   }
 
-  #tellText(kind: DocumentKind, key: string, json: string): void {
+  #reportOutput(kind: DocumentKind, key: string, json: string): void {
     const place = `${kind} ${key}`;
-    if (this.#told.get(place) === json) return;
-    this.#told.set(place, json);
+    if (this.#reported.get(place) === json) return;
+    this.#reported.set(place, json);
     this.#deps.sink.add('documents', { kind, key, json });
   }
 }

@@ -16,8 +16,8 @@ import { DOCUMENT_LENGTH_MAX } from '@/common/protocol/node-document';
 
 /** Characters, with room for the rest of the document or the answer. */
 const GONE_LENGTH_MAX = DOCUMENT_LENGTH_MAX / 2;
-const ACCUSATIONS_TOLD = 4;
-const HELPERS_TOLD = 4;
+const SUSPICIONS_MAX = 4;
+const REPORTED_HELPERS_MAX = 4;
 const SEEN_LENGTH_MAX = RESPONSE_LENGTH_MAX - 2_000;
 
 /**
@@ -53,10 +53,10 @@ export function roundTripsDocument(
   const heard = (membership?.members() ?? [])
     .filter(({ heardMs, state }) => state === 'alive' && (heardMs ?? 0) >= sinceWallMs)
     .sort((a, b) => (b.heardMs ?? 0) - (a.heardMs ?? 0));
-  const told = heard.flatMap(({ card, roundTripMs }) =>
+  const reported = heard.flatMap(({ card, roundTripMs }) =>
     roundTripMs === null ? [] : [[card.id, rounded(roundTripMs)] as const],
   );
-  return { ms: Object.fromEntries(told.slice(0, ROUND_TRIPS_REPORTED_MAX)) };
+  return { ms: Object.fromEntries(reported.slice(0, ROUND_TRIPS_REPORTED_MAX)) };
 }
 
 /** Its list, for who asks: where it is too long, those that are alive are left out first. */
@@ -85,10 +85,10 @@ function fitting<Item>(items: readonly Item[], lengthMax: number): Item[] {
 function goneOf({ card, state, sinceMs, accusations }: MemberView): GoneMember[] {
   if (state === 'alive') return [];
   const { id, name, zone, incarnation } = card;
-  const told = accusations
-    .slice(0, ACCUSATIONS_TOLD)
-    .map((one) => ({ ...one, helpers: one.helpers.slice(0, HELPERS_TOLD) }));
-  return [{ id, name, zone, state, sinceMs, incarnation, accusations: told }];
+  const reported = accusations
+    .slice(0, SUSPICIONS_MAX)
+    .map((one) => ({ ...one, helpers: one.helpers.slice(0, REPORTED_HELPERS_MAX) }));
+  return [{ id, name, zone, state, sinceMs, incarnation, accusations: reported }];
 }
 
 function statesOf(gone: readonly MemberView[]) {

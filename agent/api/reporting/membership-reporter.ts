@@ -67,8 +67,8 @@ export class MembershipReporter {
     changed('membership');
     let isAnyReached = false;
     for (const [id, arrivedMs] of this.#arrivedMs) {
-      const heardMs = cluster.membership?.find(id)?.heardMs ?? Number.NEGATIVE_INFINITY;
-      const isReached = heardMs >= arrivedMs;
+      const seenMs = cluster.membership?.find(id)?.heardMs ?? Number.NEGATIVE_INFINITY;
+      const isReached = seenMs >= arrivedMs;
       isAnyReached ||= isReached;
       if (isReached || clock.wallMs() - arrivedMs > ROUND_TRIPS_MS) this.#arrivedMs.delete(id);
     }

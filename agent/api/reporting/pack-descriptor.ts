@@ -24,7 +24,7 @@ export function packDescriptorOf(pack: Pack): PackDescriptor {
     directories: directories.slice(0, LIMITS.directories).map(({ level, path }) => {
       return { level, path: cut(path, 4_096) };
     }),
-    parameters: parameters.slice(0, LIMITS.parameters).map(parameterTold),
+    parameters: parameters.slice(0, LIMITS.parameters).map(reportedParameter),
     files: filesOf(pack).slice(0, LIMITS.files),
     notLoaded: notLoaded.slice(0, LIMITS.notLoaded).map((path) => cut(path, 4_096)),
   };
@@ -38,9 +38,9 @@ export function packErrorsOf({ faults }: PackTree): ReportedPackErrors {
   };
 }
 
-function parameterTold({ name, definition, value, level, place, hides }: PackParameter) {
+function reportedParameter({ name, definition, value, level, place, hides }: PackParameter) {
   const isSecret = definition.secret === true;
-  const told = (one: unknown, lengthMax = 4_096) =>
+  const reported = (one: unknown, lengthMax = 4_096) =>
     isSecret ? '' : cut(yamlText(redactValue(one)), lengthMax);
   return {
     name,
@@ -48,14 +48,14 @@ function parameterTold({ name, definition, value, level, place, hides }: PackPar
     help: cut(definition.help, 1_024),
     unit: definition.unit ?? '',
     isSecret,
-    value: told(value),
-    default: told(definition.default),
+    value: reported(value),
+    default: reported(definition.default),
     level,
     place: cut(place, 4_096),
     hides: hides.slice(0, LIMITS.hides).map((weaker) => ({
       level: weaker.level,
       place: cut(weaker.place, 4_096),
-      value: told(weaker.value, 256),
+      value: reported(weaker.value, 256),
     })),
   };
 }

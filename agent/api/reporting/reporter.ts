@@ -27,8 +27,8 @@ export class Reporter {
   readonly #deps: ReporterDeps;
   readonly #documents: DocumentReporter;
   readonly #checks: CheckReporter;
-  #toldMs = Number.NEGATIVE_INFINITY;
-  #toldAllMs = Number.NEGATIVE_INFINITY;
+  #reportedMs = Number.NEGATIVE_INFINITY;
+  #fullReportMs = Number.NEGATIVE_INFINITY;
   #cancelAgain: Cancel | undefined;
   readonly #dirty = new Set<DocumentKind>();
   #cancelSoon: Cancel | undefined;
@@ -55,7 +55,7 @@ export class Reporter {
   tellAll(): void {
     if (this.#cancelAgain !== undefined) return;
     const { clock } = this.#deps;
-    const delayMs = this.#toldAllMs + ALL_EVERY_MS - clock.nowMs();
+    const delayMs = this.#fullReportMs + ALL_EVERY_MS - clock.nowMs();
     if (delayMs <= 0) this.#tellAll();
     else this.#cancelAgain = clock.after(delayMs, () => this.#tellAll());
   }
@@ -65,8 +65,8 @@ export class Reporter {
     this.#dirty.add(kind);
     if (this.#cancelSoon !== undefined) return;
     const { clock } = this.#deps;
-    const restMs = this.#toldMs + APART_MS - clock.nowMs();
-    this.#cancelSoon = clock.after(Math.max(SOON_MS, restMs), () => this.#tellDirty());
+    const restMs = this.#reportedMs + APART_MS - clock.nowMs();
+    this.#cancelSoon = clock.after(Math.max(SOON_MS, restMs), () => this.#reportDirty());
   }
 
   /** Other packs are in force, and with them other checks. */
@@ -81,9 +81,9 @@ export class Reporter {
     this.#checks.stop();
   }
 
-  #tellDirty(): void {
+  #reportDirty(): void {
     this.#cancelSoon = undefined;
-    this.#toldMs = this.#deps.clock.nowMs();
+    this.#reportedMs = this.#deps.clock.nowMs();
     const kinds = [...this.#dirty];
     this.#dirty.clear();
     for (const kind of kinds) this.#documents.tell(kind);
@@ -91,7 +91,7 @@ export class Reporter {
 
   #tellAll(): void {
     this.#cancelAgain = undefined;
-    this.#toldAllMs = this.#deps.clock.nowMs();
+    this.#fullReportMs = this.#deps.clock.nowMs();
     this.#documents.forget();
     this.#checks.forget();
     for (const kind of DOCUMENT_KINDS) this.#documents.tell(kind);

@@ -33,12 +33,12 @@ export function rulesDescriptorOf(
 
 /** Of a file that is too large for a document each `why` goes, then evidence. */
 function fitting(card: RulesDescriptor): RulesDescriptor {
-  let told = card;
+  let reported = card;
   for (const count of [REPORTED_DIFFERENCES_MAX, 1, 0]) {
-    if (JSON.stringify(told).length <= DOCUMENT_LENGTH_MAX) break;
-    told = { ...card, rules: card.rules.map((rule) => shortened(rule, count)) };
+    if (JSON.stringify(reported).length <= DOCUMENT_LENGTH_MAX) break;
+    reported = { ...card, rules: card.rules.map((rule) => shortened(rule, count)) };
   }
-  return told;
+  return reported;
 }
 
 function shortened({ title, ...rule }: ReportedRule, count: number): ReportedRule {

@@ -15,7 +15,7 @@ export function incidentLines(
   const more = members.length - MEMBERS_SHOWN;
   return [
     out.paint('bold', `#${id} ${title}`),
-    standing(incident, nowMs),
+    status(incident, nowMs),
     ...section('Alerts', members.slice(0, MEMBERS_SHOWN).map(memberLine)),
     ...(more > 0 ? [`  and ${more} more`] : []),
     ...section(
@@ -38,7 +38,7 @@ export function incidentLines(
   }
 }
 
-function standing({ ack, closedMs, held, openedMs, severity }: IncidentDetail, nowMs: number) {
+function status({ ack, closedMs, held, openedMs, severity }: IncidentDetail, nowMs: number) {
   const lasted = formatDuration((closedMs ?? nowMs) - openedMs);
   if (closedMs !== null) return `resolved ${formatAgo(closedMs, nowMs)}, after ${lasted}`;
   const people = ack === null ? held : `acknowledged by ${ack.by}`;

@@ -66,10 +66,10 @@ export class BroadcastMerger {
   }
 
   /** @param isSpread false for what all others of the zone know already */
-  learn(news: Broadcast, isSpread = true): MergeResult {
-    const learned = this.#take(news, isSpread);
+  learn(broadcast: Broadcast, isSpread = true): MergeResult {
+    const learned = this.#take(broadcast, isSpread);
     if (learned === 'new') this.#parts.counters.newsLearned += 1;
-    if (learned === 'known' && news.kind !== 'accused') this.#parts.mail.heard(news);
+    if (learned === 'known' && broadcast.kind !== 'accused') this.#parts.mail.heard(broadcast);
     if (learned === 'stale') this.#parts.counters.newsStale += 1;
     return learned;
   }
@@ -90,75 +90,76 @@ export class BroadcastMerger {
   }
 
   /** The correction for a stale broadcast. */
-  better(news: Broadcast): Broadcast | undefined {
+  better(broadcast: Broadcast): Broadcast | undefined {
     const { own, roster } = this.#parts;
-    const subject = subjectOf(news);
+    const subject = subjectOf(broadcast);
     if (subject === own.card.id) return own.left ?? own.news;
     const member = roster.get(subject);
     return member?.left ?? member?.news;
   }
 
-  #take(news: Broadcast, isSpread: boolean): MergeResult {
-    switch (news.kind) {
+  #take(broadcast: Broadcast, isSpread: boolean): MergeResult {
+    switch (broadcast.kind) {
       case 'alive':
-        return this.#alive(news, isSpread);
+        return this.#alive(broadcast, isSpread);
       case 'left':
-        return this.#left(news, isSpread);
+        return this.#left(broadcast, isSpread);
       case 'accused':
-        return this.#accused(news);
+        return this.#accused(broadcast);
       case 'event':
-        return this.#event(news, isSpread);
+        return this.#event(broadcast, isSpread);
     }
   }
 
-  #alive(news: MetadataBroadcast, isSpread: boolean): MergeResult {
+  #alive(broadcast: MetadataBroadcast, isSpread: boolean): MergeResult {
     const { mail, own, roster } = this.#parts;
-    if (news.card.id === own.card.id) return this.#ofSelf(news);
-    const known = roster.get(news.card.id);
-    const isOld = known === undefined ? null : this.#isOld(news, known);
+    if (broadcast.card.id === own.card.id) return this.#ofSelf(broadcast);
+    const known = roster.get(broadcast.card.id);
+    const isOld = known === undefined ? null : this.#isOld(broadcast, known);
     if (isOld !== null) return isOld;
-    const reason = this.#objection(news, known);
+    const reason = this.#objection(broadcast, known);
     if (reason !== null) return this.#drop(reason);
-    if (known === undefined) this.#join(news);
-    else this.#update(known, news);
-    if (isSpread) mail.spread(news);
+    if (known === undefined) this.#join(broadcast);
+    else this.#update(known, broadcast);
+    if (isSpread) mail.spread(broadcast);
     return 'new';
   }
 
-  #ofSelf(news: MetadataBroadcast): MergeResult {
+  #ofSelf(broadcast: MetadataBroadcast): MergeResult {
     const { own, twin } = this.#parts;
-    const order = compareMetadata(news, own.news);
+    const order = compareMetadata(broadcast, own.news);
     // No two runs share an incarnation: else whoever has the one would not miss the other.
-    const isShared = order < 0 && news.card.incarnation === own.card.incarnation;
+    const isShared = order < 0 && broadcast.card.incarnation === own.card.incarnation;
     if (order < 0 && !isShared) return 'stale';
-    if (order === 0 && Buffer.compare(news.signature, own.news.signature) === 0) return 'known';
-    if (!this.#deps.keys.verify(news, news.lineage)) return this.#drop('signature');
-    twin.hear(news);
+    if (order === 0 && Buffer.compare(broadcast.signature, own.news.signature) === 0)
+      return 'known';
+    if (!this.#deps.keys.verify(broadcast, broadcast.lineage)) return this.#drop('signature');
+    twin.hear(broadcast);
     return 'known';
   }
 
   /** Of one that is only remembered from the last run, its last card is new as well. */
-  #isOld(news: MetadataBroadcast, known: Member): MergeResult | null {
-    const order = compareMetadata(news, known.news);
+  #isOld(broadcast: MetadataBroadcast, known: Member): MergeResult | null {
+    const order = compareMetadata(broadcast, known.news);
     if (order < 0) return 'stale';
     if (order === 0) return known.isRemembered ? null : 'known';
     const { left } = known;
-    return left !== null && news.card.incarnation <= left.incarnation ? 'stale' : null;
+    return left !== null && broadcast.card.incarnation <= left.incarnation ? 'stale' : null;
   }
 
-  #objection(news: MetadataBroadcast, known: Member | undefined): DropReason | null {
-    const { card, lineage } = news;
+  #objection(broadcast: MetadataBroadcast, known: Member | undefined): DropReason | null {
+    const { card, lineage } = broadcast;
     const { horizon, strangers } = this.#parts;
     if (known === undefined && !horizon.sees(card)) return 'zone';
     if (!speaksWith(card)) return 'protocol';
     if (known === undefined && !strangers.hasRoomFor(card)) return 'full';
-    return this.#deps.keys.verify(news, lineage) ? null : 'signature';
+    return this.#deps.keys.verify(broadcast, lineage) ? null : 'signature';
   }
 
-  #join(news: MetadataBroadcast): void {
+  #join(broadcast: MetadataBroadcast): void {
     const { history, roster } = this.#parts;
-    roster.add(new Member(news, this.#deps.clock.nowMs()));
-    history.add(news.card, 'joined', '');
+    roster.add(new Member(broadcast, this.#deps.clock.nowMs()));
+    history.add(broadcast.card, 'joined', '');
   }
 
   #update(member: Member, news: MetadataBroadcast): void {
@@ -187,69 +188,70 @@ export class BroadcastMerger {
     else if (state === 'dead') onReturned(member);
   }
 
-  #left(news: LeftBroadcast, isSpread: boolean): MergeResult {
+  #left(broadcast: LeftBroadcast, isSpread: boolean): MergeResult {
     const { history, judge, mail, own, roster } = this.#parts;
-    if (news.id === own.card.id) return this.#leftOfSelf(news);
-    const member = roster.get(news.id);
+    if (broadcast.id === own.card.id) return this.#leftOfSelf(broadcast);
+    const member = roster.get(broadcast.id);
     if (member === undefined || member.state === 'left') return 'known';
-    if (news.incarnation < member.incarnation) return 'stale';
+    if (broadcast.incarnation < member.incarnation) return 'stale';
     // A master key is one zone's.
-    const mayTell = news.by === 'itself' || !roster.isStranger(member);
-    const isSigned = mayTell && this.#deps.keys.verify(news, member.news.lineage);
+    const maySend = broadcast.by === 'itself' || !roster.isStranger(member);
+    const isSigned = maySend && this.#deps.keys.verify(broadcast, member.news.lineage);
     if (!isSigned) return this.#drop('signature');
     const { state } = member;
     judge.close(member);
-    member.left = news;
+    member.left = broadcast;
     member.isRemembered = false;
     roster.change(member, { state: 'left', nowMs: this.#deps.clock.nowMs() });
     history.add(
       member.news.card,
       'left',
-      `${state} → left${news.by === 'master' ? ': removed' : ''}`,
+      `${state} → left${broadcast.by === 'master' ? ': removed' : ''}`,
     );
-    if (isSpread) mail.spread(news);
+    if (isSpread) mail.spread(broadcast);
     return 'new';
   }
 
-  #leftOfSelf(news: LeftBroadcast): MergeResult {
+  #leftOfSelf(broadcast: LeftBroadcast): MergeResult {
     const { onEvicted, own } = this.#parts;
     if (own.left !== null) return 'known';
-    if (news.incarnation < own.card.incarnation) return 'stale';
-    if (!this.#deps.keys.verify(news, own.news.lineage)) return this.#drop('signature');
-    if (news.by === 'master') onEvicted();
-    else own.raise(news.incarnation + 1);
-    return news.by === 'master' ? 'known' : 'stale';
+    if (broadcast.incarnation < own.card.incarnation) return 'stale';
+    if (!this.#deps.keys.verify(broadcast, own.news.lineage)) return this.#drop('signature');
+    if (broadcast.by === 'master') onEvicted();
+    else own.raise(broadcast.incarnation + 1);
+    return broadcast.by === 'master' ? 'known' : 'stale';
   }
 
-  #accused(news: SuspectBroadcast): MergeResult {
+  #accused(broadcast: SuspectBroadcast): MergeResult {
     const { own, roster, strangers } = this.#parts;
-    const { accuser, failure, incarnation, subject } = news.accusation;
-    if (subject === own.card.id) return this.#accusedSelf(news);
+    const { accuser, failure, incarnation, subject } = broadcast.accusation;
+    if (subject === own.card.id) return this.#accusedSelf(broadcast);
     const member = roster.get(subject);
     const isJudged = failure === 'judged';
-    if (accuser === own.card.id && !isJudged) return this.#accusedByMe(news, member);
+    if (accuser === own.card.id && !isJudged) return this.#accusedByMe(broadcast, member);
     if (member === undefined || member.isRemembered || incarnation > member.incarnation) {
       return 'behind';
     }
     if (incarnation < member.incarnation || member.state === 'left') return 'stale';
     if (member.state === 'dead') return 'known';
-    return isJudged ? strangers.sentence(member, news) : this.#charge(member, news);
+    return isJudged ? strangers.sentence(member, broadcast) : this.#charge(member, broadcast);
   }
 
-  #accusedSelf(news: SuspectBroadcast): MergeResult {
+  #accusedSelf(broadcast: SuspectBroadcast): MergeResult {
     const { own } = this.#parts;
-    const { accuser, incarnation } = news.accusation;
+    const { accuser, incarnation } = broadcast.accusation;
     if (incarnation > own.card.incarnation) return 'behind';
     if (incarnation < own.card.incarnation) return 'stale';
-    return own.refute(incarnation, accuser, this.#isReproach(news)) ? 'stale' : 'known';
+    return own.refute(incarnation, accuser, this.#isReproach(broadcast)) ? 'stale' : 'known';
   }
 
   /** Whoever has the zone's key can write accusations; only a witness says that this agent is slow. */
-  #isReproach(news: SuspectBroadcast): boolean {
+  #isReproach(broadcast: SuspectBroadcast): boolean {
     const { limit, roster } = this.#parts;
-    const { accuser } = news.accusation;
+    const { accuser } = broadcast.accusation;
     const witness = roster.get(accuser);
-    const isProven = witness !== undefined && this.#deps.keys.verify(news, witness.news.lineage);
+    const isProven =
+      witness !== undefined && this.#deps.keys.verify(broadcast, witness.news.lineage);
     return isProven && limit.reproach(accuser, this.#deps.clock.nowMs());
   }
 
@@ -258,9 +260,9 @@ export class BroadcastMerger {
     return member !== undefined && accusation.incarnation < member.incarnation ? 'stale' : 'known';
   }
 
-  #charge(member: Member, news: SuspectBroadcast): MergeResult {
+  #charge(member: Member, broadcast: SuspectBroadcast): MergeResult {
     const { judge, limit, roster } = this.#parts;
-    const { accuser, failure } = news.accusation;
+    const { accuser, failure } = broadcast.accusation;
     // Hearsay would fill the case, and leave no room for those who tried by themselves.
     if (failure === 'told') return this.#drop('accuser');
     if (member.suspicion?.hasAccuser(accuser) || member.suspicion?.isFull) return 'known';
@@ -269,26 +271,26 @@ export class BroadcastMerger {
     // The dead accuse nobody: who is out of reach may well be the one that reaches nobody.
     const isAbroad = roster.isStranger(witness) || roster.isStranger(member);
     if (!isPresent(witness.state) || isAbroad) return this.#drop('accuser');
-    if (!this.#deps.keys.verify(news, witness.news.lineage)) return this.#drop('signature');
+    if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
     const nowMs = this.#deps.clock.nowMs();
     if (!limit.open(accuser, roster.presentCount, nowMs)) return this.#drop('accuser');
-    judge.hear(member, news);
+    judge.hear(member, broadcast);
     return 'new';
   }
 
-  #event(news: EventBroadcast, isSpread: boolean): MergeResult {
+  #event(broadcast: EventBroadcast, isSpread: boolean): MergeResult {
     const { events, mail, own, roster } = this.#parts;
-    const { from } = news.event;
-    if (events.recognise(news)) return 'known';
+    const { from } = broadcast.event;
+    if (events.recognise(broadcast)) return 'known';
     const sender = from === own.card.id ? own.news : roster.get(from)?.news;
     if (sender !== undefined && sender.card.zone !== own.card.zone) return this.#drop('zone');
     const teller = sender === undefined ? UNKNOWN : from;
     if (!events.isWelcome(teller)) return this.#drop('sender');
     // Who joins late never knew a sender that is gone by then; of one that is known its newest key counts.
-    const { lineage } = sender ?? news;
-    if (!this.#deps.keys.verify(news, lineage)) return this.#drop('signature');
-    events.add(news, teller);
-    if (isSpread) mail.spread(news, RANKS.other);
+    const { lineage } = sender ?? broadcast;
+    if (!this.#deps.keys.verify(broadcast, lineage)) return this.#drop('signature');
+    events.add(broadcast, teller);
+    if (isSpread) mail.spread(broadcast, RANKS.other);
     return 'new';
   }
 

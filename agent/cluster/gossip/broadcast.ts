@@ -6,30 +6,30 @@ export type SuspectBroadcast = Extract<Broadcast, { readonly kind: 'accused' }>;
 export type EventBroadcast = Extract<Broadcast, { readonly kind: 'event' }>;
 
 /** A broadcast's subject. A later broadcast with the same key replaces it. */
-export function broadcastKey(news: Broadcast): string {
-  switch (news.kind) {
+export function broadcastKey(broadcast: Broadcast): string {
+  switch (broadcast.kind) {
     case 'alive':
-      return news.card.id;
+      return broadcast.card.id;
     case 'left':
-      return news.id;
+      return broadcast.id;
     case 'accused':
-      return suspectKey(news.accusation.subject, news.accusation.accuser);
+      return suspectKey(broadcast.accusation.subject, broadcast.accusation.accuser);
     case 'event':
-      return `${news.event.from} ${news.event.id}`;
+      return `${broadcast.event.from} ${broadcast.event.id}`;
   }
 }
 
 /** Whom it is about, by whoever it was said. */
-export function subjectOf(news: Broadcast): string {
-  switch (news.kind) {
+export function subjectOf(broadcast: Broadcast): string {
+  switch (broadcast.kind) {
     case 'alive':
-      return news.card.id;
+      return broadcast.card.id;
     case 'left':
-      return news.id;
+      return broadcast.id;
     case 'accused':
-      return news.accusation.subject;
+      return broadcast.accusation.subject;
     case 'event':
-      return news.event.from;
+      return broadcast.event.from;
   }
 }
 

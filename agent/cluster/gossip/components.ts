@@ -106,7 +106,7 @@ function createBorder(
     readonly strangers: RemoteMembers;
   },
 ) {
-  const tell = (zone: string, news: Broadcast) => border.tell(zone, news);
+  const tell = (zone: string, broadcast: Broadcast) => border.tell(zone, broadcast);
   const crossing = new CrossZoneFilter(deps, { ...parts, tell });
   const silent = new UnreachableZones(deps, parts);
   const borderExchange = new CrossZoneExchange(deps, { ...parts, crossing, silent });
@@ -134,7 +134,7 @@ function createBasis(deps: GossipDeps, snapshot: Snapshot | undefined) {
     transport,
   } = deps;
   const counters = noCounts();
-  const queue = new Dissemination(transport.newsBytesMax, (news) => transport.sizeOf(news));
+  const queue = new Dissemination(transport.broadcastBytesMax, (news) => transport.sizeOf(news));
   return {
     counters,
     roster,

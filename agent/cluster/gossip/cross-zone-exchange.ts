@@ -60,7 +60,7 @@ export class CrossZoneExchange {
         kind: 'exchange',
         zone: horizon.zone,
         buckets,
-        standings: this.#standings(zone, buckets),
+        standings: this.#statuses(zone, buckets),
         news: this.#lackedBy(zone, standings, buckets),
       } as const;
       way.request(address, exchange, config.exchangeTimeoutMs, (second) => {
@@ -83,13 +83,13 @@ export class CrossZoneExchange {
     }
     const own = this.#hashes(zone);
     const buckets = own.flatMap((hash, index) => (hash === request.buckets[index] ? [] : [index]));
-    return { kind: 'compared', buckets, standings: this.#standings(zone, buckets), news: [] };
+    return { kind: 'compared', buckets, standings: this.#statuses(zone, buckets), news: [] };
   }
 
   /** @returns corrections for the sender */
-  #learnAll(zone: string, news: readonly Broadcast[]): readonly Broadcast[] {
+  #learnAll(zone: string, broadcasts: readonly Broadcast[]): readonly Broadcast[] {
     const { crossing, learner } = this.#parts;
-    return news.flatMap((piece) => {
+    return broadcasts.flatMap((piece) => {
       return crossing.learn(zone, piece) === 'stale' ? (learner.better(piece) ?? []) : [];
     });
   }
@@ -100,13 +100,13 @@ export class CrossZoneExchange {
     buckets: readonly number[],
   ): MetadataBroadcast[] {
     const { horizon } = this.#parts;
-    const standings = new Map(theirs.map((standing) => [standing.id, standing]));
+    const statuses = new Map(theirs.map((status) => [status.id, status]));
     const differing = new Set(buckets);
     const isUnlisted = ({ id, incarnation }: Member) => {
-      const standing = standings.get(id);
-      if (standing !== undefined && !isPresent(standing.state)) return true;
+      const status = statuses.get(id);
+      if (status !== undefined && !isPresent(status.state)) return true;
       // A zone below takes a card that it lacks, and looks for itself; one above takes none of its own from here.
-      const isLacked = differing.has(bucketOf(id)) && (standing?.incarnation ?? -1) < incarnation;
+      const isLacked = differing.has(bucketOf(id)) && (status?.incarnation ?? -1) < incarnation;
       return isLacked && zone === horizon.above;
     };
     return [...this.#shared(zone)]
@@ -119,22 +119,22 @@ export class CrossZoneExchange {
     const sums = new HashSums(BUCKET_COUNT);
     const { own } = this.#parts;
     const add = ({ id, incarnation, bootEpochMs }: Member['news']['card']) => {
-      const standing = { id, incarnation, bootEpochMs, state: 'alive' } as const;
-      sums.change(bucketOf(id), statusHash(standing), 1);
+      const status = { id, incarnation, bootEpochMs, state: 'alive' } as const;
+      sums.change(bucketOf(id), statusHash(status), 1);
     };
     if (this.#isOwnShared(zone) && own.left === null) add(own.card);
     for (const member of this.#shared(zone)) if (isPresent(member.state)) add(member.news.card);
     return Array.from({ length: BUCKET_COUNT }, (_, index) => sums.at(index));
   }
 
-  #standings(zone: string, buckets: readonly number[]): MemberStatus[] {
+  #statuses(zone: string, buckets: readonly number[]): MemberStatus[] {
     const { own } = this.#parts;
     const { id, incarnation } = own.card;
     const self = { id, incarnation, state: own.left === null ? 'alive' : 'left' } as const;
     const wanted = new Set(buckets);
-    const standings = this.#isOwnShared(zone) && wanted.has(bucketOf(id)) ? [self] : [];
+    const statuses = this.#isOwnShared(zone) && wanted.has(bucketOf(id)) ? [self] : [];
     const others = [...this.#shared(zone)].filter((member) => wanted.has(bucketOf(member.id)));
-    return [...standings, ...others.map(({ standing }) => standing)];
+    return [...statuses, ...others.map(({ standing }) => standing)];
   }
 
   #lackedBy(
@@ -143,52 +143,53 @@ export class CrossZoneExchange {
     buckets: readonly number[],
   ): Broadcast[] {
     const { own, roster } = this.#parts;
-    const standings = new Map(theirs.map((standing) => [standing.id, standing]));
+    const statuses = new Map(theirs.map((status) => [status.id, status]));
     const wanted = new Set(buckets);
-    const news = this.#selfLackedBy(zone, standings.get(own.card.id), wanted);
+    const news = this.#selfLackedBy(zone, statuses.get(own.card.id), wanted);
     for (const member of roster.all()) {
       if (member.isRemembered || !wanted.has(bucketOf(member.id))) continue;
-      news.push(...this.#newsOf(member, zone, standings.get(member.id)));
+      news.push(...this.#broadcastOf(member, zone, statuses.get(member.id)));
     }
     return fitting(news, this.#deps.transport);
   }
 
   #selfLackedBy(
     zone: string,
-    standing: MemberStatus | undefined,
+    status: MemberStatus | undefined,
     wanted: ReadonlySet<number>,
   ): Broadcast[] {
     const { own } = this.#parts;
     const { id, incarnation } = own.card;
-    if (standing?.state === 'dead') own.refute(standing.incarnation, `the zone ${zone}`);
+    if (status?.state === 'dead') own.refute(status.incarnation, `the zone ${zone}`);
     // Held for a relay that it is no more, it says so once.
-    const isUnknown = standing === undefined && this.#isOwnShared(zone);
-    const isOfAnother = isPresent(standing?.state) && !this.#isOwnShared(zone);
-    const isLacked =
-      isUnknown || isOfAnother || (standing?.incarnation ?? incarnation) < incarnation;
+    const isUnknown = status === undefined && this.#isOwnShared(zone);
+    const isOfAnother = isPresent(status?.state) && !this.#isOwnShared(zone);
+    const isLacked = isUnknown || isOfAnother || (status?.incarnation ?? incarnation) < incarnation;
     return isLacked && own.left === null && wanted.has(bucketOf(id)) ? [own.news] : [];
   }
 
-  #newsOf(member: Member, zone: string, standing: MemberStatus | undefined): readonly Broadcast[] {
+  #broadcastOf(
+    member: Member,
+    zone: string,
+    status: MemberStatus | undefined,
+  ): readonly Broadcast[] {
     const { horizon, verdicts } = this.#parts;
     const { card } = member.news;
     if (horizon.isOurs(zone, card.zone)) {
       if (horizon.isShared(zone, card)) {
-        return remoteBroadcast(member, standing, verdicts.farewellOf(member));
+        return remoteBroadcast(member, status, verdicts.farewellOf(member));
       }
       // It moved, or speaks for its zone no more: they know it, and are to forget it. With the same incarnation
       // they have the card of another run, such as that of a copy.
-      const isHeldUp = standing !== undefined && isPresent(standing.state);
-      return isHeldUp && standing.incarnation <= member.incarnation ? [member.news] : [];
+      const isHeldUp = status !== undefined && isPresent(status.state);
+      return isHeldUp && status.incarnation <= member.incarnation ? [member.news] : [];
     }
     // A zone receives its own members only if they are unknown there or reported gone, so that they
     // can refute. It also receives newer metadata, which a member that lost its state must
     // supersede, unless that would revive a dead member.
     const isAtOdds =
-      standing === undefined ||
-      standing.incarnation === member.incarnation ||
-      isPresent(standing.state);
-    return isAtOdds ? remoteBroadcast(member, standing, member.left ?? member.verdict) : [];
+      status === undefined || status.incarnation === member.incarnation || isPresent(status.state);
+    return isAtOdds ? remoteBroadcast(member, status, member.left ?? member.verdict) : [];
   }
 
   *#shared(zone: string): Iterable<Member> {

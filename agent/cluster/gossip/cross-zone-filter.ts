@@ -15,7 +15,7 @@ interface CrossingParts {
   readonly learner: BroadcastMerger;
   readonly counters: GossipCounters;
   /** Sends to the relays of a neighbouring zone. */
-  readonly tell: (zone: string, news: Broadcast) => void;
+  readonly tell: (zone: string, broadcast: Broadcast) => void;
 }
 
 /**
@@ -35,17 +35,17 @@ export class CrossZoneFilter {
   }
 
   /** @param zone the neighbouring one that says it */
-  learn(zone: string, news: Broadcast): MergeResult {
+  learn(zone: string, broadcast: Broadcast): MergeResult {
     const { counters, horizon, learner } = this.#parts;
-    if (news.kind === 'accused' && zone !== horizon.above) this.#object(zone, news);
-    const mayCome = zone === horizon.above || this.#mayComeFrom(zone, news);
-    if (news.kind === 'event' || !mayCome) {
+    if (broadcast.kind === 'accused' && zone !== horizon.above) this.#object(zone, broadcast);
+    const mayCome = zone === horizon.above || this.#mayComeFrom(zone, broadcast);
+    if (broadcast.kind === 'event' || !mayCome) {
       counters.dropped.zone += 1;
-      if (news.kind === 'alive') this.#passUp(news);
+      if (broadcast.kind === 'alive') this.#passUp(broadcast);
       return 'dropped';
     }
-    const learned = learner.learn(news);
-    if (news.kind === 'accused' && learned !== 'new') this.#passOn(news);
+    const learned = learner.learn(broadcast);
+    if (broadcast.kind === 'accused' && learned !== 'new') this.#passOn(broadcast);
     return learned;
   }
 
@@ -57,51 +57,51 @@ export class CrossZoneFilter {
   }
 
   /** Who leaves says so itself, and who is dead is so by one of its own zone: both prove themselves. */
-  #mayComeFrom(zone: string, news: Broadcast): boolean {
+  #mayComeFrom(zone: string, broadcast: Broadcast): boolean {
     const { horizon, own } = this.#parts;
-    switch (news.kind) {
+    switch (broadcast.kind) {
       case 'alive':
-        return horizon.isWithin(zone, news.card.zone) || news.card.id === own.card.id;
+        return horizon.isWithin(zone, broadcast.card.zone) || broadcast.card.id === own.card.id;
       case 'left':
-        return news.by === 'itself';
+        return broadcast.by === 'itself';
       case 'accused':
-        return news.accusation.failure === 'judged' && this.#isProven(news);
+        return broadcast.accusation.failure === 'judged' && this.#isProven(broadcast);
       case 'event':
         return false;
     }
   }
 
   /** Ours are disturbed by the word of one of ours alone. */
-  #isProven(news: SuspectBroadcast): boolean {
+  #isProven(broadcast: SuspectBroadcast): boolean {
     const { horizon, own, roster } = this.#parts;
-    const newsOf = (id: string) => (id === own.card.id ? own : roster.get(id))?.news;
-    const { accuser, subject } = news.accusation;
-    if (newsOf(subject)?.card.zone !== horizon.zone) return true;
-    const witness = newsOf(accuser);
+    const broadcastOf = (id: string) => (id === own.card.id ? own : roster.get(id))?.news;
+    const { accuser, subject } = broadcast.accusation;
+    if (broadcastOf(subject)?.card.zone !== horizon.zone) return true;
+    const witness = broadcastOf(accuser);
     const isOurs = witness?.card.zone === horizon.zone;
-    return isOurs && this.#deps.keys.verify(news, witness.lineage);
+    return isOurs && this.#deps.keys.verify(broadcast, witness.lineage);
   }
 
   /** Held for dead abroad and not here, by a word that this zone does not take: its own may object. */
-  #passOn(news: SuspectBroadcast): void {
+  #passOn(broadcast: SuspectBroadcast): void {
     const { horizon, roster, tell } = this.#parts;
-    const { incarnation, subject } = news.accusation;
+    const { incarnation, subject } = broadcast.accusation;
     const member = roster.get(subject);
     if (member?.state !== 'alive' || member.incarnation !== incarnation) return;
     const zone = horizon.wayTo(member.news.card.zone);
     if (zone === undefined) return;
-    if (zone !== horizon.above || this.#isDue(member)) tell(zone, news);
+    if (zone !== horizon.above || this.#isDue(member)) tell(zone, broadcast);
   }
 
   /** Of one above that lost its state, a card from before: not believed here, and for that one to outbid. */
-  #passUp(news: MetadataBroadcast): void {
+  #passUp(broadcast: MetadataBroadcast): void {
     const { horizon, roster, tell } = this.#parts;
-    const member = roster.get(news.card.id);
-    if (member?.state !== 'alive' || member.incarnation >= news.card.incarnation) return;
+    const member = roster.get(broadcast.card.id);
+    if (member?.state !== 'alive' || member.incarnation >= broadcast.card.incarnation) return;
     const { zone } = member.news.card;
     const { above } = horizon;
-    const isAbove = zone === news.card.zone && horizon.wayTo(zone) === above;
-    if (above !== null && isAbove && this.#isDue(member)) tell(above, news);
+    const isAbove = zone === broadcast.card.zone && horizon.wayTo(zone) === above;
+    if (above !== null && isAbove && this.#isDue(member)) tell(above, broadcast);
   }
 
   /** A key from far below is not to make those above object as fast as they can. */

@@ -14,7 +14,7 @@ interface Item {
 }
 
 /** The minimum size of a broadcast. */
-const NEWS_BYTES_MIN = 64;
+const BROADCAST_BYTES_MIN = 64;
 /** So many that do not fit are looked at before a packet goes without them. */
 const MISFITS_MAX = 6;
 const ITEMS_MAX = 16_384;
@@ -30,10 +30,10 @@ export class Dissemination {
   readonly #ranks: Set<Item>[][] = [[], [], []];
   readonly #large = new Map<string, Item>();
   readonly #packetBytesMax: number;
-  readonly #sizeOf: (news: Broadcast) => number;
+  readonly #sizeOf: (broadcast: Broadcast) => number;
 
   /** @param packetBytesMax what is larger travels by streams */
-  constructor(packetBytesMax: number, sizeOf: (news: Broadcast) => number) {
+  constructor(packetBytesMax: number, sizeOf: (broadcast: Broadcast) => number) {
     this.#packetBytesMax = packetBytesMax;
     this.#sizeOf = sizeOf;
   }
@@ -159,7 +159,7 @@ class Bag {
   /** @returns whether more may be tried */
   fill(items: Iterable<Item>): boolean {
     for (const item of items) {
-      if (this.#bytesLeft < NEWS_BYTES_MIN || this.#misfits > MISFITS_MAX) return false;
+      if (this.#bytesLeft < BROADCAST_BYTES_MIN || this.#misfits > MISFITS_MAX) return false;
       if (item.sizeBytes > this.#bytesLeft) this.#misfits += 1;
       else {
         this.#bytesLeft -= item.sizeBytes;

@@ -10,7 +10,7 @@ import type { StreamFailure } from './stream-failure';
 const SPREAD_MS = 1_000;
 const RENEWALS_MAX = 16;
 
-interface TwinParts {
+interface DuplicateIdentityParts {
   readonly own: LocalMember;
   readonly mail: PacketSender;
   readonly history: History;
@@ -24,35 +24,35 @@ interface TwinParts {
  */
 export class DuplicateIdentity {
   readonly #deps: GossipDeps;
-  readonly #parts: TwinParts;
+  readonly #parts: DuplicateIdentityParts;
   #isAsking = false;
   #renewals = 0;
 
-  constructor(deps: GossipDeps, parts: TwinParts) {
+  constructor(deps: GossipDeps, parts: DuplicateIdentityParts) {
     this.#deps = deps;
     this.#parts = parts;
   }
 
   /** Handles metadata signed with this member's key that is not older than its own. */
-  hear(news: MetadataBroadcast): void {
+  hear(broadcast: MetadataBroadcast): void {
     const { own } = this.#parts;
-    const { bootEpochMs, incarnation } = news.card;
-    if (news.lineage.successions.length > own.news.lineage.successions.length) {
+    const { bootEpochMs, incarnation } = broadcast.card;
+    if (broadcast.lineage.successions.length > own.news.lineage.successions.length) {
       this.#silence('and has rotated it: this agent has an outdated copy of its files');
     } else if (bootEpochMs < own.card.bootEpochMs) {
       own.raise(incarnation + 1);
     } else if (bootEpochMs === own.card.bootEpochMs) {
-      this.#renew(news);
-    } else this.#ask(news);
+      this.#renew(broadcast);
+    } else this.#ask(broadcast);
   }
 
   /** A later run: is it still there, or was this machine's clock ahead when it began? */
-  #ask(news: MetadataBroadcast): void {
+  #ask(broadcast: MetadataBroadcast): void {
     const { config } = this.#deps;
     const { mail, own } = this.#parts;
-    const [address = ''] = news.card.addresses;
+    const [address = ''] = broadcast.card.addresses;
     if (own.card.addresses.includes(address)) {
-      this.#renew(news);
+      this.#renew(broadcast);
       return;
     }
     if (this.#isAsking) return;
@@ -60,9 +60,9 @@ export class DuplicateIdentity {
     const question = { kind: 'ping', target: own.card.id } as const;
     mail.ask(address, question, config.probeTimeoutMsMax, (answer) => {
       this.#isAsking = false;
-      if (isTwin(answer)) {
+      if (isDuplicate(answer)) {
         this.#silence(`at ${address}: one host appears to be a clone of the other`);
-      } else this.#renew(news);
+      } else this.#renew(broadcast);
     });
   }
 
@@ -93,7 +93,7 @@ export class DuplicateIdentity {
 }
 
 /** Where frames are sealed, a later run declines whatever comes under the seal of an earlier. */
-function isTwin(answer: StreamResponse | StreamFailure): boolean {
+function isDuplicate(answer: StreamResponse | StreamFailure): boolean {
   if (typeof answer !== 'object') return false;
   return answer.kind !== 'declined' || answer.reason !== ANOTHER_MEMBER;
 }

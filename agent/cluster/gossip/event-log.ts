@@ -42,8 +42,8 @@ export class EventLog {
   }
 
   /** @returns whether it is a duplicate, which also extends its retention */
-  recognise(news: EventBroadcast): boolean {
-    const key = broadcastKey(news);
+  recognise(broadcast: EventBroadcast): boolean {
+    const key = broadcastKey(broadcast);
     const isSeen = this.#seen.delete(key);
     if (isSeen) this.#seen.set(key, this.#deps.clock.nowMs());
     return isSeen;
@@ -80,11 +80,11 @@ export class EventLog {
   }
 
   /** Adds an event and charges it to a sender's quota. */
-  add(news: EventBroadcast, teller = news.event.from): void {
+  add(news: EventBroadcast, sender = news.event.from): void {
     const { clock, transport } = this.#deps;
     const key = broadcastKey(news);
     const nowMs = clock.nowMs();
-    this.#count(teller, nowMs);
+    this.#count(sender, nowMs);
     this.#seen.set(key, nowMs);
     const sizeBytes = transport.sizeOf(news);
     this.#kept.set(key, { news, untilMs: nowMs + this.#keptMs(news.event), sizeBytes });

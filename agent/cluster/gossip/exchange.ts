@@ -13,7 +13,7 @@ import { STREAM_FAILURES, type StreamFailure } from './stream-failure';
 import type { Transport } from './transport';
 
 /** Broadcast bytes per request or response. The rest waits for the next exchange. */
-const NEWS_BYTES_MAX = 1_048_576;
+const BROADCAST_BYTES_MAX = 1_048_576;
 /** A joiner asks on until it has all. */
 const ROUNDS_MAX = 64;
 /** Corrections sent immediately for stale metadata. The rest waits for the next exchange. */
@@ -115,7 +115,7 @@ export class Exchange {
       kind: 'exchange',
       zone: own.card.zone,
       buckets,
-      standings: this.#standings(buckets),
+      standings: this.#statuses(buckets),
       news: this.#lackedBy(standings, buckets),
     } as const;
     mail.ask(address, request, this.#deps.config.exchangeTimeoutMs, (answer) => {
@@ -139,7 +139,7 @@ export class Exchange {
     return {
       kind: 'compared',
       buckets: differing,
-      standings: this.#standings(differing),
+      standings: this.#statuses(differing),
       news: fitting(news, this.#deps.transport),
     };
   }
@@ -162,23 +162,23 @@ export class Exchange {
       own.refute(asTheySee.incarnation, 'member list from an unexpected peer');
     }
     const isOwnDue = buckets.length > 0 && own.left === null;
-    const isOwnNews = isSelfLacked || asTheySee?.state === 'dead';
+    const isOwnBroadcast = isSelfLacked || asTheySee?.state === 'dead';
     return fitting(
-      isOwnDue && isOwnNews ? [own.news, ...gap.news] : gap.news,
+      isOwnDue && isOwnBroadcast ? [own.news, ...gap.news] : gap.news,
       this.#deps.transport,
     );
   }
 
-  #standings(buckets: readonly number[]): MemberStatus[] {
+  #statuses(buckets: readonly number[]): MemberStatus[] {
     const { own, roster } = this.#parts;
     const { id, incarnation } = own.card;
     const self = { id, incarnation, state: own.left === null ? 'alive' : 'left' } as const;
     return [self, ...statusesIn(buckets, roster)];
   }
 
-  #lacksAny(standings: readonly MemberStatus[]): boolean {
+  #lacksAny(statuses: readonly MemberStatus[]): boolean {
     const { own, roster } = this.#parts;
-    return standings.some(({ id, state }) => {
+    return statuses.some(({ id, state }) => {
       return isPresent(state) && id !== own.card.id && roster.get(id) === undefined;
     });
   }
@@ -187,9 +187,9 @@ export class Exchange {
    * Corrects stale broadcasts. A member that lost its latest incarnation is ignored until it learns
    * it.
    */
-  #learnAll(news: readonly Broadcast[], isSpread: boolean, toldBy: string): void {
+  #learnAll(broadcasts: readonly Broadcast[], isSpread: boolean, toldBy: string): void {
     const { learner, mail, roster } = this.#parts;
-    const stale = news.filter((piece) => learner.learn(piece, isSpread) === 'stale');
+    const stale = broadcasts.filter((piece) => learner.learn(piece, isSpread) === 'stale');
     const better = stale.slice(0, CORRECTIONS_MAX).flatMap((piece) => learner.better(piece) ?? []);
     const told = better.flatMap((piece) => withEvidence(piece, roster));
     if (told.length > 0) mail.send(toldBy, { kind: 'news' }, told);
@@ -204,13 +204,13 @@ export class Exchange {
 }
 
 /** @returns the first of them, as many as one question or answer has room for */
-export function fitting(news: readonly Broadcast[], transport: Transport): Broadcast[] {
-  let bytesLeft = NEWS_BYTES_MAX;
-  const end = news.findIndex((piece) => {
+export function fitting(broadcasts: readonly Broadcast[], transport: Transport): Broadcast[] {
+  let bytesLeft = BROADCAST_BYTES_MAX;
+  const end = broadcasts.findIndex((piece) => {
     bytesLeft -= transport.sizeOf(piece);
     return bytesLeft < 0;
   });
-  return news.slice(0, end === -1 ? news.length : end);
+  return broadcasts.slice(0, end === -1 ? broadcasts.length : end);
 }
 
 /** @returns the answer, or in words why there is none of this kind */

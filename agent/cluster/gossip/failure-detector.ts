@@ -12,7 +12,7 @@ import type { Roster } from './roster';
 import { Suspicion } from './suspicion';
 import type { SuspicionLimit } from './suspicion-limit';
 
-interface JudgeParts {
+interface FailureDetectorParts {
   readonly roster: Roster;
   readonly mail: PacketSender;
   readonly queue: Dissemination;
@@ -31,9 +31,9 @@ interface JudgeParts {
  */
 export class FailureDetector {
   readonly #deps: GossipDeps;
-  readonly #parts: JudgeParts;
+  readonly #parts: FailureDetectorParts;
 
-  constructor(deps: GossipDeps, parts: JudgeParts) {
+  constructor(deps: GossipDeps, parts: FailureDetectorParts) {
     this.#deps = deps;
     this.#parts = parts;
   }
@@ -56,12 +56,12 @@ export class FailureDetector {
   }
 
   /** An accusation that is believed: of its incarnation, signed, within the limits. */
-  hear(member: Member, news: SuspectBroadcast): void {
+  hear(member: Member, broadcast: SuspectBroadcast): void {
     const { suspicion: known } = member;
-    const suspicion = known ?? this.#open(member, news);
+    const suspicion = known ?? this.#open(member, broadcast);
     if (suspicion.isFull) return;
-    if (!suspicion.isConfirmed) this.#parts.mail.spread(news, RANKS.accusation);
-    suspicion.add(news);
+    if (!suspicion.isConfirmed) this.#parts.mail.spread(broadcast, RANKS.accusation);
+    suspicion.add(broadcast);
     this.#await(member, suspicion);
     if (known === null) this.#witness(member, suspicion);
   }
@@ -96,15 +96,15 @@ export class FailureDetector {
     for (const member of this.#parts.roster.all()) member.suspicion?.end();
   }
 
-  #open(member: Member, news: SuspectBroadcast): Suspicion {
+  #open(member: Member, broadcast: SuspectBroadcast): Suspicion {
     const { clock, config, log } = this.#deps;
     const { counters, history, roster } = this.#parts;
     const suspicion = new Suspicion(clock, config, roster.presentCount);
     member.suspicion = suspicion;
     roster.change(member, { state: 'suspect', nowMs: clock.nowMs() });
     counters.suspicions += 1;
-    const { accuser, failure } = news.accusation;
-    history.add(member.news.card, 'suspected', 'alive → suspect', [news]);
+    const { accuser, failure } = broadcast.accusation;
+    history.add(member.news.card, 'suspected', 'alive → suspect', [broadcast]);
     log.info('member suspected', { member: member.id, accuser, failure });
     return suspicion;
   }
@@ -127,16 +127,16 @@ export class FailureDetector {
     const onLate = () => this.#parts.awareness.change(1);
     const timer = { clock, transport, graceMs: config.graceMs, onLate };
     suspicion.await((delayMs) =>
-      lagAwareTimer(timer, delayMs, () => this.#judge(member, suspicion)),
+      lagAwareTimer(timer, delayMs, () => this.#detector(member, suspicion)),
     );
   }
 
-  #judge(member: Member, suspicion: Suspicion): void {
+  #detector(member: Member, suspicion: Suspicion): void {
     if (member.suspicion !== suspicion || member.state !== 'suspect') return;
     const { keys } = this.#deps;
-    const heardMs = member.roundTrip?.heardMs ?? Number.NEGATIVE_INFINITY;
+    const seenMs = member.roundTrip?.heardMs ?? Number.NEGATIVE_INFINITY;
     const isJudged = suspicion.hasAccuser(keys.id) || suspicion.accusations.length > 1;
-    if (heardMs > suspicion.sinceMs) this.#acquit(member);
+    if (seenMs > suspicion.sinceMs) this.#acquit(member);
     else if (isJudged) this.#bury(member, suspicion);
     else this.#seek(member, suspicion);
   }
@@ -149,7 +149,7 @@ export class FailureDetector {
       else if (member.suspicion === suspicion) this.#acquit(member);
     });
     if (!isProbed) {
-      const again = () => this.#judge(member, suspicion);
+      const again = () => this.#detector(member, suspicion);
       suspicion.await(() => clock.after(config.probeIntervalMs, again));
     }
   }

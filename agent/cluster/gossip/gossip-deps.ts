@@ -36,12 +36,12 @@ export interface MemberKeys {
   readonly id: string;
   readonly lineage: KeyLineage;
   /** Over what `news` says, by the newest key of the lineage. */
-  sign(news: Unsigned<Broadcast>): Signature;
+  sign(broadcast: Unsigned<Broadcast>): Signature;
   /**
    * @param lineage of the required signer: the member, the suspecting member or the event's sender.
    *   A `left` may also be signed with the master key.
    */
-  verify(news: Broadcast, lineage: KeyLineage): boolean;
+  verify(broadcast: Broadcast, lineage: KeyLineage): boolean;
 }
 
 /** Orders the runs of one id; the transport seals with it, so the two agree. */

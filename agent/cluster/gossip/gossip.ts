@@ -87,8 +87,8 @@ export class Gossip implements Membership {
    * Takes in and spreads what was signed elsewhere, such as a `left` by the zone's master key.
    * @returns whether it is believed, and new
    */
-  submit(news: Broadcast): boolean {
-    return this.#parts.learner.learn(news) === 'new';
+  submit(broadcast: Broadcast): boolean {
+    return this.#parts.learner.learn(broadcast) === 'new';
   }
 
   /** Delivers the order to leave to an evicted member. @param done receives whether it responded */

@@ -26,9 +26,9 @@ export class LocalMember {
   readonly #deps: GossipDeps;
   readonly #parts: OwnParts;
   #facts: MetadataFacts;
-  #news: MetadataBroadcast;
+  #broadcast: MetadataBroadcast;
   #left: LeftBroadcast | null = null;
-  #toldMs: number;
+  #sentMs: number;
   #refutedMs = Number.NEGATIVE_INFINITY;
   #cancel: Cancel | null = null;
 
@@ -36,17 +36,17 @@ export class LocalMember {
     this.#deps = deps;
     this.#parts = parts;
     this.#facts = deps.facts;
-    this.#toldMs = deps.clock.nowMs();
-    this.#news = this.#signed(incarnation);
+    this.#sentMs = deps.clock.nowMs();
+    this.#broadcast = this.#signed(incarnation);
     parts.roster.countSelf(this.card, 1);
   }
 
   get news(): MetadataBroadcast {
-    return this.#news;
+    return this.#broadcast;
   }
 
   get card(): MemberMetadata {
-    return this.#news.card;
+    return this.#broadcast.card;
   }
 
   /** Null until it leaves. */
@@ -63,7 +63,7 @@ export class LocalMember {
       worded({ ...facts, checks }) === worded({ ...this.#facts, zone: facts.zone });
     this.#facts = { ...facts, zone: this.#facts.zone };
     const { clock, config } = this.#deps;
-    if (isCountsOnly) this.#later(this.#toldMs + config.cardIntervalMs - clock.nowMs());
+    if (isCountsOnly) this.#later(this.#sentMs + config.cardIntervalMs - clock.nowMs());
     else this.raise(this.card.incarnation + 1);
   }
 
@@ -95,11 +95,11 @@ export class LocalMember {
     const { mail, onRaised, roster } = this.#parts;
     this.#cancel?.();
     this.#cancel = null;
-    this.#toldMs = clock.nowMs();
+    this.#sentMs = clock.nowMs();
     roster.countSelf(this.card, -1);
-    this.#news = this.#signed(incarnation);
+    this.#broadcast = this.#signed(incarnation);
     roster.countSelf(this.card, 1);
-    mail.spread(this.#news, RANKS.own);
+    mail.spread(this.#broadcast, RANKS.own);
     onRaised();
   }
 

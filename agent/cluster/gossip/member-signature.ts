@@ -61,8 +61,8 @@ export class MemberSignatures {
   }
 
   /** Over what `news` says, by the newest key of the lineage. */
-  sign(news: Unsigned<Broadcast>): Signature {
-    return this.#key.signer.sign(transcriptOf(news, claimBytes(news)));
+  sign(broadcast: Unsigned<Broadcast>): Signature {
+    return this.#key.signer.sign(transcriptOf(broadcast, claimBytes(broadcast)));
   }
 
   /** @returns what `signerOfText` finds this member by */
@@ -72,19 +72,19 @@ export class MemberSignatures {
   }
 
   /** See `MemberKeys.verify`. */
-  verify(news: Broadcast, lineage: KeyLineage): boolean {
-    if (news.kind === 'left' && news.by === 'master') {
+  verify(broadcast: Broadcast, lineage: KeyLineage): boolean {
+    if (broadcast.kind === 'left' && broadcast.by === 'master') {
       const masterKey = this.#masterKey();
-      return masterKey !== undefined && this.#isSigned(news, masterKey);
+      return masterKey !== undefined && this.#isSigned(broadcast, masterKey);
     }
-    if (memberIdOf(lineage) !== signerIdOf(news)) return false;
-    return this.#isLineage(lineage) && this.#isSigned(news, newestKeyOf(lineage));
+    if (memberIdOf(lineage) !== signerIdOf(broadcast)) return false;
+    return this.#isLineage(lineage) && this.#isSigned(broadcast, newestKeyOf(lineage));
   }
 
-  #isSigned(news: Broadcast, publicKey: Uint8Array): boolean {
-    const bytes = transcriptOf(news, signedBytes(news));
-    const hash = hashOf('news', publicKey, bytes, news.signature);
-    return this.#once(hash, () => isSignedBy(publicKey, bytes, news.signature));
+  #isSigned(broadcast: Broadcast, publicKey: Uint8Array): boolean {
+    const bytes = transcriptOf(broadcast, signedBytes(broadcast));
+    const hash = hashOf('news', publicKey, bytes, broadcast.signature);
+    return this.#once(hash, () => isSignedBy(publicKey, bytes, broadcast.signature));
   }
 
   #isLineage(lineage: KeyLineage): boolean {
@@ -121,16 +121,16 @@ export function signerOfText(
   return isSigned ? memberIdOf(read.lineage) : undefined;
 }
 
-function signerIdOf(news: Broadcast): string {
-  switch (news.kind) {
+function signerIdOf(broadcast: Broadcast): string {
+  switch (broadcast.kind) {
     case 'alive':
-      return news.card.id;
+      return broadcast.card.id;
     case 'left':
-      return news.id;
+      return broadcast.id;
     case 'accused':
-      return news.accusation.accuser;
+      return broadcast.accusation.accuser;
     case 'event':
-      return news.event.from;
+      return broadcast.event.from;
   }
 }
 

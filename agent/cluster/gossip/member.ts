@@ -21,8 +21,8 @@ export class Member {
   /** Restored from the previous run and not yet seen: presumed dead, without evidence. */
   isRemembered = false;
 
-  constructor(news: MetadataBroadcast, nowMs: number) {
-    this.news = news;
+  constructor(broadcast: MetadataBroadcast, nowMs: number) {
+    this.news = broadcast;
     this.state = 'alive';
     this.changedMs = nowMs;
   }

@@ -157,11 +157,11 @@ export class PacketReceiver implements Receiver {
   }
 
   /** @returns what to set right, and whether something built on what is not known here */
-  #learn(news: readonly Broadcast[], learn: (piece: Broadcast) => MergeResult) {
+  #learn(broadcasts: readonly Broadcast[], learn: (piece: Broadcast) => MergeResult) {
     const { learner } = this.#parts;
     const corrections: Broadcast[] = [];
     let isBehind = false;
-    for (const piece of news) {
+    for (const piece of broadcasts) {
       const learned = learn(piece);
       isBehind ||= learned === 'behind';
       const better = learned === 'stale' ? learner.better(piece) : undefined;

@@ -7,8 +7,10 @@ import type { Broadcast, Packet, StreamRequest, StreamResponse } from './message
 import type { Roster } from './roster';
 import type { StreamFailure } from './stream-failure';
 
-type WithoutNews<T> = T extends { readonly news: readonly Broadcast[] } ? Omit<T, 'news'> : never;
-export type Envelope = WithoutNews<Packet>;
+type WithoutBroadcasts<T> = T extends { readonly news: readonly Broadcast[] }
+  ? Omit<T, 'news'>
+  : never;
+export type Envelope = WithoutBroadcasts<Packet>;
 
 const LARGE_BYTES_MAX = 65_536;
 const NOTHING: readonly Broadcast[] = [];
@@ -25,7 +27,7 @@ export class PacketSender {
   #cancel: Cancel | null = null;
   #lastMs = Number.NEGATIVE_INFINITY;
   #isOpen = false;
-  #onSpread: (news: Broadcast) => void = () => undefined;
+  #onSpread: (broadcast: Broadcast) => void = () => undefined;
   #onProof: (proof: Broadcast) => void = () => undefined;
 
   constructor(deps: GossipDeps, roster: Roster, queue: Dissemination, counters: GossipCounters) {
@@ -39,7 +41,7 @@ export class PacketSender {
    * @param onSpread receives each broadcast of this member
    * @param onProof receives the reason for a declined request
    */
-  follow(onSpread: (news: Broadcast) => void, onProof: (proof: Broadcast) => void): void {
+  follow(onSpread: (broadcast: Broadcast) => void, onProof: (proof: Broadcast) => void): void {
     this.#onSpread = onSpread;
     this.#onProof = onProof;
   }
@@ -60,20 +62,23 @@ export class PacketSender {
     if (!this.#isOpen) return;
     this.#counters.packetsSent += 1;
     const isQuiet = first.length === 0 && this.#queue.isEmpty;
-    this.#deps.transport.send(to, { ...envelope, news: isQuiet ? NOTHING : this.#newsFor(first) });
+    this.#deps.transport.send(to, {
+      ...envelope,
+      news: isQuiet ? NOTHING : this.#broadcastsFor(first),
+    });
   }
 
-  #newsFor(first: readonly Broadcast[]): Broadcast[] {
+  #broadcastsFor(first: readonly Broadcast[]): Broadcast[] {
     const { transport } = this.#deps;
-    let bytesLeft = transport.newsBytesMax;
-    const news: Broadcast[] = [];
+    let bytesLeft = transport.broadcastBytesMax;
+    const broadcasts: Broadcast[] = [];
     for (const piece of first) {
       const sizeBytes = transport.sizeOf(piece);
       if (sizeBytes > bytesLeft) continue;
       bytesLeft -= sizeBytes;
-      news.push(piece);
+      broadcasts.push(piece);
     }
-    return [...news, ...this.#queue.take(bytesLeft, this.#transmitsMax)];
+    return [...broadcasts, ...this.#queue.take(bytesLeft, this.#transmitsMax)];
   }
 
   ask(
@@ -92,14 +97,14 @@ export class PacketSender {
   }
 
   /** Records that another member also sends this broadcast. */
-  heard(news: Broadcast): void {
-    this.#queue.heard(broadcastKey(news), this.#transmitsMax);
+  heard(broadcast: Broadcast): void {
+    this.#queue.heard(broadcastKey(broadcast), this.#transmitsMax);
   }
 
   /** Broadcasts to all members. */
-  spread(news: Broadcast, rank: (typeof RANKS)[keyof typeof RANKS] = RANKS.other): void {
-    this.#queue.add(news, rank);
-    this.#onSpread(news);
+  spread(broadcast: Broadcast, rank: (typeof RANKS)[keyof typeof RANKS] = RANKS.other): void {
+    this.#queue.add(broadcast, rank);
+    this.#onSpread(broadcast);
     this.wake();
   }
 
@@ -117,8 +122,8 @@ export class PacketSender {
     this.#cancel = null;
     this.#lastMs = clock.nowMs();
     for (const member of this.#roster.pick(config.gossipFanout, random)) {
-      const hasNews = this.#queue.size > this.#queue.largeCount;
-      if (hasNews) this.send(member.address, { kind: 'news' });
+      const hasBroadcasts = this.#queue.size > this.#queue.largeCount;
+      if (hasBroadcasts) this.send(member.address, { kind: 'news' });
     }
     this.#pushLarge();
     this.wake();

@@ -107,7 +107,7 @@ export class Prober {
     });
     clock.after(config.probeTimeoutMsMax * 2, () => this.#awaited.remove(sequence));
     const ping = { kind: 'ping', sequence, target: member.id } as const;
-    this.#parts.mail.send(member.address, ping, this.#buddyNews(member));
+    this.#parts.mail.send(member.address, ping, this.#buddyBroadcasts(member));
   }
 
   /** Pings a member with the order to leave. @param done receives whether it still responded */
@@ -156,7 +156,11 @@ export class Prober {
     // A nack in time, an answer as late as it is still of use.
     const cancel = clock.after(this.#timeoutMs(member), () => finish('nack'));
     clock.after(config.probeIntervalMs, () => this.#endFavour(own, cancel));
-    mail.send(member.address, { kind: 'ping', sequence: own, target }, this.#buddyNews(member));
+    mail.send(
+      member.address,
+      { kind: 'ping', sequence: own, target },
+      this.#buddyBroadcasts(member),
+    );
   }
 
   #endFavour(sequence: number, then: () => void): void {
@@ -194,7 +198,7 @@ export class Prober {
     const { counters } = this.#parts;
     counters.probes += 1;
     const deps = this.#probeDeps;
-    const buddy = this.#buddyNews(member);
+    const buddy = this.#buddyBroadcasts(member);
     const finish = (outcome: ProbeOutcome): void => {
       this.#ended(member, outcome);
       if (outcome.is === 'failed') counters.probesFailed += 1;
@@ -233,7 +237,7 @@ export class Prober {
     return Math.min(probeTimeoutMsMax, Math.max(probeTimeoutMsMin, wantedMs));
   }
 
-  #buddyNews(member: Member): readonly Broadcast[] {
+  #buddyBroadcasts(member: Member): readonly Broadcast[] {
     return this.#deps.config.hasBuddy ? (member.suspicion?.accusations ?? []) : [];
   }
 }

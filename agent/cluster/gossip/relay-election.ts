@@ -59,8 +59,8 @@ function byRank(one: Ranked, other: Ranked): number {
 /** FNV-1a over zone and id, so that no node is first in every zone that it is moved to. */
 export function rankOf({ zone, id }: Pick<MemberMetadata, 'zone' | 'id'>): number {
   let hash = 0x81_1c_9d_c5;
-  for (const letter of `${zone} ${id}`) {
-    hash = Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 0x01_00_01_93);
+  for (const request of `${zone} ${id}`) {
+    hash = Math.imul(hash ^ (request.codePointAt(0) ?? 0), 0x01_00_01_93);
   }
   return hash >>> 0;
 }

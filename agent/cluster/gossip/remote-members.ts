@@ -15,7 +15,7 @@ import type { ZoneVisibility } from './zone-visibility';
 /** Of all places in the list, so much is for members of other zones: none crowds out those of this. */
 const SHARE_MAX = 1 / 2;
 
-interface StrangersParts {
+interface RemoteMembersParts {
   readonly horizon: ZoneVisibility;
   readonly roster: Roster;
   readonly mail: PacketSender;
@@ -31,9 +31,9 @@ interface StrangersParts {
  */
 export class RemoteMembers {
   readonly #deps: GossipDeps;
-  readonly #parts: StrangersParts;
+  readonly #parts: RemoteMembersParts;
 
-  constructor(deps: GossipDeps, parts: StrangersParts) {
+  constructor(deps: GossipDeps, parts: RemoteMembersParts) {
     this.#deps = deps;
     this.#parts = parts;
   }
@@ -41,28 +41,28 @@ export class RemoteMembers {
   hasRoomFor({ zone }: MemberMetadata): boolean {
     const { horizon, roster } = this.#parts;
     const { membersMax } = this.#deps.config;
-    const isStranger = zone !== horizon.zone;
-    if (isStranger && roster.strangerCount >= membersMax * SHARE_MAX) return false;
+    const isRemote = zone !== horizon.zone;
+    if (isRemote && roster.remoteCount >= membersMax * SHARE_MAX) return false;
     return roster.size < membersMax;
   }
 
   /** A relay says that one of its zone is dead, of the incarnation that is known here. */
-  sentence(member: Member, news: SuspectBroadcast): MergeResult {
+  sentence(member: Member, broadcast: SuspectBroadcast): MergeResult {
     const { limit, mail, roster } = this.#parts;
     if (!roster.isStranger(member)) {
       // Another zone considers a local member dead. Forward the claim so that it can refute it.
-      mail.send(member.address, { kind: 'news' }, [news]);
+      mail.send(member.address, { kind: 'news' }, [broadcast]);
       return 'known';
     }
-    const { accuser } = news.accusation;
+    const { accuser } = broadcast.accusation;
     const witness = roster.get(accuser);
     if (witness === undefined) return 'behind';
     const { canRelay, isRelay, zone } = witness.news.card;
     // It may have lost its post since, which makes nothing untrue.
     if (!(isRelay || canRelay) || !this.#maySpeak(zone, member)) return this.#drop('accuser');
-    if (!this.#deps.keys.verify(news, witness.news.lineage)) return this.#drop('signature');
+    if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
     const isBelieved = limit.sentence(accuser, roster.size, this.#deps.clock.nowMs());
-    return isBelieved ? this.#end(member, news) : this.#drop('accuser');
+    return isBelieved ? this.#end(member, broadcast) : this.#drop('accuser');
   }
 
   /** Nobody answers for it any more: all of its zone are silent, or it is in none of their lists. */
@@ -88,21 +88,21 @@ export class RemoteMembers {
     return horizon.isWithin(zone, news.card.zone) || horizon.isWithin(zone, horizon.zone);
   }
 
-  #end(member: Member, news: SuspectBroadcast): MergeResult {
+  #end(member: Member, broadcast: SuspectBroadcast): MergeResult {
     const { counters, history, horizon, mail, roster } = this.#parts;
     const { card } = member.news;
-    const witness = roster.get(news.accusation.accuser)?.news.card.zone ?? horizon.zone;
+    const witness = roster.get(broadcast.accusation.accuser)?.news.card.zone ?? horizon.zone;
     // From below, a relay that died looks like one that has handed its post over: it is out of sight, no more.
     const isDead = horizon.isWithin(witness, card.zone);
-    member.verdict = news;
+    member.verdict = broadcast;
     roster.change(member, { state: isDead ? 'dead' : 'left', nowMs: this.#deps.clock.nowMs() });
     if (isDead) {
       counters.deaths += 1;
       const isOfItsZone = witness === card.zone;
       const reason = isOfItsZone ? 'reported by a zone relay' : 'no zone relay is reachable';
-      history.add(card, 'died', `alive → dead: ${reason}`, [news]);
+      history.add(card, 'died', `alive → dead: ${reason}`, [broadcast]);
     }
-    mail.spread(news, RANKS.accusation);
+    mail.spread(broadcast, RANKS.accusation);
     return 'new';
   }
 

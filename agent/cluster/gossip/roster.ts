@@ -24,7 +24,7 @@ export class Roster {
   protected readonly sums = new HashSums(BUCKET_COUNT);
   protected readonly view = new HashSums(1);
   #probed = 0;
-  #strangers = 0;
+  #remoteMembers = 0;
 
   /** @param zone of this member */
   constructor(zone: string) {
@@ -40,8 +40,8 @@ export class Roster {
   }
 
   /** How many are of other zones. */
-  get strangerCount(): number {
-    return this.#strangers;
+  get remoteCount(): number {
+    return this.#remoteMembers;
   }
 
   isStranger({ news }: Member): boolean {
@@ -160,7 +160,7 @@ export class Roster {
   #enlist(member: Member): void {
     this.#sum(member.news.card, member.state, 1);
     if (this.isStranger(member)) {
-      this.#strangers += 1;
+      this.#remoteMembers += 1;
       this.#setRelay(member, member.state === 'alive');
       return;
     }
@@ -184,7 +184,7 @@ export class Roster {
   #strike(member: Member): void {
     this.#sum(member.news.card, member.state, -1);
     if (this.isStranger(member)) {
-      this.#strangers -= 1;
+      this.#remoteMembers -= 1;
       this.#setRelay(member, false);
       return;
     }
@@ -227,10 +227,10 @@ export class Roster {
     state: MemberState,
     sign: 1 | -1,
   ): void {
-    const standing = { id, incarnation, state, bootEpochMs };
-    this.sums.change(bucketOf(id), statusHash(standing), sign);
+    const status = { id, incarnation, state, bootEpochMs };
+    this.sums.change(bucketOf(id), statusHash(status), sign);
     if (isPresent(state) && zone === this.#zone) {
-      this.view.change(0, statusHash({ ...standing, incarnation: 0, bootEpochMs: 0 }), sign);
+      this.view.change(0, statusHash({ ...status, incarnation: 0, bootEpochMs: 0 }), sign);
     }
   }
 }

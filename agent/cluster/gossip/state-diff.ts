@@ -20,15 +20,15 @@ export function stateDiffTo(
   buckets: readonly number[],
   roster: Roster,
 ): StateDiff {
-  const standings = new Map(theirs.map((standing) => [standing.id, standing]));
-  const seen = ({ id }: Member) => standings.get(id);
+  const statuses = new Map(theirs.map((status) => [status.id, status]));
+  const seen = ({ id }: Member) => statuses.get(id);
   const members = [...membersIn(buckets, roster)];
   const own = members.filter((member) => !roster.isStranger(member));
-  const strangers = members.filter((member) => roster.isStranger(member));
+  const remoteMembers = members.filter((member) => roster.isStranger(member));
   return {
     news: [
       ...own.flatMap((member) => lackedOf(member, seen(member)) ?? []),
-      ...strangers.flatMap((one) => remoteBroadcast(one, seen(one), one.left ?? one.verdict)),
+      ...remoteMembers.flatMap((one) => remoteBroadcast(one, seen(one), one.left ?? one.verdict)),
       ...own.flatMap((member) => chargesOf(member, seen(member))),
       // The other may remember them from its last run, and would hold them for dead.
       ...own.flatMap((member) => (seen(member) === undefined ? (member.left ?? []) : [])),
@@ -44,22 +44,24 @@ export function stateDiffTo(
  */
 export function remoteBroadcast(
   member: Member,
-  standing: MemberStatus | undefined,
+  status: MemberStatus | undefined,
   farewell: Broadcast | null,
 ): readonly Broadcast[] {
   const isUp = isPresent(member.state);
-  if (standing === undefined) return isUp ? [member.news] : [];
-  const isDeadToBoth = member.state === 'dead' && standing.state === 'dead';
-  if (isDeadToBoth || standing.incarnation > member.incarnation) return [];
+  if (status === undefined) return isUp ? [member.news] : [];
+  const isDeadToBoth = member.state === 'dead' && status.state === 'dead';
+  if (isDeadToBoth || status.incarnation > member.incarnation) return [];
   const proof = isUp || farewell === null ? [] : [farewell];
-  if (standing.incarnation < member.incarnation) return [member.news, ...proof];
-  return isPresent(standing.state) ? proof : [];
+  if (status.incarnation < member.incarnation) return [member.news, ...proof];
+  return isPresent(status.state) ? proof : [];
 }
 
 /** By itself the last card of a dead one would bring it back to life for whoever lacked it. */
-export function withEvidence(news: Broadcast, roster: Roster): readonly Broadcast[] {
-  const member = news.kind === 'alive' ? roster.get(news.card.id) : undefined;
-  return member?.state === 'dead' ? [news, ...(member.suspicion?.accusations ?? [])] : [news];
+export function withEvidence(broadcast: Broadcast, roster: Roster): readonly Broadcast[] {
+  const member = broadcast.kind === 'alive' ? roster.get(broadcast.card.id) : undefined;
+  return member?.state === 'dead'
+    ? [broadcast, ...(member.suspicion?.accusations ?? [])]
+    : [broadcast];
 }
 
 /** Nothing speaks against it here, or the word of one alone. */
@@ -70,9 +72,9 @@ function isUndecided({ state, suspicion }: Member): boolean {
 /** Of a case that is open here, and not closed there. */
 function chargesOf(
   { state, suspicion }: Member,
-  standing: MemberStatus | undefined,
+  status: MemberStatus | undefined,
 ): readonly Broadcast[] {
-  const isOpen = state === 'suspect' && standing?.state !== 'dead';
+  const isOpen = state === 'suspect' && status?.state !== 'dead';
   return isOpen ? (suspicion?.accusations ?? []) : [];
 }
 
@@ -95,12 +97,12 @@ function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member
  * is sent, because it may be the peer's own from before a state loss, unless the peer also
  * considers it dead and would revive it.
  */
-function lackedOf(member: Member, standing: MemberStatus | undefined): Broadcast | undefined {
-  if (standing === undefined) return isPresent(member.state) ? member.news : undefined;
+function lackedOf(member: Member, status: MemberStatus | undefined): Broadcast | undefined {
+  if (status === undefined) return isPresent(member.state) ? member.news : undefined;
   if (member.state === 'left') {
-    const isTold = standing.state === 'left' || standing.incarnation > member.incarnation;
+    const isTold = status.state === 'left' || status.incarnation > member.incarnation;
     return isTold ? undefined : (member.left ?? member.news);
   }
-  if (member.state === 'dead' && standing.state === 'dead') return undefined;
-  return member.incarnation > standing.incarnation ? member.news : undefined;
+  if (member.state === 'dead' && status.state === 'dead') return undefined;
+  return member.incarnation > status.incarnation ? member.news : undefined;
 }

@@ -10,14 +10,14 @@ export interface Hash64 {
 }
 
 /** Two runs of one id that show the same incarnation differ all the same. */
-interface DatedStanding extends MemberStatus {
+interface DatedStatus extends MemberStatus {
   readonly bootEpochMs: number;
 }
 
 const STATE_CODES = { alive: 1, suspect: 2 } as const;
 
 /** Excludes dead and departed members, so that they do not spread and each list expires its own. */
-export function statusHash({ bootEpochMs, id, incarnation, state }: DatedStanding): Hash64 {
+export function statusHash({ bootEpochMs, id, incarnation, state }: DatedStatus): Hash64 {
   if (state === 'dead' || state === 'left') return { low: 0, high: 0 };
   const halves = mix(incarnation / 2 ** 32) ^ mix(bootEpochMs ^ mix(bootEpochMs / 2 ** 32));
   const salt = Math.imul(STATE_CODES[state], 0x9e3779b1) ^ halves;

@@ -48,8 +48,8 @@ export class Suspicion {
     return this.accusations.some(({ accusation }) => accusation.accuser === id);
   }
 
-  add(news: SuspectBroadcast): void {
-    this.accusations.push(news);
+  add(broadcast: SuspectBroadcast): void {
+    this.accusations.push(broadcast);
   }
 
   /** When judgement is due, monotonic. */

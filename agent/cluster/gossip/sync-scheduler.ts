@@ -8,7 +8,7 @@ import type { Roster } from './roster';
 /** Asked at once, by whoever is alone. */
 const ASKED_MAX = 5;
 /** Asked at once by whoever is not: some may be gone for good, and one is enough to meet the others. */
-const STRANGERS_MAX = 3;
+const REMOTE_MEMBERS_MAX = 3;
 /** Above so many members, lists are compared less often. */
 const SMALL_ZONE = 128;
 /** Tried in turn until one answers: a missed death is found out no sooner than that. */
@@ -107,7 +107,7 @@ export class SyncScheduler {
     this.#cancelSeeds();
     const { clock, config, random } = this.#deps;
     const isAlone = this.#isAlone;
-    for (const address of isAlone ? this.#refuges() : this.#strangers()) {
+    for (const address of isAlone ? this.#refuges() : this.#remoteMembers()) {
       this.join(address, () => {});
     }
     const delayMs = isAlone ? this.#backoffMs : config.rejoinIntervalMsMax;
@@ -129,7 +129,7 @@ export class SyncScheduler {
     return [...new Set(addresses)];
   }
 
-  #strangers(): string[] {
+  #remoteMembers(): string[] {
     if (this.#seeds.length === 0) return [];
     const held = new Set<string>();
     for (const member of this.#parts.roster.all()) {
@@ -137,7 +137,7 @@ export class SyncScheduler {
     }
     return this.#shuffledSeeds()
       .filter((address) => !held.has(address))
-      .slice(0, STRANGERS_MAX);
+      .slice(0, REMOTE_MEMBERS_MAX);
   }
 
   #shuffledSeeds(): string[] {

@@ -37,7 +37,7 @@ export interface Transport extends Way {
   wayTo(zone: string): Way;
 
   /** Bytes available for broadcasts in a packet. */
-  readonly newsBytesMax: number;
+  readonly broadcastBytesMax: number;
 
   /** A broadcast's encoded size, cached. */
   sizeOf(news: Packet['news'][number]): number;

@@ -24,7 +24,7 @@ export class UnreachableZones {
   readonly #deps: GossipDeps;
   readonly #parts: SilentZonesParts;
   /** When each zone was last seen, or first missed. */
-  readonly #heardMs = new Map<string, number>();
+  readonly #seenMs = new Map<string, number>();
   /** Whether the last exchange with each neighbouring zone succeeded. */
   readonly #links = new Map<string, boolean>();
 
@@ -35,7 +35,7 @@ export class UnreachableZones {
 
   /** Lists were compared with somebody of that neighbouring zone. */
   heard(zone: string): void {
-    this.#heardMs.set(zone, this.#deps.clock.nowMs());
+    this.#seenMs.set(zone, this.#deps.clock.nowMs());
     this.#links.set(zone, true);
   }
 
@@ -48,13 +48,13 @@ export class UnreachableZones {
   isVouchedFor(id: string): boolean {
     const member = this.#parts.roster.get(id);
     const zone = member === undefined ? undefined : this.#neighbourOf(member);
-    return zone !== undefined && this.#heardMs.has(zone) && !this.#isSilent(zone);
+    return zone !== undefined && this.#seenMs.has(zone) && !this.#isSilent(zone);
   }
 
   /** Nobody of that neighbouring zone answered. @param onGone all who were held for up there */
   missed(zone: string, onGone: (members: readonly Member[]) => void): void {
     const { roster, strangers } = this.#parts;
-    if (!this.#heardMs.has(zone)) this.heard(zone);
+    if (!this.#seenMs.has(zone)) this.heard(zone);
     this.#links.set(zone, false);
     if (!this.#isSilent(zone)) return;
     const isLost = (one: Member) => isPresent(one.state) && this.#neighbourOf(one) === zone;
@@ -96,7 +96,7 @@ export class UnreachableZones {
 
   #isSilent(zone: string): boolean {
     const { clock, config } = this.#deps;
-    const heardMs = this.#heardMs.get(zone) ?? clock.nowMs();
-    return clock.nowMs() - heardMs > MISSED_MAX * config.borderIntervalMs;
+    const seenMs = this.#seenMs.get(zone) ?? clock.nowMs();
+    return clock.nowMs() - seenMs > MISSED_MAX * config.borderIntervalMs;
   }
 }

@@ -12,7 +12,7 @@ import type { UnreachableZones } from './unreachable-zones';
 import type { ZoneVisibility } from './zone-visibility';
 
 /** Relays contacted per neighbouring zone, in case one is down. */
-const TOLD_MAX = 2;
+const RELAY_FANOUT = 2;
 /** Queued broadcasts per zone. Push-pull recovers the rest. */
 const WAITING_MAX = 1_024;
 /** After a start, or a reason to, lists are compared this soon. */
@@ -42,9 +42,9 @@ export class ZoneRelay {
   /** Where relays were in the last run, by zone. */
   readonly #remembered = new Map<string, readonly string[]>();
   #cancelMeeting: Cancel = () => undefined;
-  #cancelTelling: Cancel | null = null;
+  #cancelForward: Cancel | null = null;
   #nextMeetingMs = Number.POSITIVE_INFINITY;
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #sentMs = Number.NEGATIVE_INFINITY;
   #isRunning = false;
   #isSpeaking = false;
 
@@ -73,8 +73,8 @@ export class ZoneRelay {
     this.#isRunning = false;
     this.#nextMeetingMs = Number.POSITIVE_INFINITY;
     this.#cancelMeeting();
-    this.#cancelTelling?.();
-    this.#cancelTelling = null;
+    this.#cancelForward?.();
+    this.#cancelForward = null;
   }
 
   /** There is a reason to compare lists before it is time. */
@@ -100,28 +100,28 @@ export class ZoneRelay {
   }
 
   /** Called for each broadcast to this member's own zone. */
-  told(news: Broadcast): void {
+  told(broadcast: Broadcast): void {
     const { own, silent } = this.#parts;
     const isNew = own.card.isRelay && !this.#isSpeaking;
     this.#isSpeaking = own.card.isRelay;
     if (!this.#isRunning || !own.card.isRelay) return;
     if (isNew) this.soon();
-    const card = this.#cardOf(news);
+    const card = this.#cardOf(broadcast);
     const isOfOwnZone = card?.zone === own.card.zone;
     // Suspicions are for whoever can look for itself; the dead of this zone come by `buried`.
-    if (card === undefined || (news.kind === 'accused' && isOfOwnZone)) return;
-    const shown = this.#shownAbroad(news);
+    if (card === undefined || (broadcast.kind === 'accused' && isOfOwnZone)) return;
+    const shown = this.#shownAbroad(broadcast);
     if (shown !== null) this.#spread(shown, card);
     // Held for dead by others of this zone, who were cut off from it: it is to object.
-    if (news.kind === 'accused' && silent.isVouchedFor(card.id)) this.soon();
+    if (broadcast.kind === 'accused' && silent.isVouchedFor(card.id)) this.soon();
   }
 
   /** The master key of this zone is unknown to others. */
-  #shownAbroad(news: Broadcast): Broadcast | null {
+  #shownAbroad(broadcast: Broadcast): Broadcast | null {
     const { roster, verdicts } = this.#parts;
-    if (news.kind !== 'left' || news.by === 'itself') return news;
-    const member = roster.get(news.id);
-    return member === undefined ? news : verdicts.farewellOf(member);
+    if (broadcast.kind !== 'left' || broadcast.by === 'itself') return broadcast;
+    const member = roster.get(broadcast.id);
+    return member === undefined ? broadcast : verdicts.farewellOf(member);
   }
 
   /** One of this zone is dead, as this member sees it. */
@@ -136,43 +136,44 @@ export class ZoneRelay {
 
   /** Nothing is queued for other zones. */
   get isTold(): boolean {
-    return this.#cancelTelling === null;
+    return this.#cancelForward === null;
   }
 
-  #cardOf(news: Broadcast): Member['news']['card'] | undefined {
+  #cardOf(broadcast: Broadcast): Member['news']['card'] | undefined {
     const { own, roster } = this.#parts;
-    if (news.kind === 'event') return undefined;
-    if (news.kind === 'alive') return news.card;
-    const id = news.kind === 'left' ? news.id : news.accusation.subject;
+    if (broadcast.kind === 'event') return undefined;
+    if (broadcast.kind === 'alive') return broadcast.card;
+    const id = broadcast.kind === 'left' ? broadcast.id : broadcast.accusation.subject;
     return id === own.card.id ? own.card : roster.get(id)?.news.card;
   }
 
-  #spread(news: Broadcast, card: Member['news']['card']): void {
+  #spread(broadcast: Broadcast, card: Member['news']['card']): void {
     const { horizon } = this.#parts;
     for (const zone of horizon.neighbours) {
-      if (horizon.isOurs(zone, card.zone) && horizon.isShared(zone, card)) this.tell(zone, news);
+      if (horizon.isOurs(zone, card.zone) && horizon.isShared(zone, card))
+        this.tell(zone, broadcast);
     }
   }
 
   /** To its relays, in a moment. */
-  tell(zone: string, news: Broadcast): void {
+  tell(zone: string, broadcast: Broadcast): void {
     const waiting = this.#waiting.get(zone) ?? new Map<string, Broadcast>();
-    if (waiting.size < WAITING_MAX) waiting.set(broadcastKey(news), news);
+    if (waiting.size < WAITING_MAX) waiting.set(broadcastKey(broadcast), broadcast);
     this.#waiting.set(zone, waiting);
-    if (this.#cancelTelling !== null) return;
+    if (this.#cancelForward !== null) return;
     const { clock, config } = this.#deps;
-    const nextMs = this.#toldMs + config.gossipIntervalMs;
-    this.#cancelTelling = clock.after(Math.max(0, nextMs - clock.nowMs()), () => this.#send());
+    const nextMs = this.#sentMs + config.gossipIntervalMs;
+    this.#cancelForward = clock.after(Math.max(0, nextMs - clock.nowMs()), () => this.#send());
   }
 
   #send(): void {
-    this.#cancelTelling = null;
-    this.#toldMs = this.#deps.clock.nowMs();
+    this.#cancelForward = null;
+    this.#sentMs = this.#deps.clock.nowMs();
     const { transport } = this.#deps;
     for (const [zone, waiting] of this.#waiting) {
       const way = transport.wayTo(this.#parts.horizon.keyZoneOf(zone));
       const packets = packed([...waiting.values()], transport);
-      for (const { address } of this.#relaysOf(zone).slice(0, TOLD_MAX)) {
+      for (const { address } of this.#relaysOf(zone).slice(0, RELAY_FANOUT)) {
         for (const news of packets) way.send(address, { kind: 'news', news });
       }
     }
@@ -237,15 +238,18 @@ export class ZoneRelay {
 }
 
 /** As few packets as hold them in their order; what no packet has room for is left to comparing. */
-function packed(news: readonly Broadcast[], transport: GossipDeps['transport']): Broadcast[][] {
+function packed(
+  broadcasts: readonly Broadcast[],
+  transport: GossipDeps['transport'],
+): Broadcast[][] {
   const packets: Broadcast[][] = [];
   let bytesLeft = 0;
-  for (const piece of news) {
+  for (const piece of broadcasts) {
     const sizeBytes = transport.sizeOf(piece);
-    if (sizeBytes > transport.newsBytesMax) continue;
+    if (sizeBytes > transport.broadcastBytesMax) continue;
     if (sizeBytes > bytesLeft) {
       packets.push([]);
-      bytesLeft = transport.newsBytesMax;
+      bytesLeft = transport.broadcastBytesMax;
     }
     packets.at(-1)?.push(piece);
     bytesLeft -= sizeBytes;

@@ -44,7 +44,7 @@ const NEWS_MS = 60_000;
 /** Invalid signatures tolerated in an unsolicited request. */
 const FORGED_MAX = 10;
 /** Fan-out of a new write. It reaches about 98% of the members. */
-const TOLD_COUNT = 4;
+const FANOUT = 4;
 
 /**
  * Replicates writes through a zone by rumour mongering, and repairs gaps by comparing hashes
@@ -53,11 +53,11 @@ const TOLD_COUNT = 4;
 export class KvPeers {
   readonly #deps: KvPeersDeps;
   /** Keys that others may not know of yet. */
-  readonly #news = new Set<string>();
+  readonly #pending = new Set<string>();
   #served: PeerRpc | undefined;
   #compareMs = 0;
   #cancelLook: Cancel = () => undefined;
-  #cancelTell: Cancel | undefined;
+  #cancelBroadcast: Cancel | undefined;
   #isStopped = false;
 
   constructor(deps: KvPeersDeps) {
@@ -73,13 +73,13 @@ export class KvPeers {
   stop(): void {
     this.#isStopped = true;
     this.#cancelLook();
-    this.#cancelTell?.();
+    this.#cancelBroadcast?.();
   }
 
   /** Broadcasts an entry to the zone. */
   tell({ key }: Pick<KvEntry, 'key'>): void {
-    this.#news.add(key);
-    this.#cancelTell ??= this.#deps.clock.after(GATHER_MS, () => this.#tellNews());
+    this.#pending.add(key);
+    this.#cancelBroadcast ??= this.#deps.clock.after(GATHER_MS, () => this.#broadcastPending());
   }
 
   /** Never rejects. */
@@ -90,20 +90,20 @@ export class KvPeers {
     book().prune();
     const [other] = this.#neighbours(1);
     if (other === undefined) return;
-    const isNews = await this.#compare(other);
-    this.#compareMs = clock.nowMs() + (isNews ? 0 : COMPARE_MS);
+    const isNew = await this.#compare(other);
+    this.#compareMs = clock.nowMs() + (isNew ? 0 : COMPARE_MS);
   }
 
   /** Gossip opens its wire anew when its zone or its keys change. */
   #serve(): void {
     const { clock, cluster } = this.#deps;
-    const letters = cluster.wire?.letters;
-    if (letters === this.#served) return;
-    letters?.serve(KV, ({ id }, body) => {
+    const rpc = cluster.wire?.letters;
+    if (rpc === this.#served) return;
+    rpc?.serve(KV, ({ id }, body) => {
       const asker = cluster.membership?.find(id);
       return asker !== undefined && this.#isNeighbour(asker) ? this.#answer(body) : undefined;
     });
-    this.#served = letters;
+    this.#served = rpc;
     this.#compareMs = clock.nowMs();
   }
 
@@ -111,13 +111,13 @@ export class KvPeers {
   #answer(body: unknown): unknown {
     const read = kvRequest.safeParse(body);
     if (!read.success) return undefined;
-    const book = this.#deps.book();
+    const replica = this.#deps.book();
     const asked = read.data;
     switch (asked.ask) {
       case 'compare':
-        return { ...differenceOf(book, asked.digest), wallMs: this.#deps.clock.wallMs() };
+        return { ...differenceOf(replica, asked.digest), wallMs: this.#deps.clock.wallMs() };
       case 'give':
-        return fittingEntries(asked.keys.flatMap((key) => book.find(key) ?? []));
+        return fittingEntries(asked.keys.flatMap((key) => replica.find(key) ?? []));
       case 'take':
         return this.#take(asked.entries, FORGED_MAX);
     }
@@ -125,14 +125,14 @@ export class KvPeers {
 
   /** @returns whether one of both has learnt something. Never rejects. */
   async #compare(other: MemberMetadata): Promise<boolean> {
-    const book = this.#deps.book();
+    const replica = this.#deps.book();
     try {
-      const compared = await this.#ask(other, { ask: 'compare', digest: [...book.digest()] });
+      const compared = await this.#ask(other, { ask: 'compare', digest: [...replica.digest()] });
       const { parts, versions, wallMs } = kvDifference.parse(compared);
-      book.hearTime(wallMs);
+      replica.hearTime(wallMs);
       const theirs = new Map(versions);
-      const lacking = versions.filter((one) => book.lacks(...one)).map(([key]) => key);
-      const better = book
+      const lacking = versions.filter((one) => replica.lacks(...one)).map(([key]) => key);
+      const better = replica
         .all()
         .filter(
           ({ key, version }) => parts.includes(bucketOf(key)) && version > (theirs.get(key) ?? ''),
@@ -166,23 +166,23 @@ export class KvPeers {
   }
 
   #take(given: readonly unknown[], forgedMax?: number): number {
-    const book = this.#deps.book();
-    const taken = book.takeAll(given, forgedMax);
+    const replica = this.#deps.book();
+    const taken = replica.takeAll(given, forgedMax);
     const newsMs = this.#deps.clock.wallMs() - NEWS_MS;
     for (const entry of taken) if (stampMs(entry.stamp) > newsMs) this.tell(entry);
     return taken.length;
   }
 
   /** Whom this does not reach finds it by comparing. */
-  #tellNews(): void {
-    this.#cancelTell = undefined;
+  #broadcastPending(): void {
+    this.#cancelBroadcast = undefined;
     const { book, log } = this.#deps;
-    const news = [...this.#news].flatMap((key) => book().find(key) ?? []);
-    const told = fittingEntries(news);
-    this.#news.clear();
-    for (const entry of news.slice(told.length)) this.tell(entry);
+    const pending = [...this.#pending].flatMap((key) => book().find(key) ?? []);
+    const told = fittingEntries(pending);
+    this.#pending.clear();
+    for (const entry of pending.slice(told.length)) this.tell(entry);
     if (told.length === 0) return;
-    for (const other of this.#neighbours(TOLD_COUNT)) {
+    for (const other of this.#neighbours(FANOUT)) {
       this.#ask(other, { ask: 'take', entries: told }).catch((error) => {
         log.debug('failed to replicate a value', { to: other.name, reason: messageOf(error) });
       });
@@ -212,9 +212,9 @@ export class KvPeers {
   }
 }
 
-function differenceOf(book: KvReplica, digest: readonly string[]): Omit<KvDifference, 'wallMs'> {
-  const own = book.digest();
+function differenceOf(replica: KvReplica, digest: readonly string[]): Omit<KvDifference, 'wallMs'> {
+  const own = replica.digest();
   const parts = digest.flatMap((hash, part) => (hash === own[part] ? [] : [part]));
-  const entries = book.all().filter(({ key }) => parts.includes(bucketOf(key)));
+  const entries = replica.all().filter(({ key }) => parts.includes(bucketOf(key)));
   return { parts, versions: entries.map(({ key, version }) => [key, version]) };
 }

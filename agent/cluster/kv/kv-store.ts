@@ -94,11 +94,11 @@ export class KvStore {
     }
     const found = this.get(key);
     if (version === undefined || version === (found?.version ?? NO_VERSION)) return;
-    const standing =
+    const status =
       found === undefined
         ? 'has no value'
         : `is ${shown(found.value)}, version ${found.version} by ${found.writerName}`;
-    throw new AppError('CONFLICT', `${key} has changed: it ${standing} now; ${consequence}.`);
+    throw new AppError('CONFLICT', `${key} has changed: it ${status} now; ${consequence}.`);
   }
 
   #live(entry: KvEntry | undefined): KvRecord | undefined {

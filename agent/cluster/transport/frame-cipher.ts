@@ -54,6 +54,6 @@ export interface FrameCipher {
   openDatagram(frame: Buffer, isFlooded?: boolean): Decrypted | DropCause;
   sealQuestion(plaintext: Uint8Array, zone: string): EncryptedRequest | undefined;
   /** Validates a request's header before waiting for its body. */
-  judgeQuestion(start: Buffer): DropCause | undefined;
+  validateRequest(start: Buffer): DropCause | undefined;
   openQuestion(frame: Buffer): DecryptedRequest | DropCause;
 }

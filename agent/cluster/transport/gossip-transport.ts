@@ -56,7 +56,7 @@ export interface GossipTransportOptions {
 
 /** Messages of gossip as sealed datagrams and streams. What is not well-formed raises a counter. */
 export class GossipTransport implements Transport {
-  readonly newsBytesMax: number;
+  readonly broadcastBytesMax: number;
   readonly #options: GossipTransportOptions;
   #receiver: Receiver | undefined;
   #forged = { count: 0, untilMs: 0 };
@@ -64,7 +64,7 @@ export class GossipTransport implements Transport {
   constructor(options: GossipTransportOptions) {
     this.#options = options;
     const { overheadBytes } = options.sealing;
-    this.newsBytesMax = DATAGRAM_BYTES_MAX - overheadBytes - PACKET_HEAD_BYTES_MAX;
+    this.broadcastBytesMax = DATAGRAM_BYTES_MAX - overheadBytes - PACKET_HEAD_BYTES_MAX;
   }
 
   listen(receiver: Receiver): void {

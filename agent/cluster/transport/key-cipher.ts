@@ -58,7 +58,7 @@ export class KeyCipher implements FrameCipher {
   }
 
   openDatagram(frame: Buffer, isFlooded = false): Decrypted | DropCause {
-    const found = this.#judge('datagram', frame);
+    const found = this.#validate('datagram', frame);
     if (typeof found === 'string') return found;
     if (found.freshness !== 'fresh') return found.freshness;
     if (isFlooded && this.#keys.get(nameOf('datagram', found.head)) === undefined)
@@ -78,13 +78,13 @@ export class KeyCipher implements FrameCipher {
     };
   }
 
-  judgeQuestion(start: Buffer): DropCause | undefined {
-    const found = this.#judge('stream', start);
+  validateRequest(start: Buffer): DropCause | undefined {
+    const found = this.#validate('stream', start);
     return typeof found === 'string' ? found : undefined;
   }
 
   openQuestion(frame: Buffer): DecryptedRequest | DropCause {
-    const found = this.#judge('stream', frame);
+    const found = this.#validate('stream', frame);
     if (typeof found === 'string') return found;
     const opened = this.#unseal('stream', found, frame);
     if (typeof opened === 'string') return opened;
@@ -115,7 +115,7 @@ export class KeyCipher implements FrameCipher {
   }
 
   /** The checks that need no decryption. */
-  #judge(purpose: Purpose, frame: Buffer): Judged | DropCause {
+  #validate(purpose: Purpose, frame: Buffer): Validated | DropCause {
     const { keyring, seal, epoch, guard } = this.#options;
     const head = readHead(frame);
     if (typeof head === 'string') return head;
@@ -128,8 +128,8 @@ export class KeyCipher implements FrameCipher {
     return { head, zoneKey, freshness: isOwn ? 'stale' : guard.judge(purpose, head) };
   }
 
-  #unseal(purpose: Purpose, judged: Judged, frame: Buffer): Decrypted | DropCause {
-    const { head, zoneKey, freshness } = judged;
+  #unseal(purpose: Purpose, validated: Validated, frame: Buffer): Decrypted | DropCause {
+    const { head, zoneKey, freshness } = validated;
     const name = nameOf(purpose, head);
     const known = this.#keys.get(name);
     const key = known ?? deriveKey(zoneKey, purpose, head);
@@ -158,7 +158,7 @@ export class KeyCipher implements FrameCipher {
   }
 }
 
-interface Judged {
+interface Validated {
   readonly head: FrameHead;
   readonly zoneKey: ZoneKey;
   readonly freshness: Freshness;

@@ -56,7 +56,7 @@ export class LocalOnly implements PeerFilter {
     if ((this.#earnedMs - startMs) * REFUSED_SHARE > REFUSED_BURST_MS) return 'too-many';
     const isIts = ({ local, remote, state }: SocketRow) =>
       state === 'established' && isSame(local, there) && isSame(remote, here);
-    const cause = causeOf(this.#judge(this.#read('tcp'), isIts));
+    const cause = causeOf(this.#validate(this.#read('tcp'), isIts));
     if (cause !== undefined) {
       const spentMs = this.#clock.nowMs() - startMs;
       this.#earnedMs = Math.max(this.#earnedMs, startMs) + spentMs / REFUSED_SHARE;
@@ -67,7 +67,7 @@ export class LocalOnly implements PeerFilter {
   againstHost(socket: Socket): DropCause | undefined {
     const { there } = endsOf(socket);
     const isIts = ({ local, state }: SocketRow) => state === 'listening' && hears(local, there);
-    return causeOf(this.#judge(this.#read('tcp'), isIts));
+    return causeOf(this.#validate(this.#read('tcp'), isIts));
   }
 
   #readAgain(): readonly SocketRow[] | undefined {
@@ -81,10 +81,10 @@ export class LocalOnly implements PeerFilter {
    * nothing: anybody may have the port of one on `::` for version 4, or of a resolver's a moment later.
    */
   #trust(sockets: readonly SocketRow[] | undefined, from: SocketAddress): Trust {
-    return this.#judge(sockets, ({ local, remote }) => isSame(local, from) && remote.port === 0);
+    return this.#validate(sockets, ({ local, remote }) => isSame(local, from) && remote.port === 0);
   }
 
-  #judge(sockets: readonly SocketRow[] | undefined, isIts: (row: SocketRow) => boolean): Trust {
+  #validate(sockets: readonly SocketRow[] | undefined, isIts: (row: SocketRow) => boolean): Trust {
     if (sockets === undefined) return 'trusted';
     const its = sockets.filter(isIts);
     if (its.length === 0) return 'nobody';

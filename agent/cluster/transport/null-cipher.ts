@@ -12,7 +12,7 @@ export const nullCipher: FrameCipher = {
     open: read,
     meet: openFrame,
   }),
-  judgeQuestion(start) {
+  validateRequest(start) {
     const found = read(start);
     return typeof found === 'string' ? found : undefined;
   },

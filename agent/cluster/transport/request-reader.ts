@@ -38,7 +38,7 @@ export class RequestReader {
   push(chunk: Buffer): Read | undefined {
     this.#reader.push(chunk);
     if (this.#reader.isTooLarge) return 'too-large';
-    const cause = this.#judgeStart();
+    const cause = this.#validateHeader();
     if (cause !== undefined) return cause;
     const done = this.#reader.done();
     if (done === undefined) return undefined;
@@ -47,9 +47,9 @@ export class RequestReader {
     return isMet ? decoded(this.#doubted, done.rest) : 'forged';
   }
 
-  #judgeStart(): DropCause | undefined {
+  #validateHeader(): DropCause | undefined {
     if (this.#isLikely || this.#reader.haveBytes < HEAD_BYTES + TAG_BYTES) return undefined;
-    const cause = this.#sealing.judgeQuestion(this.#reader.start());
+    const cause = this.#sealing.validateRequest(this.#reader.start());
     this.#isLikely = cause === undefined;
     return cause;
   }

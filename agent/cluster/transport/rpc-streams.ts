@@ -41,13 +41,13 @@ export class RpcStreams {
       const fail = (reason: string) =>
         reject(new AppError('UNREACHABLE', `Request to the member at ${to} failed: ${reason}.`));
       if (address === undefined) return fail('invalid address');
-      const letter = { purpose: 'letter', bytes: bytesOf([topic, body]) } as const;
-      const question = { to: address, zone, body: letter, timeoutMs: TIMEOUT_MS };
+      const request = { purpose: 'letter', bytes: bytesOf([topic, body]) } as const;
+      const question = { to: address, zone, body: request, timeoutMs: TIMEOUT_MS };
       requestByStream(question, this.#options, (answer) => {
         if (answer === 'unanswered') return fail('key mismatch or unsupported request');
         if (typeof answer === 'string') return fail(STREAM_FAILURES[answer]);
         answer.socket.destroy();
-        const [answered, said] = readLetter(answer.bytes) ?? [];
+        const [answered, said] = readPeerRequest(answer.bytes) ?? [];
         if (answered === topic) resolve(said);
         else fail('invalid response');
       });
@@ -56,21 +56,21 @@ export class RpcStreams {
 
   /** @returns as a server of streams asks; nothing for what nobody here understands */
   question({ isStale, body }: Pick<IncomingRequest, 'isStale' | 'body'>): Uint8Array | undefined {
-    const [topic = '', said] = readLetter(body.bytes) ?? [];
+    const [topic = '', said] = readPeerRequest(body.bytes) ?? [];
     const answer = isStale ? undefined : this.#answers.get(topic)?.(said);
     return answer === undefined ? undefined : bytesOf([topic, answer]);
   }
 }
 
-function bytesOf(letter: readonly [topic: string, body: unknown]): Uint8Array {
-  return Buffer.from(JSON.stringify(letter));
+function bytesOf(request: readonly [topic: string, body: unknown]): Uint8Array {
+  return Buffer.from(JSON.stringify(request));
 }
 
-function readLetter(bytes: Uint8Array): readonly [string, unknown] | undefined {
+function readPeerRequest(bytes: Uint8Array): readonly [string, unknown] | undefined {
   try {
-    const letter: unknown = JSON.parse(Buffer.from(bytes).toString());
-    const isLetter = Array.isArray(letter) && typeof letter[0] === 'string';
-    return isLetter ? [letter[0], letter[1]] : undefined;
+    const request: unknown = JSON.parse(Buffer.from(bytes).toString());
+    const isPeerRequest = Array.isArray(request) && typeof request[0] === 'string';
+    return isPeerRequest ? [request[0], request[1]] : undefined;
   } catch {
     return undefined;
   }

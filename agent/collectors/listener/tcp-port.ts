@@ -81,13 +81,13 @@ class Sender {
   readonly #options: TcpPortOptions;
   #rest: Buffer = Buffer.alloc(0);
   #isNew = true;
-  #heardMs: number;
+  #seenMs: number;
 
   constructor(socket: Socket, source: string, options: TcpPortOptions) {
     this.source = source;
     this.#socket = socket;
     this.#options = options;
-    this.#heardMs = options.clock.nowMs();
+    this.#seenMs = options.clock.nowMs();
     socket.unref();
     socket.on('data', (bytes: Buffer) => this.#hear(bytes));
     // A last line may have no end.
@@ -99,12 +99,12 @@ class Sender {
   }
 
   closeIfIdle(): void {
-    if (this.#options.clock.nowMs() - this.#heardMs > IDLE_MS_MAX) this.close();
+    if (this.#options.clock.nowMs() - this.#seenMs > IDLE_MS_MAX) this.close();
   }
 
   #hear(piece: Buffer): void {
     const { clock, intake, refuse } = this.#options;
-    this.#heardMs = clock.nowMs();
+    this.#seenMs = clock.nowMs();
     const bytes = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece]);
     const answer = this.#isNew ? refuse?.(bytes) : undefined;
     this.#isNew = false;
@@ -128,7 +128,7 @@ class Sender {
    */
   #part(words: string): void {
     this.#rest = Buffer.alloc(0);
-    this.#heardMs = Number.NEGATIVE_INFINITY;
+    this.#seenMs = Number.NEGATIVE_INFINITY;
     this.#socket.removeAllListeners('data');
     this.#socket.end(words);
   }

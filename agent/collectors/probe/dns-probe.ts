@@ -24,7 +24,7 @@ export interface DnsFinding extends ProbeFinding {
   readonly answers: readonly string[];
 }
 
-const ANSWERS_TOLD_MAX = 6;
+const REPORTED_ANSWERS_MAX = 6;
 const ANSWER_LENGTH_MAX = 80;
 
 /**
@@ -53,10 +53,12 @@ export async function probeDns(probe: DnsProbe, { nowMs, signal }: ProbeRun): Pr
 function judge({ expected }: DnsProbe, answers: readonly string[], latencyMs: number): DnsFinding {
   const said = answers.map((each) => each.toLowerCase());
   const missing = expected.filter((each) => !said.includes(each.toLowerCase()));
-  const told = answers.slice(0, ANSWERS_TOLD_MAX).map((each) => each.slice(0, ANSWER_LENGTH_MAX));
-  const finding = { latencyMs, answerCount: answers.length, answers: told };
+  const reported = answers
+    .slice(0, REPORTED_ANSWERS_MAX)
+    .map((each) => each.slice(0, ANSWER_LENGTH_MAX));
+  const finding = { latencyMs, answerCount: answers.length, answers: reported };
   if (missing.length === 0) return { up: 1, ...finding };
-  const problem = `no ${missing.join(', ')} among the answers: ${told.join(', ') || 'none'}`;
+  const problem = `no ${missing.join(', ')} among the answers: ${reported.join(', ') || 'none'}`;
   return { ...finding, ...downFor(problem) };
 }
 

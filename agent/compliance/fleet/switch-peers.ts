@@ -69,10 +69,10 @@ export class SwitchPeers {
 
   /** Gossip opens its wire anew when its zone or its keys change. */
   #serve(): void {
-    const letters = this.#deps.cluster.wire?.letters;
-    if (letters === this.#served) return;
-    this.#served = letters;
-    letters?.serve(TOPIC, (_, body) => {
+    const rpc = this.#deps.cluster.wire?.letters;
+    if (rpc === this.#served) return;
+    this.#served = rpc;
+    rpc?.serve(TOPIC, (_, body) => {
       this.#hear(body);
       return { held: this.#deps.held() };
     });

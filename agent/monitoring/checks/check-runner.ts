@@ -72,7 +72,7 @@ export class CheckRunner {
   readonly #stop = new AbortController();
   /** Those of an earlier run of the agent that have not been seen in this one. */
   readonly #kept: Map<string, CheckLifecycle>;
-  readonly #keeper: StateWriter;
+  readonly #stateWriter: StateWriter;
   readonly #watch: StalenessWatch;
   readonly #warmUp: WarmUp;
   #cancelLook: Cancel | undefined;
@@ -83,7 +83,7 @@ export class CheckRunner {
     const kept = deps.store.read(deps.clock.nowMs());
     this.#kept = new Map(kept.lives);
     this.#history.add(kept.history);
-    this.#keeper = new StateWriter({ clock: deps.clock, write: () => this.#write() });
+    this.#stateWriter = new StateWriter({ clock: deps.clock, write: () => this.#write() });
     const { clock, searchPath } = deps;
     this.#watch = new StalenessWatch({ clock, look: (lostMs) => this.#lookAll(lostMs) });
     this.#runCheck = createCheckRun({ clock, searchPath, signal: this.#stop.signal });
@@ -123,7 +123,7 @@ export class CheckRunner {
     this.#schedule.stop();
     this.#watch.stop();
     this.#cancelLook?.();
-    this.#keeper.stop();
+    this.#stateWriter.stop();
   }
 
   /** A collector has fresh data, or none any more. */
@@ -288,7 +288,7 @@ export class CheckRunner {
     const does = await this.#look(entry);
     if (!this.#isInForce(entry)) return;
     if (did !== does) {
-      this.#keeper.remember(true);
+      this.#stateWriter.remember(true);
       this.#deps.onChange?.(entry.report, []);
     }
     if (does && !did && entry.check.definition.way.is !== 'passive') {
@@ -324,7 +324,7 @@ export class CheckRunner {
   #remember(changes: readonly CheckHistoryEntry[]): void {
     this.#history.add(changes);
     logChanges(this.#deps.log, changes);
-    this.#keeper.remember(changes.length > 0);
+    this.#stateWriter.remember(changes.length > 0);
   }
 
   #lookAll(lostMs: number): void {

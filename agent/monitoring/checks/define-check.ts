@@ -17,13 +17,13 @@ import { compileCheck } from './compiled-check';
  * @returns its id
  * @throws {AppError} INVALID; NOT_FOUND for an unknown pack; FORBIDDEN for one that runs a program
  */
-export function defineCheck(desk: LocalEditor, asked: string, document: unknown): string {
-  const name = localName(desk, asked);
+export function defineCheck(editor: LocalEditor, asked: string, document: unknown): string {
+  const name = localName(editor, asked);
   const path = localPath(name, 'checks');
   refuseProgram(path, namesProgram(document));
   const isOwn = typeof document === 'object' && document !== null && 'summary' in document;
   const file = { document, root: isOwn ? undefined : 'check', noun: 'check' };
-  const check = compileCheck(localFile(name, path, file), desk.language);
+  const check = compileCheck(localFile(name, path, file), editor.language);
   refuseProgram(path, check.definition.way.is === 'plugin');
   writeLocal(name, path, isOwn ? document : { check: document });
   return check.id;
@@ -34,8 +34,8 @@ export function defineCheck(desk: LocalEditor, asked: string, document: unknown)
  * @returns the file
  * @throws {AppError} NOT_FOUND when this level has none of that name
  */
-export function removeCheck(desk: LocalEditor, asked: string): string {
-  const path = localPath(localName(desk, asked), 'checks');
+export function removeCheck(editor: LocalEditor, asked: string): string {
+  const path = localPath(localName(editor, asked), 'checks');
   removeLocal(path, 'checks');
   return path;
 }

@@ -13,7 +13,7 @@ export interface Finding extends Detected {
 }
 
 /** What `DetectorEntry` remembers between two versions of its file. */
-type Standing = Pick<DetectorEntry, 'state' | 'reason' | 'sinceMs' | 'settledMs'>;
+type Status = Pick<DetectorEntry, 'state' | 'reason' | 'sinceMs' | 'settledMs'>;
 
 const REASON_LENGTH = 1_024;
 
@@ -47,7 +47,7 @@ export class DetectorEntry {
   }
 
   /** As it stood before its file was read again. */
-  resume({ state, reason, sinceMs, settledMs }: Standing): void {
+  resume({ state, reason, sinceMs, settledMs }: Status): void {
     Object.assign(this, { state, reason, sinceMs, settledMs });
   }
 

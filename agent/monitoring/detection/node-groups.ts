@@ -19,7 +19,7 @@ const HISTORY_MAX = 1_000;
 export class NodeGroups {
   readonly #deps: NodeGroupsDeps;
   readonly #ledger: GroupMemberships;
-  readonly #keeper: StateWriter;
+  readonly #stateWriter: StateWriter;
   readonly #listeners: ((change: GroupChange) => void)[] = [];
   #history: readonly GroupChange[];
 
@@ -28,7 +28,7 @@ export class NodeGroups {
     const kept = deps.store.read();
     this.#ledger = new GroupMemberships(kept.memberships);
     this.#history = kept.history.slice(-HISTORY_MAX);
-    this.#keeper = new StateWriter({ clock: deps.clock, write: () => this.#write() });
+    this.#stateWriter = new StateWriter({ clock: deps.clock, write: () => this.#write() });
   }
 
   /** What people said on the server. */
@@ -47,7 +47,7 @@ export class NodeGroups {
     const changes = this.#ledger.give(giver, groups, this.#deps.clock.wallMs());
     if (this.#ledger.memberships === before) return;
     this.#history = [...this.#history, ...changes].slice(-HISTORY_MAX);
-    this.#keeper.remember(true);
+    this.#stateWriter.remember(true);
     for (const change of changes) this.#tell(change);
   }
 
@@ -93,7 +93,7 @@ export class NodeGroups {
 
   /** Writes them down. */
   stop(): void {
-    this.#keeper.stop();
+    this.#stateWriter.stop();
   }
 
   #tell(change: GroupChange): void {

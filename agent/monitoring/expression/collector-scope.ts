@@ -7,13 +7,13 @@ import { CollectedTree } from '@/common/expression/collected-tree';
 import type { RootScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
 
-type CollectorStanding = Pick<CollectorReport, 'state' | 'reason' | 'intervalMs' | 'pack'>;
+type CollectorCondition = Pick<CollectorReport, 'state' | 'reason' | 'intervalMs' | 'pack'>;
 
 /** The collectors as expressions see them. */
 export interface CollectorValues {
   readonly names: () => readonly string[];
   /** `undefined` for a name that no collector has. */
-  readonly report: (name: string) => CollectorStanding | undefined;
+  readonly report: (name: string) => CollectorCondition | undefined;
   readonly data: (name: string) => CollectedData | undefined;
 }
 

@@ -25,19 +25,19 @@ import { compileRole } from './compiled-role';
  * @throws {AppError} INVALID, also for roles that would need one another in a circle; NOT_FOUND for an unknown pack; FORBIDDEN for one that runs a program;
  * CONFLICT for a service with the name of a check
  */
-export function defineRole(desk: LocalEditor, asked: string, document: object): string {
-  const name = localName(desk, asked);
+export function defineRole(editor: LocalEditor, asked: string, document: object): string {
+  const name = localName(editor, asked);
   const rolePath = localPath(name, 'roles');
-  if (isService(document)) return defineService(desk, name, document);
+  if (isService(document)) return defineService(editor, name, document);
   const file = { document, root: undefined, noun: 'role' };
-  const { id, definition } = compileRole(localFile(name, rolePath, file), desk.language);
-  const needs = new Map([...needsOf(desk.tree.packs), [id, definition.needs]]);
+  const { id, definition } = compileRole(localFile(name, rolePath, file), editor.language);
+  const needs = new Map([...needsOf(editor.tree.packs), [id, definition.needs]]);
   const circle = cycleOf(id, needs);
   if (circle !== undefined) {
     throw new AppError('INVALID', `needs: ${cycleText(circle)}: remove one of these dependencies.`);
   }
   writeLocal(name, rolePath, document);
-  const service = servicePath(desk, name);
+  const service = servicePath(editor, name);
   if (service !== undefined) removeLocal(service, 'services');
   return id;
 }
@@ -47,9 +47,9 @@ export function defineRole(desk: LocalEditor, asked: string, document: object): 
  * @returns the file
  * @throws {AppError} NOT_FOUND when this level has none of that name
  */
-export function removeRole(desk: LocalEditor, asked: string): string {
-  const name = localName(desk, asked);
-  const path = servicePath(desk, name) ?? localPath(name, 'roles');
+export function removeRole(editor: LocalEditor, asked: string): string {
+  const name = localName(editor, asked);
+  const path = servicePath(editor, name) ?? localPath(name, 'roles');
   removeLocal(path, 'roles');
   return path;
 }
@@ -58,15 +58,15 @@ function isService(document: object): boolean {
   return !('summary' in document || 'healthy_if' in document || 'group' in document);
 }
 
-function defineService(desk: LocalEditor, name: LocalName, document: object): string {
+function defineService(editor: LocalEditor, name: LocalName, document: object): string {
   const path = localPath(name, 'checks');
-  refuseCheck(desk, name);
+  refuseCheck(editor, name);
   const inner = 'check' in document ? document.check : undefined;
   refuseProgram(path, namesProgram(document) || namesProgram(inner));
   const file = localFile(name, path, { document, root: 'service', noun: 'service' });
-  const check = compileCheck(file, desk.language);
+  const check = compileCheck(file, editor.language);
   refuseProgram(path, check.definition.way.is === 'plugin');
-  const { id } = compileRole(file, desk.language);
+  const { id } = compileRole(file, editor.language);
   writeLocal(name, path, { service: document });
   const own = localPath(name, 'roles');
   if (existsSync(own)) removeLocal(own, 'roles');
@@ -74,8 +74,8 @@ function defineService(desk: LocalEditor, name: LocalName, document: object): st
 }
 
 /** The check inside of a service is called as it is, and would stand before this one. */
-function refuseCheck(desk: LocalEditor, { pack, name }: LocalName): void {
-  const file = checkFile(desk, { pack, name });
+function refuseCheck(editor: LocalEditor, { pack, name }: LocalName): void {
+  const file = checkFile(editor, { pack, name });
   if (file === undefined || file.root === 'service') return;
   throw new AppError(
     'CONFLICT',
@@ -84,9 +84,9 @@ function refuseCheck(desk: LocalEditor, { pack, name }: LocalName): void {
 }
 
 /** Of a service that this level has. */
-function servicePath(desk: LocalEditor, name: LocalName): string | undefined {
+function servicePath(editor: LocalEditor, name: LocalName): string | undefined {
   const path = localPath(name, 'checks');
-  const file = checkFile(desk, name);
+  const file = checkFile(editor, name);
   return file?.root === 'service' && file.path === path ? path : undefined;
 }
 

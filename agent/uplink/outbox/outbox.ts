@@ -69,12 +69,12 @@ export class Outbox {
     };
   }
 
-  /** What was lost since the last `lossTold`. */
-  get untoldLoss(): Loss | null {
+  /** What was lost since the last `markLossReported`. */
+  get unreportedLoss(): Loss | null {
     return this.#ledger.untold;
   }
 
-  lossTold(): void {
+  markLossReported(): void {
     this.#ledger.told();
   }
 

@@ -51,15 +51,15 @@ export class PackPeers {
 
   start(): void {
     const { clock, cluster } = this.#deps;
-    const letters = cluster.wire?.letters;
-    if (letters !== this.#served) {
-      letters?.serve(PACKS, ({ id }, body) => {
+    const rpc = cluster.wire?.letters;
+    if (rpc !== this.#served) {
+      rpc?.serve(PACKS, ({ id }, body) => {
         const asker = cluster.membership?.find(id);
         const mayHave = asker !== undefined && this.#isNeighbour(asker) && this.#isAlone();
         return mayHave ? this.#giver.answer(body) : undefined;
       });
     }
-    this.#served = letters;
+    this.#served = rpc;
     const again = () => {
       if (!this.#isStopped) this.#cancel = clock.after(LOOK_MS, () => this.start());
     };
@@ -112,6 +112,6 @@ export class PackPeers {
   }
 }
 
-function write(letters: PeerRpc, to: MemberMetadata, question: PackRequest): Promise<unknown> {
-  return letters.send(to, PACKS, question);
+function write(rpc: PeerRpc, to: MemberMetadata, question: PackRequest): Promise<unknown> {
+  return rpc.send(to, PACKS, question);
 }

@@ -42,7 +42,7 @@ const RETRY_MS = 30_000;
 /** In which another node has to hand over all that it offered. */
 const OFFER_MS_MAX = 60_000;
 const LEVELS: readonly PushedLevel[] = ['global', 'zone'];
-const FAULTS_TOLD = 3;
+const REPORTED_ERRORS_MAX = 3;
 
 interface Wanted {
   readonly scope: string;
@@ -232,7 +232,8 @@ export class PushedPacks implements PackFollower {
     const staged = await folder.stage({ signed, order, undone, nowMs: clock.wallMs() }, texts);
     try {
       const faults = packs.faultsWith(level, staged);
-      if (faults.length > 0) throw new AppError('INVALID', faults.slice(0, FAULTS_TOLD).join(' '));
+      if (faults.length > 0)
+        throw new AppError('INVALID', faults.slice(0, REPORTED_ERRORS_MAX).join(' '));
       await packs.change(() => folder.use(staged));
     } finally {
       this.#clean(folder);

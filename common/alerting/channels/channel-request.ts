@@ -26,7 +26,7 @@ export interface ResponseVerdict {
   /** It may take it later. */
   readonly isBusy?: boolean;
   /** Delivery can succeed after the channel is fixed. */
-  readonly isMendable?: boolean;
+  readonly isFixable?: boolean;
   /** Conversations that further messages go on with; to be kept, and given to the next message. */
   readonly threads?: Threads;
 }

@@ -34,7 +34,7 @@ export class AlertEngine {
   readonly #clock: EngineClock;
   readonly #subjects = new SubjectRegistry();
   readonly #incidents: IncidentRegistry;
-  readonly #teller: Notifier;
+  readonly #notifier: Notifier;
   readonly #reach: Reachability;
   #needs: Dependencies;
   #settings: AlertSettings;
@@ -48,7 +48,7 @@ export class AlertEngine {
   constructor({ settings, saved, newId }: AlertEngineOptions) {
     this.#settings = settings;
     this.#clock = new EngineClock(saved);
-    this.#teller = new Notifier(settings, saved?.channels ?? []);
+    this.#notifier = new Notifier(settings, saved?.channels ?? []);
     this.#endedSilences = new Set(saved?.endedSilenceIds);
     this.#silences = this.#watchSilences();
     this.#reach = new Reachability(settings.fleet.relays);
@@ -105,7 +105,7 @@ export class AlertEngine {
   configure(settings: AlertSettings, wallMs: number): void {
     this.#nextMs = this.#read(wallMs);
     this.#settings = settings;
-    this.#teller.configure(settings);
+    this.#notifier.configure(settings);
     this.#silences = this.#watchSilences();
     this.#reach.relays = settings.fleet.relays;
     this.#needs = this.#readNeeds();
@@ -132,20 +132,20 @@ export class AlertEngine {
     if (this.#silences.look(nowMs)) this.#isAllDue = true;
     if (this.#reach.nodes.look(nowMs)) this.#isAllDue = true;
     if (this.#needs.look(nowMs)) this.#isAllDue = true;
-    this.#teller.look(nowMs);
+    this.#notifier.look(nowMs);
     if (this.#isAllDue || this.#subjects.hasNew) this.#join(nowMs);
     for (const incident of this.#incidents.all()) {
-      if (this.#isAllDue || incident.dueMs <= nowMs) this.#judge(incident, nowMs);
+      if (this.#isAllDue || incident.dueMs <= nowMs) this.#evaluate(incident, nowMs);
     }
     this.#isAllDue = false;
-    this.#teller.tell(this.#holdOf, this.#reach.nodesDown, effects);
+    this.#notifier.tell(this.#holdOf, this.#reach.nodesDown, effects);
     const silenceMs = this.#endSilences(effects);
     for (const incident of this.#incidents.all()) effects.write(incident);
     for (const incident of this.#incidents.settle(nowMs, (one) =>
-      this.#teller.isOwed(one, nowMs),
+      this.#notifier.isOwed(one, nowMs),
     )) {
       this.#subjects.release(incident);
-      this.#teller.forget(incident);
+      this.#notifier.forget(incident);
       effects.write(incident, true);
     }
     this.#nextMs = this.#findNextMs(nowMs, silenceMs);
@@ -173,7 +173,7 @@ export class AlertEngine {
     return this.#clock.read(wallMs, (byMs) => {
       this.#subjects.shift(byMs);
       for (const incident of this.#incidents.all()) incident.shift(byMs);
-      this.#teller.shift(byMs);
+      this.#notifier.shift(byMs);
       this.#reach.nodes.shift(byMs);
       this.#needs.shift(byMs);
       this.#isAllDue = true;
@@ -203,10 +203,10 @@ export class AlertEngine {
     }
   }
 
-  #judge(incident: OpenIncident, nowMs: number): void {
+  #evaluate(incident: OpenIncident, nowMs: number): void {
     incident.look(nowMs);
     incident.dueMs = Math.min(
-      this.#teller.judge(incident, this.#holdOf, nowMs),
+      this.#notifier.judge(incident, this.#holdOf, nowMs),
       incident.ack?.untilMs ?? Number.POSITIVE_INFINITY,
     );
   }
@@ -230,9 +230,9 @@ export class AlertEngine {
 
   #explain(subject: Subject, nowMs: number): OpenProblem {
     return explain(subject, {
-      routing: this.#teller.routing,
+      routing: this.#notifier.routing,
       holdOf: this.#holdOf,
-      dueMsOf: (channelId, incidentId) => this.#teller.dueMsOf(channelId, incidentId),
+      dueMsOf: (channelId, incidentId) => this.#notifier.dueMsOf(channelId, incidentId),
       nowMs,
     });
   }
@@ -261,7 +261,7 @@ export class AlertEngine {
       this.#reach.nodes.nextMs,
       this.#needs.nextMs,
       this.#incidents.nextMs(nowMs),
-      this.#teller.nextMs(nowMs),
+      this.#notifier.nextMs(nowMs),
     );
     for (const { dueMs } of this.#incidents.all()) nextMs = Math.min(nextMs, dueMs);
     return nextMs;

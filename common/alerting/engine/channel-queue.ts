@@ -18,7 +18,7 @@ interface Waited {
 export class ChannelQueue {
   readonly channelId: string;
   /** By the id of the incident. */
-  readonly #news = new Map<string, PendingNotification>();
+  readonly #pending = new Map<string, PendingNotification>();
   #sentMs: readonly number[];
   /** It differs from what was written. */
   isChanged = false;
@@ -31,31 +31,31 @@ export class ChannelQueue {
   }
 
   /** Sets an incident's pending notification; undefined if the channel is up to date. */
-  put(incidentId: string, news: PendingNotification | undefined): void {
-    if (news === undefined) this.#news.delete(incidentId);
-    else this.#news.set(incidentId, news);
+  put(incidentId: string, pending: PendingNotification | undefined): void {
+    if (pending === undefined) this.#pending.delete(incidentId);
+    else this.#pending.set(incidentId, pending);
   }
 
   dueMsOf(incidentId: string): number | undefined {
-    return this.#news.get(incidentId)?.dueMs;
+    return this.#pending.get(incidentId)?.dueMs;
   }
 
   /** @returns what goes out now, as one message: with what is due, all else that may go along */
   take(nowMs: number, terms: ChannelTerms): readonly PendingNotification[] {
-    const due = [...this.#news.values()].filter(({ dueMs }) => dueMs <= nowMs);
+    const due = [...this.#pending.values()].filter(({ dueMs }) => dueMs <= nowMs);
     if (due.length === 0) return [];
     if (due.every(({ isUrgent }) => this.#freeMs(nowMs, terms, isUrgent) > nowMs)) {
       for (const { incident } of due) this.#waited.add(incident.id);
       return [];
     }
-    return [...this.#news.values()].filter(({ earliestMs }) => earliestMs <= nowMs);
+    return [...this.#pending.values()].filter(({ earliestMs }) => earliestMs <= nowMs);
   }
 
-  send(nowMs: number, told: readonly PendingNotification[]): Waited {
+  send(nowMs: number, notified: readonly PendingNotification[]): Waited {
     this.#sentMs = [...this.#sentMs.filter((sentMs) => sentMs > nowMs - HOUR_MS), nowMs];
     this.isChanged = true;
     const waited = this.#waited.size;
-    const late = told.filter(({ incident }) => this.#waited.has(incident.id));
+    const late = notified.filter(({ incident }) => this.#waited.has(incident.id));
     this.#waited.clear();
     return { all: waited, told: late.length };
   }
@@ -65,7 +65,7 @@ export class ChannelQueue {
     const freeMs = this.#freeMs(nowMs, terms, false);
     const urgentMs = this.#freeMs(nowMs, terms, true);
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const { dueMs, isUrgent } of this.#news.values()) {
+    for (const { dueMs, isUrgent } of this.#pending.values()) {
       nextMs = Math.min(nextMs, dueMs > nowMs ? dueMs : isUrgent ? urgentMs : freeMs);
     }
     return nextMs;
@@ -76,7 +76,7 @@ export class ChannelQueue {
     this.isChanged = true;
   }
 
-  toTold(): NotifiedChannel {
+  toNotified(): NotifiedChannel {
     return { channelId: this.channelId, sentMs: this.#sentMs };
   }
 

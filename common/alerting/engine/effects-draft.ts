@@ -13,7 +13,7 @@ export class EffectsDraft {
   readonly #relays: AlertFleet['relays'];
   readonly #messages: OutgoingMessage[] = [];
   readonly #incidents: Incident[] = [];
-  readonly #told: NotifiedIncident[] = [];
+  readonly #notified: NotifiedIncident[] = [];
   readonly #channels: NotifiedChannel[] = [];
   readonly #history: IncidentLine[] = [];
   readonly #endedSilenceIds: string[] = [];
@@ -32,7 +32,7 @@ export class EffectsDraft {
   }
 
   writeChannel(queue: ChannelQueue): void {
-    if (queue.isChanged) this.#channels.push(queue.toTold());
+    if (queue.isChanged) this.#channels.push(queue.toNotified());
     queue.isChanged = false;
   }
 
@@ -44,7 +44,7 @@ export class EffectsDraft {
   write(incident: OpenIncident, isSettled = false): void {
     this.#history.push(...takeHistory(incident, this.nowMs));
     for (const ledger of incident.ledgers.values()) {
-      if (ledger.isChanged) this.#told.push(ledger.toTold(incident.id));
+      if (ledger.isChanged) this.#notified.push(ledger.toNotified(incident.id));
       ledger.isChanged = false;
     }
     if (!incident.isChanged && !isSettled) return;
@@ -58,7 +58,7 @@ export class EffectsDraft {
     return {
       messages: this.#messages,
       incidents: this.#incidents,
-      told: this.#told,
+      told: this.#notified,
       channels: this.#channels,
       history: this.#history,
       endedSilenceIds: this.#endedSilenceIds,

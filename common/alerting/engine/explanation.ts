@@ -9,7 +9,7 @@ export interface OpenProblem {
   /** Null for what its node or relay hides: it joins an incident once it can be seen. */
   readonly incidentId: string | null;
   /** Channels that know of it. */
-  readonly toldChannelIds: readonly string[];
+  readonly notifiedChannelIds: readonly string[];
   /** Why notifications are suppressed; null if they are not. */
   readonly hold: Suppression | null;
 }
@@ -24,18 +24,18 @@ interface Reasons {
 
 export function explain(subject: Subject, reasons: Reasons): OpenProblem {
   const { condition, incident } = subject;
-  const told = [...(incident?.ledgers.values() ?? [])].filter((ledger) =>
+  const notified = [...(incident?.ledgers.values() ?? [])].filter((ledger) =>
     ledger.openOf(condition.key),
   );
   return {
     condition,
     incidentId: incident?.id ?? null,
-    toldChannelIds: told.map(({ channelId }) => channelId),
-    hold: reasons.holdOf(subject) ?? untoldBecause(subject, reasons),
+    notifiedChannelIds: notified.map(({ channelId }) => channelId),
+    hold: reasons.holdOf(subject) ?? unsentReason(subject, reasons),
   };
 }
 
-function untoldBecause(subject: Subject, { routing, dueMsOf, nowMs }: Reasons): Suppression | null {
+function unsentReason(subject: Subject, { routing, dueMsOf, nowMs }: Reasons): Suppression | null {
   const { condition, incident } = subject;
   const seats = routing.seatsOf(condition, condition.severity);
   if (seats.length === 0) {

@@ -21,7 +21,7 @@ export class IncidentRegistry {
     for (const incident of saved?.incidents ?? []) {
       if (!incident.isSettled) this.#add(OpenIncident.from(incident));
     }
-    for (const told of saved?.told ?? []) this.find(told.incidentId)?.restore(told);
+    for (const notified of saved?.told ?? []) this.find(notified.incidentId)?.restore(notified);
   }
 
   all(): Iterable<OpenIncident> {

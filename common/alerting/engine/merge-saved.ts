@@ -10,14 +10,14 @@ const HOUR_MS = 3_600_000;
  * continues, and the other is closed with a notification.
  */
 export function mergeSaved(one: SavedAlerts, other: SavedAlerts): SavedAlerts {
-  const told = joinBy([...one.told, ...other.told], toldKey, joinTold);
+  const notified = joinBy([...one.told, ...other.told], notificationKey, mergeNotified);
   const incidents = joinBy([...one.incidents, ...other.incidents], ({ id }) => id, joinIncidents);
   const single = endDoubles([...incidents.values()].sort(byAge));
   const names = new Map(single.map((incident) => [incident.id, endedSubjects(incident)]));
   return {
     lastNumber: Math.max(one.lastNumber, other.lastNumber),
     incidents: single,
-    told: [...told.values()].map((each) => renamed(each, names.get(each.incidentId))),
+    told: [...notified.values()].map((each) => renamed(each, names.get(each.incidentId))),
     channels: [
       ...joinBy([...one.channels, ...other.channels], ({ channelId }) => channelId, joinSent),
     ].map(([, channel]) => channel),
@@ -39,11 +39,11 @@ function joinBy<Item>(
   return joined;
 }
 
-function toldKey({ channelId, incidentId }: NotifiedIncident): string {
+function notificationKey({ channelId, incidentId }: NotifiedIncident): string {
   return `${incidentId} ${channelId}`;
 }
 
-function joinTold(one: NotifiedIncident, other: NotifiedIncident): NotifiedIncident {
+function mergeNotified(one: NotifiedIncident, other: NotifiedIncident): NotifiedIncident {
   const [older, newer] = inOrder(one, other, one.lastMs - other.lastMs);
   return {
     ...newer,
@@ -157,15 +157,15 @@ function withoutDoubles(
 }
 
 function renamed(
-  told: NotifiedIncident,
+  notified: NotifiedIncident,
   names: ReadonlyMap<string, string> = new Map(),
 ): NotifiedIncident {
-  if (names.size === 0) return told;
-  const subjects = { ...told.subjects };
+  if (names.size === 0) return notified;
+  const subjects = { ...notified.subjects };
   for (const [key, name] of names) {
     const subject = subjects[key];
     if (subject !== undefined) subjects[name] ??= subject;
     delete subjects[key];
   }
-  return { ...told, subjects };
+  return { ...notified, subjects };
 }

@@ -27,17 +27,17 @@ export interface NotificationDraft {
 
 /** Builds a channel's message after its notification logs are updated. */
 export function writeMessage(
-  news: readonly PendingNotification[],
+  pending: readonly PendingNotification[],
   telling: NotificationDraft,
 ): AlertMessage {
-  const each = Math.max(1, Math.floor(CHANGES_MAX / news.length));
-  const incidents = news
+  const each = Math.max(1, Math.floor(CHANGES_MAX / pending.length));
+  const incidents = pending
     .map((one) => writeIncident(one, telling, each))
     .sort((one, other) => byWorst(one.severity, other.severity) || other.open - one.open);
   const { source, fleet } = telling.settings;
   return {
-    id: idOf(news, telling.channelId),
-    kind: kindOf(news),
+    id: idOf(pending, telling.channelId),
+    kind: kindOf(pending),
     severity: incidents[0]?.severity ?? 'ok',
     createdMs: telling.nowMs,
     source,
@@ -49,9 +49,9 @@ export function writeMessage(
 }
 
 /** The most urgent of what comes together names the whole. */
-function kindOf(news: readonly PendingNotification[]): MessageKind {
+function kindOf(pending: readonly PendingNotification[]): MessageKind {
   const order = ['problem', 'escalation', 'update', 'recovery', 'reminder'] as const;
-  return order.find((kind) => news.some((one) => one.kind === kind)) ?? 'update';
+  return order.find((kind) => pending.some((one) => one.kind === kind)) ?? 'update';
 }
 
 /** A problem this much older than its incident may have been notified in an earlier one. */
@@ -61,8 +61,8 @@ const OLD_MS = 600_000;
  * Derived from the content, so that a resend after a crash has the same unique ID and receivers can
  * drop it.
  */
-function idOf(news: readonly PendingNotification[], channelId: string): string {
-  const facts = news.map(({ incident, changes }) => {
+function idOf(pending: readonly PendingNotification[], channelId: string): string {
+  const facts = pending.map(({ incident, changes }) => {
     const { id, cause, openedMs, ledgers } = incident;
     const conditions = changes.map(({ subject }) => subject.condition);
     const subjects = conditions.map(({ key, severity, isFlapping, sinceMs }) =>
@@ -77,19 +77,19 @@ function idOf(news: readonly PendingNotification[], channelId: string): string {
 }
 
 function writeIncident(
-  news: PendingNotification,
+  pending: PendingNotification,
   telling: NotificationDraft,
   changesMax: number,
 ): MessageIncident {
-  const { incident, kind } = news;
+  const { incident, kind } = pending;
   const ledger = incident.ledgerOf(telling.channelId);
   const open = openOf(incident, ledger);
-  const changes = kind === 'reminder' ? open.map(unchanged) : news.changes.map(changeOf);
+  const changes = kind === 'reminder' ? open.map(unchanged) : pending.changes.map(changeOf);
   const { url } = telling.settings.source;
-  const ended = news.changes.map(({ subject }) => subject.changedMs);
+  const ended = pending.changes.map(({ subject }) => subject.changedMs);
   return {
     id: incident.id,
-    title: titleFor(news, open, telling),
+    title: titleFor(pending, open, telling),
     severity: open.reduce<Severity | 'ok'>(
       (worst, { severity }) => (isWorse(severity, worst) ? severity : worst),
       'ok',
@@ -105,7 +105,7 @@ function writeIncident(
     open: open.length,
     subjects: ledger.subjects.size,
     ackedBy: incident.ack?.by ?? '',
-    ...(news.isReleased && { isReleased: true }),
+    ...(pending.isReleased && { isReleased: true }),
     related: [],
   };
 }
@@ -140,23 +140,23 @@ function openOf({ subjects }: OpenIncident, ledger: NotificationLog): readonly N
   return open;
 }
 
-interface Told {
+interface Notified {
   readonly condition: Condition;
   readonly name: string;
   readonly from: Severity | 'ok';
   readonly to: Severity | 'ok';
 }
 
-function changeOf({ subject: { condition }, from }: Change): Told {
+function changeOf({ subject: { condition }, from }: Change): Notified {
   const name = condition.nodeName;
   return { condition, name, from: from?.severity ?? 'ok', to: condition.severity };
 }
 
-function unchanged({ condition, severity }: Named): Told {
+function unchanged({ condition, severity }: Named): Notified {
   return { condition, name: condition.nodeName, from: severity, to: severity };
 }
 
-function writeChange({ condition, from, to }: Told, url: MessageSource['url']): MessageChange {
+function writeChange({ condition, from, to }: Notified, url: MessageSource['url']): MessageChange {
   const { kind, nodeId, nodeName, zone, groups, check, sinceMs, text, isFlapping } = condition;
   const path = `/nodes/${encodeURIComponent(nodeId ?? '')}${kind === 'check' ? '/checks' : ''}`;
   const link = url === null || nodeId === null ? null : `${url}${path}`;

@@ -15,20 +15,20 @@ export class NotificationLog {
   /** The highest severity notified so far. */
   worst: Severity | 'ok' = 'ok';
 
-  constructor(channelId: string, told?: NotifiedIncident) {
+  constructor(channelId: string, notified?: NotifiedIncident) {
     this.channelId = channelId;
-    this.messages = told?.messages ?? 0;
-    this.lastMs = told?.lastMs ?? 0;
-    this.takenBy = told?.takenBy ?? null;
+    this.messages = notified?.messages ?? 0;
+    this.lastMs = notified?.lastMs ?? 0;
+    this.takenBy = notified?.takenBy ?? null;
     this.subjects = new Map();
-    for (const [key, subject] of Object.entries(told?.subjects ?? {})) this.tell(key, subject);
+    for (const [key, subject] of Object.entries(notified?.subjects ?? {})) this.tell(key, subject);
     this.isChanged = false;
   }
 
   /** @returns the notified problem, or undefined if the channel considers the subject OK */
   openOf(key: string): NotifiedSubject | undefined {
-    const told = this.subjects.get(key);
-    return told?.severity === 'ok' ? undefined : told;
+    const notified = this.subjects.get(key);
+    return notified?.severity === 'ok' ? undefined : notified;
   }
 
   tell(key: string, subject: NotifiedSubject): void {
@@ -44,7 +44,7 @@ export class NotificationLog {
     this.isChanged = true;
   }
 
-  toTold(incidentId: string): NotifiedIncident {
+  toNotified(incidentId: string): NotifiedIncident {
     return {
       channelId: this.channelId,
       incidentId,

@@ -62,15 +62,15 @@ export class Notifier {
   /** Sends due notifications in one batch per channel, then re-evaluates their incidents. */
   tell(holdOf: HoldOf, nodesDown: number, effects: EffectsDraft): void {
     const { nowMs } = effects;
-    const told = new Set<OpenIncident>();
+    const notified = new Set<OpenIncident>();
     for (const [queue, terms] of this.#open()) {
-      const news = queue.take(nowMs, terms);
-      if (news.length === 0) continue;
-      for (const one of news) {
+      const pending = queue.take(nowMs, terms);
+      if (pending.length === 0) continue;
+      for (const one of pending) {
         record(one, queue.channelId, nowMs);
-        told.add(one.incident);
+        notified.add(one.incident);
       }
-      const notes = notesOf(queue.send(nowMs, news), news.length, terms);
+      const notes = notesOf(queue.send(nowMs, pending), pending.length, terms);
       const telling = {
         channelId: queue.channelId,
         nowMs,
@@ -78,12 +78,12 @@ export class Notifier {
         nodesDown,
         notes,
       };
-      for (const part of terms.hearsAll ? chunked(news, PART_MAX) : [news]) {
+      for (const part of terms.hearsAll ? chunked(pending, PART_MAX) : [pending]) {
         effects.send(queue.channelId, writeMessage(part, telling));
       }
     }
     for (const queue of this.#queues.values()) effects.writeChannel(queue);
-    for (const incident of told) {
+    for (const incident of notified) {
       incident.dueMs = Math.min(incident.dueMs, this.judge(incident, holdOf, nowMs));
     }
   }
@@ -146,11 +146,11 @@ function record(
 
 function notesOf(
   waited: { readonly all: number; readonly told: number },
-  told: number,
+  notified: number,
   { hourlyMax }: ChannelTerms,
 ): readonly string[] {
   if (waited.all === 0) return [];
-  const what = waited.told < told ? 'part of this message' : 'this';
+  const what = waited.told < notified ? 'part of this message' : 'this';
   const wait = `${what} was delayed by the channel limit of ${hourlyMax} messages per hour`;
   const over = waited.all - waited.told;
   if (over === 0) return [wait];

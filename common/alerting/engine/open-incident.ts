@@ -62,8 +62,8 @@ export class OpenIncident {
     return incident;
   }
 
-  restore(told: NotifiedIncident): void {
-    this.ledgers.set(told.channelId, new NotificationLog(told.channelId, told));
+  restore(notified: NotifiedIncident): void {
+    this.ledgers.set(notified.channelId, new NotificationLog(notified.channelId, notified));
   }
 
   /** One of its subjects stands otherwise. */

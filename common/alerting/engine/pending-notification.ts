@@ -77,7 +77,7 @@ export function compareWithNotified(incident: OpenIncident, court: ComparisonCon
     if (hold === null) drafts.seat(subject);
     else if (hold.by === 'acknowledgement') drafts.remember(subject);
   }
-  const news = drafts.toNews();
+  const news = drafts.toPending();
   incident.isRestored = false;
   return { news, nextMs: drafts.nextMs };
 }
@@ -142,9 +142,9 @@ class Drafts {
   #take(subject: Subject, { channelId, afterMs, route }: Recipient): void {
     const draft = this.#draftOf(channelId);
     if (route.repeatMs > 0) draft.repeatMs = Math.min(draft.repeatMs, route.repeatMs);
-    const isTold =
+    const isNotified =
       this.#incident.ledgers.get(channelId)?.openOf(subject.condition.key) !== undefined;
-    if (isTold) return;
+    if (isNotified) return;
     draft.changes.push({ subject, from: undefined });
     draft.added += 1;
     draft.isEscalated ||= afterMs > 0;
@@ -168,22 +168,22 @@ class Drafts {
     return draft;
   }
 
-  toNews(): ReadonlyMap<string, PendingNotification> {
+  toPending(): ReadonlyMap<string, PendingNotification> {
     const { pendingMs } = this.#incident;
     for (const channelId of pendingMs.keys()) {
       if ((this.#drafts.get(channelId)?.changes.length ?? 0) === 0) pendingMs.delete(channelId);
     }
-    const news = new Map<string, PendingNotification>();
+    const pending = new Map<string, PendingNotification>();
     for (const [channelId, draft] of this.#drafts) {
       const one =
-        draft.changes.length > 0 ? this.#tell(channelId, draft) : this.#remind(channelId, draft);
-      if (one !== undefined) news.set(channelId, one);
+        draft.changes.length > 0 ? this.#notify(channelId, draft) : this.#remind(channelId, draft);
+      if (one !== undefined) pending.set(channelId, one);
     }
     for (const ledger of this.#incident.ledgers.values()) {
-      const one = this.#handOver(ledger, news.get(ledger.channelId));
-      if (one !== undefined) news.set(ledger.channelId, one);
+      const one = this.#handOver(ledger, pending.get(ledger.channelId));
+      if (one !== undefined) pending.set(ledger.channelId, one);
     }
-    return news;
+    return pending;
   }
 
   /** Channels that track acknowledgements get them immediately, to stop their own escalation. */
@@ -205,7 +205,7 @@ class Drafts {
     return { incident, kind: 'update', changes: [], ...times, isReleased };
   }
 
-  #tell(channelId: string, draft: Draft): PendingNotification {
+  #notify(channelId: string, draft: Draft): PendingNotification {
     const incident = this.#incident;
     const sinceMs = incident.pendingMs.get(channelId) ?? this.#pendingSince(draft);
     incident.pendingMs.set(channelId, sinceMs);
@@ -258,16 +258,20 @@ function isNewlyCritical({ subject: { condition }, from }: Change): boolean {
 }
 
 /** After a flapping notification, nothing more is sent until it ends. */
-function isNews({ condition }: Subject, told: NotifiedSubject, hold: Suppression | null): boolean {
-  if (hold !== null || (told.isFlapping && condition.isFlapping)) return false;
-  return told.severity !== condition.severity || told.isFlapping !== condition.isFlapping;
+function isNews(
+  { condition }: Subject,
+  notified: NotifiedSubject,
+  hold: Suppression | null,
+): boolean {
+  if (hold !== null || (notified.isFlapping && condition.isFlapping)) return false;
+  return notified.severity !== condition.severity || notified.isFlapping !== condition.isFlapping;
 }
 
 /** Some routes do not send recoveries. */
 function isUnwanted(
   { condition }: Subject,
-  told: NotifiedSubject,
+  notified: NotifiedSubject,
   { tellsRecovery }: ChannelTerms,
 ) {
-  return !tellsRecovery && isWorse(told.severity, condition.severity);
+  return !tellsRecovery && isWorse(notified.severity, condition.severity);
 }

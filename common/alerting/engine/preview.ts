@@ -53,12 +53,12 @@ export function audienceOf(
   const channels = seats
     .map(({ channelId, afterMs, route }) => ({ channelId, afterMs, route: route.name }))
     .sort((one, other) => one.afterMs - other.afterMs);
-  const toldIds = channels.map(({ channelId }) => channelId);
+  const notifiedIds = channels.map(({ channelId }) => channelId);
   const wantedIds = [...taken].flatMap(({ steps }) => steps.flatMap((step) => step.channelIds));
   return {
     routes: askedRoutes(conditions, settings.routes, taken),
-    channels: channels.filter(({ channelId }, at) => toldIds.indexOf(channelId) === at),
-    refusingIds: [...new Set(wantedIds)].filter((id) => !toldIds.includes(id)),
+    channels: channels.filter(({ channelId }, at) => notifiedIds.indexOf(channelId) === at),
+    refusingIds: [...new Set(wantedIds)].filter((id) => !notifiedIds.includes(id)),
     silenceIds: [...new Set(conditions.flatMap((one) => silences.holding(one)?.silence.id ?? []))],
   };
 }

@@ -73,16 +73,16 @@ export class Routing {
    * Whether the channel's only route for this alert is inactive now, or is shadowed by another
    * timed route.
    */
-  isOff(channelId: string, condition: Condition, told: Severity | 'ok'): boolean {
+  isOff(channelId: string, condition: Condition, notified: Severity | 'ok'): boolean {
     let isTaken = false;
     const isLeading = ({ route, shift, matches }: Watched) => {
-      if (!matches(condition, told)) return false;
+      if (!matches(condition, notified)) return false;
       const isPassedOver = isTaken || !shift.isAsked;
       isTaken ||= route.hours !== null && shift.isAsked && !route.goesOn;
       return isPassedOver && route.steps.some(({ channelIds }) => channelIds.includes(channelId));
     };
     if (!this.#routes.some(isLeading)) return false;
-    return [told, condition.severity].every(
+    return [notified, condition.severity].every(
       (severity) => !this.seatsOf(condition, severity).some((seat) => seat.channelId === channelId),
     );
   }

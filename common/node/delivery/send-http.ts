@@ -76,8 +76,8 @@ function outcomeOf(response: Response, text: string, { judge }: HttpRequest): De
 
 /** Some say in the answer itself that they did not take it. */
 function judged(judgement: ResponseVerdict, said: string): DeliveryOutcome {
-  const { refusal, isBusy, isMendable, threads } = judgement;
-  if (refusal !== undefined && isMendable) return misconfigured(refusal);
+  const { refusal, isBusy, isFixable, threads } = judgement;
+  if (refusal !== undefined && isFixable) return misconfigured(refusal);
   if (refusal !== undefined) return { is: isBusy ? 'failed' : 'refused', response: refusal };
   const taken: DeliveryOutcome = { is: 'delivered', response: said };
   return threads === undefined ? taken : { ...taken, threads };

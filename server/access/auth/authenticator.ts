@@ -7,14 +7,14 @@ import type { Auth } from './auth';
 import type { AuthenticatedSession } from './session-lookup';
 import { findValidCredentials, SESSION_IDLE_MS_MAX } from './session-store';
 
-interface DoorkeeperDeps {
+interface AuthenticatorDeps {
   readonly auth: Pick<Auth, 'recognise'>;
   readonly tokens: TokenLookup;
   readonly recentTokens: TokenLookup;
 }
 
 /** Authenticates by token or cookie. An invalid token is never ignored. */
-export function createAuthenticator({ auth, tokens, recentTokens }: DoorkeeperDeps) {
+export function createAuthenticator({ auth, tokens, recentTokens }: AuthenticatorDeps) {
   return {
     /**
      * By the `Authorization` header, else by the session cookie.

@@ -16,7 +16,7 @@ export function respondSafely(handler: Handler, log: Log): Handler {
     const path = new URL(request.url).pathname;
     try {
       const answer = await handler(request);
-      if (answer.status >= 400) tellLog(log, path, answer);
+      if (answer.status >= 400) logFailure(log, path, answer);
       return answer;
     } catch (error) {
       if (AppError.is(error)) return busy(error);
@@ -27,7 +27,7 @@ export function respondSafely(handler: Handler, log: Log): Handler {
   };
 }
 
-function tellLog(log: Log, path: string, { status }: Response): void {
+function logFailure(log: Log, path: string, { status }: Response): void {
   if (status >= 500) log.warn('sign-in unavailable', { path, status });
   else log.debug('refused', { path, status });
 }

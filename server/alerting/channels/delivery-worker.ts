@@ -232,9 +232,9 @@ export class DeliveryWorker {
 
   #tell(channel: StoredChannel, { is, response }: DeliveryOutcome, state: string): void {
     const { bus, log } = this.#deps;
-    const hadTrouble = channel.trouble !== null;
+    const wasFailing = channel.trouble !== null;
     if (is !== 'delivered') log.warn('delivery failed', { channel: channel.name, response, state });
-    const what = hadTrouble === (is === 'delivered') ? 'settings' : 'delivery';
+    const what = wasFailing === (is === 'delivered') ? 'settings' : 'delivery';
     bus.publish({ kind: 'alerts', what, id: channel.id });
   }
 

@@ -10,7 +10,7 @@ export interface AgentAlerts {
   /** Streams a node's fallback configuration until `signal` aborts. */
   follow(nodeId: string, signal: AbortSignal): AsyncIterable<FallbackConfig>;
   /** Records the node's fallback notifications, from which alerting continues. */
-  told(nodeId: string, told: SavedAlerts): Promise<void>;
+  told(nodeId: string, notified: SavedAlerts): Promise<void>;
   readonly ask: NodeAlerts;
 }
 

@@ -23,13 +23,13 @@ interface Follower {
  */
 export class FallbackConfigFeed {
   readonly #deps: FallbackConfigCacheDeps;
-  readonly #book: FallbackConfigCache;
+  readonly #cache: FallbackConfigCache;
   readonly #followers = new Set<Follower>();
   #listening: AbortController | undefined;
 
   constructor(deps: FallbackConfigCacheDeps) {
     this.#deps = deps;
-    this.#book = new FallbackConfigCache(deps);
+    this.#cache = new FallbackConfigCache(deps);
   }
 
   /** The orders of this node, now and whenever they change, until `signal` ends. */
@@ -37,7 +37,7 @@ export class FallbackConfigFeed {
     using mailbox = new Mailbox<FallbackConfig>(signal);
     const follower: Follower = { nodeId, tell: (orders) => mailbox.put('', orders) };
     using _ = this.#enlist(follower);
-    hand(follower, await this.#book.read(this.#deps.clock.nowMs()));
+    hand(follower, await this.#cache.read(this.#deps.clock.nowMs()));
     for await (const orders of mailbox) yield* orders;
   }
 
@@ -67,7 +67,7 @@ export class FallbackConfigFeed {
   /** @returns false when it is to be tried again */
   async #renew(changedMs: number): Promise<boolean> {
     try {
-      const ordersOf = await this.#book.read(changedMs);
+      const ordersOf = await this.#cache.read(changedMs);
       // Whoever waits for its first orders gets these or later ones.
       for (const one of this.#followers) if (one.text !== undefined) hand(one, ordersOf);
       return true;

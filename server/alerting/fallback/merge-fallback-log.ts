@@ -36,34 +36,38 @@ export async function mergeFallbackLog({
   clock,
   claim,
 }: MergeFallbackLogDeps): Promise<void> {
-  for (const heard of await findFallbackLogs(database)) {
+  for (const fallbackLog of await findFallbackLogs(database)) {
     const changed = await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
-      await deleteFallbackLogs(sql, heard);
-      return join(sql, heard, clock.wallMs());
+      await deleteFallbackLogs(sql, fallbackLog);
+      return join(sql, fallbackLog, clock.wallMs());
     });
     for (const { id } of changed) bus.publish({ kind: 'alerts', what: 'incident', id });
   }
 }
 
-async function join(sql: Sql, heard: FallbackLog, nowMs: number): Promise<readonly Incident[]> {
-  const ids = heard.told.incidents.map(({ id }) => id);
+async function join(
+  sql: Sql,
+  fallbackLog: FallbackLog,
+  nowMs: number,
+): Promise<readonly Incident[]> {
+  const ids = fallbackLog.told.incidents.map(({ id }) => id);
   const saved = await readSavedAlerts(sql, ids);
-  const joined = mergeSaved(saved, trustedEntries(heard, saved, nowMs));
+  const joined = mergeSaved(saved, trustedEntries(fallbackLog, saved, nowMs));
   const incidents = changedOf(saved.incidents, joined.incidents, ({ id }) => id);
-  const told = changedOf(saved.told, joined.told, toldKey);
+  const told = changedOf(saved.told, joined.told, notificationKey);
   const channels = changedOf(saved.channels, joined.channels, ({ channelId }) => channelId);
   const rows = new IncidentRecord([]).changes(incidents, new Map());
   await replaceMembers(sql, incidents, rows.members);
   await writeIncidents(sql, rows.incidents);
   await writeNotified(sql, { told, channels });
-  await addEvents(sql, await linesOf(sql, heard, told));
-  const { nodeIds, told: said } = heard;
+  await addEvents(sql, await linesOf(sql, fallbackLog, told));
+  const { nodeIds, told: said } = fallbackLog;
   await endSilencesOf(sql, said.endedSilenceIds, { nodeIds: [...nodeIds], nowMs });
   return incidents;
 }
 
-function toldKey({ incidentId, channelId }: NotifiedIncident): string {
+function notificationKey({ incidentId, channelId }: NotifiedIncident): string {
   return `${incidentId} ${channelId}`;
 }
 
@@ -83,9 +87,9 @@ async function linesOf(
   changed: readonly NotifiedIncident[],
 ): Promise<readonly NewEvent[]> {
   const names = new Map((await listChannels(sql)).map(({ id, name }) => [id, name]));
-  const spoken = new Set(said.told.map((one) => `${toldKey(one)} ${one.lastMs}`));
+  const spoken = new Set(said.told.map((one) => `${notificationKey(one)} ${one.lastMs}`));
   return changed
-    .filter((one) => spoken.has(`${toldKey(one)} ${one.lastMs}`))
+    .filter((one) => spoken.has(`${notificationKey(one)} ${one.lastMs}`))
     .map(({ incidentId, channelId, lastMs }) => ({
       ...{ incidentId, atMs: lastMs, kind: 'told', actor: nodeName },
       text: `${names.get(channelId) ?? channelId} was notified by ${nodeName} while the server was unreachable`,

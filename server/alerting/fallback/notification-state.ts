@@ -14,14 +14,14 @@ export function savedOf(
   isMeant: (condition: Condition) => boolean,
   bytesMax = Number.POSITIVE_INFINITY,
 ): SavedAlerts {
-  const told = grouped(saved.told, ({ incidentId }) => incidentId);
+  const notified = grouped(saved.told, ({ incidentId }) => incidentId);
   let bytes = bytesOf(saved.channels);
   const parts = saved.incidents.toReversed().flatMap((incident) => {
     const subjects = incident.subjects
       .filter(({ condition }) => isMeant(condition))
       .map((subject) => ({ ...subject, condition: brief(subject.condition) }));
     const keys = new Set(subjects.map(({ condition }) => condition.key));
-    const known = (told.get(incident.id) ?? []).flatMap((one) => toldOf(one, keys));
+    const known = (notified.get(incident.id) ?? []).flatMap((one) => toldOf(one, keys));
     const part = { incident: { ...incident, subjects }, told: known };
     const size = subjects.length === 0 ? 0 : bytesOf(part);
     if (size === 0 || bytes + size > bytesMax) return [];
@@ -36,9 +36,12 @@ export function savedOf(
 }
 
 /** Of these subjects alone. */
-function toldOf(told: NotifiedIncident, keys: ReadonlySet<string>): readonly NotifiedIncident[] {
-  const subjects = Object.entries(told.subjects).filter(([key]) => keys.has(key));
-  return subjects.length === 0 ? [] : [{ ...told, subjects: Object.fromEntries(subjects) }];
+function toldOf(
+  notified: NotifiedIncident,
+  keys: ReadonlySet<string>,
+): readonly NotifiedIncident[] {
+  const subjects = Object.entries(notified.subjects).filter(([key]) => keys.has(key));
+  return subjects.length === 0 ? [] : [{ ...notified, subjects: Object.fromEntries(subjects) }];
 }
 
 /** As a frame takes it. */

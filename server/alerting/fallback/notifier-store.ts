@@ -4,7 +4,7 @@ import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 
 /** Notifiers per zone: one is active and the others are standbys. */
-const TELLERS_MAX = 5;
+const NOTIFIERS_MAX = 5;
 /** Who reported so much earlier than the last of its zone is passed over. */
 const BEHIND_SECONDS = 600;
 
@@ -27,7 +27,7 @@ export async function findNotifiers(sql: Sql): Promise<ReadonlyMap<string, strin
          PARTITION BY zone ORDER BY "isBehind", "mayRelay" DESC, md5(zone || id)
        ) AS turn FROM judged
      )
-     SELECT id, zone FROM ranked WHERE turn <= ${TELLERS_MAX}
+     SELECT id, zone FROM ranked WHERE turn <= ${NOTIFIERS_MAX}
        OR NOT EXISTS (SELECT 1 FROM "Zone" WHERE name = zone AND "hasGossip")`,
   );
   return new Map(rows.map(({ id, zone }) => [id, zone]));

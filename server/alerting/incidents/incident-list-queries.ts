@@ -40,8 +40,8 @@ export async function findOpenIncidents(sql: Sql, query: IncidentQuery): Promise
      WHERE ${conditions.text} GROUP BY standing`,
     conditions.values,
   );
-  const countOf = (standing: string) =>
-    counted.find((one) => one.standing === standing)?.incidents ?? 0;
+  const countOf = (status: string) =>
+    counted.find((one) => one.standing === status)?.incidents ?? 0;
   const counts = {
     'needs-you': countOf('needs-you'),
     acknowledged: countOf('acknowledged'),
@@ -61,7 +61,7 @@ export async function findOpenIncidents(sql: Sql, query: IncidentQuery): Promise
   const last = rows.length > query.limit ? rows[query.limit - 1] : undefined;
   return {
     rows: rows.slice(0, query.limit).map(incidentRow),
-    total: [...new Set(wanted)].reduce((sum, standing) => sum + counts[standing], 0),
+    total: [...new Set(wanted)].reduce((sum, status) => sum + counts[status], 0),
     next: last === undefined ? null : `${last.rank} ${last.openedAt.getTime()} ${last.id}`,
     counts,
   };

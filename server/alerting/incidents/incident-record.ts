@@ -144,7 +144,7 @@ function columnsOf(incident: Incident, holds: Suppressions): IncidentColumns {
   const { id, cause, title, severity, isSettled, subjects, ack } = incident;
   const { closedMs, waitingMs } = incident;
   const open = subjects.filter(({ condition }) => condition.severity !== 'ok');
-  const standing = standingOf(incident, open, holds);
+  const standing = statusOf(incident, open, holds);
   const first = (open[0] ?? subjects[0])?.condition;
   const isOneCheck = subjects.every(({ condition }) => condition.check === first?.check);
   return {
@@ -169,7 +169,7 @@ function columnsOf(incident: Incident, holds: Suppressions): IncidentColumns {
   };
 }
 
-function standingOf(
+function statusOf(
   { ack }: Incident,
   open: readonly IncidentSubject[],
   holds: Suppressions,

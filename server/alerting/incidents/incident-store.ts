@@ -26,7 +26,7 @@ interface StoredMember {
   readonly isGone: boolean;
 }
 
-interface StoredTold {
+interface StoredNotification {
   readonly incidentId: bigint;
   readonly channelId: string;
   readonly messages: number;
@@ -44,7 +44,7 @@ export async function readSavedAlerts(
   settledIds: readonly string[] = [],
 ): Promise<SavedAlerts> {
   const incidents = await readIncidents(sql, 'NOT "isSettled" OR id = ANY($1::int8[])', settledIds);
-  const { rows: told } = await sql.query<StoredTold>(
+  const { rows: told } = await sql.query<StoredNotification>(
     `SELECT "incidentId", "channelId", messages, "lastAt", "takenBy", members
      FROM "AlertTold"
      WHERE "incidentId" = ANY($1::int8[])`,

@@ -20,20 +20,20 @@ export async function rulesAt(
   sql: Sql,
   atMs: number,
 ): Promise<Pick<PastCompliance, 'counts' | 'rows'>> {
-  const standings = await findStatusesAt(sql, atMs);
+  const statuses = await findStatusesAt(sql, atMs);
   const waivers = await findWaiversAt(sql, new Date(atMs));
   const groups = waivers.some(({ group }) => group !== '')
     ? await findSnapshots(sql, 'groups', atMs)
     : undefined;
   const counts = new Map<string, Record<RuleStatusName, number>>();
   for (const [nodeId, { entries }] of await findSnapshots(sql, 'rules', atMs)) {
-    const isHeard = reported(standings.get(nodeId));
+    const isHeard = reported(statuses.get(nodeId));
     const own = waivers.filter((one) => isOn(one, nodeId, groups?.get(nodeId)?.entries));
     for (const [key, state] of entries) {
       const ofRule = counts.get(key) ?? { ...NO_RULES };
       counts.set(key, ofRule);
       const isWaived = () => own.some((one) => isFor(one, key));
-      ofRule[standingOf(state, isHeard, isWaived)] += 1;
+      ofRule[statusOf(state, isHeard, isWaived)] += 1;
     }
   }
   const rows = [...counts].map(([key, counts]: [string, RuleCounts]) => {
@@ -43,11 +43,11 @@ export async function rulesAt(
 }
 
 /** Of a time that no server saw the last word counts. */
-function reported(standing: PastStanding | undefined): boolean {
-  return standing === undefined || standing === 'live' || standing === 'unwatched';
+function reported(status: PastStanding | undefined): boolean {
+  return status === undefined || status === 'live' || status === 'unwatched';
 }
 
-function standingOf(state: string, isHeard: boolean, isWaived: () => boolean): RuleStatusName {
+function statusOf(state: string, isHeard: boolean, isWaived: () => boolean): RuleStatusName {
   if (state === 'not-eligible') return state;
   if (!isHeard) return 'no-report';
   if (WAIVABLE_STATES.some((one) => one === state) && isWaived()) return 'waived';

@@ -13,7 +13,7 @@ export async function nodesAt(sql: Sql, atMs: number): Promise<readonly PastNode
   const nodes = await findSnapshots(sql, 'node', atMs);
   const groups = await findSnapshots(sql, 'groups', atMs);
   const checks = await findSnapshots(sql, 'checks', atMs);
-  const standings = await findStatusesAt(sql, atMs);
+  const statuses = await findStatusesAt(sql, atMs);
   const found = [...nodes].map(([id, { entries }]): PastNode => {
     return {
       id,
@@ -22,14 +22,14 @@ export async function nodesAt(sql: Sql, atMs: number): Promise<readonly PastNode
       os: entries.get('os') ?? '',
       agentVersion: entries.get('agentVersion') ?? '',
       groups: [...(groups.get(id)?.entries.keys() ?? [])].sort(),
-      standing: standings.get(id) ?? standingOf(entries.get('admission')),
+      standing: statuses.get(id) ?? statusOf(entries.get('admission')),
       checks: countsOf(checks.get(id)?.entries ?? NOTHING),
     };
   });
   return found.sort((one, other) => byNeed(one, other) || one.name.localeCompare(other.name));
 }
 
-function standingOf(admission: string | undefined): PastStanding {
+function statusOf(admission: string | undefined): PastStanding {
   if (admission === 'quarantined' || admission === 'revoked') return admission;
   return admission === 'pending' ? 'waiting' : 'pending';
 }

@@ -28,9 +28,9 @@ export function createHostRule(names: readonly string[], origin?: string): HostR
     },
     isOwnPage({ headers, socket }) {
       const { host } = headers;
-      const door = socket instanceof TLSSocket ? 'https:' : 'http:';
+      const listener = socket instanceof TLSSocket ? 'https:' : 'http:';
       const isOutside = outside !== undefined && host?.toLowerCase() === outside.host;
-      return isSameOrigin(headers.origin, host, isOutside ? outside.protocol : door);
+      return isSameOrigin(headers.origin, host, isOutside ? outside.protocol : listener);
     },
   };
 }

@@ -25,7 +25,7 @@ export function serveCalls<Router extends AnyRouter>(
     serve(socket, request);
   });
   return {
-    tellToReconnect(): void {
+    requestReconnect(): void {
       const message = wire.encode({ id: null, method: 'reconnect' });
       for (const socket of sockets.clients) {
         if (socket.readyState === WebSocket.OPEN) socket.send(message);

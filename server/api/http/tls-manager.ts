@@ -51,12 +51,12 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
   let certificate = await load(deps);
   let options = optionsOf(certificate);
   let problem = '';
-  tellProblem();
+  reportProblem();
   let cancel = clock.after(LOOK_INTERVAL_MS, () => void look());
   let isStopped = false;
 
   /** Once for each thing that is wrong. */
-  function tellProblem(): void {
+  function reportProblem(): void {
     const [found = ''] = tlsProblems(certificate, clock.wallMs());
     if (found !== '' && found !== problem) log.error(found);
     problem = found;
@@ -84,7 +84,7 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
     // One of our own making is renewed by looking at it.
     if (deps.given === undefined || found !== stamp) await reload();
     stamp = found;
-    tellProblem();
+    reportProblem();
     if (!isStopped) cancel = clock.after(LOOK_INTERVAL_MS, () => void look());
   }
 

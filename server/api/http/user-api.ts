@@ -85,7 +85,7 @@ export function createUserApi(services: Services, log: Log) {
     perMessageDeflate: false,
   });
   const waiting = waitForTokens(sockets, services);
-  const { tellToReconnect } = serveCalls(
+  const { requestReconnect } = serveCalls(
     {
       wss: sockets,
       router: appRouter,
@@ -99,7 +99,7 @@ export function createUserApi(services: Services, log: Log) {
     userWire,
   );
 
-  return { http, sockets, tellToReconnect };
+  return { http, sockets, requestReconnect };
 }
 
 function isLarge(request: IncomingMessage): boolean {

@@ -126,18 +126,18 @@ async function restore(tools: CliTools, file: string, options: Options): Promise
           restorePostgres(session, places.serverDirectory(options), common),
         );
   out.done();
-  tellRestored(tools, restored, { ...options, isShared: url !== undefined });
+  printRestored(tools, restored, { ...options, isShared: url !== undefined });
 }
 
-interface RestoreTold extends JsonOption {
+interface RestoreSummary extends JsonOption {
   /** Other servers may work on the same database. */
   readonly isShared: boolean;
 }
 
-function tellRestored(
+function printRestored(
   { out }: CliTools,
   restored: Restored,
-  { json, isShared }: RestoreTold,
+  { json, isShared }: RestoreSummary,
 ): void {
   const { header, rows, kept, keys } = restored;
   if (json) {

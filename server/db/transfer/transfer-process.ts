@@ -38,7 +38,7 @@ export async function runTransferProcess(
   child.stdin.on('error', () => undefined);
   child.stdin.write(`${JSON.stringify(job)}\n`);
   const [answer, complaints, ended] = await Promise.all([
-    lastNews(child.stdout, onStep),
+    lastProgress(child.stdout, onStep),
     text(child.stderr),
     once(child, 'close').catch((error: Error) => [error.message]),
   ]);
@@ -48,15 +48,15 @@ export async function runTransferProcess(
   throw new AppError('UNREACHABLE', `The ${job.kind} process returned no result: ${reason}.`);
 }
 
-async function lastNews(
+async function lastProgress(
   output: NodeJS.ReadableStream,
   onStep: (step: string) => void,
 ): Promise<TransferEvent | undefined> {
   let last: TransferEvent | undefined;
   for await (const line of createInterface({ input: output })) {
-    const news = transferEvent.safeParse(JSON.parse(line));
-    if (!news.success) continue;
-    last = news.data;
+    const progress = transferEvent.safeParse(JSON.parse(line));
+    if (!progress.success) continue;
+    last = progress.data;
     if (last.kind === 'step') onStep(last.step);
   }
   return last;

@@ -45,7 +45,7 @@ async function run(job: TransferJob): Promise<{ rows: number; sizeBytes: number 
     case 'verify':
       return await verify(job);
     case 'take-over':
-      return { ...(await takeOver({ ...job, onStep: tellStep })), sizeBytes: 0 };
+      return { ...(await takeOver({ ...job, onStep: reportStep })), sizeBytes: 0 };
   }
 }
 
@@ -73,7 +73,7 @@ async function verify(job: Extract<TransferJob, { kind: 'verify' }>) {
   const { header } = await checkBackup(file);
   try {
     const session = await openFreshDatabase(scratch);
-    const options = { migrationsDirectory, onStep: tellStep };
+    const options = { migrationsDirectory, onStep: reportStep };
     const { rows } = await fillDatabase(session, header, readBackup(file), options);
     await session.close();
     return { rows, sizeBytes: statSync(file).size };
@@ -84,13 +84,13 @@ async function verify(job: Extract<TransferJob, { kind: 'verify' }>) {
 
 let steps = 0;
 
-function tellStep(step: string): void {
+function reportStep(step: string): void {
   steps += 1;
   if (steps % STEP_EVERY === 1) say({ kind: 'step', step });
 }
 
-function say(news: TransferEvent, then: () => void = () => undefined): void {
-  process.stdout.write(`${JSON.stringify(news)}\n`, then);
+function say(progress: TransferEvent, then: () => void = () => undefined): void {
+  process.stdout.write(`${JSON.stringify(progress)}\n`, then);
 }
 
 await main();

@@ -113,8 +113,8 @@ function reasonsSql(node: string): string {
 
 /** Each node counts once for each source, however many detectors agree. */
 const SOURCE_COUNTS = GROUP_SOURCES.map((source) => {
-  const told = `memberships @> jsonb_build_array(jsonb_build_object('group', $1::text, 'source', '${source}'))`;
-  const condition = source === 'given' ? '$1 = ANY(groups)' : told;
+  const reported = `memberships @> jsonb_build_array(jsonb_build_object('group', $1::text, 'source', '${source}'))`;
+  const condition = source === 'given' ? '$1 = ANY(groups)' : reported;
   return `count(*) FILTER (WHERE ${condition})::int4 AS ${source}`;
 }).join(', ');
 

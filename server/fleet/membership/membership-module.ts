@@ -21,10 +21,10 @@ export interface MembershipModuleDeps {
 export function openMembershipModule(deps: MembershipModuleDeps) {
   const { database, questions, claims } = deps;
   const opinions = createOpinionStore(database);
-  const judge = new PeerFailureDetector({ ...deps, opinions, claim: claims.claim('peers') });
-  judge.start();
+  const detector = new PeerFailureDetector({ ...deps, opinions, claim: claims.claim('peers') });
+  detector.start();
   return {
     membership: createMembershipService({ ...deps, ask: questions.ask }),
-    stop: () => judge.stop(),
+    stop: () => detector.stop(),
   };
 }

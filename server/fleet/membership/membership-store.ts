@@ -34,9 +34,9 @@ export function createMembershipStore(database: Database) {
          WHERE kind = 'round-trips' AND key = '' LIMIT ${NODES_MAX}`,
       );
       return rows.flatMap(({ from, ms }) => {
-        const told = reportedRoundTrips.safeParse({ ms });
-        if (!told.success) return [];
-        return Object.entries(told.data.ms).map(([to, each]) => ({ from, to, ms: each }));
+        const reported = reportedRoundTrips.safeParse({ ms });
+        if (!reported.success) return [];
+        return Object.entries(reported.data.ms).map(([to, each]) => ({ from, to, ms: each }));
       });
     },
 
@@ -48,9 +48,10 @@ export function createMembershipStore(database: Database) {
         [nodeId],
       );
       const [row] = rows;
-      const told = reportedMembership.safeParse(row?.json);
-      if (row === undefined || !told.success || told.data.gossip === 'off') return undefined;
-      return { told: told.data, toldMs: row.at.getTime() };
+      const reported = reportedMembership.safeParse(row?.json);
+      if (row === undefined || !reported.success || reported.data.gossip === 'off')
+        return undefined;
+      return { told: reported.data, toldMs: row.at.getTime() };
     },
 
     /** Who does not hold a node for alive. */

@@ -46,13 +46,13 @@ export class PeerFailureDetector {
 
   constructor(deps: PeerFailureDetectorDeps) {
     this.#deps = deps;
-    this.#presences = new LivenessProbes({ ...deps, onAnswer: () => this.#told() });
+    this.#presences = new LivenessProbes({ ...deps, onAnswer: () => this.#reported() });
   }
 
   start(): void {
-    const told = this.#deps.bus.follow('members', this.#stop.signal);
+    const reported = this.#deps.bus.follow('members', this.#stop.signal);
     void (async () => {
-      for await (const _ of told) this.#told();
+      for await (const _ of reported) this.#reported();
     })();
     this.#arm(ROUND_MS);
   }
@@ -70,7 +70,7 @@ export class PeerFailureDetector {
     await this.#presences.idle();
   }
 
-  #told(): void {
+  #reported(): void {
     this.#isTold = true;
     this.#arm(GATHER_MS);
   }
@@ -103,11 +103,11 @@ export class PeerFailureDetector {
     const ids = doubted.map(({ id }) => id);
     const bySubject = gathered(await opinions.opinions(ids, staleBefore));
     this.#presences.forgetOld();
-    const found = doubted.map((node) => this.#judge(node, bySubject.get(node.id) ?? [], nowMs));
+    const found = doubted.map((node) => this.#detector(node, bySubject.get(node.id) ?? [], nowMs));
     await this.#note(found.filter(isChange));
   }
 
-  #judge(node: SuspectedNode, opinions: readonly Opinion[], nowMs: number): Change {
+  #detector(node: SuspectedNode, opinions: readonly Opinion[], nowMs: number): Change {
     // Whoever moves says goodbye in its former zone, and has not left for that.
     const isOfMove = ({ state, zone }: Opinion) =>
       state === 'left' && node.zone !== '' && zone !== node.zone;

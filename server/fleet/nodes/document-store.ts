@@ -32,10 +32,10 @@ export function createDocumentStore(database: Database) {
      * Takes what is newer than what is here. A list of all keys is kept like a document: what it
      * does not name goes, and does not come back with an older report.
      */
-    async save(sql: Sql, origin: Origin, told: readonly ReportedDocument[]): Promise<void> {
-      if (told.length === 0) return;
-      await sql.query(SAVE, [...placeOf(origin), new Date(origin.atMs), JSON.stringify(told)]);
-      const lists = told.filter(({ key }) => key === ALL_KEYS);
+    async save(sql: Sql, origin: Origin, reported: readonly ReportedDocument[]): Promise<void> {
+      if (reported.length === 0) return;
+      await sql.query(SAVE, [...placeOf(origin), new Date(origin.atMs), JSON.stringify(reported)]);
+      const lists = reported.filter(({ key }) => key === ALL_KEYS);
       if (lists.length === 0) return;
       await sql.query(DROP_DOCUMENTS, placeOf(origin));
       if (lists.some(({ kind }) => kind === 'check')) await sql.query(DROP_CHECKS, placeOf(origin));

@@ -118,7 +118,7 @@ function nodeQuestions(database: Database) {
         [new Date(nowMs - STALE_AFTER_MS)],
       );
       const found = new Map(rows.map(({ standing, nodes }) => [standing, nodes]));
-      const counted = NODE_STATUSES.map((standing) => [standing, found.get(standing) ?? 0]);
+      const counted = NODE_STATUSES.map((status) => [status, found.get(status) ?? 0]);
       return Object.fromEntries(counted) as NodeCounts;
     },
 

@@ -1,5 +1,5 @@
 /** `nodeState` and `nodeStanding` of common/fleet/node.ts in SQL. */
-interface StandingParts {
+interface StatusParts {
   /** The alias of the node's row, or nothing where it is the only table. */
   readonly node?: string;
   /** The parameter with the time before which a last report is too old. */
@@ -7,7 +7,7 @@ interface StandingParts {
 }
 
 /** One word of `NODE_STANDINGS`. */
-export function statusSql({ node, staleBefore }: StandingParts): string {
+export function statusSql({ node, staleBefore }: StatusParts): string {
   const row = columnsOf(node);
   return `CASE WHEN ${row.admission} = 'pending' THEN 'waiting'
                WHEN ${row.admission} <> 'active' THEN ${row.admission}
@@ -19,7 +19,7 @@ export function statusSql({ node, staleBefore }: StandingParts): string {
 }
 
 /** Whether it is live: never null. */
-export function isLiveSql({ node, staleBefore }: StandingParts): string {
+export function isLiveSql({ node, staleBefore }: StatusParts): string {
   const row = columnsOf(node);
   return `(${row.admission} = 'active' AND coalesce(${row.lastReportAt} >= ${staleBefore}, false)
     AND NOT ${isGone('dead', node)} AND NOT ${isGone('left', node)})`;

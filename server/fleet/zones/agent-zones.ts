@@ -36,7 +36,7 @@ const RINGS_MAX = 256;
 
 export function createAgentZones(deps: AgentZonesDeps): AgentZones {
   const { database, bus, clock, log, progress } = deps;
-  const book = new PeerRegistry(deps);
+  const registry = new PeerRegistry(deps);
 
   /**
    * Nothing for a node that was shut out or removed, whose session may last a moment longer, and where this
@@ -51,7 +51,7 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
     if (node === null) return undefined;
     const zone = node.zone || DEFAULT_ZONE;
     try {
-      const { orders, keys } = await compose(deps, book, { nodeId, ...node, zone });
+      const { orders, keys } = await compose(deps, registry, { nodeId, ...node, zone });
       return (await recordIssued(database, { nodeId, zone, keys })) ? orders : undefined;
     } catch (error) {
       if (!AppError.is(error) || error.code === 'BUSY') throw error;
@@ -97,7 +97,7 @@ interface Asker {
 /** @returns the configuration and its key names, in `issuedKey` format */
 async function compose(
   deps: AgentZonesDeps,
-  book: PeerRegistry,
+  registry: PeerRegistry,
   asker: Asker,
 ): Promise<{ readonly orders: ZoneConfig; readonly keys: readonly string[] }> {
   const { database } = deps;
@@ -117,7 +117,7 @@ async function compose(
     zone,
     zones: placesOf(tree, zones, zone),
     rings: rings.filter(({ keys }) => keys.length > 0),
-    peers: isGossiping(zone) ? await book.peersOf({ ...asker, parent }) : [],
+    peers: isGossiping(zone) ? await registry.peersOf({ ...asker, parent }) : [],
   };
   return { orders, keys: allKeys.filter((key) => heard.includes(key.zone)).map(issuedKey) };
 }

@@ -33,7 +33,7 @@ export async function rotateKeysOf(
   const rows = await findKeyHolder(sql, node.id);
   const [zones, keys] = [await listZones(sql), await listKeys(sql)];
   const tree = new ZoneTree(zones);
-  for (const name of rows.flatMap((holder) => zonesHeardBy(holder, tree, keys))) {
+  for (const name of rows.flatMap((holder) => zonesVisibleTo(holder, tree, keys))) {
     const own = keys.filter(({ zone }) => zone === name);
     // Without a key there is nothing to change; one that this server cannot have is shown with its zone.
     if (own.length === 0 || zoneKeys.faultOf(own) !== '') continue;
@@ -46,7 +46,7 @@ export async function rotateKeysOf(
   }
 }
 
-function zonesHeardBy(
+function zonesVisibleTo(
   { zone, given }: Holder,
   tree: ZoneTree,
   keys: readonly StoredKey[],

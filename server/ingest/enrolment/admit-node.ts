@@ -55,7 +55,7 @@ export function createNodeAdmitter(deps: AdmitNodeDeps): NodeAdmitter {
       const { tokenId } = request;
       const token = await findToken(database, tokenId);
       if (token === undefined) {
-        await refusals.noteStranger();
+        await refusals.countUnknownToken();
         throw refused('unknown token');
       }
       try {

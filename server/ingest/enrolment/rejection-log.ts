@@ -15,7 +15,7 @@ export interface Refusal {
 export interface RejectionLog {
   note(refusal: Refusal): Promise<void>;
   /** Somebody came with a token that nobody ever made: anyone can make up any number of those. */
-  noteStranger(): Promise<void>;
+  countUnknownToken(): Promise<void>;
 }
 
 const WINDOW_MS = 60_000;
@@ -45,7 +45,7 @@ export function createRejectionLog(deps: {
   }
 
   /** Writes the previous minute's summary at the next rejection. */
-  async function tellCounts(): Promise<void> {
+  async function recordCounts(): Promise<void> {
     const nowMs = clock.nowMs();
     if (nowMs < windowEndMs) return;
     const counts = {
@@ -57,14 +57,14 @@ export function createRejectionLog(deps: {
   }
 
   return {
-    async noteStranger() {
-      await tellCounts();
+    async countUnknownToken() {
+      await recordCounts();
       strangers += 1;
     },
 
     async note({ tokenId, hostname, ...refusal }) {
       log.warn('enrolment rejected', { tokenId, hostname, ...refusal });
-      await tellCounts();
+      await recordCounts();
       rows += 1;
       if (rows > ROWS_MAX) beyond += 1;
       else await write(`enrolment-token:${tokenId}`, hostname, refusal);

@@ -52,8 +52,8 @@ export function createDashboardService(deps: DashboardServiceDeps) {
     async ofNode(nodeId: string): Promise<readonly ShownDashboard[]> {
       const node = await database.prisma.node.findUnique({ where: { id: nodeId } });
       const groups = new Set(node?.memberOf);
-      const told = (await documents.list(nodeId, 'dashboard')).map(toShownDashboard);
-      return [...own.list().dashboards, ...told].filter(
+      const reported = (await documents.list(nodeId, 'dashboard')).map(toShownDashboard);
+      return [...own.list().dashboards, ...reported].filter(
         ({ group, panels }) =>
           panels.some((panel) => 'series' in panel) &&
           (group.trim() === '' || compileGroupSet(readGroupSet(group))(groups)),

@@ -30,7 +30,7 @@ export interface ExploreServiceDeps {
 
 /** More lines are unreadable, so charts show the highest and a total count. */
 const LINES_MAX = 24;
-const NODES_TOLD_MAX = 100;
+const LISTED_NODES_MAX = 100;
 
 /** Others wait for the embedded database meanwhile. */
 const NODES_AT_ONCE = 50;
@@ -109,7 +109,7 @@ class FoundNodes implements FetchWatch {
   onFound(metrics: Parameters<FetchWatch['onFound']>[0]): void {
     for (const { name, source } of metrics) {
       this.#units.add(source.unit);
-      if (this.names.size < NODES_TOLD_MAX) this.names.add(name.split('.', 1)[0] ?? '');
+      if (this.names.size < LISTED_NODES_MAX) this.names.add(name.split('.', 1)[0] ?? '');
     }
   }
 

@@ -60,7 +60,7 @@ export class JournalFollower {
   }
 
   /** Announces that the hours before `hour`, which may be infinite, are sealed. */
-  tellSealed(hour: number): void {
+  publishSealed(hour: number): void {
     this.#deps.database.channel.tell(SEALED_TOPIC, String(hour));
   }
 

@@ -233,7 +233,7 @@ export class JournaledSampleStore implements SampleStore {
         onDamage: this.#damage.report,
         signal,
       });
-      if (chunks > 0) this.#follower.tellSealed(hour);
+      if (chunks > 0) this.#follower.publishSealed(hour);
       await migrateLegacyHours(this.#database, this.#claim, this.#damage.report);
     });
   }

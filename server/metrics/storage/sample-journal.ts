@@ -82,7 +82,7 @@ export class SampleJournal {
     );
     const id = await insertRow(sql, data);
     const { database, clock } = this.#deps;
-    await database.channel.tellWithin(sql, ROW_TOPIC, String(id));
+    await database.channel.publishWithin(sql, ROW_TOPIC, String(id));
     this.#underWay.set(id, clock.nowMs());
     const row = { id, sizeBytes: data.length, waiting: filled.length };
     for (const append of filled) this.#rows.set(append, row);
@@ -194,7 +194,7 @@ export class SampleJournal {
       const inserted = new Map<number, Uint8Array>();
       for (const data of packed) inserted.set(await insertRow(sql, data), data);
       const news = replacementText(await deleteRows(sql, ids), [...inserted.keys()]);
-      await database.channel.tellWithin(sql, REPLACED_TOPIC, news);
+      await database.channel.publishWithin(sql, REPLACED_TOPIC, news);
       return inserted;
     });
     for (const id of ids) this.#drop(id);

@@ -221,7 +221,7 @@ export class SeriesIndex {
     for (const nodeId of changed) {
       this.#versions.set(nodeId, (this.#versions.get(nodeId) ?? 0) + 1);
       if (sql === this.#database) channel.tell(TOPIC, nodeId);
-      else await channel.tellWithin(sql, TOPIC, nodeId);
+      else await channel.publishWithin(sql, TOPIC, nodeId);
     }
   }
 }

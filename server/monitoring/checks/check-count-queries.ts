@@ -86,11 +86,11 @@ function source(filter: CheckFilter, asked: FilterSql, by?: CheckGrouping) {
     return { from: `"Node" n WHERE ${every(ofNode)}`, counted: both(kept, reports()) };
   }
   // OFFSET 0 keeps the planner from asking a dozen times for each row whether its node reports.
-  const told = `(SELECT n."checkCounts", n."memberOf", ${reports()} AS reports
+  const reported = `(SELECT n."checkCounts", n."memberOf", ${reports()} AS reports
     FROM "Node" n WHERE ${every(ofNode)} OFFSET 0) n`;
   const sums = (condition: string) =>
     listOf((rank) => `sum(n."checkCounts"[${rank + 1}]) FILTER (WHERE ${condition})`);
-  return { from: `${told}${members}`, counted: both(sums, 'n.reports') };
+  return { from: `${reported}${members}`, counted: both(sums, 'n.reports') };
 }
 
 const NONE = `ARRAY[${CHECK_STATES_BY_RANK.map(() => 0).join(', ')}]`;

@@ -18,9 +18,11 @@ export interface ReportedCheckEvents {
 /** Writes down what happened to checks of nodes, in this order; attempts are not kept. */
 export async function addCheckEvents(
   sql: Sql,
-  told: readonly ReportedCheckEvents[],
+  reported: readonly ReportedCheckEvents[],
 ): Promise<void> {
-  const rows = told.flatMap(({ nodeId, events }) => events.flatMap((one) => rowOf(nodeId, one)));
+  const rows = reported.flatMap(({ nodeId, events }) =>
+    events.flatMap((one) => rowOf(nodeId, one)),
+  );
   if (rows.length === 0) return;
   await sql.query(
     `INSERT INTO "CheckEvent" ("nodeId", "check", at, kind, "from", "to", output)

@@ -66,10 +66,10 @@ function historyRow({ id, at, kind, from, to, ...row }: Row): CheckHistoryRow {
  */
 export async function findSpans(
   sql: Sql,
-  standing: readonly Pick<CheckRow, 'nodeId' | 'check' | 'state' | 'sinceMs'>[],
+  status: readonly Pick<CheckRow, 'nodeId' | 'check' | 'state' | 'sinceMs'>[],
   sinceMs: number,
 ): Promise<(readonly CheckSpan[])[]> {
-  const changesMax = Math.max(200, Math.floor(CHANGES_MAX / Math.max(1, standing.length)));
+  const changesMax = Math.max(200, Math.floor(CHANGES_MAX / Math.max(1, status.length)));
   const { rows } = await sql.query<Pick<Row, 'nodeId' | 'check' | 'at' | 'from' | 'to'>>(
     `SELECT wanted."nodeId", wanted."check", event.at, event."from", event."to"
      FROM unnest($1::text[], $2::text[]) AS wanted("nodeId", "check"),
@@ -78,7 +78,7 @@ export async function findSpans(
                   AND at >= $3
                 ORDER BY at DESC, id DESC LIMIT ${changesMax}) event
      ORDER BY event.at, event.id`,
-    [standing.map(({ nodeId }) => nodeId), standing.map(({ check }) => check), new Date(sinceMs)],
+    [status.map(({ nodeId }) => nodeId), status.map(({ check }) => check), new Date(sinceMs)],
   );
   const byCheck = new Map<
     string,
@@ -89,7 +89,7 @@ export async function findSpans(
     changes.push({ atMs: at.getTime(), from: checkState(from), to: checkState(to) });
     byCheck.set(`${nodeId} ${check}`, changes);
   }
-  return standing.map((row) => {
+  return status.map((row) => {
     const changes = byCheck.get(`${row.nodeId} ${row.check}`) ?? [];
     const isCut = changes.length === changesMax;
     return spansOf(changes, row, isCut ? (changes[0]?.atMs ?? sinceMs) : sinceMs);

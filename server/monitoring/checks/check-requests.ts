@@ -21,9 +21,9 @@ export interface SubmittedCheck {
 }
 
 /** Of a `CheckReport` what is looked at here; the rest is for others. */
-const told = z.object({ state: z.enum(CHECK_STATES), output: z.string() });
-type Told = z.output<typeof told>;
-const explained = z.object({ report: told, parts: z.unknown() });
+const reported = z.object({ state: z.enum(CHECK_STATES), output: z.string() });
+type Reported = z.output<typeof reported>;
+const explained = z.object({ report: reported, parts: z.unknown() });
 
 /** What only the agent of a node can say. */
 export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
@@ -59,7 +59,7 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
      * Runs a check that would run anyway, now. What it comes to arrives as it always does.
      * @throws {AppError} NOT_FOUND, or whatever keeps the node from answering
      */
-    run: (nodeId: string, check: string): Promise<Told> =>
+    run: (nodeId: string, check: string): Promise<Reported> =>
       done(nodeId, { ask: 'run-check', check }),
 
     /**
@@ -69,16 +69,16 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
      * @throws {AppError} NOT_FOUND; CONFLICT for a check that is not passive, or not for that node;
      * or whatever keeps the node from answering
      */
-    tell: (nodeId: string, check: string, result: SubmittedCheck): Promise<Told> =>
+    tell: (nodeId: string, check: string, result: SubmittedCheck): Promise<Reported> =>
       done(nodeId, { ask: 'tell-check', check, ...result }),
   };
 
   async function done(
     nodeId: string,
     question: Extract<AgentRequest, { ask: 'run-check' | 'tell-check' }>,
-  ): Promise<Told> {
+  ): Promise<Reported> {
     await kept(nodeId, question.check);
-    const answer = told.safeParse(await ask(nodeId, question));
+    const answer = reported.safeParse(await ask(nodeId, question));
     if (answer.success) return answer.data;
     const text = 'The agent returned an invalid response.';
     throw new AppError('UNREACHABLE', text);

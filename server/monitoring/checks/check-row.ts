@@ -83,13 +83,13 @@ export function checkRow(stored: StoredCheck): CheckRow {
 const patience = z.object({ attempts: z.number(), forMs: z.number() });
 
 function softOf({ softAttempt, softSince, card }: StoredCheck, state: ResultState): SoftResult {
-  const told = patience.safeParse(card).data;
+  const reported = patience.safeParse(card).data;
   return {
     state,
     attempt: softAttempt ?? 1,
     sinceMs: softSince?.getTime() ?? null,
-    attempts: told?.attempts ?? null,
-    forMs: told?.forMs ?? null,
+    attempts: reported?.attempts ?? null,
+    forMs: reported?.forMs ?? null,
   };
 }
 

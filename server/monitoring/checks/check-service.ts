@@ -63,8 +63,12 @@ function checkReads({ checks, clock }: CheckServiceDeps) {
       return rows.map((row, index) => {
         const note = notes.get(row.check);
         const way = checkDescriptor.shape.way.safeParse(note?.way).data ?? null;
-        const told = { summary: note?.summary ?? '', way, intervalMs: note?.intervalMs ?? null };
-        return { ...row, ...told, spans: spans[index] ?? [] };
+        const reported = {
+          summary: note?.summary ?? '',
+          way,
+          intervalMs: note?.intervalMs ?? null,
+        };
+        return { ...row, ...reported, spans: spans[index] ?? [] };
       });
     },
 

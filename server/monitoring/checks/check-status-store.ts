@@ -42,8 +42,8 @@ export interface ReportedStatuses {
  * Saves check statuses in one statement, except outdated ones and those of removed checks. Each
  * node may appear only once.
  */
-export async function saveStatuses(sql: Sql, told: readonly ReportedStatuses[]): Promise<void> {
-  const some = told.filter(({ standings }) => standings.length > 0);
+export async function saveStatuses(sql: Sql, reported: readonly ReportedStatuses[]): Promise<void> {
+  const some = reported.filter(({ standings }) => standings.length > 0);
   if (some.length === 0) return;
   await sql.query(SAVE, [
     some.map(({ origin }) => origin.nodeId),
@@ -57,25 +57,24 @@ export async function saveStatuses(sql: Sql, told: readonly ReportedStatuses[]):
   ]);
 }
 
-function rowOf(standing: ReportedCheckStatus): Json {
-  const { check, state, soft, durationMs } = standing;
+function rowOf(status: ReportedCheckStatus): Json {
+  const { check, state, soft, durationMs } = status;
   return {
     check,
     pack: check.split('.', 1)[0] ?? '',
     state,
     rank: rankOf(state),
-    since: new Date(standing.sinceMs).toISOString(),
-    applies: standing.applies,
-    reason: standing.reason,
-    output: standing.output,
-    isFlapping: standing.isFlapping,
-    changePercent: rounded(standing.changePercent),
+    since: new Date(status.sinceMs).toISOString(),
+    applies: status.applies,
+    reason: status.reason,
+    output: status.output,
+    isFlapping: status.isFlapping,
+    changePercent: rounded(status.changePercent),
     softState: soft?.state ?? null,
     softAttempt: soft === null ? null : Math.min(soft.attempt, ATTEMPT_MAX),
-    lastResultAt:
-      standing.lastResultMs === null ? null : new Date(standing.lastResultMs).toISOString(),
+    lastResultAt: status.lastResultMs === null ? null : new Date(status.lastResultMs).toISOString(),
     durationMs: durationMs === null ? null : rounded(durationMs),
-    explanation: storedExplanation(standing.explanationJson),
+    explanation: storedExplanation(status.explanationJson),
   };
 }
 

@@ -23,7 +23,7 @@ export interface RolloutDriverDeps extends ChangeTools {
 }
 
 const LOOK_MS = 2_000;
-const TOLD_AGAIN_MS = 30_000;
+const REPUBLISH_MS = 30_000;
 
 interface Step {
   readonly before: StoredRollout;
@@ -108,7 +108,7 @@ export class RolloutDriver {
  * server stopped before publishing.
  */
 function turnsOf({ nodes, lookedMs }: Rollout): string {
-  const told = (sinceMs: number) => Math.floor((lookedMs - sinceMs) / TOLD_AGAIN_MS);
+  const told = (sinceMs: number) => Math.floor((lookedMs - sinceMs) / REPUBLISH_MS);
   return nodes.map(({ state, sinceMs }) => (state === 'handed' ? told(sinceMs) : state)).join();
 }
 

@@ -106,12 +106,12 @@ describe('on one machine, without a key', () => {
 
   test('an event reaches all, also who joins later', async () => {
     const { first, second } = await trio();
-    const event = first.api.tellEvent('deploy', 'v7');
+    const event = first.api.broadcastEvent('deploy', 'v7');
     await vi.waitUntil(() => second.api.clusterEvents().length === 1, WITHIN);
     const late = await rig.start('late', { seeds: [second.api.cluster().address] });
     await vi.waitUntil(() => late.api.clusterEvents().length === 1, WITHIN);
     expect(late.api.clusterEvents()).toEqual([event]);
-    expect(() => first.api.tellEvent('two words', '')).toThrow();
+    expect(() => first.api.broadcastEvent('two words', '')).toThrow();
   });
 
   test('a ping tells a round trip, or why there was none', async () => {
@@ -219,7 +219,7 @@ describe('beyond this machine', () => {
     for (const { cluster } of [away, thief, other]) await cluster.start();
     await thief.api.joinMembers(away.api.cluster().address);
     await untilAllSee([away, thief]);
-    thief.api.tellEvent('deploy', 'anything');
+    thief.api.broadcastEvent('deploy', 'anything');
     await vi.waitUntil(() => away.api.clusterEvents().length > 0, WITHIN);
 
     writeKeyFile(away.dataDirectory, 'default', parseKeyFile(next, 'default', 'here'));

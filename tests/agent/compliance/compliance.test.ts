@@ -89,7 +89,7 @@ test('two rules that want one file otherwise are named and stopped', async () =>
   expect(plan.flatMap(({ planned }) => planned)).toMatchObject([{ refusal: expect.any(String) }]);
   expect(plan.flatMap(({ planned }) => planned)[0]?.refusal).toContain(fight);
   expect(await reasons(), 'a plan changes nothing').toContain(fight);
-  rig.open.enforcer.endFights();
+  rig.open.enforcer.resetLoops();
   expect(await reasons()).toBe(',');
 });
 

@@ -38,10 +38,10 @@ describe('a damaged disk', () => {
     const lost = total - kept.length;
     if (truncates) {
       expect(lost).toBeLessThanOrEqual(Math.ceil((bytes.length - at) / 100) + 1);
-      if (lost > 0 && at > 0) expect(outbox.untoldLoss?.reports ?? 0).toBeLessThanOrEqual(lost);
+      if (lost > 0 && at > 0) expect(outbox.unreportedLoss?.reports ?? 0).toBeLessThanOrEqual(lost);
     } else {
       expect(lost).toBe(1);
-      expect(outbox.untoldLoss?.reports).toBe(1);
+      expect(outbox.unreportedLoss?.reports).toBe(1);
     }
   });
 
@@ -51,7 +51,7 @@ describe('a damaged disk', () => {
     rmSync(rig.path(FIRST, '00000001.seg'));
     const kept = drain(outbox);
     expect(kept.length).toBeGreaterThan(20);
-    expect(outbox.untoldLoss?.reports).toBe(30 - kept.length);
+    expect(outbox.unreportedLoss?.reports).toBe(30 - kept.length);
   });
 
   test('of the series costs only the samples that nobody can name any more', () => {
@@ -94,7 +94,7 @@ describe('a disk that takes nothing', () => {
     rig.fill(outbox, 500);
     expect(outbox.status.bytes).toBeLessThanOrEqual(20_000 + 2_500);
     const kept = drain(outbox);
-    expect(outbox.untoldLoss?.samples).toBe(5_000 - samplesIn(kept));
+    expect(outbox.unreportedLoss?.samples).toBe(5_000 - samplesIn(kept));
     expect(kept.at(-1)?.sequence).toBe(500);
   });
 

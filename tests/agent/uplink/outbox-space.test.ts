@@ -37,7 +37,7 @@ describe('a disk that gets short', () => {
     const kept = drain(outbox);
     expect(kept.flatMap(({ events }) => events)).toHaveLength(5);
     expect(samplesIn(kept) + outbox.status.droppedSamples).toBe(520);
-    expect(outbox.untoldLoss?.samples).toBe(outbox.status.droppedSamples);
+    expect(outbox.unreportedLoss?.samples).toBe(outbox.status.droppedSamples);
     expect(outbox.status.droppedSamples).toBeGreaterThan(0);
     const warnings = rig.log.lines.filter(({ message }) => message.startsWith('disk nearly full'));
     expect(warnings).toHaveLength(1);
@@ -72,7 +72,7 @@ describe('a disk that gets short', () => {
         .map(({ sequence }) => sequence)
         .sort(),
     ).toEqual(upTo(6));
-    expect(outbox.untoldLoss).toBeNull();
+    expect(outbox.unreportedLoss).toBeNull();
     expect(rig.log.lines.map(({ message }) => message)).toContain('disk space recovered');
   });
 

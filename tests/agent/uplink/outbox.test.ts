@@ -93,7 +93,7 @@ describe('when there is too much', () => {
       rig.report(sequence, 10, sequence % 50 === 0 ? [started] : []),
     );
     expect(outbox.status.bytes).toBeLessThanOrEqual(limits.bytes);
-    const loss = outbox.untoldLoss;
+    const loss = outbox.unreportedLoss;
     const kept = drain(outbox);
     expect(kept.flatMap(({ events }) => events).length).toBe(6);
     expect(loss).toMatchObject({ reports: 0, samples: 3_000 - samplesIn(kept) });
@@ -114,8 +114,8 @@ describe('when there is too much', () => {
     rig.fill(outbox, 300, (sequence) => rig.report(sequence, 1, [started]));
     expect(outbox.status.bytes).toBeLessThanOrEqual(limits.bytes);
     const kept = drain(outbox);
-    expect(outbox.untoldLoss?.reports).toBe(300 - kept.length);
-    expect(outbox.untoldLoss?.samples).toBe(300 - samplesIn(kept));
+    expect(outbox.unreportedLoss?.reports).toBe(300 - kept.length);
+    expect(outbox.unreportedLoss?.samples).toBe(300 - samplesIn(kept));
   });
 
   test('samples that are too old go, younger ones stay', async () => {
@@ -125,7 +125,7 @@ describe('when there is too much', () => {
     outbox.append(rig.report(2), []);
     await rig.clock.advance(30_000);
     outbox.append(rig.report(3), []);
-    expect(outbox.untoldLoss?.samples).toBe(10);
+    expect(outbox.unreportedLoss?.samples).toBe(10);
     expect(drain(outbox).map(({ sequence }) => sequence)).toEqual([2, 3]);
   });
 
@@ -134,9 +134,9 @@ describe('when there is too much', () => {
     const killed = rig.open(FIRST, limits);
     rig.fill(killed, 300);
     const next = rig.open(SECOND, limits);
-    expect(next.untoldLoss).toEqual(killed.untoldLoss);
-    next.lossTold();
-    expect(rig.open(SECOND, limits).untoldLoss).toBeNull();
+    expect(next.unreportedLoss).toEqual(killed.unreportedLoss);
+    next.markLossReported();
+    expect(rig.open(SECOND, limits).unreportedLoss).toBeNull();
   });
 
   test('a report on its way keeps its samples', () => {

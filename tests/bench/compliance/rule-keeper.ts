@@ -21,7 +21,7 @@ const { compliance } = openCompliance({
     surroundings: () => ({ scope: scopeOf({}), clock, random }),
   },
   // Ten changes a minute is what the machine is spared; here it would be all that is measured.
-  limits: { changesMax: 1_000, interruptionMs: 0, mendsMax: 1_000 },
+  limits: { changesMax: 1_000, interruptionMs: 0, remediationsMax: 1_000 },
   ownerDirectory: `${place}/owner`,
   dataDirectory: `${place}/data`,
   onRun: () => undefined,

@@ -17,7 +17,7 @@ export async function keepOnce(root: string, dataDirectory: string, rules: strin
       surroundings: () => ({ scope: scopeOf({}), clock, random }),
     },
     // One run is all that it has, and who undoes its work is a test.
-    limits: { changesMax: 1_000, interruptionMs: 0, mendsMax: 1_000 },
+    limits: { changesMax: 1_000, interruptionMs: 0, remediationsMax: 1_000 },
     ownerDirectory: join(dataDirectory, 'owner'),
     dataDirectory,
     onRun: () => undefined,

@@ -30,14 +30,14 @@ export async function runLinkRaces(options: LinkRacesOptions): Promise<Finding[]
     const { made, refused, escapes, hangs } = tally;
     const figure = `${escapes} escapes, ${hangs} hangs; ${made} made, ${refused} refused`;
     const threshold = primitive === NAIVE ? 'escapes' : '0, 0; some of each';
-    const met = isTelling(primitive, tally) && (primitive === NAIVE || escapes + hangs === 0);
+    const met = isPublishing(primitive, tally) && (primitive === NAIVE || escapes + hangs === 0);
     options.say(`${what}: ${figure}`);
     findings.push({ what, figure, threshold, met });
   }
   return findings;
 }
 
-function isTelling(primitive: Primitive, { made, refused, escapes }: Tally): boolean {
+function isPublishing(primitive: Primitive, { made, refused, escapes }: Tally): boolean {
   return primitive === NAIVE ? escapes > 0 : made > 0 && refused > 0;
 }
 
@@ -57,7 +57,7 @@ async function race(primitive: Primitive, program: string, { seed, holdMs }: Lin
     await Promise.race([once(lines, 'line'), ended]);
     lines.on('line', () => tally.escapes++);
     const endMs = performance.now() + holdMs;
-    while (performance.now() < endMs + (isTelling(primitive, tally) ? 0 : OVERTIME_MS)) {
+    while (performance.now() < endMs + (isPublishing(primitive, tally) ? 0 : OVERTIME_MS)) {
       if (attacker.exitCode !== null) throw new Error('the attacker has ended before its time');
       tally[await outcomeOf(primitive.run(machine))] += 1;
       if (stateOf(outside) === untouched) continue;

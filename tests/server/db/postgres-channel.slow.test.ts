@@ -72,12 +72,12 @@ describe.skipIf(!onPostgres)('what servers tell one another', () => {
   test('within a transaction is heard when it commits, or never', async () => {
     const { heard } = listen(two, 'tx');
     const undone = one.transaction(async (sql) => {
-      await one.channel.tellWithin(sql, 'tx', 'undone');
+      await one.channel.publishWithin(sql, 'tx', 'undone');
       throw new Error('changed my mind');
     });
     await expect(undone).rejects.toThrow('changed my mind');
     await one.transaction(async (sql) => {
-      await one.channel.tellWithin(sql, 'tx', 'done');
+      await one.channel.publishWithin(sql, 'tx', 'done');
       one.channel.tell('tx', 'before');
       await until('the other is heard', () => heard.length === 1);
       expect(heard).toEqual(['before']);

@@ -8,7 +8,14 @@ import type { Agenda } from './agenda';
 import type { SimClock } from './sim-clock';
 import type { Trace } from './trace';
 import { FAIR, latencyMs, segmentMs, type Weather } from './weather';
-import { BY_REFERENCE, NEWS_BYTES_MAX, packetBytes, sizeOf, streamBytes, type Wire } from './wire';
+import {
+  BROADCAST_BYTES_MAX,
+  BY_REFERENCE,
+  packetBytes,
+  sizeOf,
+  streamBytes,
+  type Wire,
+} from './wire';
 
 /** A socket's receive buffer: what comes while it is full is gone. */
 const WAITING_PACKETS_MAX = 256;
@@ -136,7 +143,7 @@ export class SimNetwork {
     return {
       ...wayTo(listener.zones[0] ?? ''),
       wayTo,
-      newsBytesMax: NEWS_BYTES_MAX,
+      broadcastBytesMax: BROADCAST_BYTES_MAX,
       sizeOf,
       isBehind: () => false,
       listen: (receiver) => {

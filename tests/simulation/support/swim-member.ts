@@ -53,7 +53,7 @@ export class SwimMember implements Receiver {
     this.#own = own;
     this.#peers = new SwimPeers(others, random);
     this.#awaited = new PendingAcks(random);
-    this.#queue = new Dissemination(transport.newsBytesMax, (news) => transport.sizeOf(news));
+    this.#queue = new Dissemination(transport.broadcastBytesMax, (news) => transport.sizeOf(news));
     const scale = Math.log10(others.length + 1);
     this.#transmitsMax = transmitFactor * Math.ceil(scale);
     this.#refuteMs = SUSPICION_FACTOR * Math.max(1, scale) * probeIntervalMs;
@@ -209,8 +209,8 @@ export class SwimMember implements Receiver {
   }
 
   #send(to: string, envelope: Envelope): void {
-    const { newsBytesMax } = this.#deps.transport;
-    const news = this.#queue.take(newsBytesMax, this.#transmitsMax);
+    const { broadcastBytesMax } = this.#deps.transport;
+    const news = this.#queue.take(broadcastBytesMax, this.#transmitsMax);
     this.#deps.transport.send(to, { ...envelope, news });
   }
 }

@@ -21,7 +21,7 @@ import { HEAD_BYTES, TAG_BYTES } from '@/agent/cluster/transport/frame';
 const SEAL_BYTES = HEAD_BYTES + TAG_BYTES;
 
 export const PACKET_BYTES_MAX = 1_400;
-export const NEWS_BYTES_MAX = PACKET_BYTES_MAX - SEAL_BYTES - PACKET_HEAD_BYTES_MAX;
+export const BROADCAST_BYTES_MAX = PACKET_BYTES_MAX - SEAL_BYTES - PACKET_HEAD_BYTES_MAX;
 
 /** What becomes of a message between two members. */
 export interface Wire {

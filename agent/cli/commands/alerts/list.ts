@@ -9,11 +9,11 @@ export default defineCommand({
   options: { json: jsonOption },
   arguments: {},
   async run({ options, ...tools }) {
-    const door = openAlertClient(tools);
-    const found = await door.incidents();
-    const away = await door.serverAway();
+    const client = openAlertClient(tools);
+    const found = await client.incidents();
+    const away = await client.serverAway();
     if (away !== '') tools.out.error(away);
-    const none = door.isOfNode
+    const none = client.isOfNode
       ? 'No open incidents on this node. Use a token to query all nodes.'
       : 'No open incidents.';
     await showIncidents(found, tools.out, { isJson: options.json, none });

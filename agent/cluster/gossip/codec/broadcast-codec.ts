@@ -38,13 +38,13 @@ interface Encoded {
 const encodings = new WeakMap<Broadcast, Encoded>();
 
 /** A broadcast's cached wire encoding. */
-export function broadcastBytes(news: Broadcast): Uint8Array {
-  return encodingOf(news).whole;
+export function broadcastBytes(broadcast: Broadcast): Uint8Array {
+  return encodingOf(broadcast).whole;
 }
 
 /** The bytes that a broadcast's signature covers. */
-export function signedBytes(news: Broadcast): Uint8Array {
-  return encodingOf(news).claim;
+export function signedBytes(broadcast: Broadcast): Uint8Array {
+  return encodingOf(broadcast).claim;
 }
 
 /** The bytes to sign, before there is a signature. */
@@ -54,17 +54,17 @@ export function claimBytes(claim: Claim): Uint8Array {
   return out.done();
 }
 
-function encodingOf(news: Broadcast): Encoded {
-  const known = encodings.get(news);
+function encodingOf(broadcast: Broadcast): Encoded {
+  const known = encodings.get(broadcast);
   if (known !== undefined) return known;
-  const claim = claimBytes(news);
+  const claim = claimBytes(broadcast);
   const out = new ByteWriter();
-  out.word(KINDS, news.kind);
+  out.word(KINDS, broadcast.kind);
   out.block(claim);
-  if ('lineage' in news) writeLineage(out, news.lineage);
-  out.raw(news.signature);
+  if ('lineage' in broadcast) writeLineage(out, broadcast.lineage);
+  out.raw(broadcast.signature);
   const encoded = { whole: out.done(), claim };
-  encodings.set(news, encoded);
+  encodings.set(broadcast, encoded);
   return encoded;
 }
 

@@ -4,7 +4,7 @@ const ID_LENGTH = 26;
 /** 26 characters of five bits, and six zero bits. */
 export const ID_BYTES = 17;
 
-const VALUES = new Map([...ALPHABET].map((letter, value) => [letter, value]));
+const VALUES = new Map([...ALPHABET].map((request, value) => [request, value]));
 
 /** The bits of a member's id, first to last. */
 export function idBytes(id: string): Uint8Array<ArrayBuffer> {
@@ -12,8 +12,8 @@ export function idBytes(id: string): Uint8Array<ArrayBuffer> {
   let bits = 0;
   let bitCount = 0;
   let at = 0;
-  for (const letter of id) {
-    bits = ((bits << 5) | (VALUES.get(letter) ?? 0)) & 0xfff;
+  for (const request of id) {
+    bits = ((bits << 5) | (VALUES.get(request) ?? 0)) & 0xfff;
     bitCount += 5;
     if (bitCount < 8) continue;
     bitCount -= 8;
@@ -31,16 +31,16 @@ export function idOf(bytes: Uint8Array): string | undefined {
 
 /** Not letter by letter with `+`: V8 would keep each step, 500 bytes for as long as the id is kept. */
 function lettersOf(bytes: Uint8Array): string {
-  const letters: number[] = [];
+  const rpc: number[] = [];
   let bits = 0;
   let bitCount = 0;
   for (const byte of bytes) {
     bits = ((bits << 8) | byte) & 0xfff;
-    for (bitCount += 8; bitCount >= 5 && letters.length < ID_LENGTH; bitCount -= 5) {
-      letters.push(ALPHABET.charCodeAt((bits >>> (bitCount - 5)) & 31));
+    for (bitCount += 8; bitCount >= 5 && rpc.length < ID_LENGTH; bitCount -= 5) {
+      rpc.push(ALPHABET.charCodeAt((bits >>> (bitCount - 5)) & 31));
     }
   }
-  return String.fromCharCode(...letters);
+  return String.fromCharCode(...rpc);
 }
 
 /** How a member's seal names it: the first 8 bytes of its id, hexadecimal. */

@@ -6,7 +6,7 @@ import type { ByteWriter } from './byte-writer';
 const IS_RELAY = 1;
 const CAN_RELAY = 2;
 /** Two bits. */
-const TELLER = 4;
+const NOTIFIER = 4;
 const REACHES_SERVER = 16;
 
 /** What a card says, in the order of its fields: what is signed. */
@@ -59,7 +59,7 @@ type Flags = Pick<MemberMetadata, 'isRelay' | 'canRelay' | 'teller' | 'reachesSe
 function flagsByte({ isRelay, canRelay, reachesServer, teller }: Flags): number {
   const relay = (isRelay ? IS_RELAY : 0) + (canRelay ? CAN_RELAY : 0);
   const way = reachesServer ? REACHES_SERVER : 0;
-  return relay + way + TELLER * NOTIFIER_STATES.indexOf(teller);
+  return relay + way + NOTIFIER * NOTIFIER_STATES.indexOf(teller);
 }
 
 /** Bits that a later agent gave a meaning are passed over. */
@@ -68,7 +68,7 @@ function flagsOf(byte: number): Flags {
     isRelay: (byte & IS_RELAY) !== 0,
     canRelay: (byte & CAN_RELAY) !== 0,
     reachesServer: (byte & REACHES_SERVER) !== 0,
-    teller: NOTIFIER_STATES[Math.floor(byte / TELLER) % 4] ?? 'none',
+    teller: NOTIFIER_STATES[Math.floor(byte / NOTIFIER) % 4] ?? 'none',
   };
 }
 

@@ -16,7 +16,7 @@ export function encodePacket(packet: Packet): Uint8Array<ArrayBuffer> {
   if (packet.kind !== 'news') out.uint32(packet.sequence);
   if (packet.kind === 'ping' || packet.kind === 'ping-req') out.id(packet.target);
   if (packet.kind === 'ping-req') out.text(packet.address);
-  for (const news of packet.news) out.raw(broadcastBytes(news));
+  for (const broadcast of packet.news) out.raw(broadcastBytes(broadcast));
   return out.done();
 }
 

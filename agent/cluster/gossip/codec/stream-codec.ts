@@ -54,7 +54,7 @@ export function encodeResponse(answer: StreamResponse): Uint8Array<ArrayBuffer> 
       writeDifference(out, answer);
       break;
     case 'exchanged':
-      for (const news of answer.news) out.raw(broadcastBytes(news));
+      for (const broadcast of answer.news) out.raw(broadcastBytes(broadcast));
       break;
     case 'declined':
       out.text(answer.reason.slice(0, REASON_LENGTH_MAX));
@@ -128,7 +128,7 @@ function writeDifference(out: ByteWriter, { buckets, standings, news }: Differen
 function readDifference(from: ByteReader): Difference {
   return {
     buckets: from.list(BUCKETS, 1, () => readBucket(from)),
-    standings: from.list(STANDINGS_MAX, STANDING_BYTES_MIN, () => readStanding(from)),
+    standings: from.list(STANDINGS_MAX, STANDING_BYTES_MIN, () => readStatus(from)),
     news: readBroadcasts(from),
   };
 }
@@ -139,7 +139,7 @@ function readBucket(from: ByteReader): number {
   return bucket;
 }
 
-function readStanding(from: ByteReader): MemberStatus {
+function readStatus(from: ByteReader): MemberStatus {
   return { id: from.id(), incarnation: from.varint(), state: from.word(MEMBER_STATES) };
 }
 

@@ -101,7 +101,7 @@ export function slackRefusal(answer: Json): ResponseVerdict | undefined {
       error ?? '',
     );
   const reason = REASONS[error ?? ''];
-  if (reason !== undefined) return { refusal: reason, isMendable: true };
+  if (reason !== undefined) return { refusal: reason, isFixable: true };
   // Who says no error is not Slack, but something on the way.
   return {
     refusal: `Slack returned ${error ?? 'an unexpected response'}.`,

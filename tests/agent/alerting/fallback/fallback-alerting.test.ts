@@ -148,8 +148,14 @@ test('halves that do not see one another both tell, say that this may come twice
 
 test('an agent without a server beside others that have one tells of itself alone', () => {
   const members = [1, 2, 3].map((number) => viewOf(number, { card: { teller: 'served' } }));
-  const signs = { isAlone: true, hasServer: false, canTell: true, selfId: memberIdOf(1), members };
+  const signs = {
+    isAlone: true,
+    hasServer: false,
+    canNotify: true,
+    selfId: memberIdOf(1),
+    members,
+  };
   expect(alertRole(signs)).toEqual({ is: 'tell', isWhole: false });
-  expect(alertRole({ ...signs, canTell: false })).toEqual({ is: 'rest' });
+  expect(alertRole({ ...signs, canNotify: false })).toEqual({ is: 'rest' });
   expect(alertRole({ ...signs, hasServer: true })).toEqual({ is: 'rest' });
 });

@@ -31,7 +31,7 @@ test('whoever ends it, also as the second, goes on when it is written down what 
   const telling = new FallbackNotifier({
     ...{ clock: new FakeClock(), random: seededRandom(1), log: new QuietLog(), problems },
     ...{ courier: () => sending, notes: () => [], told: () => NOTHING_SAVED },
-    onTold: () => happened.push('written'),
+    onNotified: () => happened.push('written'),
   });
   const members = [viewOf(1)];
   const about = { sinceMs: 0, text: 'full', isFlapping: false } as const;

@@ -78,7 +78,7 @@ const REST = {
   kv: unasked,
   modules: unasked,
   configPath: unasked,
-  tellEvent: unasked,
+  broadcastEvent: unasked,
 };
 
 async function serve(api: Partial<LocalApi> = {}): Promise<LocalServer> {

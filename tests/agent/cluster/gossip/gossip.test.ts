@@ -100,7 +100,7 @@ describe('members find one another', () => {
 
   test('a card that no packet has room for gets round all the same', async () => {
     const zone = new SmallZone();
-    zone.newsBytesMax = 1_000;
+    zone.broadcastBytesMax = 1_000;
     const { members } = await zoneOf(['a', 'b', 'c', 'd'], zone);
     const [first] = members;
     const groups = Array.from({ length: 100 }, (_, index) => `group-number-${index}`);

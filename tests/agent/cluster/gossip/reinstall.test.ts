@@ -7,7 +7,7 @@ import { accusedNews } from './support/test-broadcasts';
 async function zoneWithDead() {
   const zone = new SmallZone();
   // News is larger here than on the wire.
-  zone.newsBytesMax = 2_400;
+  zone.broadcastBytesMax = 2_400;
   const members: Member[] = [];
   for (const name of ['a', 'b', 'c', 'd', 'e']) {
     const [seed] = members;

@@ -117,7 +117,7 @@ test('who may speak for a zone learns how to tell people, and the server goes on
   const desk = new AlertDispatcher(
     {
       ...{ clock: systemClock, random: seededRandom(1), log: quietLog, courier },
-      ...{ notes: () => [], onTold: (told) => gate.book.keep(told) },
+      ...{ notes: () => [], onNotified: (told) => gate.book.keep(told) },
     },
     dispatcherSettings(orders, []),
     NOTHING_SAVED,

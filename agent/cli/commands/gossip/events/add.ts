@@ -14,7 +14,7 @@ export default defineCommand({
   async run({ options, arguments: { type }, agent, out }) {
     const client = await agent();
     return negativeResult(out, async () => {
-      const event = await client.tellEvent(type, options.payload);
+      const event = await client.broadcastEvent(type, options.payload);
       if (options.json) out.json(event);
       else out.line(`Broadcast event ${event.type} to the zone.`);
       return 0;

@@ -27,12 +27,12 @@ export default defineCommand({
       return 0;
     }
     out.line(`${file.path}: the zone is ${zone}${isNew ? ' now' : ' already'}.`);
-    out.line(standingOf(cluster));
+    out.line(statusOf(cluster));
     return 0;
   },
 });
 
-function standingOf(cluster: Pick<ClusterStatus, 'state' | 'reason'> | undefined): string {
+function statusOf(cluster: Pick<ClusterStatus, 'state' | 'reason'> | undefined): string {
   if (cluster === undefined)
     return 'The agent is not running. The change applies at its next start.';
   if (cluster.state === 'on') return 'Applied to the running agent.';

@@ -49,7 +49,7 @@ export class SmallZone {
   declines: (from: string, to: string) => boolean = () => false;
   /** By address: how long datagrams wait in its socket. */
   readonly behindMs = new Map<string, number>();
-  newsBytesMax = 1_200;
+  broadcastBytesMax = 1_200;
   readonly #listening = new Map<string, Receiver>();
   #seed = 1;
 
@@ -130,7 +130,7 @@ export class SmallZone {
     return {
       ...way,
       wayTo: () => way,
-      newsBytesMax: this.newsBytesMax,
+      broadcastBytesMax: this.broadcastBytesMax,
       sizeOf: (news: Broadcast) => JSON.stringify(news, (_, value) => compact(value)).length,
       isBehind: () => this.behindMs.has(address),
       listen: (receiver) => this.#listening.set(address, receiver),
