@@ -94,6 +94,7 @@ export class CollectorRunner {
       const life = this.#lives.get(name);
       if (packed.kind === 'ready' && life?.collector === packed.collector) {
         life.parameters = packed.parameters;
+        this.#retryIfUnconfigured(name, life);
       } else this.#replace(name, packed);
     }
     for (const name of gone) this.#drop(name);
@@ -188,6 +189,12 @@ export class CollectorRunner {
       this.#active.add(ready.name);
       life.intervalMs = this.#intervalOf(life, this.#wantedMs);
     }
+  }
+
+  /** New parameters may enable it. Its checks would be unknown, and alert, until its next turn. */
+  #retryIfUnconfigured(name: string, { status, intervalMs }: CollectorLifecycle): void {
+    const isUnconfigured = ['not-eligible', 'missing-configuration'].includes(status.state);
+    if (isUnconfigured && this.#active.has(name)) this.#scheduler.add({ name, intervalMs });
   }
 
   #replace(name: string, packed: PackedCollector): void {

@@ -473,6 +473,25 @@ describe('other collectors while it runs', () => {
     expect(seen.length).toBeLessThanOrEqual(8);
   });
 
+  test('an unconfigured collector runs soon after it gets its parameters', async () => {
+    const probe = fake(
+      'probe',
+      ({ parameters }) =>
+        parameters.text('target') === ''
+          ? Promise.resolve({ kind: 'not-eligible', reason: 'no target' })
+          : good(),
+      { intervalMs: 600 * MINUTE },
+    );
+    if (probe.kind !== 'ready') throw new Error('expected a collector');
+    const { clock, runner } = bench([{ ...probe, parameters: parametersOf({ target: '' }) }]);
+    runner.start();
+    await clock.advance(MINUTE);
+    expect(runner.report('probe').state).toBe('not-eligible');
+    runner.use([{ ...probe, parameters: parametersOf({ target: 'shop' }) }]);
+    await clock.advance(5 * SECOND);
+    expect(runner.report('probe').state).toBe('ok');
+  });
+
   test('a new one soon runs, at the interval that the server asked for before it was there', async () => {
     const { clock, runner } = bench([]);
     runner.start();
