@@ -74,6 +74,8 @@ export const backtestRequest = z.strictObject({
   nodeId: machineText(64, 1).optional(),
   /** Only nodes in this group; a zone is written `zone:lyon`. */
   group: machineText(200, 1).optional(),
+  /** Replay only this mount's samples. The actual problems still cover all mounts. */
+  mount: machineText(512, 1).optional(),
   days: z.number().int().min(1).max(30).default(7),
   /** Values to try, by the names of the parameters; the others are as they are on each node. */
   parameters: z

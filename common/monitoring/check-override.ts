@@ -79,7 +79,14 @@ export function overrideLines(written: unknown): readonly string[] {
 /** @throws {AppError} INVALID for a malformed entry in the content of a parameters file */
 export function validateOverrides(path: string, parameters: unknown): void {
   for (const name of Object.values(OVERRIDE_PARAMETERS)) {
-    for (const [index, line] of overrideLines(Object(parameters)[name]).entries()) {
+    const written = Object(parameters)[name] ?? [];
+    if (!overrideList.safeParse(written).success) {
+      throw new AppError(
+        'INVALID',
+        `${path}: ${name}: expected a list of entries such as "disks mount=/var disk_warning=90".`,
+      );
+    }
+    for (const [index, line] of overrideLines(written).entries()) {
       try {
         parseOverride(line);
       } catch (error) {

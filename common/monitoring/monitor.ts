@@ -27,7 +27,12 @@ export function durationMs(text: string): number {
 }
 
 const flag = z.union([z.boolean(), z.string()]).transform(coerceBoolean).pipe(z.boolean());
-const text = z.union([z.string(), z.number().transform(String)]).pipe(z.string().max(200));
+const text = z
+  .union(
+    [z.string(), z.number().transform(String)],
+    'expected text; enter a value or remove the key',
+  )
+  .pipe(z.string().max(200));
 const count = z.int().min(1).max(PROBING_NODES_MAX).default(1);
 const host = z.string().regex(HOST_FORM, 'expected a host name or IP address');
 
@@ -127,7 +132,11 @@ const heartbeat = z
 
 /** The content of `monitors/targets/<name>.yaml`. */
 export const monitorDefinition = z
-  .discriminatedUnion('type', [http, tcp, dns, ping, heartbeat])
+  .discriminatedUnion(
+    'type',
+    [http, tcp, dns, ping, heartbeat],
+    'expected a monitor of type http, tcp, dns, ping or heartbeat',
+  )
   .superRefine((monitor, context) => {
     if (monitor.type === 'heartbeat') return;
     const nodes = new Set(monitor.nodes).size || monitor.probes;

@@ -111,9 +111,12 @@ export function withVariant(
   function origin(path: Path) {
     const winner = winnerOf(path);
     if (winner === undefined) return scope.origin(path);
+    const label = [winner.node && 'this node', overrideLabel({ ...winner, node: '' })]
+      .filter(Boolean)
+      .join(', ');
     const unit = scope.origin(path)?.unit;
     return {
-      source: `override for ${overrideLabel(winner) || 'all nodes'}`,
+      source: `override for ${label || 'all nodes'}`,
       ...(unit !== undefined && { unit }),
     };
   }

@@ -20,6 +20,7 @@ export function ThresholdBacktest({ check, scope, values }: ThresholdBacktestPro
     check,
     days: 7,
     parameters: values,
+    ...(scope.mount !== '' && { mount: scope.mount }),
     ...(group !== '' && { group }),
     ...(scope.nodeId !== '' && { nodeId: scope.nodeId }),
   };
@@ -32,18 +33,15 @@ export function ThresholdBacktest({ check, scope, values }: ThresholdBacktestPro
     }),
   );
   if (!isFetching && JSON.stringify(asked) !== JSON.stringify(input)) setAsked(input);
-  const notes = [
-    ...(data?.notes ?? []),
-    ...(scope.mount === '' ? [] : ['The backtest applies these values to all mounts']),
-  ];
+  const actual = scope.mount === '' ? 'Actual' : 'Actual, all mounts';
   return (
     <section aria-label="Backtest" aria-busy={isFetching} className="flex flex-col gap-3">
       <h3 className="font-medium">Backtest, last 7 days</h3>
       {error !== null && <p className="text-critical">{error.message}</p>}
       {error === null && data === undefined && <Skeleton className="h-16" />}
-      {data !== undefined && <PastAlerts title="Actual" alerts={data.was} />}
+      {data !== undefined && <PastAlerts title={actual} alerts={data.was} />}
       {data?.would != null && <PastAlerts title="With these values" alerts={data.would} />}
-      {notes.map((note) => (
+      {data?.notes.map((note) => (
         <p
           key={note}
           className="text-small text-ink-3 [overflow-wrap:anywhere] first-letter:uppercase"

@@ -24,7 +24,7 @@ interface ThresholdDialogProps {
 }
 
 export function ThresholdDialog({ check, nodeId, mount = '', onClose }: ThresholdDialogProps) {
-  const input = { check, ...(nodeId !== undefined && { nodeId }) };
+  const input = { check, mount, ...(nodeId !== undefined && { nodeId }) };
   const { data, error } = useQuery(
     useTRPC().checks.thresholds.queryOptions(input, { retry: false, staleTime: 0 }),
   );
@@ -154,6 +154,7 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
           <ThresholdLevels
             thresholds={thresholds}
             subject={first.nodeId === '' ? 'nodes without overrides' : 'this node'}
+            mount={first.mount}
             onEdit={edit}
           />
           {fields.length > 0 && isComplete && isValid && (
@@ -171,8 +172,9 @@ function isSameScope(a: ThresholdScope, b: ThresholdScope): boolean {
 }
 
 /** Whether a scope can inherit from a level. Only a single node inherits from zones and groups. */
-function isBroader({ scope: level }: ThresholdLevel, { nodeId }: ThresholdScope): boolean {
+function isBroader({ scope: level }: ThresholdLevel, { nodeId, mount }: ThresholdScope): boolean {
   if (level === null) return true;
+  if (level.mount !== '' && level.mount !== mount) return false;
   return nodeId === ''
     ? level.zone + level.group + level.nodeId === ''
     : level.nodeId === '' || level.nodeId === nodeId;

@@ -7,6 +7,7 @@ interface ThresholdLevelsProps {
   readonly thresholds: Thresholds;
   /** Whom the marked values apply to: `this node`. */
   readonly subject: string;
+  readonly mount?: string;
   readonly onEdit?: (scope: ThresholdScope) => void;
 }
 
@@ -14,11 +15,15 @@ interface ThresholdLevelsProps {
 export function ThresholdLevels({
   thresholds: { fields, levels },
   subject,
+  mount = '',
   onEdit,
 }: ThresholdLevelsProps) {
   const winnerOf = (name: string) =>
     levels.findLast(({ applies, values }) => applies && name in values);
   const switchWinner = levels.findLast(({ applies, enabled }) => applies && enabled !== null);
+  const exception = levels.some(({ scope }) => scope?.mount)
+    ? ', except on mounts with their own level'
+    : '';
   if (levels.length === 0)
     return <p className="text-ink-2">This check has no thresholds or overrides.</p>;
   return (
@@ -56,7 +61,8 @@ export function ThresholdLevels({
         ))}
       </ul>
       <p className="text-small text-ink-3">
-        Marked values are in effect for {subject}. Later levels override earlier ones.
+        Marked values are in effect for {subject}
+        {mount === '' ? exception : `, mount ${mount}`}. Later levels override earlier ones.
       </p>
     </div>
   );

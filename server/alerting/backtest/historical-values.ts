@@ -25,6 +25,8 @@ export interface ValueQuery {
   readonly nodeId: string;
   /** What a check reads from collectors. */
   readonly reads: readonly Path[];
+  /** Excludes the series of other mounts. */
+  readonly mount: string | undefined;
   readonly fromMs: number;
   readonly untilMs: number;
 }
@@ -36,7 +38,7 @@ export interface ValueQuery {
 export async function findHistoricalValues(
   sql: Sql,
   samples: Pick<SampleStore, 'samples' | 'range' | 'beginMs'>,
-  { nodeId, reads, fromMs, untilMs }: ValueQuery,
+  { nodeId, reads, mount, fromMs, untilMs }: ValueQuery,
 ): Promise<readonly HistoricalValues[] | { readonly missing: string }> {
   const rows = await findSeriesOfCollectors(
     sql,
@@ -47,7 +49,9 @@ export async function findHistoricalValues(
   const unstored = reads.find((read) => !placed.some(({ segments }) => names(read, segments)));
   if (unstored !== undefined) return { missing: `collector.${unstored.below}` };
   const found = placed.filter(({ segments }) => reads.some((read) => names(read, segments)));
-  const series = found.map(({ row }) => row);
+  const series = found
+    .map(({ row }) => row)
+    .filter(({ labels }) => mount === undefined || (labels.mount ?? mount) === mount);
 
   const fineMs = Math.max(fromMs, samples.beginMs());
   const fine = await samples.samples(
@@ -75,7 +79,7 @@ function names({ segments }: Path, series: readonly string[]): boolean {
 async function hourly(
   samples: Pick<SampleStore, 'range'>,
   wanted: readonly StoredSeries[],
-  { nodeId, fromMs, untilMs }: Omit<ValueQuery, 'reads'>,
+  { nodeId, fromMs, untilMs }: Omit<ValueQuery, 'reads' | 'mount'>,
 ): Promise<HistoricalValues> {
   const metrics = new Set(wanted.map(({ metric }) => metric));
   const { firstMs, stepMs, series } = await samples.range({

@@ -1,5 +1,6 @@
 import type { BacktestRequest } from '@/common/alerting/alert-query';
 import { type BacktestRun, delayed, replay } from '@/common/alerting/engine/backtest-check';
+import { formatDuration } from '@/common/base/format';
 import { FLAP_BOUNDS } from '@/common/monitoring/check-flapping';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import { createDocumentStore } from '@/server/fleet/nodes/document-store';
@@ -21,11 +22,12 @@ export interface Replay {
 
 export function createReplay(
   { database, samples }: Omit<BacktestDeps, 'clock'>,
-  { parameters, forMs }: BacktestRequest,
+  { parameters, forMs, mount }: BacktestRequest,
   { sinceMs, untilMs }: { readonly sinceMs: number; readonly untilMs: number },
 ): Replay {
   const documents = createDocumentStore(database);
   let isHourly = false;
+  let firstSampleMs: number | undefined;
 
   async function evaluated(
     past: BacktestSubject,
@@ -37,11 +39,12 @@ export function createReplay(
     if (pack === undefined) return { problem: `the node has not reported pack ${card.pack}` };
     const check = candidateCheck(card, pack, parameters);
     if ('problem' in check) return check;
-    const query = { nodeId, reads: check.reads, fromMs: sinceMs, untilMs };
+    const query = { nodeId, reads: check.reads, mount, fromMs: sinceMs, untilMs };
     const values = await findHistoricalValues(database, samples, query);
     if ('missing' in values) return { problem: `${values.missing} is not stored as a number` };
     const runs = await runsOf(check, values, card.intervalMs);
     if (runs.length === 0) return { problem: 'no samples in this time range' };
+    firstSampleMs = Math.min(firstSampleMs ?? untilMs, runs[0]?.firstMs ?? untilMs);
     return { subject, conditions: replay(runs, { subject, ...waysOf(card) }) };
   }
 
@@ -81,7 +84,15 @@ export function createReplay(
     return evaluated(past, card);
   }
 
-  const notes = () =>
-    isHourly ? ['Data older than 7 days is stored as hourly means, which hide short problems'] : [];
+  function notes(): string[] {
+    const coveredMs = untilMs - (firstSampleMs ?? sinceMs);
+    const isShort = coveredMs < (untilMs - sinceMs) / 2;
+    return [
+      isShort &&
+        `Samples cover only the last ${formatDuration(coveredMs / 1_000)}, so problems may be missing`,
+      isHourly && 'Data older than 7 days is stored as hourly means, which hide short problems',
+    ].filter((note) => note !== false);
+  }
+
   return Object.assign(one, { notes });
 }

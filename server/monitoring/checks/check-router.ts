@@ -45,8 +45,8 @@ export const checkRouter = router({
 
   /** Get a check's thresholds at each level, marking those that apply to a node. */
   thresholds: viewerProcedure
-    .input(z.strictObject({ check, nodeId: nodeId.optional() }))
-    .query(({ ctx, input }) => ctx.services.thresholds.get(input.check, input.nodeId)),
+    .input(z.strictObject({ check, nodeId: nodeId.optional(), mount: machineText(512).optional() }))
+    .query(({ ctx, input }) => ctx.services.thresholds.get(input.check, input.nodeId, input.mount)),
 
   /** List the checks and query alerts created with `packs.createCheck`. */
   custom: viewerProcedure.query(({ ctx }) => ctx.services.customChecks.list()),

@@ -1,4 +1,5 @@
-import { parse, parseDocument, stringify } from 'yaml';
+import { LineCounter, stringify } from 'yaml';
+import { parseYaml, parseYamlValue } from '@/common/base/parse-yaml';
 import {
   type CheckOverride,
   OVERRIDE_PARAMETERS,
@@ -10,15 +11,18 @@ import { withParameters } from '@/common/packs/edits/level-parameters';
 import { withoutValues } from '@/common/packs/edits/set-values';
 import type { PushedLevel } from '@/common/packs/pack-revision';
 
+const FILE = 'parameters.yaml';
 const HELP = 'Check settings for groups, nodes and mounts. Edit them on the page of the check.';
 
 export function overridesIn(text: string, level: PushedLevel): CheckOverride[] {
-  return overrideLines(Object(parse(text))[OVERRIDE_PARAMETERS[level]]).map(parseOverride);
+  return overrideLines(Object(parseYamlValue(FILE, text))[OVERRIDE_PARAMETERS[level]]).map(
+    parseOverride,
+  );
 }
 
 /** The numeric values that a parameters file sets or defines. */
 export function valuesIn(text: string, names: readonly string[]): Record<string, number> {
-  const written = Object(parse(text));
+  const written = Object(parseYamlValue(FILE, text));
   const values = names.map(
     (name) => [name, Number.parseFloat(written[name]?.default ?? written[name])] as const,
   );
@@ -45,7 +49,7 @@ export function withOverride(text: string, level: PushedLevel, override: CheckOv
   const isEmpty = override.enabled === null && Object.keys(override.values).length === 0;
   if (isEmpty && others.length === before.length) return text;
   const lines = [...others, ...(isEmpty ? [] : [override])].map(overrideLine);
-  const document = parseDocument(text);
+  const document = parseYaml(text, new LineCounter());
   const name = OVERRIDE_PARAMETERS[level];
   if (lines.length === 0) document.delete(name);
   else document.set(name, document.createNode({ type: 'strings', help: HELP, default: lines }));

@@ -34,8 +34,8 @@ export interface ThresholdServiceDeps {
 }
 
 export interface ThresholdService {
-  /** @param nodeId marks the levels that apply to this node */
-  get(check: string, nodeId: string | undefined): Promise<Thresholds>;
+  /** Marks the levels that apply to the node and mount. */
+  get(check: string, nodeId: string | undefined, mount?: string): Promise<Thresholds>;
   set(edit: ThresholdEdit, by: Actor): Promise<SavedRevision>;
 }
 
@@ -57,7 +57,7 @@ const NO_SELECTORS = { group: '', node: '', mount: '' };
 /** A check's thresholds at each level. */
 export function createThresholdService(deps: ThresholdServiceDeps): ThresholdService {
   return {
-    get: (check, nodeId) => readThresholds(deps, check, nodeId),
+    get: (check, nodeId, mount = '') => readThresholds(deps, check, nodeId, mount),
     set: (edit, by) => setThresholds(deps, edit, by),
   };
 }
@@ -93,6 +93,7 @@ async function readThresholds(
   { database, revisions, editor }: ThresholdServiceDeps,
   check: string,
   nodeId: string | undefined,
+  targetMount: string,
 ): Promise<Thresholds> {
   const info = await findCheck(database, check, nodeId);
   const fields = await numericFields(editor, GLOBAL_SCOPE, info);
@@ -126,7 +127,7 @@ async function readThresholds(
       scope: { zone, group, nodeId: override.node, mount },
       values,
       enabled,
-      applies: isInZone && matchingOverrides([override], target, '').length > 0,
+      applies: isInZone && matchingOverrides([override], target, targetMount).length > 0,
     };
   };
   const fixed = (label: string, values: Record<string, number>): ThresholdLevel[] =>
@@ -181,7 +182,11 @@ async function setThresholds(
   const fields = await numericFields(editor, scope, info);
   validateValues(edit, fields);
   await validateScope(database, edit, info);
-  const label = overrideLabel({ group, node, mount });
+  const named = await database.prisma.node.findUnique({
+    where: { id: node },
+    select: { name: true },
+  });
+  const label = overrideLabel({ group, node: named?.name || node, mount });
   const changes = (files: PackTexts) => {
     const before = files.get(info.path) ?? '';
     const isPlain = label === '';

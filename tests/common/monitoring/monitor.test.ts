@@ -96,3 +96,12 @@ test('an override reads back unchanged, and a malformed one is refused with its 
     validateOverrides('linux/parameters.yaml', { check_overrides: ['disks disk_warning=high'] }),
   ).toThrow(/entry 1: disk_warning: expected a number/);
 });
+
+test.each([[[{ disks: 'disk_warning=90' }]], ['disks disk_warning=90']])(
+  'overrides written as %j are refused instead of ignored',
+  (list) => {
+    expect(() =>
+      validateOverrides('linux/parameters.yaml', { check_overrides: { default: list } }),
+    ).toThrow('check_overrides: expected a list of entries');
+  },
+);

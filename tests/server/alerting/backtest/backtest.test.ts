@@ -130,6 +130,11 @@ test('a check over several series and collectors is evaluated as on its node', a
 
   const disks = await backtest({ check: 'linux.disks', parameters: { disk_warning: 75 } });
   expect(disks).toMatchObject({ was: { problems: 0 }, would: { problems: 1 } });
+  const ofMount = (mount: string) =>
+    backtest({ check: 'linux.disks', mount, parameters: { disk_warning: 75 } });
+  expect((await ofMount('/')).would?.problems).toBe(0);
+  expect((await ofMount('/mnt/a.b')).would?.problems).toBe(1);
+  expect((await ofMount('/absent')).would).toBeNull();
   const loads = { check: 'linux.load-average', parameters: { load_warning: 1.5 } };
   expect((await backtest(loads)).would).toMatchObject({ problems: 1 });
   const calm = { check: 'linux.load-average', parameters: { load_warning: 1.6 } };
@@ -170,4 +175,12 @@ test('a value that its parameter cannot have is refused in words', async () => {
   await expect(backtest({ check, parameters: { memory_wraning: 1 } })).rejects.toThrow(
     'has no parameter memory_wraning',
   );
+});
+
+test('a backtest reports that its samples cover only part of the period', async () => {
+  await memoryOfADay();
+  const request = { check: 'linux.memory', days: 5, parameters: { memory_warning: 95 } };
+  expect((await backtest(request)).notes).toEqual([
+    expect.stringMatching(/^Samples cover only the last (1 d|2[34] h)/),
+  ]);
 });
