@@ -1,4 +1,5 @@
 import { cookies } from 'next/headers';
+import { activeMonitorStates } from '@/common/monitoring/monitor-view';
 import { requireUser } from '../_lib/current-user';
 import { pastMoment } from '../_lib/past-moment';
 import { serverApi } from '../_lib/server-api';
@@ -34,7 +35,7 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
     <OverviewLive
       first={overview}
       firstEvents={events}
-      firstHealth={{ checks, incidents, compliance }}
+      firstHealth={{ checks, incidents, compliance, monitorStates: activeMonitorStates(monitors) }}
       progress={{
         hasChannel: channels.length > 0,
         hasMonitor: monitors.length > 0,

@@ -5,7 +5,7 @@ import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
 import type { CheckWhy as Why } from '@/common/monitoring/check-view';
 import { CheckExplanationView } from './explain/check-explanation';
-import { Button } from './ui/button';
+import { Button, ButtonLink } from './ui/button';
 import { CheckStatus } from './ui/check-status';
 import { ErrorCard } from './ui/error-card';
 import { RelativeTime } from './ui/relative-time';
@@ -44,10 +44,15 @@ export function CheckWhy({ nodeId, check, mayRun }: CheckWhyProps) {
   return (
     <div className="flex min-w-0 flex-col gap-3">
       <div className="flex flex-wrap items-start gap-x-3 gap-y-2">
-        <p className="min-w-0 flex-1 leading-6">
+        <p className="min-w-0 flex-1 basis-64 leading-6">
           <CheckStatus state={data.state} />{' '}
           <span className="whitespace-pre-line [overflow-wrap:anywhere]">{data.output}</span>
         </p>
+        {['warning', 'critical', 'unknown'].includes(data.state) && (
+          <ButtonLink href={`/nodes/${nodeId}/logs?check=${encodeURIComponent(check)}`}>
+            View logs
+          </ButtonLink>
+        )}
         {mayRun && (
           <Button icon={Play} busy={run.isPending} onClick={() => run.mutate()}>
             Run now

@@ -1,9 +1,14 @@
+import { ButtonLink } from './ui/button';
 import { EmptyState } from './ui/empty-state';
 
-export function ExecPermission() {
+export function ExecPermission({ isAdmin }: { isAdmin: boolean }) {
   return (
-    <EmptyState title="The exec permission is required">
-      An admin can grant it to operators and admins in Settings → Users.
+    <EmptyState
+      title="The “Run commands” permission is required"
+      action={isAdmin && <ButtonLink href="/settings/users">Manage users</ButtonLink>}
+    >
+      It covers commands and logs, and no role includes it. An admin can grant it to operators and
+      admins in Settings → Users.
     </EmptyState>
   );
 }

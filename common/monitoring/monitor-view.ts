@@ -44,3 +44,10 @@ export interface MonitorRow {
   /** The secret URL of a heartbeat monitor; null for viewers and other types. */
   readonly heartbeatUrl: string | null;
 }
+
+/** The states of the monitors that are not paused. */
+export function activeMonitorStates(monitors: readonly MonitorRow[]): readonly CheckState[] {
+  return monitors
+    .filter(({ definition }) => !definition?.paused)
+    .map(({ status }) => status?.state ?? 'pending');
+}

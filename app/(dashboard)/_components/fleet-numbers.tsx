@@ -11,7 +11,10 @@ import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
 import type { NodeCounts } from '@/common/fleet/node';
 import type { FleetHealth } from './use-fleet-health';
 
-/** The fleet's health in five numbers; each links to what it counts. */
+/** Worst first. */
+const MONITOR_PROBLEMS = ['critical', 'warning', 'unknown', 'stale', 'pending'] as const;
+
+/** The fleet's health in six numbers; each links to what it counts. */
 export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: FleetHealth }) {
   const { live, stale, pending, down, unreporting } = counts;
   const { critical, warning } = health.checks.counts;
@@ -21,8 +24,10 @@ export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: F
   // A page without live updates does not know that a zero is current.
   const zero = useLost() ? 'unknown' : 'ok';
   const worst = rows[0]?.severity ?? 'ok';
+  const { monitorStates } = health;
+  const monitorProblem = MONITOR_PROBLEMS.find((state) => monitorStates.includes(state));
   return (
-    <dl className="grid grid-cols-2 gap-px overflow-hidden rounded-lg border border-line bg-line lg:grid-cols-5 max-lg:*:last:col-span-2">
+    <dl className="grid grid-cols-2 gap-px overflow-hidden rounded-lg border border-line bg-line sm:grid-cols-3 xl:grid-cols-6">
       <NumberCell
         href="/checks?state=critical"
         kind={critical > 0 ? 'critical' : zero}
@@ -40,10 +45,18 @@ export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: F
       <NumberCell
         href="/nodes?sort=state&dir=desc"
         kind={silent > 0 ? 'critical' : zero}
-        label="Nodes down or not reporting"
+        label="Nodes not reporting"
       >
         {formatCount(silent)}
         <span className="text-ink-3"> / {formatCount(live + silent + pending)}</span>
+      </NumberCell>
+      <NumberCell
+        href="/monitors"
+        kind={monitorStates.length === 0 ? undefined : (monitorProblem ?? zero)}
+        label="Monitors down"
+      >
+        {formatCount(monitorStates.filter((state) => state === 'critical').length)}
+        <span className="text-ink-3"> / {formatCount(monitorStates.length)}</span>
       </NumberCell>
       <NumberCell href="/alerts" kind={worst === 'ok' ? zero : worst} label="Open incidents">
         {formatCount(incidents)}

@@ -64,7 +64,9 @@ function EventLine({ entry, isNew }: { entry: TimelineEntry; isNew: boolean }) {
       <p
         className={cx(
           'min-w-0 flex-1 [overflow-wrap:anywhere]',
-          entry.actor === 'server' && entry.nodeId === null && 'first-letter:uppercase',
+          (entry.actor === 'server' || entry.kind === 'configuration-pushed') &&
+            entry.nodeId === null &&
+            'first-letter:uppercase',
         )}
       >
         {entry.nodeId !== null && (

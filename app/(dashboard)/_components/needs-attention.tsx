@@ -191,7 +191,7 @@ function ExternalAlerts({ incidents, isCut }: OutsideAlertsProps) {
   return (
     <AttentionSection
       status={SEVERITY_STATUS[incidents[0]?.severity ?? 'ok'].kind}
-      title="Other alerts"
+      title="Monitors and other alerts"
       href="/alerts"
       items={incidents}
       isCut={isCut}

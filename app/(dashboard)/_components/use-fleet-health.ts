@@ -6,14 +6,17 @@ import { useTRPCClient } from '@/app/_lib/trpc';
 import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
 import { useCheckPulse } from '@/app/_lib/use-check-pulse';
 import type { OpenIncidentPage } from '@/common/alerting/incident';
+import type { CheckState } from '@/common/base/check-state';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
 import type { CheckTotals } from '@/common/monitoring/check-view';
+import { activeMonitorStates } from '@/common/monitoring/monitor-view';
 
 const REFRESH_MS = 15_000;
 
 export interface FleetHealth {
   readonly checks: CheckTotals;
   readonly incidents: OpenIncidentPage;
+  readonly monitorStates: readonly CheckState[];
   readonly compliance: ComplianceOverview;
 }
 
@@ -44,7 +47,18 @@ export function useFleetHealth(first: FleetHealth): FleetHealth {
     queryFn: () => api.compliance.overview.query(),
     initialData: first.compliance,
   });
+  const monitors = useQuery({
+    ...live,
+    queryKey: ['fleet-monitors'],
+    queryFn: async () => activeMonitorStates(await api.monitors.list.query()),
+    initialData: first.monitorStates,
+  });
   useCheckPulse(undefined, () => void checks.refetch());
   useAlertPulse(() => void incidents.refetch());
-  return { checks: checks.data, incidents: incidents.data, compliance: compliance.data };
+  return {
+    checks: checks.data,
+    incidents: incidents.data,
+    monitorStates: monitors.data,
+    compliance: compliance.data,
+  };
 }

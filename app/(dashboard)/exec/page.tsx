@@ -25,7 +25,7 @@ export default async function ExecPage({ searchParams }: PageProps<'/exec'>) {
           <RecentRuns />
         </>
       ) : (
-        <ExecPermission />
+        <ExecPermission isAdmin={role === 'admin'} />
       )}
     </>
   );

@@ -30,6 +30,8 @@ export interface ChartLook {
   readonly stacked?: boolean;
   /** The upper end of the axis where it is known, such as 100 for percent. */
   readonly valueMax?: number;
+  /** The metric that "Create alert" preselects. */
+  readonly alertMetric?: string;
   prepare(range: Range): readonly ChartSeries[];
 }
 

@@ -3,23 +3,27 @@
 import { BellPlus } from 'lucide-react';
 import Link from 'next/link';
 import { useMayEdit } from '@/app/_lib/role';
+import type { Labels } from '@/common/base/metric';
 
-const METRICS_MAX = 8;
+const METRICS_MAX = 12;
 
 /** Opens the "New check" form on a chart's metrics. */
 export function CreateAlert({
   title,
   series,
+  preferred,
 }: {
   title: string;
-  series: readonly { readonly metric: string }[];
+  series: readonly { readonly metric: string; readonly labels: Labels }[];
+  /** The metric to preselect. Default: the first. */
+  preferred?: string | undefined;
 }) {
   if (!useMayEdit() || series.length === 0) return null;
-  const metrics = [...new Set(series.map(({ metric }) => metric.slice(0, 300)))].slice(
-    0,
-    METRICS_MAX,
-  );
+  const names = [preferred ?? [], series.map(({ metric }) => metric.slice(0, 300))].flat();
+  const metrics = [...new Set(names)].slice(0, METRICS_MAX);
   const search = new URLSearchParams(metrics.map((metric) => ['metric', metric]));
+  // The chart of all CPUs must not become an alert on any single core.
+  if (series.every(({ labels }) => labels.cpu === 'cpu_all')) search.set('cpu', 'cpu_all');
   return (
     <Link
       href={`/checks/new?${search}`}

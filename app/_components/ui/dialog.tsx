@@ -26,7 +26,9 @@ export function Dialog({ title, onClose, children, bare = false, className }: Di
     const before = document.activeElement;
     if (dialog?.open === false) dialog.showModal();
     // A form begins at its first field, and not at the cross that closes it.
-    dialog?.querySelector<HTMLElement>('input, select, textarea')?.focus();
+    dialog
+      ?.querySelector<HTMLElement>('input:not([type=radio]), input:checked, select, textarea')
+      ?.focus();
     return () => {
       dialog?.close();
       if (before instanceof HTMLElement) before.focus();

@@ -138,7 +138,7 @@ function Nothing({ page, params, onChange }: NothingProps) {
       action={<Button onClick={() => onChange({ state: [] })}>Show all checks</Button>}
     >
       {formatPlural(page.counts.ok, 'check is', 'checks are')} OK
-      {page.counts.pending > 0 && `, ${page.counts.pending} have not run yet`}.
+      {page.counts.pending > 0 && `, ${page.counts.pending} pending`}.
     </EmptyState>
   );
 }

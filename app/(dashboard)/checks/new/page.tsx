@@ -9,11 +9,12 @@ export const metadata = { title: 'New check' };
 export default async function NewCheckPage({
   searchParams,
 }: {
-  searchParams: Promise<{ metric?: string | string[] }>;
+  searchParams: Promise<{ metric?: string | string[]; cpu?: string }>;
 }) {
   await requireUser('/checks/new');
   const api = await serverApi();
-  const fromChart = [(await searchParams).metric ?? []].flat();
+  const { metric = [], cpu } = await searchParams;
+  const fromChart = [metric].flat();
   const { metrics } = await api.metrics.catalogue({});
   return (
     <>
@@ -22,7 +23,11 @@ export default async function NewCheckPage({
         trail={[{ href: '/checks', label: 'Checks' }]}
         note="Alert when a metric crosses a threshold."
       />
-      <NewCheckForm metrics={metrics} fromChart={fromChart} />
+      <NewCheckForm
+        metrics={metrics}
+        fromChart={fromChart}
+        labels={typeof cpu === 'string' ? { cpu } : {}}
+      />
       <CustomChecks first={await api.checks.custom()} />
     </>
   );

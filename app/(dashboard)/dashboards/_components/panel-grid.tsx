@@ -49,9 +49,10 @@ export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
             </div>
           ))}
       </div>
-      {missing.length > 0 && rows.length > 0 && (
+      {missing.length > 0 && (
         <p className="text-small text-ink-3">
-          Not available on this node: {missing.map(({ title }) => title).join(', ')}.
+          {rows.length > 0 ? 'Not available on this node' : 'Waiting for metrics from this node'}:{' '}
+          {missing.map(({ title }) => title).join(', ')}.
         </p>
       )}
     </>

@@ -48,7 +48,7 @@ export function MonitorDialog({ type, monitor, onClose }: MonitorDialogProps) {
       },
     }),
   );
-  const definition = definitionOf(form);
+  const definition = definitionOf({ ...form, title: form.title.trim() || (monitor?.name ?? '') });
   const errors = formErrors(save.error ?? test.error, MONITOR_TEXT_FIELDS);
 
   function change(fields: Partial<MonitorForm>): void {

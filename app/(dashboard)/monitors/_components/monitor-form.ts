@@ -68,7 +68,7 @@ type DefinitionInput = inferRouterInputs<AppRouter>['monitors']['test']['definit
 /** The server validates it. */
 export function definitionOf(form: MonitorForm): DefinitionInput {
   const { type, paused, interval, timeout, group, follow, verify, contains } = form;
-  const title = form.title.trim();
+  const title = titleOf(form);
   if (type === 'heartbeat') {
     const { timing, period, schedule, timezone, grace } = form;
     return {
@@ -111,12 +111,16 @@ export function definitionOf(form: MonitorForm): DefinitionInput {
 }
 
 /** Without a title, the target names the monitor. A query string may be secret and is left out. */
-export function monitorNameOf({ title, target, type }: MonitorForm): string {
-  return (
-    slugOf(title) ||
-    slugOf(type === 'heartbeat' ? '' : target.replace(/^\w+:\/\/|\?.*/g, '')) ||
-    type
-  );
+function titleOf({ title, target, type }: MonitorForm): string {
+  const address = target
+    .trim()
+    .replace(/^\w+:\/\/|\/?(?:\?.*)?$/g, '')
+    .slice(0, 64);
+  return title.trim() || (type === 'heartbeat' ? '' : address);
+}
+
+export function monitorNameOf(form: MonitorForm): string {
+  return slugOf(titleOf(form)) || slugOf(titleOf({ ...form, title: '' })) || form.type;
 }
 
 export function targetText(definition: MonitorDefinition | null): string {

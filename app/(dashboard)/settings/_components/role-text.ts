@@ -16,7 +16,10 @@ export const ROLE_LABELS: Readonly<Record<Role, Words>> = {
 };
 
 export const GRANT_LABELS: Readonly<Record<Grant, Words>> = {
-  exec: { label: 'Run commands', help: 'Can run commands on nodes. Not included in any role.' },
+  exec: {
+    label: 'Run commands',
+    help: 'Can run commands and read logs on nodes. Not included in any role.',
+  },
   enforce: {
     label: 'Enforce rules',
     help: 'Can change nodes through rules and shared values. Not included in any role.',

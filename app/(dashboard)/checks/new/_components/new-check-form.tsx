@@ -42,12 +42,13 @@ interface NewCheckFormProps {
   readonly metrics: readonly CatalogueMetric[];
   /** Series names of the chart that opened the form. */
   readonly fromChart: readonly string[];
+  readonly labels: MetricSelection['labels'];
 }
 
 const numberOf = (text: string): number | null =>
   text.trim() === '' ? null : Number(text.replace(',', '.'));
 
-export function NewCheckForm({ metrics, fromChart }: NewCheckFormProps) {
+export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) {
   const trpc = useTRPC();
   const cache = useQueryClient();
   const [suggested] = useState(() => chartMetrics(metrics, fromChart));
@@ -55,7 +56,7 @@ export function NewCheckForm({ metrics, fromChart }: NewCheckFormProps) {
   const [direction, setDirection] = useState<'above' | 'below'>('above');
   const [selection, setSelection] = useState<MetricSelection>({
     name: suggested[0]?.metric ?? '',
-    labels: {},
+    labels,
   });
   const [typedQuery, setQuery] = useState<string>();
   const [skipsMissing, setSkipsMissing] = useState(true);
@@ -208,11 +209,16 @@ function MetricChoice({
       />
       {suggested.length > 1 && (
         <ChipSet label="Metrics of the chart">
-          {suggested.map(({ metric }) => (
+          {suggested.map(({ metric, labels: available }) => (
             <Chip
               key={metric}
               pressed={metric === name}
-              onPress={() => onChange({ name: metric, labels: {} })}
+              onPress={() =>
+                onChange({
+                  name: metric,
+                  labels: Object.keys(labels).every((label) => label in available) ? labels : {},
+                })
+              }
             >
               {metric}
             </Chip>

@@ -32,6 +32,7 @@ export const CPU: ChartSpec = {
     labels: ALL,
   })),
   unit: 'percent',
+  alertMetric: 'cpustats.%user',
   stacked: true,
   valueMax: 100,
   prepare(range) {

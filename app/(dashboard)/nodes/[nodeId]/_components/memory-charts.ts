@@ -11,6 +11,7 @@ import type { RangeSeries } from '@/common/metrics/range';
 export const MEMORY: ChartSpec = {
   id: 'memory',
   title: 'Memory',
+  alertMetric: 'memory.phys_used',
   collector: 'memory',
   select: ['phys_total', 'phys_free', 'memfree'].map((name) => ({
     metric: `memory.${name}`,

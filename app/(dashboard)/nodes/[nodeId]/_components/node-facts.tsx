@@ -35,7 +35,7 @@ export function NodeFacts({ node }: { node: NodeDetail }) {
         {uptimeSeconds === null ? NOT_KNOWN : formatDuration(uptimeSeconds)}
       </Fact>
       <Fact name="Agent">{node.agentVersion || NOT_KNOWN}</Fact>
-      <Fact name="Configuration">
+      <Fact name="Node settings">
         <Revision {...node} />
       </Fact>
       {node.through !== null && <Fact name="Reports through">{node.through.name}</Fact>}
@@ -69,7 +69,7 @@ function Revision({
   desiredRevision,
   appliedRevision,
 }: Pick<NodeDetail, 'desiredRevision' | 'appliedRevision'>) {
-  if (desiredRevision === 0) return 'local configuration only';
+  if (desiredRevision === 0) return 'not edited';
   if (appliedRevision >= desiredRevision) return `revision ${desiredRevision}, running`;
   return (
     <span className="inline-flex items-start gap-1.5">

@@ -12,7 +12,8 @@ export default async function NodeLogsPage({
   const { nodeId } = await params;
   const { role, grants } = await requireUser(`/nodes/${nodeId}/logs`);
   const node = await findNode(nodeId);
-  if (role === 'viewer' || !grants.includes('exec')) return <ExecPermission />;
+  if (role === 'viewer' || !grants.includes('exec'))
+    return <ExecPermission isAdmin={role === 'admin'} />;
   const { source = '', search = '', check = '' } = await searchParams;
   return (
     <NodeLogs

@@ -20,6 +20,7 @@ import { FleetTabs } from '../../_components/fleet-tabs';
 import { zoneAlone, zonesOf } from './prepare-topology';
 import { TopologyMap } from './topology-map';
 import { TopologyTable } from './topology-table';
+import { ZoneRaft } from './zone-raft';
 import { ZoneViews } from './zone-views';
 
 /** What there is to see once there are more. */
@@ -45,7 +46,7 @@ function StandaloneCluster() {
   );
 }
 
-const TOPOLOGY_VIEWS = ['map', 'table', 'views', 'history'] as const;
+const TOPOLOGY_VIEWS = ['map', 'table', 'views', 'raft', 'history'] as const;
 type TopologyShown = (typeof TOPOLOGY_VIEWS)[number];
 
 /** What of the page stands in the address. */
@@ -58,6 +59,7 @@ const TOPOLOGY_OPTIONS: readonly { value: TopologyShown; label: string }[] = [
   { value: 'map', label: 'Map' },
   { value: 'table', label: 'Table' },
   { value: 'views', label: 'Views' },
+  { value: 'raft', label: 'Raft' },
   { value: 'history', label: 'History' },
 ];
 
@@ -116,10 +118,11 @@ export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
           />
         )}
       </div>
-      {data.nodes.length <= 1 && view !== 'history' && <StandaloneCluster />}
+      {data.nodes.length <= 1 && view !== 'history' && view !== 'raft' && <StandaloneCluster />}
       {view === 'map' && <TopologyMap topology={shown} />}
       {view === 'table' && <TopologyTable topology={shown} />}
       {view === 'views' && <ZoneViews topology={shown} />}
+      {view === 'raft' && <ZoneRaft topology={shown} />}
       {view === 'history' && (
         <Timeline
           isOfMany

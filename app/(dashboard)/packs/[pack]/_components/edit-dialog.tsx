@@ -56,7 +56,7 @@ function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
   const { packs } = useTRPC();
   const { scope, base, before, conflicts, notes, follows } = draft;
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
-  const [reason, setReason] = useState('');
+  const [reason, setReason] = useState(edit.does === 'set' ? `Set parameters of ${edit.pack}` : '');
   const [waves, setWaves] = useState(draft.modifiesHosts ? DEFAULT_WAVES : '');
   const saving = useMutation(packs.push.mutationOptions({ onSuccess: onClose }));
   const changes = draft.changes.map(({ path, text }) => ({
@@ -112,7 +112,7 @@ function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
         autoComplete="off"
         maxLength={500}
         value={reason}
-        hint="Shown in the revision history."
+        hint="Required. Shown in the revision history."
         onChange={({ target }) => setReason(target.value)}
       />
       <WavesField waves={waves} onChange={setWaves} />

@@ -1,5 +1,5 @@
 'use client';
-import { useQuery } from '@tanstack/react-query';
+import { useMutation, useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
@@ -16,14 +16,14 @@ interface ParametersDialogProps {
   readonly onClose: () => void;
 }
 
-const NOT_SAVED = { isPending: false, error: null };
-
 /** The parameters of a pack for a scope; what comes of them is shown next, before it is handed out. */
 export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: ParametersDialogProps) {
   const { packs } = useTRPC();
   const [scope, setScope] = useState(scopes[0] ?? 'global');
   const once = { staleTime: Number.POSITIVE_INFINITY, gcTime: 0 };
   const fields = useQuery(packs.parameters.queryOptions({ scope, pack }, once));
+  // Validated here, so that an error leaves the typed values in place.
+  const validation = useMutation(packs.edit.mutationOptions());
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
   const textOf = (field: ParameterField) => texts[field.name] ?? textOfParameter(field.own);
   const changed = (fields.data ?? []).filter(
@@ -37,7 +37,8 @@ export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: Para
     const values = changed
       .filter((field) => !isEmpty(field))
       .map((field) => `${field.name}=${writtenParameter(field, textOf(field))}`);
-    onChoose({ scope, edit: { does: 'set', pack, values, without } });
+    const wanted: WantedEdit = { scope, edit: { does: 'set', pack, values, without } };
+    validation.mutate(wanted, { onSuccess: () => onChoose(wanted) });
   }
 
   return (
@@ -45,7 +46,7 @@ export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: Para
       <DialogForm
         onSubmit={submit}
         does="Continue"
-        saving={{ ...NOT_SAVED, error: fields.error }}
+        saving={{ isPending: validation.isPending, error: fields.error ?? validation.error }}
         disabled={changed.length === 0}
         onCancel={onClose}
       >

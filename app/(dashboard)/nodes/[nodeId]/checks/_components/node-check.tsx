@@ -96,14 +96,6 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
                 >
                   Definition, parameters and history
                 </Link>
-                {['warning', 'critical', 'unknown'].includes(row.state) && (
-                  <Link
-                    href={`/nodes/${row.nodeId}/logs?check=${encodeURIComponent(row.check)}`}
-                    className="text-accent hover:underline"
-                  >
-                    View logs
-                  </Link>
-                )}
               </p>
             </div>
           </td>

@@ -5,9 +5,23 @@ import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRefetch } from '@/app/_lib/use-refetch';
+import { NOT_KNOWN } from '@/common/base/format';
 import { RaftCard } from './raft-card';
 
-const KINDS = { off: 'pending', running: 'ok', error: 'critical' } as const;
+const STATUSES = {
+  off: { kind: 'pending', word: 'Off' },
+  running: { kind: 'ok', word: 'Running' },
+  error: { kind: 'critical', word: 'Error' },
+} as const;
+
+const LABELS = new Map([
+  ['exec', 'Commands and logs'],
+  ['raft', 'Raft'],
+  ['packSync', 'Pack sync'],
+  ['dns', 'DNS'],
+  ['websocket', 'WebSocket events'],
+  ['nagios', 'Nagios export'],
+]);
 
 /** Fetched from the agent. After a failed request the previous status is hidden. */
 export function NodeModules({ nodeId }: { nodeId: string }) {
@@ -31,15 +45,15 @@ export function NodeModules({ nodeId }: { nodeId: string }) {
           <tbody>
             {data.modules.map(({ name, state, detail, counters }) => (
               <tr key={name} className="[overflow-wrap:anywhere]">
-                <RowTh className="font-medium">{name}</RowTh>
+                <RowTh className="font-medium whitespace-nowrap">{LABELS.get(name) ?? name}</RowTh>
                 <Td label="State">
-                  <Status kind={KINDS[state]} word={state} />
+                  <Status {...STATUSES[state]} />
                 </Td>
                 <Td label="Detail">{detail}</Td>
                 <Td label="Counters">
                   {Object.entries(counters)
                     .map(([counter, value]) => `${counter}: ${value}`)
-                    .join(', ')}
+                    .join(', ') || NOT_KNOWN}
                 </Td>
               </tr>
             ))}
