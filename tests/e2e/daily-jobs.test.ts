@@ -1,14 +1,16 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { openBrowser, openPage, overflowPx, seriousFaults } from './support/browser';
+import { makeCertificate } from '../support/test-certificate';
+import { openBrowser, openPage } from './support/browser';
 import { makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
-import { openPalette, phone, until, visit } from './support/visitor';
+import { expectAccessible, open, openPalette, until, visit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -47,28 +49,6 @@ const dialog = () => page.getByRole('dialog');
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 const link = (name: string) => page.getByRole('link', { name, exact: true }).first();
 
-/** Repeats a click that came before hydration. */
-async function open(control: Locator, result: Locator): Promise<void> {
-  await until(async () => {
-    if (!(await result.isVisible())) await control.click({ timeout: 5_000 }).catch(() => undefined);
-    return result.isVisible();
-  }, Boolean);
-}
-
-async function expectAccessible(on: Page = page): Promise<void> {
-  const size = on.viewportSize();
-  await on.setViewportSize(phone);
-  await until(
-    () => overflowPx(on),
-    (px) => px <= 0,
-  );
-  await until(
-    () => seriousFaults(on),
-    (found) => found.length === 0,
-  );
-  if (size !== null) await on.setViewportSize(size);
-}
-
 async function openNode(): Promise<void> {
   await open(link(hostname()), page.getByRole('navigation', { name: 'Node sections' }));
 }
@@ -82,11 +62,11 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await dialog().getByLabel('Interval').fill('5s');
   await button('Test now').click();
   await dialog().getByText('HTTP 200').waitFor();
-  await expectAccessible();
+  await expectAccessible(page);
   await button('Save').click();
   await page.getByRole('region', { name: 'Status' }).getByText('Up', { exact: true }).waitFor();
   await page.getByRole('img', { name: 'Recent latency' }).waitFor();
-  await expectAccessible();
+  await expectAccessible(page);
 
   expect((await fetch(`${launched.url}/status`)).status).toBe(404);
   status = 503;
@@ -97,10 +77,11 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await dialog().getByLabel('Public name of shop').fill('Online <b>store</b>');
   await button('Save').click();
   await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
-  await expectAccessible();
+  await expectAccessible(page);
   await link('Overview').click();
   await page.getByRole('region', { name: 'Needs attention' }).getByText('monitors.shop').waitFor();
   await page.getByText('2 of 3 done').waitFor();
+  await page.locator('dl > div', { hasText: 'Monitors down' }).getByText('1 / 1').waitFor();
 
   const visitor = await openPage(browser, launched.url);
   await until(
@@ -149,9 +130,15 @@ test('a threshold is edited beside its mount, and the node then shows its health
   await dialog().getByText('Expected a number from 0 to 100').waitFor();
   await dialog().getByLabel('Critical', { exact: true }).fill('0');
   await dialog().getByRole('region', { name: 'Backtest' }).getByText('Actual').waitFor();
-  await expectAccessible();
+  await expectAccessible(page);
   await button('Save').click();
   await dialog().waitFor({ state: 'hidden' });
+  await open(page.getByRole('button', { name: /^Thresholds of / }).first(), dialog());
+  await dialog()
+    .getByRole('listitem')
+    .filter({ hasText: 'mount /' })
+    .getByLabel('In effect')
+    .waitFor();
 
   await page.goto(`${launched.url}/checks/linux.disks`);
   await page
@@ -164,18 +151,22 @@ test('a threshold is edited beside its mount, and the node then shows its health
       await button('Run now').click();
       return page.locator('main').innerText();
     },
-    (text) => /Critical[\s\S]*threshold 0 %/.test(text) && /override for node/.test(text),
+    (text) => /Critical[\s\S]*threshold 0 %/.test(text) && /override for this node/.test(text),
   );
   await link('Overview').click();
   await page.getByRole('article').getByText('Critical', { exact: true }).first().waitFor();
   await page.getByRole('article').locator('rect.fill-critical').waitFor();
   await page.getByText('Bro', { exact: true }).click();
   await page.getByRole('heading', { name: 'Bro, we need you.' }).waitFor();
-  await expectAccessible();
+  await expectAccessible(page);
 });
 
 test('a chart creates a check on each node, and a query alerts for the fleet', async () => {
   await openNode();
+  await link('Create alert for CPU').click();
+  expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toBe('cpustats.%user');
+  expect(await page.getByLabel('Limit to cpu').inputValue()).toBe('cpu_all');
+  await page.goBack();
   await link('Create alert for Load').click();
   expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toMatch(/^loadaverage\./);
   await page.getByText('0 of 1 in the fleet would alert').waitFor();
@@ -190,7 +181,7 @@ test('a chart creates a check on each node, and a query alerts for the fleet', a
   await page.getByLabel('Name').fill('Fleet load');
   await button('Create check').click();
   await page.getByText('1 firing').waitFor();
-  await expectAccessible();
+  await expectAccessible(page);
   await page
     .getByRole('link', { name: /^Alerts/ })
     .first()
@@ -215,7 +206,7 @@ test('a dashboard is built from live panels, which keep their order and width', 
   }
   await page.getByText('Full', { exact: true }).first().click();
   await page.getByTitle('Drag to move').last().dragTo(page.getByLabel('Move later').first());
-  await expectAccessible();
+  await expectAccessible(page);
   await button('Save').click();
   await button('Edit').waitFor();
   const titles = page.locator('main h2');
@@ -241,7 +232,7 @@ test('the inventory finds a package and a port, and exports CSV', async () => {
   await page.getByText('Listening ports').click();
   await page.getByLabel('Filter the inventory', { exact: true }).fill(String(port));
   await page.getByRole('row', { name: `${port}/tcp` }).waitFor();
-  await expectAccessible();
+  await expectAccessible(page);
 });
 
 test('a node shows its processes now and in the past, and explains absent services', async () => {
@@ -270,4 +261,74 @@ test('a node shows its processes now and in the past, and explains absent servic
     .getByText('No container data')
     .or(page.getByRole('table', { name: 'Containers' }))
     .waitFor();
+});
+
+test('a pack form rejects a foreign option, and a failing URL is deployed at once and alerts', async () => {
+  status = 503;
+  const targets = dialog().getByLabel('targets', { exact: true });
+  await page.goto(`${launched.url}/packs/tls`);
+  await open(button('Set parameters'), dialog());
+  await targets.fill(`127.0.0.1:${port} expect=200`);
+  await button('Continue').click();
+  await dialog().getByText('unknown option expect=').waitFor();
+  expect(await targets.inputValue()).toContain('expect=200');
+
+  await page.goto(`${launched.url}/packs/http`);
+  await open(button('Set parameters'), dialog());
+  await targets.fill(`http://127.0.0.1:${port}/pack`);
+  await button('Continue').click();
+  expect(await dialog().getByLabel('Waves').inputValue()).toBe('');
+  await button('Deploy').click();
+  await dialog().waitFor({ state: 'hidden' });
+  await link('Overview').click();
+  await page.getByText('check http.answers is critical').first().waitFor({ timeout: 180_000 });
+  await page.goto(`${launched.url}/packs/http`);
+  await page.getByText(`127.0.0.1:${port}/pack`).first().waitFor();
+});
+
+test('a monitor warns of an expiring certificate, and a TCP monitor validates its quorum', async () => {
+  const validToMs = Date.now() + 3.5 * 86_400_000;
+  const { cert, key } = await makeCertificate({ name: 'localhost', validFromMs: 0, validToMs });
+  await using site = createHttpsServer({ cert, key }, (_, response) => response.end());
+  await once(site.listen(0, '127.0.0.1'), 'listening');
+  await open(link('Add monitor'), dialog());
+  await open(dialog().getByText('Options'), dialog().getByLabel('Verify the certificate'));
+  await dialog()
+    .getByLabel('URL')
+    .fill(`127.0.0.1:${(site.address() as AddressInfo).port}`);
+  await dialog().getByLabel('Verify the certificate').uncheck();
+  await button('Test now').click();
+  await dialog()
+    .getByRole('listitem')
+    .filter({ hasText: /Warning.*expires in 3 days/ })
+    .waitFor();
+
+  await dialog().getByText('TCP', { exact: true }).click();
+  await dialog().getByLabel('Host and port').fill(`127.0.0.1:${port}`);
+  const quorum = dialog().getByLabel('Nodes that must agree');
+  await open(dialog().getByText('Probing nodes').first(), quorum);
+  await quorum.fill('2');
+  await button('Save').click();
+  await quorum.and(page.locator('[aria-invalid=true]')).waitFor();
+  await quorum.fill('1');
+  await button('Save').click();
+  await page.getByRole('heading', { name: `127.0.0.1:${port}` }).waitFor();
+  await page.getByRole('region', { name: 'Status' }).getByText('Up', { exact: true }).waitFor();
+});
+
+test('search finds the threshold form, which disables a check for a group', async () => {
+  await page.getByRole('region', { name: 'Top compliance fixes' }).waitFor();
+  await openPalette(page);
+  await page.keyboard.type('threshold');
+  await page.getByRole('option', { name: 'Edit memory thresholds' }).click();
+  await dialog().getByLabel('Apply to').selectOption({ label: 'A group' });
+  await dialog().getByLabel('Group', { exact: true }).fill('linux');
+  await dialog().getByLabel('Check state').selectOption({ label: 'Disabled' });
+  await button('Save').click();
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: /Group linux.*disabled/ })
+    .first()
+    .waitFor();
+  await page.getByText('Not applicable').first().waitFor();
 });

@@ -92,6 +92,7 @@ describe('every page', () => {
     '/nodes/groups',
     '/nodes/groups/linux',
     '/nodes/roles',
+    '/nodes/topology?view=raft',
     '/monitors',
     '/dashboards',
     '/dashboards/linux.linux',

@@ -1,5 +1,5 @@
-import type { Browser, Page } from 'playwright-core';
-import { openPage, type WatchedPage } from './browser';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { openPage, overflowPx, seriousFaults, type WatchedPage } from './browser';
 import type { Launched } from './launched';
 
 export const wide = { width: 1440, height: 900 };
@@ -60,4 +60,27 @@ export async function openPalette(page: Page): Promise<void> {
     },
     (isOpen) => isOpen,
   );
+}
+
+/** Repeats a click that came before hydration. */
+export async function open(control: Locator, result: Locator): Promise<void> {
+  await until(async () => {
+    if (!(await result.isVisible())) await control.click({ timeout: 5_000 }).catch(() => undefined);
+    return result.isVisible();
+  }, Boolean);
+}
+
+/** The page fits a phone and has no serious accessibility violations. */
+export async function expectAccessible(page: Page): Promise<void> {
+  const size = page.viewportSize();
+  await page.setViewportSize(phone);
+  await until(
+    () => overflowPx(page),
+    (px) => px <= 0,
+  );
+  await until(
+    () => seriousFaults(page),
+    (found) => found.length === 0,
+  );
+  if (size !== null) await page.setViewportSize(size);
 }

@@ -1,0 +1,197 @@
+import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { AgentZone } from '../agent/cli/agent-zone';
+import { openBrowser } from './support/browser';
+import { ada, makeFirstAccount } from './support/dashboard';
+import { type Launched, launch } from './support/launched';
+import { personApi } from './support/person-api';
+import { secondAgent } from './support/second-agent';
+import { expectAccessible, open, until, visit } from './support/visitor';
+
+const NODES = ['web-1', 'web-2', 'web-3'];
+
+let launched: Launched;
+let browser: Browser;
+let session: string;
+let zone: AgentZone;
+let page: Page;
+let faults: string[];
+
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+const link = (name: string) => page.getByRole('link', { name, exact: true }).first();
+const region = (name: string) => page.getByRole('region', { name, exact: true });
+
+beforeAll(async () => {
+  zone = new AgentZone();
+  [launched, browser] = await Promise.all([launch(), openBrowser()]);
+  ({ session } = await makeFirstAccount(browser, launched));
+  await grantExec();
+  await startNodes();
+});
+
+afterAll(async () => {
+  await browser?.close();
+  await zone?.built.end();
+  await launched?.[Symbol.asyncDispose]();
+});
+
+beforeEach(() => openAt('/nodes'));
+
+afterEach(async () => {
+  await page.context().close();
+  // The browser logs error responses, such as the request to confirm the password.
+  expect(faults.filter((fault) => !fault.includes('responded with a status'))).toEqual([]);
+});
+
+async function openAt(path: string): Promise<void> {
+  ({ page, faults } = await visit({ browser, launched, session }, path));
+  page.setDefaultTimeout(120_000);
+  // A sign-in is recent enough for five minutes, which a loaded machine can exceed.
+  await page.addLocatorHandler(page.getByLabel('Password', { exact: true }), async (field) => {
+    await field.fill(ada.password);
+    await field.press('Enter');
+  });
+}
+
+async function grantExec(): Promise<void> {
+  await openAt('/exec');
+  await link('Manage users').click();
+  await open(button(`${ada.name} (you)`), page.getByLabel('Run commands'));
+  await page.getByLabel('Run commands').check();
+  await button('Save').click();
+  await page.getByRole('table').getByText('exec', { exact: true }).waitFor();
+  await page.context().close();
+}
+
+/** All nodes can vote. web-1 has every module, and web-3 does not allow `echo`. */
+async function startNodes(): Promise<void> {
+  zone.built.check('orders', 'summary: Orders\ncritical_if: "True"\nattempts: 1\n');
+  writeFileSync(zone.path('shop.log'), 'shop started\n<b>payment</b> timed out\n');
+  writeFileSync(zone.path('token'), randomBytes(24).toString('hex'), { mode: 0o600 });
+  const address = zone.address('web-1');
+  const modules = {
+    logs: { files: [zone.path('shop.log')] },
+    dns: { enabled: true, address },
+    websocket: { enabled: true, address, tokenFile: zone.path('token') },
+    packSync: { enabled: true },
+    nagios: { enabled: true, directory: zone.path('nagios'), commandFile: zone.path('absent.cmd') },
+  };
+  const { joinString } = await personApi(launched.url, session)<{ joinString: string }>(
+    'enrolment.create',
+    { usesMax: NODES.length, groups: ['shop'] },
+  );
+  for (const name of NODES) {
+    await secondAgent(name, zone.path(name)).join(joinString);
+    const allow = name === 'web-3' ? ['uptime'] : ['echo *', 'sh -c **'];
+    await zone.add(name, {
+      raft: { enabled: true },
+      exec: { allow },
+      ...(name === 'web-1' && modules),
+    });
+  }
+  await zone.converged();
+}
+
+async function runCommand(command: string, batchSize: number): Promise<void> {
+  await until(
+    async () => {
+      await page.goto(`${launched.url}/nodes?group=shop&state=live`);
+      return page.locator('main').innerText();
+    },
+    (text) => NODES.every((name) => text.includes(name)),
+  );
+  await link('Run a command').click();
+  const groups = page.getByRole('combobox', { name: 'Target groups' });
+  // Suggestions appear only after hydration.
+  await until(async () => {
+    await groups.fill('');
+    await groups.fill('sho');
+    return page.getByRole('option', { name: /shop/ }).isVisible();
+  }, Boolean);
+  await groups.fill('shop');
+  await page.getByLabel('Command', { exact: true }).fill(command);
+  await page.getByText(NODES.join(', ')).waitFor();
+  await page.getByLabel('Nodes per batch').fill(String(batchSize));
+  await page.getByLabel('Timeout per node').fill('300');
+  await button('Review').click();
+  await button('Run on 3 nodes').click();
+}
+
+const shows = (name: string, pattern: RegExp) =>
+  until(
+    () => region(name).innerText(),
+    (text) => pattern.test(text),
+  );
+
+test('a command runs where it is allowed, and identical results are grouped', async () => {
+  await runCommand('echo hello', 3);
+  await shows('Results', /web-1, web-2\s+hello/);
+  await shows('Results', /refused\s+web-3/);
+  await expectAccessible(page);
+});
+
+test('output appears while a command runs, and cancelling skips later batches', async () => {
+  await runCommand('echo started; sleep 300', 1);
+  await shows('Results', /running\s+web-1\s+started/);
+  await button('Cancel run').click();
+  await shows('Results', /cancelled.*\s+web-1/);
+  await shows('Results', /skipped\s+web-2, web-3/);
+});
+
+test('a failing check links to the logs of its node, which are searched and shown as text', async () => {
+  await link('web-1').click();
+  await page.getByRole('navigation', { name: 'Node sections' }).getByText('Checks').click();
+  await open(page.getByRole('button', { name: /\.orders/, expanded: false }), link('View logs'));
+  await link('View logs').click();
+  await shows('Logs', /shop started/);
+  await region('Logs').getByLabel('Search').fill('TIMED');
+  await button('Read').click();
+  await shows('Logs', /Read\s+<b>payment<\/b> timed out/);
+  await expectAccessible(page);
+  await page.getByLabel('Unit or file').fill(zone.path('token'));
+  await button('Read').click();
+  await shows('Logs', /logs\.files/);
+});
+
+test('the Cluster tab shows each module, and why one fails', async () => {
+  await link('web-1').click();
+  await link('Cluster').click();
+  for (const name of ['DNS', 'WebSocket events', 'Pack sync']) {
+    await page.getByRole('row', { name: new RegExp(`^${name}.*Running`) }).waitFor();
+  }
+  await page.getByRole('row', { name: /^Nagios export.*Error.*No process reads/ }).waitFor();
+  await expectAccessible(page);
+});
+
+test('a DNS monitor compares the records of a real server', async () => {
+  const address = zone.address('web-1');
+  await page.goto(`${launched.url}/monitors?add=dns`);
+  await open(page.getByText('Options', { exact: true }), page.getByLabel('DNS server'));
+  await page.getByLabel('Domain name').fill('web-1.node.opsbro');
+  await page.getByLabel('DNS server').fill(`${address}:6766`);
+  for (const [records, state] of [
+    [address, 'Up'],
+    ['127.0.0.1', 'Down'],
+  ] as const) {
+    await page.getByLabel('Expected records').fill(records);
+    await button('Test now').click();
+    await page.getByRole('dialog').getByText(state, { exact: true }).waitFor();
+  }
+});
+
+test('the topology page shows the Raft leader, and the loss of a voter', async () => {
+  await link('Topology').click();
+  await open(page.getByText('Raft', { exact: true }), page.getByLabel('Reported by'));
+  await page.getByLabel('Reported by').selectOption({ label: 'web-1 (default)' });
+  await shows('Raft', /No leader/);
+  await until(
+    () => zone.run('web-1', 'raft', 'bootstrap', ...NODES),
+    ({ code, stderr }) => code === 0 || stderr.includes('already has'),
+  );
+  await shows('Raft', /has been the leader.*tolerates 1 more voter failure/);
+  await expectAccessible(page);
+  await zone.kill('web-3');
+  await shows('Raft', /Degraded.*tolerates 0 more.*web-3\s+Not responding/s);
+});
