@@ -6,7 +6,7 @@ interface GlobalErrorProps {
   readonly retry: () => void;
 }
 
-/** When not even the frame of all pages could be drawn; stands on nothing but its styles. */
+/** Shown when the root layout fails. Depends only on the stylesheet. */
 export default function GlobalError({ retry }: GlobalErrorProps) {
   useEffect(() => {
     const dark = matchMedia('(prefers-color-scheme: dark)').matches;

@@ -2,7 +2,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Play } from 'lucide-react';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import type { CheckWhy as Why } from '@/common/monitoring/check-view';
 import { CheckExplanationView } from './explain/check-explanation';
 import { Button, ButtonLink } from './ui/button';
@@ -25,7 +25,7 @@ export function CheckWhy({ nodeId, check, mayRun }: CheckWhyProps) {
   const { data, error, refetch, isFetching } = useQuery(
     trpc.checks.explain.queryOptions({ nodeId, check }, { gcTime: 0, retry: false }),
   );
-  useCheckPulse([nodeId], () => void refetch());
+  useCheckUpdates([nodeId], () => void refetch());
   const run = useMutation({
     mutationFn: () => client.checks.run.mutate({ nodeId, check }),
     onSettled: () => refetch(),

@@ -8,7 +8,7 @@ import { StatusIcon, type StatusKind } from './ui/status';
 interface DeliveryShown {
   readonly kind: StatusKind;
   readonly word: string;
-  /** Between the channel and what it hears of. */
+  /** The text between the channel and the message kind. */
   readonly verb: string;
 }
 

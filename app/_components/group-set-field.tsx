@@ -5,7 +5,7 @@ import { formatPlural } from '@/common/base/format';
 import { countText, useSetCount } from './group-set/use-set-count';
 import { useSetText } from './group-set/use-set-text';
 import { Input } from './ui/input';
-import { Offers } from './ui/offers';
+import { SuggestionList } from './ui/suggestion-list';
 
 interface GroupSetFieldProps {
   /** Empty for every node. */
@@ -54,7 +54,7 @@ export function GroupSetField(props: GroupSetFieldProps) {
         onSelect={({ currentTarget }) => field.move(currentTarget.selectionStart ?? 0)}
         onKeyDown={field.press}
       />
-      <Offers
+      <SuggestionList
         id={`${id}-offers`}
         label={`Groups for ${label}`}
         offers={offers.map(({ name, nodeCount }) => ({
@@ -63,7 +63,7 @@ export function GroupSetField(props: GroupSetFieldProps) {
           note: formatPlural(nodeCount, 'node'),
         }))}
         chosen={chosen}
-        onTake={(index) => field.take(offers[index]?.name ?? '')}
+        onAccept={(index) => field.take(offers[index]?.name ?? '')}
       />
       <p
         id={`${id}-note`}

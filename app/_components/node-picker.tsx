@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useId, useState } from 'react';
 import { Input } from '@/app/_components/ui/input';
 import { NodeStatus } from '@/app/_components/ui/node-status';
-import { Offers } from '@/app/_components/ui/offers';
+import { SuggestionList } from '@/app/_components/ui/suggestion-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { NodeRow } from '@/common/fleet/node';
 
@@ -76,7 +76,7 @@ export function NodePicker(props: NodePickerProps) {
           act();
         }}
       />
-      <Offers
+      <SuggestionList
         id={`${id}-offers`}
         label="Nodes"
         offers={offers.map((row) => ({
@@ -85,7 +85,7 @@ export function NodePicker(props: NodePickerProps) {
           note: <NodeStatus signs={row} />,
         }))}
         chosen={chosen}
-        onTake={(index) => pick(offers[index])}
+        onAccept={(index) => pick(offers[index])}
       />
     </div>
   );

@@ -1,13 +1,13 @@
 'use client';
 import { CopyAs } from './copy-as';
 
-interface TellCheckProps {
+interface SubmitResultProps {
   readonly nodeId: string;
   readonly check: string;
 }
 
-/** How a script tells a passive check of a node what it found out. */
-export function SubmitResult({ nodeId, check }: TellCheckProps) {
+/** Shows how to submit a passive check's result. */
+export function SubmitResult({ nodeId, check }: SubmitResultProps) {
   return (
     <section aria-label="Submit a result" className="flex min-w-0 flex-col gap-1.5">
       <p className="text-small text-ink-3">

@@ -15,8 +15,8 @@ import { reportConnection } from './live-store';
 import { loginPath } from './local-path';
 import { noResponseLink } from './no-response-link';
 import { pageSocket } from './page-socket';
-import { askForProof } from './proof';
-import { proveAgainLink } from './prove-again-link';
+import { requestReauth } from './reauth';
+import { reauthLink } from './reauth-link';
 import { isSigningOut } from './sign-out';
 import { signedOutLink } from './signed-out-link';
 
@@ -37,7 +37,7 @@ export function apiClient(): ApiClient {
   inBrowser ??= createTRPCClient<AppRouter>({
     links: [
       signedOutLink(() => void leaveIfSignedOut()),
-      proveAgainLink(askForProof),
+      reauthLink(requestReauth),
       splitLink({
         condition: (operation) => operation.type === 'subscription',
         true: wsLink({ client: socket(), transformer: superjson }),

@@ -19,7 +19,7 @@ export async function currentUser(): Promise<User | undefined> {
 }
 
 /**
- * Who asks; whoever has not signed in goes to where that is done, and comes back to `path`.
+ * The signed-in user. Otherwise redirects to sign-in, which returns to `path`.
  * Each page calls it: a layout is not rendered again when a person goes from page to page.
  */
 export async function requireUser(path: string): Promise<User> {

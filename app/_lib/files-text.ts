@@ -1,6 +1,6 @@
 import type { PackDescriptor } from '@/common/base/pack-descriptor';
 
-/** `checks 4, collectors 2`; what is off is told apart. */
+/** `checks 4, collectors 2`; disabled files are counted separately. */
 export function filesText({ files }: Pick<PackDescriptor, 'files'>): string {
   const kinds = [...new Set(files.map(({ kind }) => kind))].sort();
   const counts = kinds.map(

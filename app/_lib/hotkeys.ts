@@ -1,7 +1,7 @@
 'use client';
 import { useEffect, useRef } from 'react';
+import { type Keys, readStroke, strokeOf } from './keystrokes';
 import { createStore, useStore } from './store';
-import { type Keys, readStroke, strokeOf } from './strokes';
 
 /** A second key that comes later than this begins anew. */
 const PAIR_MS = 1_200;

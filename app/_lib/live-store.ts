@@ -33,7 +33,7 @@ export function resume(): void {
   pausedAt.set(null);
 }
 
-/** Told by the socket. A state that lasts keeps the moment at which it began. */
+/** Called by the socket. An unchanged state keeps its start time. */
 export function reportConnection(state: Connection['state']): void {
   const now = connection.get().state;
   // Trying again does not make what was lost any less lost.

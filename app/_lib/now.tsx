@@ -14,7 +14,7 @@ let timer: ReturnType<typeof setInterval> | undefined;
 const listeners = new Set<() => void>();
 
 interface NowProviderProps {
-  /** When the server rendered the page, by its clock: ages are told by that one. */
+  /** The server's time at render, used to compute ages. */
   readonly serverNowMs: number;
   readonly children: ReactNode;
 }
@@ -26,8 +26,8 @@ export function NowProvider({ serverNowMs, children }: NowProviderProps) {
 }
 
 /**
- * Something told from the time: renders again only when it changes.
- * While the page is paused its time stands still, so that a picture does not age into alarms.
+ * A value derived from the time. Re-renders only when it changes.
+ * Time is frozen while the page is paused, so that data does not appear stale.
  * @param select gives a string, number or boolean from milliseconds since the epoch
  */
 export function useNow<T extends string | number | boolean>(select: (nowMs: number) => T): T {

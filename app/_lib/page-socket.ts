@@ -14,7 +14,7 @@ export function pageSocket(): typeof WebSocket {
 
     constructor(...words: ConstructorParameters<typeof WebSocket>) {
       super(...words);
-      // The real end comes after all: it was told already.
+      // This close was already reported.
       this.addEventListener('close', (event) => {
         if (this.#givenUp && event.isTrusted) event.stopImmediatePropagation();
       });

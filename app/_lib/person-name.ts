@@ -1,6 +1,6 @@
 const LENGTH_MAX = 64;
 
-/** @returns what is wrong with what somebody wants to be called; undefined when nothing is */
+/** @returns the validation error, if any */
 export function personNameError(name: string): string | undefined {
   const { length } = name.trim();
   if (length === 0) return 'Enter your name.';

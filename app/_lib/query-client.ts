@@ -17,7 +17,7 @@ export function isSignedOut(error: unknown): boolean {
   return statusOf(error) === 401;
 }
 
-/** The server understood and said no: asking again would hear the same. */
+/** The server rejected the request, so retrying cannot help. */
 function isRefused(error: unknown): boolean {
   const status = statusOf(error);
   return status !== undefined && status >= 400 && status < 500;

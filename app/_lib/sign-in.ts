@@ -18,7 +18,7 @@ export async function signIn(email: string, password: string): Promise<SignIn> {
   return { outcome: 'refused', reason };
 }
 
-/** Unknown and wrong are told alike; how long to wait is the server's to say. */
+/** Unknown accounts and wrong passwords get the same message. */
 function signInRefusal(answer: Extract<AuthResponse, { ok: false }>): string {
   if (answer.status === 400 || answer.status === 401) return WRONG;
   if (answer.status === 429) return answer.message || TOO_MANY;

@@ -2,7 +2,7 @@
 
 let leaving = false;
 
-/** Whether the page is being left on purpose, and nobody else needs to say where it goes. */
+/** Whether a sign-out is already redirecting. */
 export function isSigningOut(): boolean {
   return leaving;
 }

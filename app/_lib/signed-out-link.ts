@@ -3,7 +3,7 @@ import { tap } from '@trpc/server/observable';
 import type { AppRouter } from '@/server/api/app-router';
 import { isSignedOut } from './query-client';
 
-/** Tells when the server no longer knows who asks, whatever was asked and by whom. */
+/** Reports an unauthenticated response to any request. */
 export function signedOutLink(onSignedOut: () => void): TRPCLink<AppRouter> {
   return () =>
     ({ op, next }) =>

@@ -2,7 +2,7 @@
 import { useSyncExternalStore } from 'react';
 
 /**
- * What stands behind the # of a one-time link: no request and no log ever carries it.
+ * The fragment of a one-time link, which never appears in requests or logs.
  * Undefined until the page is in the browser; empty where there is none.
  */
 export function useFragment(): string | undefined {

@@ -10,7 +10,7 @@ import { failureText } from '@/app/(dashboard)/alerts/_components/prepare-failur
 import { effectText, windowText } from '@/app/(dashboard)/alerts/_components/preview-text';
 import {
   fieldsFor,
-  silenceAlong,
+  relatedSilence,
   silenceOf,
 } from '@/app/(dashboard)/alerts/_components/silence-form';
 import { silenceStartsOf } from '@/app/(dashboard)/alerts/_components/silence-start';
@@ -19,7 +19,7 @@ import { byStatus } from '@/app/(dashboard)/alerts/_components/status-text';
 import { timelineOf } from '@/app/(dashboard)/alerts/[id]/_components/prepare-incident';
 import { timeAround } from '@/app/(dashboard)/alerts/[id]/_components/time-around';
 import {
-  keepPath,
+  applyValuesPath,
   readValues,
   textFrom,
   valuesFrom,
@@ -156,7 +156,7 @@ describe('a silence for an alert', () => {
       { nodes: [{ id: 'b', name: 'beta' }], checks: ['linux.cpu'] },
     ]);
     const edit = silenceOf({ ...fieldsFor(starts[0], 'UTC'), reason: 'why' }, NOW_MS).edit;
-    const along = edit && starts[1] && silenceAlong(edit, starts[1]);
+    const along = edit && starts[1] && relatedSilence(edit, starts[1]);
     expect(along).toMatchObject({ reason: 'why', startsMs: NOW_MS });
     expect(along?.matcher).toMatchObject({ nodeIds: ['b'], checks: ['linux.cpu'] });
   });
@@ -227,8 +227,8 @@ describe('a backtest', () => {
       errors: {},
     });
     expect(textFrom({ ...tried, cpu: ' ' })).toEqual(['memory_warning=95', 'for=5m']);
-    expect(keepPath('linux', tried)).toBe('/packs/linux?set=memory_warning=95');
-    expect(keepPath('linux', { for: '5m' })).toBeUndefined();
+    expect(applyValuesPath('linux', tried)).toBe('/packs/linux?set=memory_warning=95');
+    expect(applyValuesPath('linux', { for: '5m' })).toBeUndefined();
     const { errors } = readValues({ memory_warning: 'much', for: 'long' }, offered);
     expect(errors).toEqual({
       memory_warning: 'Expected a number.',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Turns } from '@/app/_components/chart/turns';
+import { RenderQueue } from '@/app/_components/chart/render-queue';
 
 /** Frames that are drawn when a test says so, on a clock that moves by what work takes. */
 function frames() {
@@ -27,7 +27,7 @@ function frames() {
 
 test('work that takes long is spread over frames, in the order in which it was asked for', () => {
   const { source, spend, draw } = frames();
-  const turns = new Turns(source);
+  const turns = new RenderQueue(source);
   const done: number[] = [];
   for (let chart = 0; chart < 5; chart += 1) {
     turns.wait({}, () => {
@@ -42,7 +42,7 @@ test('work that takes long is spread over frames, in the order in which it was a
 
 test('the last that somebody wanted counts, and who left gets nothing', () => {
   const { source, draw } = frames();
-  const turns = new Turns(source);
+  const turns = new RenderQueue(source);
   const [one, other] = [{}, {}];
   const done: string[] = [];
   turns.wait(one, () => done.push('old'));

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { softText } from '@/app/_components/ui/prepare-soft';
+import { softText } from '@/app/_components/ui/soft-state-text';
 import { checksAsCsv } from '@/app/(dashboard)/checks/_components/check-csv';
 import {
   checkParams,
   checkQueryOf,
   isAll,
-  isUsual,
+  isDefaultFilter,
 } from '@/app/(dashboard)/checks/_components/check-params';
 import { definitionLines } from '@/app/(dashboard)/checks/[check]/_components/prepare-definition';
 import { PROBLEM_STATES } from '@/common/base/check-counts';
@@ -40,8 +40,8 @@ describe('what an address asks of the checks', () => {
     expect(parse('stale,critical,fine')).toEqual(['critical', 'stale']);
     expect(isAll({ state: parse('any') ?? PROBLEM_STATES })).toBe(true);
     expect([serialize([]), serialize(['ok', 'stale'])]).toEqual(['any', 'ok,stale']);
-    expect(isUsual(PARAMS)).toBe(true);
-    expect(isUsual({ state: ['critical'] })).toBe(false);
+    expect(isDefaultFilter(PARAMS)).toBe(true);
+    expect(isDefaultFilter({ state: ['critical'] })).toBe(false);
   });
 });
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { addressRangeError } from '@/app/_lib/address-range';
 import {
-  FIELDS_AT_FIRST,
+  DEFAULT_JOIN_FIELDS,
   groupsError,
+  tokenRequestOf,
   usesError,
-  wantedToken,
   zoneError,
 } from '@/app/(dashboard)/_components/add-node/join-fields';
 import { arrivalsWith } from '@/app/(dashboard)/_components/add-node/prepare-arrivals';
@@ -13,11 +13,11 @@ import {
   areSame,
   duplicateFacts,
   factsOf,
-} from '@/app/(dashboard)/settings/enrolment/_components/prepare-machine';
+} from '@/app/(dashboard)/settings/enrolment/_components/host-facts-text';
 import { groupName } from '@/common/fleet/desired-state';
 
 test('one machine is let in within an hour by default, and never within more than a day', () => {
-  expect(wantedToken(FIELDS_AT_FIRST)).toEqual({
+  expect(tokenRequestOf(DEFAULT_JOIN_FIELDS)).toEqual({
     note: '',
     expiresInMs: 3_600_000,
     usesMax: 1,
@@ -26,16 +26,18 @@ test('one machine is let in within an hour by default, and never within more tha
     addressRange: '',
     needsApproval: false,
   });
-  expect(wantedToken({ ...FIELDS_AT_FIRST, expiry: '30d' })?.expiresInMs).toBe(24 * 3_600_000);
-  expect(wantedToken({ ...FIELDS_AT_FIRST, uses: '20', expiry: '30d' })?.expiresInMs).toBe(
+  expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, expiry: '30d' })?.expiresInMs).toBe(
+    24 * 3_600_000,
+  );
+  expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, uses: '20', expiry: '30d' })?.expiresInMs).toBe(
     30 * 24 * 3_600_000,
   );
 });
 
 test('nothing is asked for while a field is wrong', () => {
-  expect(wantedToken({ ...FIELDS_AT_FIRST, uses: '0' })).toBeUndefined();
-  expect(wantedToken({ ...FIELDS_AT_FIRST, groups: 'Web' })).toBeUndefined();
-  expect(wantedToken({ ...FIELDS_AT_FIRST, addressRange: '10.0.0.0/33' })).toBeUndefined();
+  expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, uses: '0' })).toBeUndefined();
+  expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, groups: 'Web' })).toBeUndefined();
+  expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, addressRange: '10.0.0.0/33' })).toBeUndefined();
   expect(usesError('1.5')).toBeDefined();
   expect(zoneError('x'.repeat(65))).toBeDefined();
 });

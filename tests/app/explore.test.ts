@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { exploredLooks } from '@/app/(dashboard)/dashboards/explore/_components/explored-look';
+import { exploreDisplays } from '@/app/(dashboard)/dashboards/explore/_components/explore-display';
 import {
   patternOf,
   shortNames,
@@ -63,7 +63,7 @@ describe('charts', () => {
   };
 
   test('are one for each unit, with a threshold as a line to compare with', () => {
-    const looks = exploredLooks(explored, ['a.*', 'threshold(9, "limit")'], undefined);
+    const looks = exploreDisplays(explored, ['a.*', 'threshold(9, "limit")'], undefined);
     expect(looks.map(({ unit }) => unit)).toEqual(['tasks', 'percent']);
     expect(looks[0]?.prepare(explored).map(({ role }) => role)).toEqual([undefined, 'reference']);
   });
@@ -77,7 +77,7 @@ describe('charts', () => {
       series: [line('a.disk', 'percent', [7])],
     };
     const before = { range, shiftMs: 30, words: 'before' };
-    const [, percent] = exploredLooks(explored, ['a.*', 'x'], before);
+    const [, percent] = exploreDisplays(explored, ['a.*', 'x'], before);
     const [now, earlier] = percent?.prepare(explored) ?? [];
     expect(now?.mean).toEqual([4, 5, 6]);
     expect([earlier?.label, earlier?.mean, earlier?.role]).toEqual([

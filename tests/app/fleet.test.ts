@@ -9,7 +9,7 @@ import {
   vitalsText,
 } from '@/app/(dashboard)/_components/fleet-view';
 import { mergeRows } from '@/app/(dashboard)/_components/merge-rows';
-import { calmText } from '@/app/(dashboard)/_components/prepare-attention';
+import { noProblemsText } from '@/app/(dashboard)/_components/prepare-attention';
 import { latestOf, vitalsHistory } from '@/app/(dashboard)/_components/vitals-history';
 import { countsOf, NO_CHECKS } from '@/common/base/check-counts';
 import { type NodeRow, STALE_AFTER_MS } from '@/common/fleet/node';
@@ -159,12 +159,12 @@ test('a clock that is more than 30 s off asks for a person, as long as its node 
 });
 
 test('nothing is called well while a node has not reported', () => {
-  expect(calmText(countStatuses([node('a')], NOW_MS))).toBe(
+  expect(noProblemsText(countStatuses([node('a')], NOW_MS))).toBe(
     'No problems. All nodes are reporting, and no checks or collectors are failing.',
   );
-  expect(calmText(countStatuses([node('a'), node('b', { lastReportMs: null })], NOW_MS))).toBe(
-    'No problems so far. 1 node has not reported yet.',
-  );
+  expect(
+    noProblemsText(countStatuses([node('a'), node('b', { lastReportMs: null })], NOW_MS)),
+  ).toBe('No problems so far. 1 node has not reported yet.');
 });
 
 test('beside the share of a disk stands what is used, never the share of the whole size', () => {

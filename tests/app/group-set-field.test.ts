@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import {
   nameAt,
-  offersAt,
   problemOf,
+  suggestionsAt,
   withName,
 } from '@/app/_components/group-set/prepare-group-set';
 import { countText } from '@/app/_components/group-set/use-set-count';
 
 const groups = ['db', 'debian', 'web', 'zone::lan'].map((name) => ({ name, nodeCount: 1 }));
 const offers = (text: string, caret = text.length) =>
-  offersAt(groups, text, caret).map(({ name }) => name);
+  suggestionsAt(groups, text, caret).map(({ name }) => name);
 
 test('nothing typed is no mistake, and what is one says where', () => {
   expect(problemOf('  ')).toBeUndefined();

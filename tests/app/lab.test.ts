@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import {
   accepted,
+  completionAt,
+  completionInFile,
   functionAt,
-  functionOffers,
-  pathOffers,
-  writingAt,
-  writingInFile,
+  functionSuggestions,
+  pathSuggestions,
 } from '@/app/_components/expression/prepare-completion';
-import { readHistory, withTried } from '@/app/(dashboard)/lab/_components/lab-history';
+import { readHistory, withHistoryEntry } from '@/app/(dashboard)/lab/_components/lab-history';
 import { describeFunctions, FUNCTIONS } from '@/common/expression/function-table';
 
 const functions = describeFunctions(FUNCTIONS);
-const writing = (text: string) => writingAt(text, text.length);
+const writing = (text: string) => completionAt(text, text.length);
 
 describe('what is completed', () => {
   test.each([
@@ -27,16 +27,16 @@ describe('what is completed', () => {
   });
 
   test('is offered by its letters, functions with what they do', () => {
-    expect(functionOffers(functions, 'strup')[0]).toMatchObject({ label: 'string_upper' });
-    expect(functionOffers(functions, 'strup')[0]?.note).not.toBe('');
-    expect(pathOffers(['collector.memory.free', 'collector.cpu'], 'collector.memf')).toEqual([
+    expect(functionSuggestions(functions, 'strup')[0]).toMatchObject({ label: 'string_upper' });
+    expect(functionSuggestions(functions, 'strup')[0]?.note).not.toBe('');
+    expect(pathSuggestions(['collector.memory.free', 'collector.cpu'], 'collector.memf')).toEqual([
       { label: 'collector.memory.free', note: '' },
     ]);
   });
 });
 
 describe('in a file of a pack', () => {
-  const inFile = (text: string) => writingInFile(text, text.length);
+  const inFile = (text: string) => completionInFile(text, text.length);
 
   test.each([
     ['summary: A\ncritical_if: "{{collector.mem', { is: 'path', text: 'collector.mem', start: 27 }],
@@ -57,7 +57,7 @@ describe('in a file of a pack', () => {
 
 describe('an offer that is taken', () => {
   const taken = (text: string, caret: number, label: string) => {
-    const at = writingAt(text, caret);
+    const at = completionAt(text, caret);
     if (at === undefined) throw new Error('nothing is written there');
     const next = accepted(text, at, label);
     return `${next.text.slice(0, next.caret)}|${next.text.slice(next.caret)}`;
@@ -84,10 +84,10 @@ describe('what was tried', () => {
   const tried = (expression: string) => ({ expression, pack: '' });
 
   test('stands there once, the newest first, and not for ever', () => {
-    const kept = withTried([tried('a'), tried('b')], tried('b'));
+    const kept = withHistoryEntry([tried('a'), tried('b')], tried('b'));
     expect(kept).toEqual([tried('b'), tried('a')]);
     const many = Array.from({ length: 30 }, (_, index) => tried(String(index)));
-    expect(withTried(many, tried('new'))).toHaveLength(20);
+    expect(withHistoryEntry(many, tried('new'))).toHaveLength(20);
   });
 
   test.each([null, '', '{', '"x"', '[1, {"expression": 2}]'])(

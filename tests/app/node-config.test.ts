@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { filesText } from '@/app/_lib/files-text';
-import { groupsWithWhy } from '@/app/(dashboard)/nodes/[nodeId]/config/_components/prepare-groups';
+import { groupsWithSources } from '@/app/(dashboard)/nodes/[nodeId]/config/_components/prepare-groups';
 import {
   filterPacks,
   isOverridden,
@@ -66,7 +66,7 @@ test('a given group stands as people have it now, whatever the node last told', 
     { group: 'gone', source: 'given', detector: '', sinceMs: 5 },
     { group: 'linux', source: 'detected', detector: 'linux.os', sinceMs: 7 },
   ] as const;
-  const why = groupsWithWhy(['web', 'fresh'], told);
+  const why = groupsWithSources(['web', 'fresh'], told);
   expect(why.map(({ group, sinceMs }) => [group, sinceMs])).toEqual([
     ['fresh', null],
     ['linux', 7],

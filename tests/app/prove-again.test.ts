@@ -3,8 +3,8 @@ import { observable } from '@trpc/server/observable';
 import { afterEach, expect, test } from 'vitest';
 import { NO_RESPONSE } from '@/app/_lib/auth-request';
 import { noResponseLink } from '@/app/_lib/no-response-link';
-import { askForProof, handleProof } from '@/app/_lib/proof';
-import { proveAgainLink } from '@/app/_lib/prove-again-link';
+import { handleReauth, requestReauth } from '@/app/_lib/reauth';
+import { reauthLink } from '@/app/_lib/reauth-link';
 import { signedOutLink } from '@/app/_lib/signed-out-link';
 import type { AppRouter } from '@/server/api/app-router';
 
@@ -51,38 +51,38 @@ function call(link: TRPCLink<AppRouter>, next: ReturnType<typeof serverOf>['next
   });
 }
 
-afterEach(() => handleProof(false));
+afterEach(() => handleReauth(false));
 
 const needsProof = { reason: 'prove-again', httpStatus: 403 };
 
 test('a call that needs the password again is repeated as it was, once it was given', async () => {
   const server = serverOf(refusal(needsProof), 'done');
-  const answered = call(proveAgainLink(askForProof), server.next);
+  const answered = call(reauthLink(requestReauth), server.next);
   await Promise.resolve();
   expect(server.asked).toHaveLength(1);
-  handleProof(true);
+  handleReauth(true);
   expect(await answered).toBe('done');
   expect(server.asked).toEqual([{ name: 'Bob' }, { name: 'Bob' }]);
 });
 
 test('a person who does not give it gets the server’s refusal, and nothing is repeated', async () => {
   const server = serverOf(refusal(needsProof), 'done');
-  const answered = call(proveAgainLink(askForProof), server.next);
+  const answered = call(reauthLink(requestReauth), server.next);
   await Promise.resolve();
-  handleProof(false);
+  handleReauth(false);
   await expect(answered).rejects.toThrow('no');
   expect(server.asked).toHaveLength(1);
 });
 
 test('any other refusal asks for nothing', async () => {
   const server = serverOf(refusal({ reason: null, httpStatus: 403 }));
-  const link = proveAgainLink(() => Promise.reject(new Error('must not be asked')));
+  const link = reauthLink(() => Promise.reject(new Error('must not be asked')));
   await expect(call(link, server.next)).rejects.toThrow('no');
 });
 
 test('calls that need it at the same time ask once', async () => {
-  const answers = [askForProof(), askForProof()];
-  handleProof(true);
+  const answers = [requestReauth(), requestReauth()];
+  handleReauth(true);
   expect(await Promise.all(answers)).toEqual([true, true]);
 });
 

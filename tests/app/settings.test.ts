@@ -14,8 +14,8 @@ import {
   curlExample,
 } from '@/app/(dashboard)/settings/tokens/_components/prepare-example';
 import {
+  requestedScopes,
   scopeAreas,
-  scopesAsked,
 } from '@/app/(dashboard)/settings/tokens/_components/prepare-scopes';
 
 test('a viewer is shown the settings that a viewer has a use for, an admin all of them', () => {
@@ -145,7 +145,7 @@ test('scopes stand by what they are about, everything first', () => {
 });
 
 test('a scope that another one covers is not asked for', () => {
-  expect(scopesAsked(new Set(['nodes:read', '*:read', 'nodes:write']))).toEqual([
+  expect(requestedScopes(new Set(['nodes:read', '*:read', 'nodes:write']))).toEqual([
     '*:read',
     'nodes:write',
   ]);

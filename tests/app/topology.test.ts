@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import {
   countZone,
+  filterByZone,
   nearestOf,
-  zoneAlone,
   zonesOf,
 } from '@/app/(dashboard)/nodes/topology/_components/prepare-topology';
 import { layoutTopology } from '@/app/(dashboard)/nodes/topology/_components/topology-layout';
@@ -76,7 +76,7 @@ test('a zone alone has its own edges, and a node its nearest', () => {
     { from: 'a', to: 'b', ms: 2 },
     { from: 'a', to: 'c', ms: 1 },
   ];
-  expect(zoneAlone({ nodes, edges, zones: [] }, 'lan').edges).toEqual([edges[0]]);
+  expect(filterByZone({ nodes, edges, zones: [] }, 'lan').edges).toEqual([edges[0]]);
   expect(nearestOf('a', edges)).toBe(edges[1]);
   expect(nearestOf('x', edges)).toBeUndefined();
 });

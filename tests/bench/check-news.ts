@@ -8,7 +8,7 @@ import { loadavg } from 'node:os';
 import { openBrowser } from '../e2e/support/browser';
 import { makeFirstAccount } from '../e2e/support/dashboard';
 import { launch } from '../e2e/support/launched';
-import { ToldCheck } from '../e2e/support/told-check';
+import { PassiveCheck } from '../e2e/support/passive-check';
 import { visit } from '../e2e/support/visitor';
 
 const WAIT_MS = 60_000;
@@ -17,7 +17,7 @@ async function main(): Promise<void> {
   const changes = Number(process.argv[2] ?? 40);
   const [launched, browser] = await Promise.all([launch(), openBrowser()]);
   try {
-    const check = new ToldCheck(launched, 'told');
+    const check = new PassiveCheck(launched, 'told');
     const { session } = await makeFirstAccount(browser, launched);
     const { page } = await visit({ browser, launched, session }, '/checks?state=any');
     const row = page.getByRole('row').filter({ hasText: check.id });

@@ -6,14 +6,14 @@ import { openBrowser, overflowPx, seriousFaults } from './support/browser';
 import { ada, makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
 import { type Mailbox, openMailbox } from './support/mailbox';
-import { ToldCheck } from './support/told-check';
+import { PassiveCheck } from './support/passive-check';
 import { phone, until, visit, wide } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
 let session: string;
-let backup: ToldCheck;
-let queue: ToldCheck;
+let backup: PassiveCheck;
+let queue: PassiveCheck;
 let receiver: Awaited<ReturnType<typeof startReceiver>>;
 let mailbox: Mailbox;
 /** The same server and agent once more, after a kill. */
@@ -26,8 +26,8 @@ beforeAll(async () => {
     startReceiver(),
     openMailbox(),
   ]);
-  backup = new ToldCheck(launched, 'backup');
-  queue = new ToldCheck(launched, 'queue');
+  backup = new PassiveCheck(launched, 'backup');
+  queue = new PassiveCheck(launched, 'queue');
   ({ session } = await makeFirstAccount(browser, launched));
 });
 

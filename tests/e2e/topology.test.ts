@@ -4,7 +4,7 @@ import { openBrowser, overflowPx, seriousFaults } from './support/browser';
 import { makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
-import { tellCluster } from './support/told-cluster';
+import { seedCluster } from './support/seeded-cluster';
 import { phone, until, visit, wide } from './support/visitor';
 
 let launched: Launched;
@@ -18,7 +18,7 @@ beforeAll(async () => {
   await launched.stop();
   const { data } = launched;
   const cut = { nodes: 25, zones: ['paris', 'lyon'], dead: 1, silent: 2, isCut: true };
-  const told = await tellCluster(data, cut);
+  const told = await seedCluster(data, cut);
   const last = told.at(-1);
   if (last === undefined) throw new Error('nobody was told');
   down = last;

@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import type { StatusKind } from '@/app/_components/ui/status';
 import { STATUS_TEXT, StatusIcon } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
-import { useLost } from '@/app/_lib/use-lost';
+import { useConnectionLost } from '@/app/_lib/use-connection-lost';
 import { formatCount, NOT_KNOWN } from '@/common/base/format';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
 import type { NodeCounts } from '@/common/fleet/node';
@@ -22,7 +22,7 @@ export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: F
   const { total: incidents, rows } = health.incidents;
   const score = scorePercent(scoreOf(health.compliance.counts));
   // A page without live updates does not know that a zero is current.
-  const zero = useLost() ? 'unknown' : 'ok';
+  const zero = useConnectionLost() ? 'unknown' : 'ok';
   const worst = rows[0]?.severity ?? 'ok';
   const { monitorStates } = health;
   const monitorProblem = MONITOR_PROBLEMS.find((state) => monitorStates.includes(state));

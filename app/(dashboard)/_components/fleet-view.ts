@@ -53,7 +53,7 @@ export interface FleetGroup {
   readonly nodes: readonly NodeRow[];
 }
 
-/** Every group with its nodes, by name; a node stands in each of its groups, those in none last. */
+/** Groups by name, each with all its nodes. Ungrouped nodes come last. */
 export function byGroup(nodes: readonly NodeRow[]): FleetGroup[] {
   const groups = new Map<string, NodeRow[]>();
   const alone: NodeRow[] = [];
@@ -70,7 +70,7 @@ export function byGroup(nodes: readonly NodeRow[]): FleetGroup[] {
   return alone.length === 0 ? named : [...named, { name: 'ungrouped', nodes: alone }];
 }
 
-/** Each node once, as it stands: one that is not let in is neither up nor silent. */
+/** Groups nodes by status. Unadmitted nodes are neither live nor stale. */
 export function countStatuses(nodes: readonly NodeRow[], nowMs: number): NodeCounts {
   const standings = nodes.map((node) => nodeStatus(node, nowMs));
   const counts = NODE_STATUSES.map((one) => [one, standings.filter((of) => of === one).length]);

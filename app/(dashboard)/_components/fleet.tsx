@@ -90,7 +90,7 @@ export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
   );
 }
 
-/** What each shape means; of those that stand above. */
+/** Legend of the status icons in use. */
 const LEGEND = [
   ['critical', 'Critical check or quarantined'],
   ['warning', 'Check warning or failing collector'],

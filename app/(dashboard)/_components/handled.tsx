@@ -2,7 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { BellOff, UserCheck } from 'lucide-react';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { Attention } from '@/common/fleet/node';
 import { handledBy } from './prepare-handled';
@@ -11,7 +11,7 @@ const REFRESH_MS = 30_000;
 const INCIDENTS_MAX = 200;
 const NONE: readonly IncidentRow[] = [];
 
-/** What is open, for lists that mark what somebody sees to or what is silenced. */
+/** Open incidents, for marking acknowledged and silenced items. */
 export function useOpenIncidents(): {
   /** The worst first. */
   readonly incidents: readonly IncidentRow[];
@@ -22,7 +22,7 @@ export function useOpenIncidents(): {
   const { data, refetch } = useQuery(
     trpc.alerts.list.queryOptions({ limit: INCIDENTS_MAX }, { refetchInterval: REFRESH_MS }),
   );
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   return { incidents: data?.rows ?? NONE, isCut: data !== undefined && data.next !== null };
 }
 
@@ -31,13 +31,13 @@ interface HandledProps {
   readonly incidents: readonly IncidentRow[];
 }
 
-/** That somebody sees to it, or why nobody is told; nothing where it waits for a person. */
+/** Marks an item as acknowledged or suppressed. */
 export function Handled({ item, incidents }: HandledProps) {
   const incident = handledBy(item, incidents);
   return incident === undefined ? null : <HandledMark incident={incident} />;
 }
 
-/** How an alert stands with people; nothing where it waits for one. */
+/** Marks an incident as acknowledged or suppressed. */
 export function HandledMark({ incident }: { readonly incident: IncidentRow }) {
   const { standing, ack, held } = incident;
   if (standing === 'needs-you') return null;

@@ -6,7 +6,7 @@ import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { cx } from '@/app/_lib/cx';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useHeld } from '@/app/_lib/use-held';
+import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { EventIcon } from './event-icon';
 
@@ -17,7 +17,7 @@ export function LatestEvents({ first }: { first: readonly TimelineEntry[] }) {
   const trpc = useTRPC();
   const [entries, setEntries] = useState(first);
   const [lastEventId] = useState(first[0]?.id ?? null);
-  const receive = useHeld<TimelineEntry>(
+  const receive = usePausableUpdates<TimelineEntry>(
     ({ id }) => id,
     (arrived) => setEntries((shown) => latest(shown, arrived)),
   );

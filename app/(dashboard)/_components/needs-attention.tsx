@@ -4,7 +4,7 @@ import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useLost } from '@/app/_lib/use-lost';
+import { useConnectionLost } from '@/app/_lib/use-connection-lost';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { CheckProblem } from '@/common/base/check-counts';
 import { formatCount, formatPlural } from '@/common/base/format';
@@ -13,7 +13,7 @@ import { attentionOf } from '@/common/monitoring/attention';
 import { SEVERITY_STATUS } from '../alerts/_components/severity-status';
 import { AttentionLine, AttentionSection } from './attention-section';
 import { Handled, HandledMark, useOpenIncidents } from './handled';
-import { calmText } from './prepare-attention';
+import { noProblemsText } from './prepare-attention';
 
 interface Cause {
   readonly status: StatusKind;
@@ -60,7 +60,7 @@ const CAUSES: Readonly<Record<Attention['kind'], Cause>> = {
   'collectors-failing': { status: 'warning', title: 'Failing collectors', href: '/nodes' },
 };
 
-interface NeedsYouProps {
+interface NeedsAttentionProps {
   readonly nodes: readonly NodeRow[];
   /** Nodes that need a look no more than those. */
   readonly leftOut: number;
@@ -72,14 +72,14 @@ interface NeedsYouProps {
 
 /**
  * What asks for a person, by cause: ten nodes behind one broken switch are one thing to read.
- * Told from the rows that the page shows, so that it says the same when the server is silent.
+ * Derived from the displayed rows, so it stays consistent when the server is unreachable.
  */
-export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: NeedsYouProps) {
+export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: NeedsAttentionProps) {
   const attention = attentionOf(nodes, problems, nowMs);
   const serverProblems = useServerProblems();
   const { incidents, isCut } = useOpenIncidents();
   const outside = incidents.filter(({ node, check }) => node === null && check !== null);
-  const lost = useLost();
+  const lost = useConnectionLost();
   const count = attention.length + serverProblems.length + outside.length;
   const mayBeMore =
     isCut || (leftOut > 0 && attention.reduce((sum, one) => sum + one.nodes, 0) >= nodes.length);
@@ -98,7 +98,7 @@ export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: Need
       {!lost && count === 0 && (
         <p className="flex items-start gap-2 px-4 py-3 text-ink-2">
           <StatusIcon kind="ok" className="mt-0.5" />
-          {calmText(counts)}
+          {noProblemsText(counts)}
         </p>
       )}
       <AttentionSection
@@ -179,15 +179,15 @@ function CheckLine({ item, incidents }: LineProps) {
   );
 }
 
-interface OutsideAlertsProps {
+interface ExternalAlertsProps {
   /** The worst first. */
   readonly incidents: readonly IncidentRow[];
   /** Whether there are more than these. */
   readonly isCut: boolean;
 }
 
-/** What is wrong outside of all nodes: told by other monitors, or a channel that fails. */
-function ExternalAlerts({ incidents, isCut }: OutsideAlertsProps) {
+/** Incidents without a node: monitors, external alerts and failing channels. */
+function ExternalAlerts({ incidents, isCut }: ExternalAlertsProps) {
   return (
     <AttentionSection
       status={SEVERITY_STATUS[incidents[0]?.severity ?? 'ok'].kind}

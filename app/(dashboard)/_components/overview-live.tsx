@@ -11,7 +11,7 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useNow } from '@/app/_lib/now';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import type { CheckProblem } from '@/common/base/check-counts';
 import type { Overview } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
@@ -22,8 +22,8 @@ import { FleetNumbers } from './fleet-numbers';
 import { fleetTotals } from './fleet-view';
 import { LatestEvents } from './latest-events';
 import { NeedsAttention } from './needs-attention';
-import type { SetUpProgress } from './start-here';
-import { StartHere } from './start-here';
+import type { SetUpProgress } from './setup-checklist';
+import { SetupChecklist } from './setup-checklist';
 import { TopFixes } from './top-fixes';
 import { useFleet } from './use-fleet';
 import type { FleetHealth } from './use-fleet-health';
@@ -46,7 +46,7 @@ function useProblems(first: readonly CheckProblem[]): readonly CheckProblem[] {
       refetchOnWindowFocus: !paused,
     }),
   );
-  useCheckPulse(undefined, () => void refetch());
+  useCheckUpdates(undefined, () => void refetch());
   return data;
 }
 
@@ -118,7 +118,7 @@ export function OverviewLive({
       ) : (
         <>
           {nodes.length > 0 && <FleetNumbers counts={counts} health={health} />}
-          {mayAdd && <StartHere nodes={nodes.length + leftOut} {...progress} />}
+          {mayAdd && <SetupChecklist nodes={nodes.length + leftOut} {...progress} />}
           <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
             <div className="flex min-w-0 flex-col gap-5 xl:col-start-2">
               {nodes.length > 0 && (

@@ -3,7 +3,7 @@ import type { Attention } from '@/common/fleet/node';
 
 type Item = Pick<Attention, 'check' | 'nodeId' | 'nodes'>;
 
-/** @returns an alert that says who sees to it; undefined while any alert of it needs somebody */
+/** @returns a handled incident; undefined if any of the item's incidents is unhandled */
 export function handledBy(item: Item, incidents: readonly IncidentRow[]): IncidentRow | undefined {
   const own = incidents.filter((incident) => isAbout(incident, item));
   return own.some(({ standing }) => standing === 'needs-you') ? undefined : own[0];

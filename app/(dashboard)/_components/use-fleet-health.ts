@@ -3,8 +3,8 @@
 import { useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPCClient } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import type { OpenIncidentPage } from '@/common/alerting/incident';
 import type { CheckState } from '@/common/base/check-state';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
@@ -53,8 +53,8 @@ export function useFleetHealth(first: FleetHealth): FleetHealth {
     queryFn: async () => activeMonitorStates(await api.monitors.list.query()),
     initialData: first.monitorStates,
   });
-  useCheckPulse(undefined, () => void checks.refetch());
-  useAlertPulse(() => void incidents.refetch());
+  useCheckUpdates(undefined, () => void checks.refetch());
+  useAlertUpdates(() => void incidents.refetch());
   return {
     checks: checks.data,
     incidents: incidents.data,

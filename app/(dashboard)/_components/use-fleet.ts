@@ -4,12 +4,12 @@ import { useSubscription } from '@trpc/tanstack-react-query';
 import { useCallback } from 'react';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useHeld } from '@/app/_lib/use-held';
+import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodeRow, Overview } from '@/common/fleet/node';
 import { mergeRows } from './merge-rows';
 
-/** Rows come over the socket; what they cannot tell, as a node that was removed, is asked for. */
+/** Rows arrive over the socket. Other changes, such as removed nodes, are polled. */
 const REFRESH_MS = 10_000;
 
 /** The fleet as the page was rendered with it, kept current over the socket. */
@@ -39,7 +39,7 @@ export function useFleet(first: Overview): Overview {
     },
     [cache, queryKey],
   );
-  const receive = useHeld<NodeRow>(({ id }) => id, apply);
+  const receive = usePausableUpdates<NodeRow>(({ id }) => id, apply);
   const watched = data.leftOut === 0 ? {} : { nodeIds: data.nodes.map(({ id }) => id) };
   useSubscription(
     trpc.nodes.watch.subscriptionOptions(watched, { onData: (event) => receive(event.data) }),

@@ -68,7 +68,7 @@ export default async function PacksPage() {
   );
 }
 
-/** One that no node has yet stands only among what this server hands out. */
+/** Includes deployed packs that no node has reported yet. */
 function addressOf({ name, nodes, levels }: CatalogueRow): string {
   if (nodes > 0) return `/packs/${encodeURIComponent(name)}`;
   return `/packs/revisions?scope=${encodeURIComponent(levels[0]?.scope ?? 'global')}`;

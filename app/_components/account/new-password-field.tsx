@@ -9,7 +9,7 @@ interface NewPasswordFieldProps {
   readonly error?: string | undefined;
 }
 
-/** A password that somebody chooses now, and how good it is. In a form as `password`. */
+/** The `password` field with a strength indicator. */
 export function NewPasswordField({ label, error }: NewPasswordFieldProps) {
   const [password, setPassword] = useState('');
   const strength = passwordStrength(password);

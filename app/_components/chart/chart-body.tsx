@@ -7,7 +7,7 @@ import { ErrorCard } from '../ui/error-card';
 import { Skeleton } from '../ui/skeleton';
 import { ChartLegend } from './chart-legend';
 import type { ChartPlot, ChartPlotProps } from './chart-plot';
-import type { ChartLook } from './chart-series';
+import type { ChartDisplay } from './chart-series';
 import { ChartTable } from './chart-table';
 import { bucketsIn, type LegendRow } from './prepare-legend';
 import { preparePlot } from './prepare-plot';
@@ -65,7 +65,7 @@ interface ChartBodyProps extends Omit<LinesProps, 'range'> {
 /** What a chart has to show: its lines or its table, or why there is neither. */
 export function ChartBody({ range, asTable, cursor, ...rest }: ChartBodyProps) {
   const { spec, rows, span, collector } = rest;
-  if (range === undefined) return <NotThere {...rest} />;
+  if (range === undefined) return <ChartPlaceholder {...rest} />;
   if (rows.every(({ statistics }) => statistics.last === null)) {
     return <NoSamples collector={collector} />;
   }
@@ -83,7 +83,7 @@ export function ChartBody({ range, asTable, cursor, ...rest }: ChartBodyProps) {
 }
 
 interface LinesProps {
-  readonly spec: ChartLook;
+  readonly spec: ChartDisplay;
   readonly range: Range;
   readonly rows: readonly LegendRow[];
   readonly span: TimeSpan;
@@ -124,7 +124,11 @@ function partialFrom(range: Range, { fromMs, toMs }: TimeSpan, time: TimeRange) 
   return range.firstMs + Math.floor((toMs - range.firstMs) / range.stepMs) * range.stepMs;
 }
 
-function NotThere({ spec, error, retry }: Pick<ChartBodyProps, 'spec' | 'error' | 'retry'>) {
+function ChartPlaceholder({
+  spec,
+  error,
+  retry,
+}: Pick<ChartBodyProps, 'spec' | 'error' | 'retry'>) {
   return (
     <div className="px-4 pb-4">
       {error === undefined ? (

@@ -6,14 +6,14 @@ import type { ChartSpec } from './chart-series';
 import type { TimeRange } from './time-range';
 import { useChanges } from './use-changes';
 import { useChartData } from './use-chart-data';
-import { useSeen } from './use-seen';
+import { useWasVisible } from './use-was-visible';
 
 const INTERVAL_MS_DEFAULT = 10_000;
 
 interface ChartCardProps {
   readonly nodeId: string;
   readonly spec: ChartSpec;
-  /** Whose samples these are; undefined while the agent has not told of it. */
+  /** The source collector; undefined until the agent reports it. */
   readonly collector: CollectorView | undefined;
   readonly time: TimeRange;
   readonly onTime: (time: TimeRange) => void;
@@ -22,7 +22,7 @@ interface ChartCardProps {
 /** One chart of a node, kept current by the samples that arrive. */
 export function ChartCard({ nodeId, spec, collector, time, onTime }: ChartCardProps) {
   const frame = useRef<HTMLElement>(null);
-  const seen = useSeen(frame);
+  const seen = useWasVisible(frame);
   const intervalMs = collector?.intervalMs ?? INTERVAL_MS_DEFAULT;
   const data = useChartData({ nodeId, spec, time, intervalMs, seen });
   const nodeIds = useMemo(() => [nodeId], [nodeId]);

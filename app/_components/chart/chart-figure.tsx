@@ -12,17 +12,17 @@ import { IconButton } from '../ui/button';
 import { Menu, MenuItem } from '../ui/menu';
 import { changeText } from './change-text';
 import { ChartBody } from './chart-body';
-import type { ChartLook } from './chart-series';
+import type { ChartDisplay } from './chart-series';
 import { CreateAlert } from './create-alert';
 import { chartCsv, chartFileName, chartJson } from './prepare-file';
 import { bucketAt, bucketsIn, type LegendRow, legendRows, summaryOf } from './prepare-legend';
 import { type ChangeMark, changeMarks, markAt } from './prepare-ribbon';
 import { shownSpan } from './range-request';
 import type { TimeRange, TimeSpan } from './time-range';
-import { useInTurn } from './use-in-turn';
+import { useQueuedRender } from './use-queued-render';
 
 interface ChartMenuProps {
-  readonly spec: ChartLook;
+  readonly spec: ChartDisplay;
   readonly range: Range;
   readonly rows: readonly LegendRow[];
   readonly span: TimeSpan;
@@ -90,7 +90,7 @@ const MARKS_APART = 1 / 60;
 
 interface ChartFigureProps {
   readonly frame: RefObject<HTMLElement | null>;
-  readonly spec: ChartLook;
+  readonly spec: ChartDisplay;
   /** Undefined until it is here. */
   readonly range: Range | undefined;
   /** Whether gaps were filled by what the node keeps itself. */
@@ -110,7 +110,7 @@ export function ChartFigure({ range, ...rest }: ChartFigureProps) {
   const { time, frame } = rest;
   const span = useShownSpan(time);
   const latest = useMemo(() => ({ range, span }), [range, span]);
-  return <Figure {...rest} {...useInTurn(latest, frame, hasNoRange)} />;
+  return <Figure {...rest} {...useQueuedRender(latest, frame, hasNoRange)} />;
 }
 
 function hasNoRange({ range }: Pick<ChartFigureProps, 'range'>): boolean {
@@ -177,7 +177,7 @@ const Figure = memo(function Figure(props: FigureProps) {
   );
 });
 
-/** What is drawn at this moment; slides with the clock, and stands still while the page is paused. */
+/** The visible range follows the clock unless the page is paused. */
 function useShownSpan(time: TimeRange): TimeSpan {
   const toMs = useNow((nowMs) => shownSpan(time, nowMs).toMs);
   return useMemo(
@@ -192,7 +192,7 @@ interface ChartMomentProps {
   readonly isFromNode: boolean;
 }
 
-/** The moment under the cross-hair, else what one bucket stands for. */
+/** The time under the cursor, or the bucket width. */
 function ChartMoment({ range, cursor, isFromNode }: ChartMomentProps) {
   if (range === undefined) return null;
   const { firstMs, stepMs } = range;

@@ -4,11 +4,11 @@ import 'uplot/dist/uPlot.min.css';
 import { type RefObject, useEffect, useRef } from 'react';
 import type { Unit } from '@/common/base/metric';
 import { chartPalette, useShownTheme } from './chart-palette';
-import { followInSight } from './follow-in-sight';
 import { type PlotEvents, plotOptions } from './plot-options';
 import { drawRibbon } from './plot-ribbon';
 import type { Plot } from './prepare-plot';
 import type { ChangeMark } from './prepare-ribbon';
+import { syncWhileVisible } from './sync-while-visible';
 import type { TimeSpan } from './time-range';
 
 const STRIPES_PX = 6;
@@ -54,7 +54,7 @@ export interface ChartPlotProps extends Drawing {
 
 const HEIGHT = 190;
 
-/** Lines on a canvas over time; the pointer, dragging and double clicks are told by `events`. */
+/** A time series canvas. Pointer, drag and double-click go to `events`. */
 export function ChartPlot(props: ChartPlotProps) {
   // What the canvas is made of; when it stays the same, new data need no new canvas.
   const theme = useShownTheme();
@@ -99,7 +99,7 @@ function Canvas({ unit, valueMax, stacked, events, ...drawing }: ChartPlotProps)
       if (width > 0 && width !== made.width) made.setSize({ width, height: HEIGHT });
     });
     observer.observe(element);
-    const leave = followInSight(made, element);
+    const leave = syncWhileVisible(made, element);
     return () => {
       observer.disconnect();
       leave();
@@ -111,7 +111,7 @@ function Canvas({ unit, valueMax, stacked, events, ...drawing }: ChartPlotProps)
   return <div ref={frame} className="h-[190px] w-full min-w-0 cursor-crosshair overflow-hidden" />;
 }
 
-/** Always to whoever draws now: the canvas lives longer than the functions of one rendering. */
+/** Forwards to the latest handlers, because the canvas outlives a render. */
 function forwarded(latest: RefObject<{ readonly events: PlotEvents }>): PlotEvents {
   return {
     onCursor: (atMs) => latest.current.events.onCursor(atMs),

@@ -1,7 +1,7 @@
 import type { Unit } from '@/common/base/metric';
 import type { Range, RangeSeries, SeriesRow, SeriesSelector } from '@/common/metrics/range';
 
-/** One of the eight colours of charts, by what it stands for, the same on every chart. */
+/** One of eight colours, used consistently across charts. */
 export type ChartColour = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
 
 /** One value a bucket; null where there was no sample. */
@@ -24,7 +24,7 @@ export interface ChartSeries {
 }
 
 /** How what was asked for becomes lines. */
-export interface ChartLook {
+export interface ChartDisplay {
   readonly title: string;
   readonly unit: Unit;
   readonly stacked?: boolean;
@@ -36,9 +36,9 @@ export interface ChartLook {
 }
 
 /** What a chart of a node is about: what it asks for, and how the answer becomes lines. */
-export interface ChartSpec extends ChartLook {
+export interface ChartSpec extends ChartDisplay {
   readonly id: string;
-  /** Whose interval tells how far apart samples are, and whose state tells why there are none. */
+  /** Its interval gives the sample spacing, and its state explains missing data. */
   readonly collector: string;
   readonly select: readonly SeriesSelector[];
   /** Where many machines have no such thing: whether this one does, by its series. */

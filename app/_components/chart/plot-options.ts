@@ -1,12 +1,12 @@
 import type uPlot from 'uplot';
 import type { Unit } from '@/common/base/metric';
 import { type ChartPalette, tinted } from './chart-palette';
-import { SYNC_KEY } from './follow-in-sight';
 import { RIBBON_PX } from './plot-ribbon';
 import { axisLabel, axisRange, incrementsOf, timeLabel } from './prepare-axis';
 import type { Plot, PlotBand, PlotLine } from './prepare-plot';
+import { SYNC_KEY } from './sync-while-visible';
 
-export interface PlotLook {
+export interface PlotDisplay {
   readonly unit: Unit;
   readonly valueMax: number | undefined;
   readonly stacked: boolean;
@@ -29,7 +29,7 @@ const AXIS_WIDTH = 62;
 /** How uPlot draws a plot: everything but its data and its size. */
 export function plotOptions(
   plot: Plot,
-  look: PlotLook,
+  look: PlotDisplay,
   events: PlotEvents,
 ): Omit<uPlot.Options, 'width' | 'height'> {
   const { palette, unit, valueMax } = look;
@@ -113,7 +113,7 @@ function axesOf(unit: Unit, { axis, grid, font }: ChartPalette): uPlot.Axis[] {
   ];
 }
 
-function seriesOf(line: PlotLine, fill: number | undefined, look: PlotLook): uPlot.Series {
+function seriesOf(line: PlotLine, fill: number | undefined, look: PlotDisplay): uPlot.Series {
   const colour = look.palette.series[line.colour];
   return {
     auto: !line.offScale,

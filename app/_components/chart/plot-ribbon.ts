@@ -2,7 +2,7 @@ import type uPlot from 'uplot';
 import type { ChartPalette } from './chart-palette';
 import type { ChangeMark, ChangeSort } from './prepare-ribbon';
 
-/** Room above the lines, in which marks stand. */
+/** Space above the lines for change markers. */
 export const RIBBON_PX = 14;
 
 const HALF_PX = 3.5;

@@ -1,6 +1,6 @@
 import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 
-/** What sort of change a mark stands for; each has a shape of its own. */
+/** The kind of change, which selects the marker's shape. */
 export type ChangeSort = 'push' | 'restart' | 'run' | 'group' | 'silence' | 'other';
 
 /** Changes so close to one another that they share a mark. */

@@ -5,7 +5,7 @@ export type TimeRange =
   | { readonly kind: 'last'; readonly durationMs: number }
   | { readonly kind: 'fixed'; readonly fromMs: number; readonly toMs: number };
 
-/** As it stands in an address; null where it is not there. */
+/** URL parameters; null if absent. */
 export interface TimeRangeParams {
   /** A duration such as `15m`. */
   readonly range: string | null;

@@ -4,7 +4,7 @@ import { useSubscription } from '@trpc/tanstack-react-query';
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import { shownNowMs, useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useHeld } from '@/app/_lib/use-held';
+import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import type { LiveSamples, Range } from '@/common/metrics/range';
 import type { ChartSpec } from './chart-series';
 import { mergeDetail, missingDetail } from './merge-detail';
@@ -47,7 +47,7 @@ export interface ChartQuery {
   readonly spec: ChartSpec;
   readonly time: TimeRange;
   readonly intervalMs: number;
-  /** Charts that nobody sees ask for nothing. */
+  /** Invisible charts do not fetch. */
   readonly seen: boolean;
 }
 
@@ -96,7 +96,7 @@ function useRequest(time: TimeRange, intervalMs: number) {
 function useLiveSamples({ nodeId, spec, time, intervalMs, seen }: ChartQuery, answer?: Range) {
   const trpc = useTRPC();
   const [live, setLive] = useState<readonly LiveSamples[]>([]);
-  const receive = useHeld<LiveSamples>(
+  const receive = usePausableUpdates<LiveSamples>(
     ({ atMs, values }) => `${atMs} ${values[0]?.seriesId}`,
     (arrived) => setLive((held) => [...held, ...arrived].slice(-LIVE_MAX)),
   );

@@ -3,7 +3,7 @@ import { parseAsInteger, parseAsString, useQueryStates } from 'nuqs';
 import { useCallback, useMemo } from 'react';
 import { parseTimeRange, type TimeRange, timeRangeParams } from './time-range';
 
-/** The stretch of time that the page shows; it stands in the address, and the back button undoes. */
+/** The page's time range, stored in the URL and browser history. */
 export function useTimeRange(): readonly [TimeRange, (range: TimeRange) => void] {
   const [{ range, from, to }, setParams] = useQueryStates(
     { range: parseAsString, from: parseAsInteger, to: parseAsInteger },

@@ -38,7 +38,7 @@ export function CheckExplanationView({ state, parts }: CheckExplanationViewProps
 const ALTHOUGH =
   'The state changes only after the required attempts, or when the recovery condition is met.';
 
-/** What decided, and the variables that it may have been told from. */
+/** The deciding expression and its variables. */
 function isShown(key: string, decided: string): boolean {
   return key === decided || (key.startsWith('variables.') && decided !== 'if');
 }

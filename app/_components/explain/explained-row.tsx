@@ -10,7 +10,7 @@ interface ExplainedRowProps {
   readonly isOpen: boolean;
   /** Undefined where there is nothing to explain. */
   readonly onToggle: (() => void) | undefined;
-  /** What stands below it while it is open. */
+  /** Shown while expanded. */
   readonly explanation: ReactNode;
 }
 

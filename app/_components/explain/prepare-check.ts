@@ -5,7 +5,7 @@ import type { Variables } from './prepare-reasons';
 type Parts = readonly CheckExplanationPart[];
 
 /** The expression that made the check what it is. */
-export interface Deciding {
+export interface DecidingExpression {
   readonly part: CheckExplanationPart;
   /** False where the expressions say something else by now than the state does. */
   readonly holds: boolean;
@@ -19,7 +19,7 @@ export function variablesOf(parts: Parts): Variables {
 }
 
 /** @returns nothing for a check that no expression explains: a plugin, a passive one */
-export function decidingPart(state: CheckState, parts: Parts): Deciding | undefined {
+export function decidingPart(state: CheckState, parts: Parts): DecidingExpression | undefined {
   const of = (key: string) => parts.find((part) => part.key === key);
   switch (state) {
     case 'critical':
@@ -38,11 +38,11 @@ export function decidingPart(state: CheckState, parts: Parts): Deciding | undefi
 function judged(
   part: CheckExplanationPart | undefined,
   holds: (part: CheckExplanationPart) => boolean,
-): Deciding | undefined {
+): DecidingExpression | undefined {
   return part === undefined ? undefined : { part, holds: holds(part) };
 }
 
-/** What a check that is ok is told by: what it may be about to become, else its lower threshold. */
+/** An OK check is explained by its soft state, or else its lowest threshold. */
 function worstOf(
   critical: CheckExplanationPart | undefined,
   warning: CheckExplanationPart | undefined,
@@ -51,7 +51,7 @@ function worstOf(
 }
 
 /** A condition before a variable: it says which of them it was about. */
-function untold(parts: Parts): Deciding | undefined {
+function untold(parts: Parts): DecidingExpression | undefined {
   const told = parts.filter(({ explanation }) => explanation.outcome.is !== 'value');
   const part = told.find(({ key }) => key.endsWith('_if')) ?? told[0];
   return part === undefined ? undefined : { part, holds: true };

@@ -2,7 +2,7 @@ import type { ExplainedNode, ExplainedOrigin, Explanation } from '@/common/expre
 
 /** One side of a comparison, or a value that decided by itself. */
 export interface Side {
-  /** As it stands in the expression; of a variable, what it was computed from. */
+  /** The source text; for a variable, its definition. */
   readonly text: string;
   /** What it came to; null for a constant, which says so itself. */
   readonly shown: string | null;
@@ -92,7 +92,7 @@ const WORDS: Readonly<Record<string, readonly [whenTrue: string, whenFalse: stri
   'is not': ['not the same as', 'the same as'],
 };
 
-/** A comparison of two; a chain of them, or one that cannot be told apart, has no such words. */
+/** Describes a simple comparison, but not a chained or ambiguous one. */
 function comparisonOf(node: ExplainedNode, variables: Variables): Reason | undefined {
   if (node.outcome.is !== 'value') return undefined;
   const found = [...blanked(node).matchAll(OPERATOR)];

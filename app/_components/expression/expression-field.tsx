@@ -1,9 +1,9 @@
 'use client';
-import type { WritingProps } from './use-writing';
-import { WritingArea } from './writing-area';
+import { ExpressionInput } from './expression-input';
+import type { ExpressionInputOptions } from './use-expression-input';
 
 /** Where an expression is written: completes paths and functions; Enter evaluates. */
-export function ExpressionField(props: WritingProps) {
+export function ExpressionField(props: ExpressionInputOptions) {
   const area = {
     'data-filter': true,
     rows: 3,
@@ -12,7 +12,7 @@ export function ExpressionField(props: WritingProps) {
   };
   return (
     <div className="relative flex flex-col gap-1.5">
-      <WritingArea {...props} label="Expression" area={area} />
+      <ExpressionInput {...props} label="Expression" area={area} />
     </div>
   );
 }

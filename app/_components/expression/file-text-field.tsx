@@ -2,10 +2,10 @@
 import { useState } from 'react';
 import { FunctionDoc } from '@/app/_components/function-doc';
 import type { FunctionDoc as Doc } from '@/common/expression/function-table';
-import { functionAt, writingInFile } from './prepare-completion';
+import { ExpressionInput } from './expression-input';
+import { completionInFile, functionAt } from './prepare-completion';
 import { useFunctions } from './use-functions';
-import { useOffers } from './use-offers';
-import { WritingArea } from './writing-area';
+import { useSuggestions } from './use-suggestions';
 
 interface FileTextFieldProps {
   readonly label: string;
@@ -32,14 +32,14 @@ export function FileTextField({
   const [caret, setCaret] = useState(0);
   const functions = useFunctions(known.functions, known.nodeId);
   const [pack = ''] = path.split('/', 1);
-  const writing = writingInFile(value, caret);
-  const found = useOffers({ nodeId: known.nodeId, pack, functions, writing });
+  const writing = completionInFile(value, caret);
+  const found = useSuggestions({ nodeId: known.nodeId, pack, functions, writing });
   const line = value.slice(value.lastIndexOf('\n', caret - 1) + 1, caret);
   const doc = functionAt(functions, line, line.length);
   return (
     <div className="relative flex flex-col gap-1.5">
-      <WritingArea
-        {...{ value, onChange, caret, onCaret: setCaret, offers: found, find: writingInFile }}
+      <ExpressionInput
+        {...{ value, onChange, caret, onCaret: setCaret, offers: found, find: completionInFile }}
         label={label}
         area={{ name: 'text', rows: 16, disabled, className: 'py-1.5' }}
       />

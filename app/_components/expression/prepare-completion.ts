@@ -11,7 +11,7 @@ export interface Writing {
 }
 
 /** @returns undefined where nothing can be completed: in quotes, or between two words */
-export function writingAt(expression: string, caret: number): Writing | undefined {
+export function completionAt(expression: string, caret: number): Writing | undefined {
   const before = expression.slice(0, caret);
   const open = before.lastIndexOf('{{');
   if (open > before.lastIndexOf('}}')) {
@@ -24,14 +24,14 @@ export function writingAt(expression: string, caret: number): Writing | undefine
   return { is: 'name', text: name, start: caret - name.length, end: caret };
 }
 
-/** `critical_if: "` or `- if: `, behind which an expression stands. */
+/** A key that precedes an expression: `critical_if: "` or `- if: `. */
 const BEFORE_EXPRESSION = /^\s*(?:-\s+)?(?:if|\w+_if):\s*(["']?)/;
 
 /**
- * What is being written in a file of a pack: references anywhere, functions where an expression stands.
+ * Completion in a pack file: references anywhere, functions only in expressions.
  * @returns undefined where nothing can be completed
  */
-export function writingInFile(text: string, caret: number): Writing | undefined {
+export function completionInFile(text: string, caret: number): Writing | undefined {
   const start = caret === 0 ? 0 : text.lastIndexOf('\n', caret - 1) + 1;
   const line = text.slice(start, caret);
   const open = line.lastIndexOf('{{');
@@ -41,7 +41,7 @@ export function writingInFile(text: string, caret: number): Writing | undefined 
   const from = isPath ? open : (key?.length ?? 0);
   // The quotes of YAML are none of the expression's.
   if (!isPath && quote !== '' && line.includes(quote, from)) return undefined;
-  const writing = writingAt(line.slice(from), line.length - from);
+  const writing = completionAt(line.slice(from), line.length - from);
   const by = start + from;
   return writing && { ...writing, start: writing.start + by, end: writing.end + by };
 }
@@ -58,15 +58,18 @@ function isQuoted(before: string): boolean {
   return quote !== '';
 }
 
-export interface Offer {
+export interface Suggestion {
   readonly label: string;
-  /** What a function does, or what a path has; empty where nobody knows. */
+  /** A function's summary or a path's value; empty if unknown. */
   readonly note: string;
 }
 
 const OFFERED_MAX = 10;
 
-export function functionOffers(functions: readonly FunctionDoc[], name: string): readonly Offer[] {
+export function functionSuggestions(
+  functions: readonly FunctionDoc[],
+  name: string,
+): readonly Suggestion[] {
   const found = findAll(
     functions.map(({ name: label, summary }) => ({ label, note: summary })),
     name,
@@ -75,11 +78,11 @@ export function functionOffers(functions: readonly FunctionDoc[], name: string):
 }
 
 /** @param notes what paths have, by path */
-export function pathOffers(
+export function pathSuggestions(
   keys: readonly string[],
   text: string,
   notes: ReadonlyMap<string, string> = new Map(),
-): readonly Offer[] {
+): readonly Suggestion[] {
   const found = findAll(
     keys.map((label) => ({ label, note: notes.get(label) ?? '' })),
     text,
@@ -100,7 +103,7 @@ export function accepted(
   return { text, caret: start + label.length + past };
 }
 
-/** The function that the caret stands in the arguments of, or on. */
+/** The function whose name or arguments contain the caret. */
 export function functionAt(
   functions: readonly FunctionDoc[],
   expression: string,

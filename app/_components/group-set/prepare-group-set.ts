@@ -23,7 +23,7 @@ export function problemOf(text: string): SetProblem | undefined {
 
 const NAME_SIGN = /[A-Za-z0-9_.:@/+=-]/;
 
-/** The name that the caret stands in or behind; empty between two. */
+/** The name at or before the caret; empty between names. */
 export function nameAt(text: string, caret: number): Span {
   let start = caret;
   while (start > 0 && NAME_SIGN.test(text.charAt(start - 1))) start -= 1;
@@ -35,7 +35,7 @@ export function nameAt(text: string, caret: number): Span {
 const OFFERED_MAX = 8;
 
 /** Groups that may be meant at the caret; none once the name is whole. */
-export function offersAt(
+export function suggestionsAt(
   groups: readonly GroupName[],
   text: string,
   caret: number,

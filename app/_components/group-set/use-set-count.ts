@@ -7,7 +7,7 @@ import type { GroupSetCount } from '@/common/monitoring/group-view';
 const REFRESH_MS = 10_000;
 const NAMES_MS = 60_000;
 
-/** How many nodes an expression means, told anew while it is typed and every ten seconds. */
+/** The number of matching nodes, refreshed on input and every ten seconds. */
 export function useSetCount(expression: string | undefined): GroupSetCount | undefined {
   const trpc = useTRPC();
   const { data } = useQuery(
@@ -24,7 +24,7 @@ export function useSetCount(expression: string | undefined): GroupSetCount | und
   return expression === undefined ? undefined : data;
 }
 
-/** What there is to choose from; asked for once somebody types. */
+/** Group names, fetched when the user starts typing. */
 export function useGroupNames(isWanted: boolean) {
   const trpc = useTRPC();
   const { data } = useQuery(

@@ -1,7 +1,7 @@
 'use client';
 import { type KeyboardEvent, useRef, useState } from 'react';
-import { stepped } from '../ui/offers';
-import { offersAt, problemOf, withName } from './prepare-group-set';
+import { stepped } from '../ui/suggestion-list';
+import { problemOf, suggestionsAt, withName } from './prepare-group-set';
 import { useGroupNames } from './use-set-count';
 
 /** The text of a group set while it is typed, what is offered for it, and when it counts. */
@@ -13,7 +13,7 @@ export function useSetText(value: string, onChange: (value: string) => void) {
   const [isOffering, setOffering] = useState(false);
   const [chosen, setChosen] = useState<number>();
   const names = useGroupNames(isTyping);
-  const offers = isOffering ? offersAt(names, text, caret) : [];
+  const offers = isOffering ? suggestionsAt(names, text, caret) : [];
 
   function edit(next: { readonly text: string; readonly caret: number }): void {
     setText(next.text);

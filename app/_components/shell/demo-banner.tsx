@@ -14,7 +14,7 @@ interface DemoBannerProps {
   readonly role: Role;
 }
 
-/** Says on every page that the fleet is played, and what happens in it; whoever may lets it happen. */
+/** Shows the demo's scenario and controls on every page. */
 export function DemoBanner({ first, role }: DemoBannerProps) {
   const trpc = useTRPC();
   const [shown, show] = useState<Demonstration | null>(first);

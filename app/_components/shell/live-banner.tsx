@@ -4,7 +4,7 @@ import { useRunningNow } from '@/app/_lib/now';
 import { formatAge } from '@/common/base/format';
 import { StatusIcon } from '../ui/status';
 
-/** A socket that opens (again) at once is nothing to tell; one that never opened is. */
+/** Brief disconnections are not shown; a socket that never opens is. */
 const TOLD_AFTER_MS: Readonly<Record<Connection['state'], number>> = {
   idle: Number.POSITIVE_INFINITY,
   connecting: 5_000,

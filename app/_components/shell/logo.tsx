@@ -1,6 +1,6 @@
 import { cx } from '@/app/_lib/cx';
 
-/** The mark: a ring that somebody is talking through. The same path as public/favicon.svg. */
+/** The same path as public/favicon.svg. */
 export function Logo({ className }: { className?: string }) {
   return (
     <svg viewBox="0 0 24 24" aria-hidden="true" className={cx('size-6', className)}>

@@ -5,7 +5,7 @@ import { usePathname } from 'next/navigation';
 import { cx } from '@/app/_lib/cx';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import { PROBLEM_STATES, sumOfCounts, worstOf } from '@/common/base/check-counts';
 import { formatCount, formatPlural } from '@/common/base/format';
 import { CHECK_STATUS } from '../ui/check-status';
@@ -26,7 +26,7 @@ function ProblemCount() {
       refetchInterval: paused ? false : REFRESH_MS,
     }),
   );
-  useCheckPulse(undefined, () => void refetch());
+  useCheckUpdates(undefined, () => void refetch());
   const problems = data === undefined ? 0 : sumOfCounts(data.counts, PROBLEM_STATES);
   const worst = data === undefined ? undefined : worstOf(data.counts);
   if (problems === 0 || worst === undefined) return null;
@@ -41,7 +41,7 @@ function ProblemCount() {
   );
 }
 
-/** Down the left side; settings stand at the foot. */
+/** The sidebar, with Settings at the bottom. */
 export function SideNavigation() {
   const path = usePathname();
   return (
@@ -75,7 +75,7 @@ export function SideNavigation() {
   );
 }
 
-/** As many as fit side by side; nobody writes expressions on a phone, and the palette has all. */
+/** The sections that fit on a phone. Search reaches the rest. */
 const NOT_ON_PHONES = ['/compliance', '/monitors', '/lab', '/packs', '/timeline'];
 const ON_PHONES = SECTIONS.filter(({ href }) => !NOT_ON_PHONES.includes(href));
 

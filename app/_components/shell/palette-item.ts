@@ -2,7 +2,7 @@ import type { LucideIcon } from 'lucide-react';
 import type { Findable } from '@/common/base/fuzzy';
 import type { NodeSigns } from '@/common/fleet/node';
 
-/** In this order where nothing tells which is meant. */
+/** The order for equally good matches. */
 export const PALETTE_GROUPS = [
   'Nodes',
   'Checks',

@@ -3,7 +3,7 @@ import dynamic from 'next/dynamic';
 import { useRouter } from 'next/navigation';
 import { useHotkey, useHotkeyListener } from '@/app/_lib/hotkeys';
 import { pause, pausedAtMs, resume } from '@/app/_lib/live-store';
-import { useProofWanted } from '@/app/_lib/proof';
+import { useReauthRequested } from '@/app/_lib/reauth';
 import type { Role } from '@/common/admin/user';
 import { PLACES, type Section } from './sections';
 import { openShellWindow, useShellWindow } from './shell-window';
@@ -13,15 +13,15 @@ const CopyWindow = dynamic(() => import('./copy-window').then((module) => module
   ssr: false,
 });
 const KeyList = dynamic(() => import('./key-list').then(({ KeyList }) => KeyList), { ssr: false });
-const ProofDialog = dynamic(
-  () => import('../account/proof-dialog').then((module) => module.ProofDialog),
+const ReauthDialog = dynamic(
+  () => import('../account/reauth-dialog').then((module) => module.ReauthDialog),
   { ssr: false },
 );
 
 /** The keys that work on every page, and the windows that they open. */
 export function ShellWindows({ role }: { role: Role }) {
   const opened = useShellWindow();
-  const proofWanted = useProofWanted();
+  const proofWanted = useReauthRequested();
   useHotkeyListener();
   useHotkey('mod+k', 'Search', () => openShellWindow('palette'));
   useHotkey('/', 'Filter this page', focusFilter);
@@ -38,7 +38,7 @@ export function ShellWindows({ role }: { role: Role }) {
       {opened === 'palette' && <Palette role={role} />}
       {opened === 'copy' && <CopyWindow />}
       {opened === 'keys' && <KeyList />}
-      {proofWanted && <ProofDialog />}
+      {proofWanted && <ReauthDialog />}
     </>
   );
 }

@@ -2,13 +2,13 @@
 import { useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { formatCount, formatPlural } from '@/common/base/format';
 import { STATUS_TEXT } from '../ui/status';
 
 const REFRESH_MS = 30_000;
 
-/** How many alerts nobody sees to; nothing where there is none. */
+/** The number of unhandled alerts, hidden at zero. */
 export function UnhandledCount() {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
@@ -18,7 +18,7 @@ export function UnhandledCount() {
       { staleTime: REFRESH_MS, refetchInterval: paused ? false : REFRESH_MS },
     ),
   );
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   const needing = data?.counts['needs-you'] ?? 0;
   // The worst comes first.
   const severity = data?.rows[0]?.severity ?? 'ok';

@@ -47,7 +47,7 @@ export function usePaletteHits(query: string, go: (href: string) => void): reado
       {
         enabled: query !== '',
         placeholderData: keepPreviousData,
-        // While somebody types, the question before is no longer of use.
+        // Typing makes the previous request obsolete.
         trpc: { abortOnUnmount: true },
       },
     ),

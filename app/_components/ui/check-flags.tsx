@@ -2,9 +2,9 @@
 import { Activity, Hourglass, VolumeX } from 'lucide-react';
 import { useNow } from '@/app/_lib/now';
 import type { CheckRow, SoftResult } from '@/common/monitoring/check-view';
-import { softText } from './prepare-soft';
+import { softText } from './soft-state-text';
 
-/** What else is to say of a check: that it flaps, has a result that does not count yet, or why nobody hears of it. */
+/** Flapping, soft state and suppression indicators. */
 export function CheckFlags({
   row,
 }: {

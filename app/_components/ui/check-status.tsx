@@ -17,7 +17,7 @@ interface CheckStatusProps {
   readonly isOld?: boolean;
 }
 
-/** How a check stands, or stood when its node was last heard. */
+/** A check's current or last reported state. */
 export function CheckStatus({ state, isOld = false }: CheckStatusProps) {
   const { kind, word } = CHECK_STATUS[state];
   return isOld ? <Status kind="stale" word={`was ${word}`} /> : <Status kind={kind} word={word} />;

@@ -22,7 +22,7 @@ interface ConfirmDialogProps {
   readonly onClose: () => void;
 }
 
-/** Before something that cannot be taken back. */
+/** Confirms an irreversible action. */
 export function ConfirmDialog({
   title,
   children,

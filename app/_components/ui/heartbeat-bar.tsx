@@ -18,7 +18,7 @@ const STEP_MS = 60_000;
 
 interface HeartbeatBarProps {
   readonly spans: readonly CheckSpan[];
-  /** Its node's; what comes after it nobody knows. */
+  /** The node's last report. Later states are unknown. */
   readonly lastReportMs: number | null;
 }
 

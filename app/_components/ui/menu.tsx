@@ -15,7 +15,7 @@ interface MenuProps {
   readonly label: string;
   /** What the button shows. */
   readonly button: ReactNode;
-  /** `MenuItem`s, and whatever else stands between them. */
+  /** `MenuItem`s and separators. */
   readonly children: ReactNode;
   readonly buttonClassName?: string;
 }

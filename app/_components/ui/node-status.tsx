@@ -23,11 +23,11 @@ export const NODE_STATUS: Readonly<Record<NodeStatusName, NodeStatusLook>> = {
 
 interface NodeStatusProps {
   readonly signs: NodeSigns;
-  /** Where the age of the last report stands beside it. */
+  /** Set if the last report's age is shown beside it. */
   readonly short?: boolean;
 }
 
-/** Whether a node is let in and up, by the one rule; goes stale by itself when nothing is heard. */
+/** A node's admission and connection status. Becomes stale without new reports. */
 export function NodeStatus({ signs, short = false }: NodeStatusProps) {
   const kind = useNow((nowMs) => nodeStatusKind(signs, nowMs));
   const word = useNow((nowMs) => nodeStatusWord(signs, nowMs, short));

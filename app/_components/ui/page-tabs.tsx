@@ -12,7 +12,7 @@ interface PageTabsProps {
   /** What they are parts of. */
   readonly label: string;
   readonly tabs: readonly PageTab[];
-  /** Which of them is open, where their paths alone do not tell. */
+  /** The active tab, if the path does not identify it. */
   readonly openHref?: string;
 }
 
@@ -33,7 +33,7 @@ export function PageTabs({ label, tabs, openHref }: PageTabsProps) {
       aria-label={label}
       className="-mx-4 -mt-2 overflow-x-auto border-b border-line px-4 sm:-mx-6 sm:px-6"
     >
-      {/* As wide as all of them, so that the frame's padding stands after the last one too. */}
+      {/* Full content width, so that padding also follows the last tab. */}
       <ul ref={list} className="flex w-max gap-5">
         {tabs.map((tab) => (
           <li key={tab.href}>

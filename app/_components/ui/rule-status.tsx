@@ -23,7 +23,7 @@ export const RULE_STATUS: Readonly<Record<RuleStatusName, Look>> = {
   'not-eligible': { kind: 'pending', word: 'Not applicable' },
 };
 
-/** How a node stands with a rule. */
+/** A rule's status on a node. */
 export function RuleStatus({ standing }: { readonly standing: RuleStatusName }) {
   return <Status {...RULE_STATUS[standing]} />;
 }
@@ -33,7 +33,7 @@ const COUNTED: readonly RuleStatusName[] = RULE_STATUSES.filter(
   (standing) => standing !== 'compliant' && standing !== 'not-eligible',
 );
 
-/** How many stand how, worst first; where there is nothing to say, that. */
+/** Result counts by status, worst first. */
 export function RuleNumbers({ counts }: { readonly counts: RuleCounts }) {
   const shown = COUNTED.filter((standing) => counts[standing] > 0);
   if (shown.length === 0) {

@@ -1,7 +1,7 @@
 export interface SparklineBox {
   readonly width: number;
   readonly height: number;
-  /** What the upper edge stands for; the lower one is zero. */
+  /** The value at the top edge; the bottom is zero. */
   readonly valueMax: number;
 }
 

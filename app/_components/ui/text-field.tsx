@@ -10,7 +10,7 @@ interface TextFieldProps extends Omit<ComponentProps<'input'>, 'onBlur'> {
   readonly hint?: ReactNode;
   /** What is wrong with a value, in a sentence; asked when the field is left. */
   readonly validate?: (value: string) => string | undefined;
-  /** From whoever looked at the whole form; shown until the field is changed. */
+  /** A form validation error, shown until the field changes. */
   readonly error?: string | undefined;
   /** Sits in the field, at its end. */
   readonly end?: ReactNode;

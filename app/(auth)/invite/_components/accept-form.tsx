@@ -1,8 +1,8 @@
 'use client';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
+import { HiddenUsername } from '@/app/_components/account/hidden-username';
 import { NewPasswordField } from '@/app/_components/account/new-password-field';
-import { UsernameForManagers } from '@/app/_components/account/username-for-managers';
 import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { FormError } from '@/app/_components/ui/form-error';
@@ -14,7 +14,7 @@ import { signIn } from '@/app/_lib/sign-in';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { useFragment } from '@/app/_lib/use-fragment';
 
-/** For whoever holds a one-time link: who the account is for, a name, a password. */
+/** Accepts an invitation or password reset link. */
 export function AcceptForm() {
   const code = useFragment();
   const trpc = useTRPC();
@@ -76,7 +76,7 @@ function Acceptance({ code, invite }: { code: string; invite: Invite }) {
       </p>
       <form method="post" onSubmit={submit} noValidate className="mt-6 flex flex-col gap-5">
         <FormError>{accept.error?.message}</FormError>
-        <UsernameForManagers email={invite.email} />
+        <HiddenUsername email={invite.email} />
         {!isReset && (
           <TextField
             label="Name"

@@ -11,7 +11,7 @@ import { useFragment } from '@/app/_lib/use-fragment';
 import { setUpRequest } from '@/common/admin/user';
 import { NoCode } from './no-code';
 
-/** The first account, for whoever holds the one-time code of the console. */
+/** Creates the first account with the console's one-time code. */
 export function SetUpForm() {
   const code = useFragment();
   const [errors, setErrors] = useState<FieldErrors>({});

@@ -3,14 +3,14 @@ import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { useTRPC } from '@/app/_lib/trpc';
-import { FIELDS_AT_FIRST } from './join-fields';
+import { DEFAULT_JOIN_FIELDS } from './join-fields';
 import { JoinForm } from './join-form';
 import { JoinSteps } from './join-steps';
 
 /** What the new machine will be; then the line to paste there, and the wait for it. */
 export function AddNodeDialog({ onClose }: { onClose: () => void }) {
   const trpc = useTRPC();
-  const [fields, setFields] = useState(FIELDS_AT_FIRST);
+  const [fields, setFields] = useState(DEFAULT_JOIN_FIELDS);
   const create = useMutation(trpc.enrolment.create.mutationOptions());
   return (
     <Dialog title="Add a node" onClose={onClose} className="sm:max-w-2xl">

@@ -15,7 +15,7 @@ interface AwaitedNodesProps {
   readonly usesMax: number;
 }
 
-/** Waits with the person, and greets whoever comes. */
+/** Lists hosts as they enrol with the token. */
 export function AwaitedNodes({ tokenId, usesMax }: AwaitedNodesProps) {
   const trpc = useTRPC();
   const [arrivals, setArrivals] = useState<readonly Arrival[]>([]);

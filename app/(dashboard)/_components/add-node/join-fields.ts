@@ -3,7 +3,7 @@ import { addressRangeError } from '@/app/_lib/address-range';
 const EXPIRIES = ['1h', '24h', '7d', '30d'] as const;
 type Expiry = (typeof EXPIRIES)[number];
 
-/** What stands in the fields of the dialog. */
+/** Form values as typed. */
 export interface JoinFields {
   readonly note: string;
   readonly expiry: Expiry;
@@ -16,7 +16,7 @@ export interface JoinFields {
   readonly needsApproval: boolean;
 }
 
-export const FIELDS_AT_FIRST: JoinFields = {
+export const DEFAULT_JOIN_FIELDS: JoinFields = {
   note: '',
   expiry: '1h',
   uses: '1',
@@ -80,7 +80,7 @@ export function noteError(text: string): string | undefined {
 }
 
 /** What is asked of the server. */
-export interface WantedToken {
+export interface TokenRequest {
   readonly note: string;
   readonly expiresInMs: number;
   readonly usesMax: number;
@@ -91,7 +91,7 @@ export interface WantedToken {
 }
 
 /** @returns undefined while any field is wrong */
-export function wantedToken(fields: JoinFields): WantedToken | undefined {
+export function tokenRequestOf(fields: JoinFields): TokenRequest | undefined {
   const errors = [
     noteError(fields.note),
     usesError(fields.uses),

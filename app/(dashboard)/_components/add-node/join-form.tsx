@@ -14,9 +14,9 @@ import {
   groupsError,
   type JoinFields,
   noteError,
+  type TokenRequest,
+  tokenRequestOf,
   usesError,
-  type WantedToken,
-  wantedToken,
   zoneError,
 } from './join-fields';
 import { LoopbackNotice } from './loopback-notice';
@@ -26,13 +26,13 @@ interface JoinFormProps {
   readonly onChange: (fields: JoinFields) => void;
   readonly busy: boolean;
   readonly error: string | undefined;
-  readonly onSubmit: (wanted: WantedToken) => void;
+  readonly onSubmit: (wanted: TokenRequest) => void;
   readonly onClose: () => void;
 }
 
 /** How many machines, for how long, into which groups; everything has a default that fits one. */
 export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: JoinFormProps) {
-  const wanted = wantedToken(fields);
+  const wanted = tokenRequestOf(fields);
   const set = (change: Partial<JoinFields>) => onChange({ ...fields, ...change });
   const expiries = expiriesFor(fields.uses);
 

@@ -7,7 +7,7 @@ export interface Arrival extends Pick<EnrolmentNews, 'nodeId' | 'name'> {
 
 type News = Pick<EnrolmentNews, 'kind' | 'nodeId' | 'name'>;
 
-/** The machines so far, each as it was told last; in the order in which they came. */
+/** The latest status of each host, in order of arrival. */
 export function arrivalsWith(known: readonly Arrival[], news: News): readonly Arrival[] {
   const { nodeId, name } = news;
   if (news.kind === 'removed') return known.filter((one) => one.nodeId !== nodeId);

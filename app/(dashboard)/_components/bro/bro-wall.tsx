@@ -3,7 +3,7 @@
 import { Maximize } from 'lucide-react';
 import { memo } from 'react';
 import { Button } from '@/app/_components/ui/button';
-import { useLost } from '@/app/_lib/use-lost';
+import { useConnectionLost } from '@/app/_lib/use-connection-lost';
 import type { NodeCounts, NodeRow } from '@/common/fleet/node';
 import { useKiosk } from '../../dashboards/_components/use-kiosk';
 import { FleetNumbers } from '../fleet-numbers';
@@ -58,7 +58,7 @@ function moodOf({ nodes, health, nowMs }: BroWallProps): keyof typeof MOODS {
 /** The playful display mode: the fleet's mood at a glance, for a wall screen. */
 export function BroWall(props: BroWallProps) {
   const { nodes, counts, health, nowMs } = props;
-  const { face, headline, fills } = MOODS[useLost() ? 'unknown' : moodOf(props)];
+  const { face, headline, fills } = MOODS[useConnectionLost() ? 'unknown' : moodOf(props)];
   const openKiosk = useKiosk();
   const worst = nodes
     .toSorted((a, b) => healthRank(a, nowMs) - healthRank(b, nowMs))

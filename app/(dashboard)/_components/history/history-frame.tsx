@@ -24,7 +24,7 @@ interface PastFrameProps {
   readonly children: ReactNode;
 }
 
-/** What stands around a page that shows another time, so that nobody takes it for now. */
+/** Marks a page as a past snapshot. */
 export function HistoryFrame({ title, path, atMs, sinceMs, isKnown, children }: PastFrameProps) {
   return (
     <>

@@ -3,7 +3,7 @@ import { NODE_STATUS } from '@/app/_components/ui/node-status';
 import { Status } from '@/app/_components/ui/status';
 import type { PastStanding } from '@/common/admin/history-view';
 
-/** How a node stood. */
+/** A node's status in a snapshot. */
 export function HistoryStatus({ standing }: { readonly standing: PastStanding }) {
   if (standing === 'unwatched') return <Status kind="unknown" word="Not seen" />;
   return <Status {...NODE_STATUS[standing]} />;

@@ -3,7 +3,7 @@ import { useMutation } from '@tanstack/react-query';
 import { useSubscription } from '@trpc/tanstack-react-query';
 import { useState } from 'react';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
-import { useHeld } from '@/app/_lib/use-held';
+import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import type { TimelineEntry, TimelineFilter } from '@/common/fleet/timeline';
 import { mergeEntries } from './merge-entries';
 
@@ -15,7 +15,7 @@ export function useTimeline(of: TimelineFilter, first: readonly TimelineEntry[],
   const [known, setKnown] = useState<ReadonlySet<string>>(() => new Set(idsOf(first)));
   const [more, setMore] = useState(first.length === pageSize);
   const [lastEventId] = useState(() => newestId(first));
-  const receive = useHeld<TimelineEntry>(
+  const receive = usePausableUpdates<TimelineEntry>(
     ({ id }) => id,
     (arrived) => setEntries((shown) => mergeEntries(shown, arrived)),
   );

@@ -30,7 +30,7 @@ interface AcknowledgeDialogProps {
   readonly onClose: () => void;
 }
 
-/** Says that somebody sees to it: people are hardly reminded, and it goes no further up. */
+/** Acknowledges incidents, which stops escalation and limits reminders. */
 export function AcknowledgeDialog({ ids, title, onDone, onClose }: AcknowledgeDialogProps) {
   const client = useTRPCClient();
   const [comment, setComment] = useState('');

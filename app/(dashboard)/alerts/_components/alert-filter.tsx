@@ -12,7 +12,7 @@ import type { AlertChange } from './use-alert-params';
 
 interface AlertFilterProps {
   readonly params: AlertParams;
-  /** Of what is open; what is over has no standing. */
+  /** Only open alerts have a status. */
   readonly counts?: OpenIncidentPage['counts'] | undefined;
   readonly onChange: (change: AlertChange) => void;
 }

@@ -16,7 +16,7 @@ function someOf<T extends string>(all: readonly T[]) {
   }).withDefault([]);
 }
 
-/** What of the open alerts and of the history stands in the address. */
+/** URL parameters. */
 export const alertParams = {
   q: parseAsString.withDefault(''),
   group: parseAsString.withDefault(''),

@@ -4,13 +4,13 @@ import Link from 'next/link';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { ChannelRow } from '@/common/alerting/channel';
 import { failureText } from './prepare-failures';
 
 const REFRESH_MS = 15_000;
 
-/** Says at the head of the page that people are not told, which no silence would. */
+/** Warns that channels are failing to deliver notifications. */
 export function ChannelFailures({ first }: { readonly first: readonly ChannelRow[] }) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(
@@ -19,18 +19,18 @@ export function ChannelFailures({ first }: { readonly first: readonly ChannelRow
       refetchInterval: REFRESH_MS,
     }),
   );
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   const failing = data.filter(({ isOn, trouble }) => isOn && trouble !== null);
   return (
     <div role="alert" className="flex flex-col gap-1 empty:hidden">
       {failing.map((channel) => (
-        <TroubleLine key={channel.id} channel={channel} />
+        <ChannelFailure key={channel.id} channel={channel} />
       ))}
     </div>
   );
 }
 
-function TroubleLine({ channel }: { readonly channel: ChannelRow }) {
+function ChannelFailure({ channel }: { readonly channel: ChannelRow }) {
   const words = useNow((nowMs) => failureText(channel, nowMs));
   return (
     <p className="flex items-start gap-2 rounded-md bg-critical-tint px-3 py-2">

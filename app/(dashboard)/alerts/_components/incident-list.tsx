@@ -13,7 +13,7 @@ interface IncidentListProps {
   readonly mayAct: boolean;
 }
 
-/** What is open: what nobody sees to first, then what somebody does, then what is held back. */
+/** Open incidents: unhandled, then acknowledged, then suppressed. */
 export function IncidentList({ page, picked, mayAct }: IncidentListProps) {
   return (
     <Table caption="Open alerts" rowCount={page.total + 1} className="cards-on-phones rounded-lg">

@@ -9,11 +9,11 @@ import { openText } from './status-text';
 interface IncidentTableRowProps {
   readonly row: IncidentRow;
   readonly isSelected: boolean;
-  /** For whoever may act on it. */
+  /** Set if the user may act on the incident. */
   readonly onSelect: (() => void) | undefined;
 }
 
-/** One thing that is wrong, whom it was told, or why nobody. */
+/** An incident with its notification status. */
 export function IncidentTableRow({ row, isSelected, onSelect }: IncidentTableRowProps) {
   const { id, title, severity, openedMs } = row;
   return (
@@ -44,7 +44,7 @@ export function IncidentTableRow({ row, isSelected, onSelect }: IncidentTableRow
           {title}
         </Link>
         <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
-          <Told row={row} />
+          <NotificationStatus row={row} />
         </p>
       </RowTh>
       <Td
@@ -67,7 +67,7 @@ export function IncidentTableRow({ row, isSelected, onSelect }: IncidentTableRow
 }
 
 /** Whether people know of it. Silence always has a reason. */
-function Told({ row: { held, toldMs } }: Pick<IncidentTableRowProps, 'row'>) {
+function NotificationStatus({ row: { held, toldMs } }: Pick<IncidentTableRowProps, 'row'>) {
   return (
     <>
       {held !== '' && <span className="block text-ink-2 first-letter:uppercase">{held}</span>}

@@ -10,7 +10,7 @@ import { formatAge, formatPlural } from '@/common/base/format';
 
 const REFRESH_MS = 15_000;
 
-/** Nothing is wrong: since when, who says so, and how to see that one would be told. */
+/** Empty state, with a way to test notifications. */
 export function NoAlerts() {
   const trpc = useTRPC();
   const last = useQuery(trpc.alerts.history.queryOptions({ limit: 1 }));

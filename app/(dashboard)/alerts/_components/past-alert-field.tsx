@@ -2,9 +2,9 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { type KeyboardEvent, useDeferredValue, useId, useState } from 'react';
 import { Input } from '@/app/_components/ui/input';
-import { Offers, stepped } from '@/app/_components/ui/offers';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
+import { SuggestionList, stepped } from '@/app/_components/ui/suggestion-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentRow } from '@/common/alerting/incident';
 import { SEVERITY_STATUS } from './severity-status';
@@ -24,7 +24,7 @@ interface PastAlertFieldProps {
 /** One of the latest real alerts; found by its title, a node, a check or an output while one types. */
 export function PastAlertField({ label, value, none, onChange }: PastAlertFieldProps) {
   const id = useId();
-  /** Undefined while nobody looks for another. */
+  /** Undefined unless the user is searching. */
   const [typed, setTyped] = useState<string>();
   const [chosen, setChosen] = useState<number>();
   const alerts = usePastAlerts(typed);
@@ -72,7 +72,7 @@ export function PastAlertField({ label, value, none, onChange }: PastAlertFieldP
         }}
         onKeyDown={press}
       />
-      <Offers
+      <SuggestionList
         id={`${id}-offers`}
         label="Recent alerts"
         offers={offers.map((alert) => ({
@@ -81,7 +81,7 @@ export function PastAlertField({ label, value, none, onChange }: PastAlertFieldP
           note: alert && <When alert={alert} />,
         }))}
         chosen={chosen}
-        onTake={take}
+        onAccept={take}
       />
     </div>
   );
@@ -97,7 +97,7 @@ function When({ alert: { worst, openedMs } }: { readonly alert: IncidentRow }) {
   );
 }
 
-/** The newest first. @param query undefined while nobody asks */
+/** Newest first. @param query undefined disables the search */
 function usePastAlerts(query: string | undefined): readonly IncidentRow[] {
   const trpc = useTRPC();
   const input = { query: useDeferredValue(query ?? '').slice(0, 128), limit: OFFERED };

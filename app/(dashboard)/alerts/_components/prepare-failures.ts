@@ -1,10 +1,10 @@
 import type { ChannelRow } from '@/common/alerting/channel';
 import { formatAge, formatCount } from '@/common/base/format';
 
-type Troubled = Pick<ChannelRow, 'name' | 'trouble' | 'waiting'>;
+type FailingChannel = Pick<ChannelRow, 'name' | 'trouble' | 'waiting'>;
 
 /** `Mail to ops has failed for 20 min: 3 messages wait.` */
-export function failureText({ name, trouble, waiting }: Troubled, nowMs: number): string {
+export function failureText({ name, trouble, waiting }: FailingChannel, nowMs: number): string {
   const age = formatAge(Math.max(1_000, nowMs - (trouble?.sinceMs ?? nowMs)));
   const failed = `${name} has been failing for ${age}`;
   if (waiting === 0) return `${failed}.`;

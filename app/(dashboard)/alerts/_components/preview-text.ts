@@ -20,7 +20,7 @@ export function effectText(
  */
 export function windowText({ windows }: SilencePreview, timeZone: string | undefined): string {
   if (windows.length === 0) return 'This silence would never be active.';
-  // While somebody types there may be no such zone.
+  // A partly typed time zone may be invalid.
   const zone = timeZone !== undefined && isTimeZone(timeZone) ? timeZone : undefined;
   const spans = windows.map(({ startMs, endMs }) => spanText(startMs, endMs, zone)).join('; ');
   const more = windows.length > 1 ? ' …' : '';

@@ -10,15 +10,15 @@ import { shownNowMs, useNow } from '@/app/_lib/now';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import type { SilenceEdit } from '@/common/alerting/silence';
 import { formatPlural } from '@/common/base/format';
-import { SilenceAbout } from './silence-about';
 import {
   fieldsFor,
+  relatedSilence,
   type SilenceFields,
   type SilenceStart,
-  silenceAlong,
   silenceOf,
 } from './silence-form';
-import { SilenceMore } from './silence-more';
+import { SilenceMatchers } from './silence-matchers';
+import { SilenceOptions } from './silence-options';
 import { SilencePreview } from './silence-preview';
 import { SilenceTime } from './silence-time';
 
@@ -29,7 +29,7 @@ interface SilenceDialogProps {
   readonly onClose: () => void;
 }
 
-/** Has nobody told of something for a while, and shows at once what that would hold back. */
+/** Creates a silence and previews what it would suppress. */
 export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogProps) {
   const [start, along] = starts;
   const client = useTRPCClient();
@@ -44,7 +44,8 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
   const { edit, errors } = silenceOf(fields, minuteMs);
   // The reason is for people: what is held back is known before it is written.
   const previewed = silenceOf({ ...fields, reason: 'preview', ticket: '' }, minuteMs).edit;
-  const all = (one: SilenceEdit) => (along === undefined ? [one] : [one, silenceAlong(one, along)]);
+  const all = (one: SilenceEdit) =>
+    along === undefined ? [one] : [one, relatedSilence(one, along)];
   const create = useMutation({
     async mutationFn(wanted: readonly SilenceEdit[]) {
       for (const one of wanted.slice(made.current)) {
@@ -84,16 +85,16 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
           hint="Shown on alerts that this silence suppresses."
           onChange={({ target }) => change({ reason: target.value })}
         />
-        <SilenceAbout fields={fields} errors={shown} onChange={change} />
+        <SilenceMatchers fields={fields} errors={shown} onChange={change} />
         <SilenceTime fields={fields} errors={shown} onChange={change} />
         <SilencePreview edit={previewed} />
         {along !== undefined && (
           <>
             <p>Also silenced for the same period: {alongWords(along)}</p>
-            <SilencePreview edit={previewed && silenceAlong(previewed, along)} />
+            <SilencePreview edit={previewed && relatedSilence(previewed, along)} />
           </>
         )}
-        <SilenceMore fields={fields} errors={shown} onChange={change} />
+        <SilenceOptions fields={fields} errors={shown} onChange={change} />
         <CopyAs path="silences.create" input={edit} />
       </DialogForm>
     </Dialog>

@@ -17,7 +17,7 @@ export const REPEATS = [
 
 export type Repeat = (typeof REPEATS)[number]['value'];
 
-/** What stands in the form, as people type it. */
+/** Form values as typed. */
 export interface SilenceFields {
   readonly group: string;
   readonly nodes: readonly NamedNode[];
@@ -103,19 +103,19 @@ export function silenceOf(
 }
 
 /** The same silence for something else: what is typed of nodes and checks is about the first alone. */
-export function silenceAlong(edit: SilenceEdit, { nodes, checks }: SilenceStart): SilenceEdit {
+export function relatedSilence(edit: SilenceEdit, { nodes, checks }: SilenceStart): SilenceEdit {
   const nodeIds = nodes.map(({ id }) => id);
   return { ...edit, matcher: { ...edit.matcher, nodeIds, checks: [...checks] } };
 }
 
-interface Fault {
+interface FieldError {
   /** Of what is sent. */
   readonly path: string;
   readonly field: keyof SilenceFields;
   readonly words: string;
 }
 
-const FAULTS: readonly Fault[] = [
+const FAULTS: readonly FieldError[] = [
   { path: 'matcher.roles', field: 'roles', words: ROLES_EXPECTED },
   {
     path: 'matcher.checks',

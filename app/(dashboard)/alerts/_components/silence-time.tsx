@@ -1,8 +1,8 @@
 import { Chip } from '@/app/_components/ui/chip';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
-import type { SilencePartProps } from './silence-about';
 import { REPEATS } from './silence-form';
+import type { SilencePartProps } from './silence-matchers';
 import { TimeZoneField } from './time-zone-field';
 
 const DURATIONS = ['30m', '2h', '8h', '1d', '7d'] as const;

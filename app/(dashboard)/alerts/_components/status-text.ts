@@ -7,10 +7,10 @@ export const STATUS_LABELS: Readonly<Record<IncidentStatus, string>> = {
   held: 'Suppressed',
 };
 
-/** In this order on every page: what nobody sees to comes first. */
+/** Display order: unhandled first. */
 export const STATUSES_SHOWN = ['needs-you', 'acknowledged', 'held'] as const;
 
-/** Rows of each standing, in the order in which they came; those without any are left out. */
+/** Groups rows by status, preserving order and omitting empty groups. */
 export function byStatus(rows: readonly IncidentRow[]) {
   return STATUSES_SHOWN.map((standing) => ({
     standing,

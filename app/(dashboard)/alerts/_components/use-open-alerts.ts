@@ -2,15 +2,15 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
-import { useSteadyRows } from '@/app/_lib/use-steady-rows';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
+import { useStableRows } from '@/app/_lib/use-stable-rows';
 import type { IncidentQuery } from '@/common/alerting/alert-query';
 import type { IncidentRow, OpenIncidentPage } from '@/common/alerting/incident';
 
 /** An acknowledgement may end without anybody saying so. */
 const REFRESH_MS = 15_000;
 
-interface OpenAlertsAsked {
+interface OpenAlertsQuery {
   readonly query: IncidentQuery;
   readonly first: OpenIncidentPage | undefined;
   readonly firstQuery: IncidentQuery;
@@ -18,7 +18,7 @@ interface OpenAlertsAsked {
 }
 
 /** A page of what is open, asked for again whenever something of it changes. */
-export function useOpenAlerts({ query, first, firstQuery, held }: OpenAlertsAsked) {
+export function useOpenAlerts({ query, first, firstQuery, held }: OpenAlertsQuery) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
   const of = JSON.stringify(query);
@@ -33,9 +33,9 @@ export function useOpenAlerts({ query, first, firstQuery, held }: OpenAlertsAske
       refetchOnWindowFocus: !paused,
     }),
   );
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   const page = data ?? first;
-  const rows = useSteadyRows({ rows: page?.rows ?? [], idOf, held, of });
+  const rows = useStableRows({ rows: page?.rows ?? [], idOf, held, of });
   return {
     /** The old page stays until the new one is here; undefined where none could be read. */
     page: page === undefined ? undefined : { ...page, rows },

@@ -7,7 +7,7 @@ import { CHECK_STATES_BY_RANK, PROBLEM_STATES, sumOfCounts } from '@/common/base
 import type { CheckState } from '@/common/base/check-state';
 import { formatCount } from '@/common/base/format';
 import type { CheckPage } from '@/common/monitoring/check-view';
-import { type CheckChange, type CheckParams, isAll, isUsual } from './check-params';
+import { type CheckChange, type CheckParams, isAll, isDefaultFilter } from './check-params';
 
 interface CheckFilterProps {
   readonly params: CheckParams;
@@ -49,7 +49,10 @@ function StateChips({ params, page, onChange }: CheckFilterProps) {
   );
   return (
     <>
-      <Chip pressed={isUsual(params)} onPress={() => onChange({ state: [...PROBLEM_STATES] })}>
+      <Chip
+        pressed={isDefaultFilter(params)}
+        onPress={() => onChange({ state: [...PROBLEM_STATES] })}
+      >
         Problems <Count of={count(PROBLEM_STATES)} />
       </Chip>
       {shown.map((state) => (

@@ -6,7 +6,7 @@ import { STATUS_TEXT, StatusIcon } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import { CHECK_STATES_BY_RANK, countsOf, rankOf, sumOfCounts } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
 import { formatCount } from '@/common/base/format';
@@ -33,7 +33,7 @@ interface CheckGroupsProps {
   readonly onChange: (change: CheckChange) => void;
 }
 
-/** How many checks stand how, for each of what they have in common, worst first. */
+/** Check counts by state for each group, worst first. */
 export function CheckGroups({ by, totals, params, first, onChange }: CheckGroupsProps) {
   const rows = useGroups(by, params, first) ?? statesOf(totals);
   if (rows.length === 0) {
@@ -94,7 +94,7 @@ function useGroups(
       },
     ),
   );
-  useCheckPulse(undefined, () => void (isAsked && refetch()));
+  useCheckUpdates(undefined, () => void (isAsked && refetch()));
   return isAsked ? (data ?? first ?? []) : undefined;
 }
 

@@ -27,7 +27,7 @@ const states = createParser<readonly CheckState[]>({
   eq: (one, other) => one.join() === other.join(),
 });
 
-/** What of the checks stands in the address; what is as usual is left out of it. */
+/** URL parameters; defaults are omitted. */
 export const checkParams = {
   q: parseAsString.withDefault(''),
   group: parseAsString.withDefault(''),
@@ -79,7 +79,7 @@ export function isAll({ state }: Pick<CheckParams, 'state'>): boolean {
   return state.length === 0;
 }
 
-export function isUsual({ state }: Pick<CheckParams, 'state'>): boolean {
+export function isDefaultFilter({ state }: Pick<CheckParams, 'state'>): boolean {
   return state.join() === PROBLEM_STATES.join();
 }
 

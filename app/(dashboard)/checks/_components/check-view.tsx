@@ -39,7 +39,7 @@ interface CheckViewProps {
   readonly firstParams: CheckParams;
 }
 
-/** Whether the fleet is well: what is wrong first, the rest one press away. */
+/** The fleet's checks, filtered to problems by default. */
 export function CheckView({ first, firstParams }: CheckViewProps) {
   const [params, setParams] = useQueryStates(checkParams, { history: 'push', scroll: false });
   // What is typed is one step back, however many times the writer paused.

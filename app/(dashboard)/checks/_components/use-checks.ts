@@ -2,19 +2,19 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
-import { useSteadyRows } from '@/app/_lib/use-steady-rows';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
+import { useStableRows } from '@/app/_lib/use-stable-rows';
 import type { CheckQuery } from '@/common/monitoring/check-query';
 import type { CheckPage, CheckRow } from '@/common/monitoring/check-view';
 
 /** Nodes that go silent say nothing of it. */
 const REFRESH_MS = 10_000;
 
-export interface ChecksAsked {
+export interface ChecksQuery {
   readonly query: CheckQuery;
   readonly first: CheckPage | undefined;
   readonly firstQuery: CheckQuery;
-  /** While somebody points at the rows they keep their places. */
+  /** Keeps the row order while the pointer is over the list. */
   readonly held: boolean;
 }
 
@@ -27,7 +27,7 @@ export interface ChecksData {
 }
 
 /** A page of checks, asked for again whenever one of them changes. */
-export function useChecks({ query, first, firstQuery, held }: ChecksAsked): ChecksData {
+export function useChecks({ query, first, firstQuery, held }: ChecksQuery): ChecksData {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
   const isFirst = first !== undefined && JSON.stringify(query) === JSON.stringify(firstQuery);
@@ -41,9 +41,9 @@ export function useChecks({ query, first, firstQuery, held }: ChecksAsked): Chec
       refetchOnWindowFocus: !paused,
     }),
   );
-  useCheckPulse(query.nodeId === undefined ? undefined : [query.nodeId], () => void refetch());
+  useCheckUpdates(query.nodeId === undefined ? undefined : [query.nodeId], () => void refetch());
   const page = data ?? first;
-  const rows = useSteadyRows({ rows: page?.rows ?? [], idOf, held, of: JSON.stringify(query) });
+  const rows = useStableRows({ rows: page?.rows ?? [], idOf, held, of: JSON.stringify(query) });
   return {
     page: page === undefined ? undefined : { ...page, rows },
     isOld: isPlaceholderData || data === undefined,

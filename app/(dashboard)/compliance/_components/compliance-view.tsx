@@ -10,7 +10,7 @@ import { Segmented } from '@/app/_components/ui/segmented';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useRulePulse } from '@/app/_lib/use-rule-pulse';
+import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import { formatPlural } from '@/common/base/format';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
 import type { FleetSwitchView } from '@/common/compliance/fleet-pause';
@@ -60,7 +60,7 @@ export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: Comp
     }),
   );
   const killSwitch = useKillSwitch(firstSwitch, paused);
-  useRulePulse(undefined, () => void Promise.all([refetch(), killSwitch.refetch()]));
+  useRuleUpdates(undefined, () => void Promise.all([refetch(), killSwitch.refetch()]));
   useCopyCall({
     title: 'Fleet compliance status',
     path: 'compliance.overview',

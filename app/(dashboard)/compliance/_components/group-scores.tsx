@@ -7,7 +7,7 @@ import { RuleNumbers } from '@/app/_components/ui/rule-status';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useRulePulse } from '@/app/_lib/use-rule-pulse';
+import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import {
   type ComplianceGrouping,
   type ComplianceGroupRow,
@@ -27,7 +27,7 @@ const WORDS: Readonly<Record<ComplianceGrouping, string>> = {
 export function GroupScores({ by }: { readonly by: ComplianceGrouping }) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(trpc.compliance.groups.queryOptions({ by }));
-  useRulePulse(undefined, () => void refetch());
+  useRuleUpdates(undefined, () => void refetch());
   if (error !== null)
     return <ErrorCard title="Failed to load the scores">{error.message}</ErrorCard>;
   if (data === undefined) return <Skeleton className="h-40" />;

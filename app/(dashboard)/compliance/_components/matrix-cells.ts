@@ -26,7 +26,7 @@ export interface CellPath {
   readonly d: string;
 }
 
-/** How a node stands, by the letter of its place in a row. */
+/** Node status by its letter in a matrix row. */
 export function statusAt(cells: string, at: number): RuleStatusName | undefined {
   return RULE_STATUSES[Number.parseInt(cells[at] ?? '', 10)];
 }

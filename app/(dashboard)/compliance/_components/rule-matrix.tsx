@@ -7,7 +7,7 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { RULE_STATUS } from '@/app/_components/ui/rule-status';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useRulePulse } from '@/app/_lib/use-rule-pulse';
+import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import { formatPlural } from '@/common/base/format';
 import { type ComplianceMatrix, RULE_STATUSES } from '@/common/compliance/compliance-view';
 import { CELL, cellPaths, statusAt } from './matrix-cells';
@@ -28,7 +28,7 @@ const WIDE_CELL_PX = 16;
 export function RuleMatrix() {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(trpc.compliance.matrix.queryOptions());
-  useRulePulse(undefined, () => void refetch());
+  useRuleUpdates(undefined, () => void refetch());
   const [pointed, setPointed] = useState<Pointed>();
   const point = useCallback((row: Row, at: number) => setPointed({ row, at }), []);
   if (error !== null)

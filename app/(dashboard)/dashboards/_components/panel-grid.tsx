@@ -31,7 +31,7 @@ interface PanelGridProps {
   readonly onTime: (time: TimeRange) => void;
 }
 
-/** The panels of a dashboard; of those that a node has nothing for only the names are told. */
+/** A dashboard's panels. Those without data on this node are listed by name. */
 export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
   const isEmpty = (panel: ShownPanel) => 'series' in panel && panelRows(panel, rows).length === 0;
   const missing = panels.filter(isEmpty);

@@ -1,12 +1,12 @@
 'use client';
 import { useMemo, useRef } from 'react';
 import { ChartFigure } from '@/app/_components/chart/chart-figure';
-import type { ChartLook } from '@/app/_components/chart/chart-series';
+import type { ChartDisplay } from '@/app/_components/chart/chart-series';
 import type { TimeRange } from '@/app/_components/chart/time-range';
 import { useChanges } from '@/app/_components/chart/use-changes';
-import { useSeen } from '@/app/_components/chart/use-seen';
+import { useWasVisible } from '@/app/_components/chart/use-was-visible';
 import type { TargetPanel as Panel } from '@/common/metrics/dashboard-view';
-import { exploredLooks } from '../explore/_components/explored-look';
+import { exploreDisplays } from '../explore/_components/explore-display';
 import { useExplored } from '../explore/_components/use-explored';
 
 interface TargetPanelProps {
@@ -21,17 +21,17 @@ const INTERVAL_MS = 10_000;
 /** Lines of many nodes as a panel. */
 export function TargetPanel({ panel, time, onTime }: TargetPanelProps) {
   const frame = useRef<HTMLElement>(null);
-  const isWanted = useSeen(frame);
+  const isWanted = useWasVisible(frame);
   const { title, targets, group, unit } = panel;
   const choice = { group, nodeId: '' };
   const { explored, error, retry } = useExplored({ ...choice, targets, time, isWanted });
   const changes = useChanges(explored?.nodeIds ?? NONE, time, explored !== undefined);
-  const spec = useMemo((): ChartLook => {
-    const looks = explored === undefined ? [] : exploredLooks(explored, targets, undefined);
+  const spec = useMemo((): ChartDisplay => {
+    const looks = explored === undefined ? [] : exploreDisplays(explored, targets, undefined);
     return {
       title,
       unit: unit ?? looks[0]?.unit ?? 'count',
-      // One panel, one axis: whoever puts several units on it says which one it is.
+      // A panel has one axis, so mixed units need an explicit one.
       prepare: (range) => looks.flatMap((look) => look.prepare(range)),
     };
   }, [explored, targets, title, unit]);

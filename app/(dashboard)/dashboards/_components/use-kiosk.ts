@@ -15,7 +15,7 @@ export function useKiosk(): () => void {
     root.dataset.kiosk = 'true';
     const letSleep = keepAwake();
     const leave = (event: KeyboardEvent) => event.key === 'Escape' && void setOn(null);
-    // Escape ends a full screen without telling the page which key it was.
+    // Escape exits full screen without a key event.
     const followScreen = () => document.fullscreenElement === null && void setOn(null);
     document.addEventListener('keydown', leave);
     document.addEventListener('fullscreenchange', followScreen);

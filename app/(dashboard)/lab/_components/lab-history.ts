@@ -2,20 +2,20 @@
 import { createStore, useStore } from '@/app/_lib/store';
 
 /** One thing that was tried. */
-export interface Tried {
+export interface LabHistoryEntry {
   readonly expression: string;
   readonly pack: string;
 }
 
 const KEY = 'opsbro-lab-history';
 const KEPT_MAX = 20;
-const NONE: readonly Tried[] = [];
+const NONE: readonly LabHistoryEntry[] = [];
 
 const history = createStore(NONE);
 let isLoaded = false;
 
 /** What was tried in this browser, the newest first. */
-export function useLabHistory(): readonly Tried[] {
+export function useLabHistory(): readonly LabHistoryEntry[] {
   return useStore(history, NONE);
 }
 
@@ -25,26 +25,29 @@ export function loadLabHistory(): void {
   history.set(readHistory(localStorage.getItem(KEY)));
 }
 
-export function rememberTried(tried: Tried): void {
-  history.set(withTried(history.get(), tried));
+export function addToLabHistory(tried: LabHistoryEntry): void {
+  history.set(withHistoryEntry(history.get(), tried));
   localStorage.setItem(KEY, JSON.stringify(history.get()));
 }
 
-export function forgetTried(): void {
+export function clearLabHistory(): void {
   history.set(NONE);
   localStorage.removeItem(KEY);
 }
 
 /** Once, at the top, however often it is tried. */
-export function withTried(kept: readonly Tried[], tried: Tried): readonly Tried[] {
+export function withHistoryEntry(
+  kept: readonly LabHistoryEntry[],
+  tried: LabHistoryEntry,
+): readonly LabHistoryEntry[] {
   const others = kept.filter(
     ({ expression, pack }) => expression !== tried.expression || pack !== tried.pack,
   );
   return [tried, ...others].slice(0, KEPT_MAX);
 }
 
-/** What stands in the browser's storage may be of another version, or anybody's. */
-export function readHistory(text: string | null): readonly Tried[] {
+/** Browser storage may be outdated or malformed. */
+export function readHistory(text: string | null): readonly LabHistoryEntry[] {
   try {
     const read: unknown = JSON.parse(text ?? '[]');
     return Array.isArray(read) ? read.filter(isTried).slice(0, KEPT_MAX) : NONE;
@@ -53,8 +56,8 @@ export function readHistory(text: string | null): readonly Tried[] {
   }
 }
 
-function isTried(value: unknown): value is Tried {
+function isTried(value: unknown): value is LabHistoryEntry {
   if (typeof value !== 'object' || value === null) return false;
-  const { expression, pack } = value as Partial<Record<keyof Tried, unknown>>;
+  const { expression, pack } = value as Partial<Record<keyof LabHistoryEntry, unknown>>;
   return typeof expression === 'string' && typeof pack === 'string';
 }

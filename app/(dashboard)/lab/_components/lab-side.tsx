@@ -4,9 +4,9 @@ import { FunctionDoc } from '@/app/_components/function-doc';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import type { FunctionDoc as Doc } from '@/common/expression/function-table';
-import { forgetTried, type Tried, useLabHistory } from './lab-history';
+import { clearLabHistory, type LabHistoryEntry, useLabHistory } from './lab-history';
 
-const SAMPLES: readonly Tried[] = [
+const SAMPLES: readonly LabHistoryEntry[] = [
   { expression: '{{collector.memory.phys_used}} > 90', pack: '' },
   { expression: '{{collector.system.os.name}} == "linux"', pack: '' },
   { expression: '{{collector.loadaverage.load5}} / {{collector.system.cpu_count}}', pack: '' },
@@ -19,7 +19,7 @@ interface LabSideProps {
   readonly doc: Doc | undefined;
   /** Whose packs may add functions. */
   readonly nodeId: string;
-  readonly onTry: (tried: Tried) => void;
+  readonly onTry: (tried: LabHistoryEntry) => void;
 }
 
 /** The function at the caret, what was tried before, and something to begin with. */
@@ -54,7 +54,7 @@ export function LabSide({ doc, nodeId, onTry }: LabSideProps) {
           title="Recent expressions"
           note="in this browser"
           actions={
-            <Button variant="quiet" onClick={forgetTried}>
+            <Button variant="quiet" onClick={clearLabHistory}>
               Clear
             </Button>
           }
@@ -69,7 +69,13 @@ export function LabSide({ doc, nodeId, onTry }: LabSideProps) {
   );
 }
 
-function Tries({ tries, onTry }: { tries: readonly Tried[]; onTry: LabSideProps['onTry'] }) {
+function Tries({
+  tries,
+  onTry,
+}: {
+  tries: readonly LabHistoryEntry[];
+  onTry: LabSideProps['onTry'];
+}) {
   return (
     <ul className="py-1.5">
       {tries.map((tried) => (

@@ -6,9 +6,9 @@ import { parseAsString } from 'nuqs/server';
 import { useEffect, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
 import { ExpressionField } from '@/app/_components/expression/expression-field';
-import { functionAt, writingAt } from '@/app/_components/expression/prepare-completion';
+import { completionAt, functionAt } from '@/app/_components/expression/prepare-completion';
 import { useFunctions } from '@/app/_components/expression/use-functions';
-import { useOffers } from '@/app/_components/expression/use-offers';
+import { useSuggestions } from '@/app/_components/expression/use-suggestions';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button } from '@/app/_components/ui/button';
 import { CheckField } from '@/app/_components/ui/check-field';
@@ -20,12 +20,12 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useChosenNode } from '@/app/_lib/use-chosen-node';
 import type { FunctionDoc } from '@/common/expression/function-table';
 import type { NodeRow } from '@/common/fleet/node';
-import { loadLabHistory, rememberTried, type Tried } from './lab-history';
+import { addToLabHistory, type LabHistoryEntry, loadLabHistory } from './lab-history';
 import { LabResponse } from './lab-response';
 import { LabSide } from './lab-side';
-import { type Asked, useEvaluation } from './use-evaluation';
+import { type EvaluationRequest, useEvaluation } from './use-evaluation';
 
-/** What of the Lab stands in the address, so that a try can be sent to somebody. */
+/** URL parameters. */
 const labParams = {
   node: parseAsString,
   expression: parseAsString.withDefault(''),
@@ -57,15 +57,15 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
       ? undefined
       : { nodeId: node.id, expression, pack };
   const evaluation = useEvaluation(asked, turn, follows);
-  const writing = writingAt(text, caret);
-  const offers = useOffers({ nodeId: node?.id, pack, functions, writing });
+  const writing = completionAt(text, caret);
+  const offers = useSuggestions({ nodeId: node?.id, pack, functions, writing });
   useEffect(loadLabHistory, []);
 
-  function evaluate({ expression: wanted, pack: of }: Tried): void {
+  function evaluate({ expression: wanted, pack: of }: LabHistoryEntry): void {
     if (wanted.trim() === '') return;
     setText(wanted);
     setTurn(turn + 1);
-    rememberTried({ expression: wanted, pack: of });
+    addToLabHistory({ expression: wanted, pack: of });
     void setParams({ expression: wanted, pack: of || null, node: node?.id ?? null });
   }
 
@@ -147,7 +147,7 @@ function withChosen(packs: readonly string[], chosen: string): readonly string[]
 }
 
 /** On the node itself, where files and the network may be asked too. */
-function commandOf(asked: Asked | undefined): string | undefined {
+function commandOf(asked: EvaluationRequest | undefined): string | undefined {
   if (asked === undefined) return undefined;
   const pack = asked.pack === '' ? '' : ` --pack ${asked.pack}`;
   return `opsbro evaluator eval --explain${pack} ${quoted(asked.expression)}`;

@@ -2,7 +2,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useTRPCClient } from '@/app/_lib/trpc';
 
-export interface Asked {
+export interface EvaluationRequest {
   readonly nodeId: string;
   readonly expression: string;
   readonly pack: string;
@@ -15,7 +15,11 @@ const FOLLOW_MS = 3_000;
  * before somebody wants it.
  * @param turn grows with each wish, so that the same can be asked again
  */
-export function useEvaluation(asked: Asked | undefined, turn: number, follows: boolean) {
+export function useEvaluation(
+  asked: EvaluationRequest | undefined,
+  turn: number,
+  follows: boolean,
+) {
   const client = useTRPCClient();
   return useQuery({
     queryKey: ['lab', asked, turn],
@@ -31,4 +35,4 @@ export function useEvaluation(asked: Asked | undefined, turn: number, follows: b
 }
 
 /** Never asked: the question is off without one. */
-const NOTHING: Asked = { nodeId: '', expression: '', pack: '' };
+const NOTHING: EvaluationRequest = { nodeId: '', expression: '', pack: '' };

@@ -34,7 +34,7 @@ interface NodeListProps {
   readonly mayAdd: boolean;
 }
 
-/** Every machine, filtered, sorted and paged by the server; what is shown stands in the address. */
+/** Nodes, filtered, sorted and paged by the server according to the URL. */
 export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
   const [params, setParams] = useQueryStates(nodeParams, { history: 'push', scroll: false });
   // What is typed is one step back, however many times the writer paused.

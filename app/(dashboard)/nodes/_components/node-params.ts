@@ -13,7 +13,7 @@ const page = createParser({
   serialize: (index: number) => String(index + 1),
 });
 
-/** What of the list stands in the address; what is as usual is left out of it. */
+/** URL parameters; defaults are omitted. */
 export const nodeParams = {
   q: parseAsString.withDefault(''),
   group: parseAsString,

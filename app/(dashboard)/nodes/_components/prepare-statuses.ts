@@ -13,7 +13,7 @@ export function statusesShown(
 
 const USUAL: ReadonlySet<NodeStatusName> = new Set(['live', 'stale', 'pending']);
 
-/** All nodes there are, however they stand. */
+/** The number of nodes in any status. */
 export function sumOf(counts: NodeCounts): number {
   return NODE_STATUSES.reduce((sum, one) => sum + counts[one], 0);
 }

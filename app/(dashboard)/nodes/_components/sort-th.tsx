@@ -12,7 +12,7 @@ interface SortThProps {
 }
 
 /**
- * A column's head that sorts the list where it stands: no page is loaded for it.
+ * A column header that sorts without a page load.
  * The words alone carry the baseline, on whichever side the arrow is.
  */
 export function SortTh({ sort, params, onSort, children, numeric, className }: SortThProps) {

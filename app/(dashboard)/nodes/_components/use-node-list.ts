@@ -4,7 +4,7 @@ import { useSubscription } from '@trpc/tanstack-react-query';
 import { useState } from 'react';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useHeld } from '@/app/_lib/use-held';
+import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodePage, NodeRow } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
@@ -15,7 +15,7 @@ export interface NodeListQuery {
   readonly query: NodeQuery;
   readonly first: NodePage;
   readonly firstQuery: NodeQuery;
-  /** While somebody points at the rows they keep their places. */
+  /** Keeps the row order while the pointer is over the list. */
   readonly held: boolean;
 }
 
@@ -44,7 +44,7 @@ export function useNodeList({ query, first, firstQuery, held }: NodeListQuery): 
   useRefetch(refetch, !paused && !held && REFRESH_MS);
   const [last, setLast] = useState(first);
   if (data !== undefined && data !== last) setLast(data);
-  const receive = useHeld<NodeRow>(
+  const receive = usePausableUpdates<NodeRow>(
     ({ id }) => id,
     (rows) => cache.setQueryData(options.queryKey, (shown) => shown && inPlace(shown, rows)),
   );

@@ -7,7 +7,7 @@ interface NeedsRoleProps {
   readonly own: Role;
 }
 
-/** Somebody followed a link to what their role does not see. */
+/** Shown when the user's role cannot access a page. */
 export function NeedsRole({ needed, own }: NeedsRoleProps) {
   return (
     <div className="rounded-lg border border-line bg-surface">

@@ -3,7 +3,7 @@ import { serverApi } from '@/app/_lib/server-api';
 import { NeedsRole } from '../_components/needs-role';
 import { JoinTokens } from './_components/join-tokens';
 import { ServerKeys } from './_components/server-keys';
-import { WaitingMachines } from './_components/waiting-machines';
+import { WaitingHosts } from './_components/waiting-hosts';
 
 export const metadata = { title: 'Enrolment' };
 
@@ -19,7 +19,7 @@ export default async function EnrolmentPage() {
   ]);
   return (
     <>
-      <WaitingMachines first={waiting} mayDecide={isAdmin} />
+      <WaitingHosts first={waiting} mayDecide={isAdmin} />
       <JoinTokens first={tokens} mayCreate={isAdmin} />
       <ServerKeys first={keys} mayRotate={isAdmin} />
     </>

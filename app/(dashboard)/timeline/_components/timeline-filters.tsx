@@ -110,7 +110,7 @@ export function TimelineFilters({ params, zones, onChange }: TimelineFiltersProp
   );
 }
 
-/** What is open at one end is told from or to the present day. */
+/** An open-ended range is shown relative to today. */
 function rangeOf({ from, to }: TimelineParams): TimeRange {
   if (from === null && to === null) return { kind: 'last', durationMs: DAY_MS };
   const toMs = to ?? shownNowMs();

@@ -8,7 +8,7 @@ const topics = createParser<readonly TimelineTopic[]>({
   eq: (one, other) => one.join() === other.join(),
 });
 
-/** What of the timeline stands in the address. */
+/** URL parameters. */
 export const timelineParams = {
   kind: topics.withDefault([]),
   node: parseAsString,

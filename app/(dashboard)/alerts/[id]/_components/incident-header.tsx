@@ -17,7 +17,7 @@ interface IncidentHeaderProps {
   readonly mayAct: boolean;
 }
 
-/** What it is, how it stands, and what can be done about it. */
+/** An incident's title, status and actions. */
 export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
   const { id, title, ack, closedMs } = incident;
   const trpc = useTRPC();
@@ -33,7 +33,7 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
       <PageHeader
         title={title}
         trail={[{ href: '/alerts', label: 'Alerts' }]}
-        note={<Standing incident={incident} />}
+        note={<IncidentState incident={incident} />}
         actions={
           mayAct &&
           isOpen && (
@@ -71,7 +71,7 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
   );
 }
 
-function Standing({ incident }: { readonly incident: IncidentDetail }) {
+function IncidentState({ incident }: { readonly incident: IncidentDetail }) {
   const { id, severity, worst, openedMs, closedMs, subjects, shared } = incident;
   return (
     <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
@@ -98,7 +98,7 @@ function Standing({ incident }: { readonly incident: IncidentDetail }) {
   );
 }
 
-/** Why people hear no more of it, where they do not. */
+/** Why notifications are suppressed, if they are. */
 function Held({
   incident: { ack, held, standing, closedMs },
 }: Pick<IncidentHeaderProps, 'incident'>) {

@@ -26,7 +26,7 @@ interface IncidentStoryProps {
   readonly mayAct: boolean;
 }
 
-/** What happened, who was told and whether it reached them, and what people wrote down. */
+/** An incident's events, deliveries and notes. */
 export function IncidentTimeline({ incident, mayAct }: IncidentStoryProps) {
   const lines = timelineOf(incident.events, incident.deliveries);
   return (

@@ -6,7 +6,7 @@ import { Card } from '@/app/_components/ui/card';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { IncidentDetail } from '@/common/alerting/incident';
 import { IncidentHeader } from './incident-header';
 import { IncidentTimeline } from './incident-timeline';
@@ -28,7 +28,7 @@ export function IncidentView({ first, mayAct }: IncidentViewProps) {
     error,
     refetch,
   } = useQuery(trpc.alerts.one.queryOptions({ id: first.id }, { initialData: first, gcTime: 0 }));
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   useCopyCall({
     title: 'This alert',
     path: 'alerts.one',
@@ -85,7 +85,7 @@ function ExplainedCheck({ member, mayRun }: ExplainedCheckProps) {
   const { nodeId, nodeName, check } = member;
   const trpc = useTRPC();
   const { data } = useQuery(trpc.checks.get.queryOptions({ nodeId, check }));
-  // One that is told its results cannot be run.
+  // Passive checks cannot be run.
   const canRun = data?.definitions.every(({ card }) => card.way !== 'passive') ?? false;
   return (
     <Card title={`Explanation of ${check} on ${nodeName}`}>

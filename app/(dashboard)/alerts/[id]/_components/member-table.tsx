@@ -15,12 +15,12 @@ interface MemberTableProps {
   readonly members: readonly IncidentMember[];
   /** With those that are not in the list. */
   readonly total: number;
-  /** Whose reason stands below. */
+  /** The member whose explanation is shown. */
   readonly explained: string | undefined;
   readonly onExplain: (key: string) => void;
 }
 
-/** All that belongs to an incident: how it stands, and who was told of it or why nobody. */
+/** An incident's problems, with their states and notifications. */
 export function MemberTable({ members, total, explained, onExplain }: MemberTableProps) {
   return (
     <Card flush title="Problems" note={total > 1 && formatPlural(total, 'problem')}>
@@ -112,7 +112,7 @@ function Subject({ member }: { readonly member: IncidentMember }) {
   );
 }
 
-/** What another monitor told is shown there, as this server has no page of it. */
+/** External alerts link to their source. */
 function CheckName({ member, check }: { readonly member: IncidentMember; readonly check: string }) {
   const { kind, nodeId, link } = member;
   const className = 'touch-target rounded-sm font-medium hover:underline';

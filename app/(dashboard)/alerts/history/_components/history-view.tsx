@@ -9,7 +9,7 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { cx } from '@/app/_lib/cx';
 import { saveFile } from '@/app/_lib/save-file';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { IncidentPage } from '@/common/alerting/incident';
 import { formatPlural } from '@/common/base/format';
 import { AlertFilter } from '../../_components/alert-filter';
@@ -43,7 +43,7 @@ export function HistoryView({ first, firstParams }: HistoryViewProps) {
       placeholderData: keepPreviousData,
     }),
   );
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   useCopyCall({ title: 'These alerts', path: 'alerts.history', type: 'query', input: query });
   const page = data ?? first;
   return (

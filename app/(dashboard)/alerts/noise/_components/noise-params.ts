@@ -1,6 +1,6 @@
 import { parseAsStringLiteral } from 'nuqs/server';
 
-/** What of the noise report stands in the address. */
+/** URL parameters. */
 export const noiseParams = {
   days: parseAsStringLiteral(['1', '7', '30', '90'] as const).withDefault('7'),
 };

@@ -18,7 +18,7 @@ interface SilenceVerbProps {
   readonly onClose: () => void;
 }
 
-/** Before a silence ends early: what is still wrong is told. */
+/** Confirms early expiry, which sends notifications for remaining problems. */
 export function EndDialog({ silence, onDone, onClose }: SilenceVerbProps) {
   const trpc = useTRPC();
   const end = useMutation(trpc.silences.end.mutationOptions({ onSuccess: onDone }));

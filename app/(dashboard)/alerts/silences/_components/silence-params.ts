@@ -1,6 +1,6 @@
 import { parseAsBoolean } from 'nuqs/server';
 
-/** What of the silences stands in the address. */
+/** URL parameters. */
 export const silenceParams = {
   /** Also those of the last year that are over. */
   all: parseAsBoolean.withDefault(false),

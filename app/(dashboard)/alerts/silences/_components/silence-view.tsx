@@ -11,7 +11,7 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { SilenceRow } from '@/common/alerting/silence-view';
 import { formatPlural } from '@/common/base/format';
 import { AlertTabs } from '../../_components/alert-tabs';
@@ -32,7 +32,7 @@ interface SilenceViewProps {
   readonly mayAct: boolean;
 }
 
-/** What nobody is told of, until when, who said so and why. */
+/** Silences with their scope, expiry, author and reason. */
 export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
   const trpc = useTRPC();
   const [params, setParams] = useQueryStates(silenceParams, { history: 'push', scroll: false });
@@ -47,7 +47,7 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
       },
     ),
   );
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   useCopyCall({
     title: 'These silences',
     path: 'silences.list',

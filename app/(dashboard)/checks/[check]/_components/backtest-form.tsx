@@ -6,16 +6,16 @@ import { focusError } from '@/app/_lib/focus-error';
 import type { ReportedParameter } from '@/common/base/pack-descriptor';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import { durationText } from '../../../alerts/_components/duration-text';
-import { FOR, keepPath, readValues, type TriedValues } from './backtest-values';
+import { applyValuesPath, type BacktestValues, FOR, readValues } from './backtest-values';
 
 interface BacktestFormProps {
-  /** Undefined where no node told it. */
+  /** Undefined if no node reported it. */
   readonly card: CheckDescriptor | undefined;
   readonly offered: readonly ReportedParameter[];
-  readonly tried: TriedValues;
+  readonly tried: BacktestValues;
   readonly isBusy: boolean;
   readonly mayKeep: boolean;
-  readonly onTry: (values: TriedValues) => void;
+  readonly onTry: (values: BacktestValues) => void;
 }
 
 /** The values of a check, to be tried and not to be kept; what is empty stays as it is. */
@@ -23,7 +23,7 @@ export function BacktestForm({ card, offered, tried, isBusy, mayKeep, onTry }: B
   const [values, setValues] = useState(tried);
   const [isTried, setIsTried] = useState(false);
   const { errors } = readValues(values, offered);
-  const kept = card === undefined || !mayKeep ? undefined : keepPath(card.pack, tried);
+  const kept = card === undefined || !mayKeep ? undefined : applyValuesPath(card.pack, tried);
   const change = (name: string, value: string) => setValues({ ...values, [name]: value });
   const errorOf = (name: string) => (isTried ? errors[name] : undefined);
 

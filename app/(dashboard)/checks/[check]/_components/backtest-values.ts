@@ -5,7 +5,7 @@ import type { ReportedParameter } from '@/common/base/pack-descriptor';
 import { parameterMismatch } from '@/common/base/parameter';
 import type { CheckDetail } from '@/common/monitoring/check-view';
 
-/** What is tried stands in the address: `?days=14&with=memory_warning=95,for=5m` */
+/** URL parameters: `?days=14&with=memory_warning=95,for=5m` */
 export const backtestParams = {
   days: parseAsStringLiteral(['1', '7', '14', '30']).withDefault('7'),
   with: parseAsArrayOf(parseAsString).withDefault([]),
@@ -18,16 +18,16 @@ const keepParams = { set: parseAsArrayOf(parseAsString) };
 export const FOR = 'for';
 
 /** As people type them, by name; what is empty is as it is now. */
-export type TriedValues = Readonly<Record<string, string>>;
+export type BacktestValues = Readonly<Record<string, string>>;
 
 export interface ReadValues {
   readonly request: Pick<BacktestRequest, 'parameters' | 'forMs'>;
   /** By the names of the values, what was expected. */
-  readonly errors: TriedValues;
+  readonly errors: BacktestValues;
 }
 
-/** Each name once, with the value that most nodes have; those that nobody tries out are left out. */
-export function triedParameters({ parameters }: CheckDetail): readonly ReportedParameter[] {
+/** Each parameter with its most common value, except secrets and lists. */
+export function backtestParameters({ parameters }: CheckDetail): readonly ReportedParameter[] {
   const byName = new Map<string, ReportedParameter>();
   for (const { parameter } of parameters) {
     const isOffered = !parameter.isSecret && parameter.type !== 'strings';
@@ -36,7 +36,7 @@ export function triedParameters({ parameters }: CheckDetail): readonly ReportedP
   return [...byName.values()];
 }
 
-export function valuesFrom(words: readonly string[]): TriedValues {
+export function valuesFrom(words: readonly string[]): BacktestValues {
   const pairs = words.map((word) => {
     const at = word.indexOf('=');
     return [word.slice(0, at), word.slice(at + 1)] as const;
@@ -44,20 +44,23 @@ export function valuesFrom(words: readonly string[]): TriedValues {
   return Object.fromEntries(pairs.filter(([name]) => name !== ''));
 }
 
-export function textFrom(values: TriedValues): string[] {
+export function textFrom(values: BacktestValues): string[] {
   return Object.entries(values).flatMap(([name, value]) => {
     return value.trim() === '' ? [] : [`${name}=${value.trim()}`];
   });
 }
 
 /** Where the values that were tried can be given to all nodes; undefined where none is a parameter. */
-export function keepPath(pack: string, tried: TriedValues): string | undefined {
+export function applyValuesPath(pack: string, tried: BacktestValues): string | undefined {
   const words = textFrom({ ...tried, [FOR]: '' });
   const path = `/packs/${encodeURIComponent(pack)}`;
   return words.length === 0 ? undefined : createSerializer(keepParams)(path, { set: words });
 }
 
-export function readValues(values: TriedValues, offered: readonly ReportedParameter[]): ReadValues {
+export function readValues(
+  values: BacktestValues,
+  offered: readonly ReportedParameter[],
+): ReadValues {
   const parameters: Record<string, string | number | boolean> = {};
   const errors: Record<string, string> = {};
   for (const { name, type } of offered) {

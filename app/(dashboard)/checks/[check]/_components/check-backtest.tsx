@@ -13,10 +13,10 @@ import type { CheckDetail } from '@/common/monitoring/check-view';
 import { BacktestForm } from './backtest-form';
 import { BacktestStrip } from './backtest-strip';
 import {
+  backtestParameters,
   backtestParams,
   readValues,
   textFrom,
-  triedParameters,
   valuesFrom,
 } from './backtest-values';
 import { messageText, problemText } from './prepare-backtest';
@@ -39,7 +39,7 @@ interface CheckBacktestProps {
 export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
   const trpc = useTRPC();
   const [params, setParams] = useQueryStates(backtestParams, { history: 'replace', scroll: false });
-  const offered = triedParameters(detail);
+  const offered = backtestParameters(detail);
   const tried = valuesFrom(params.with);
   const input = {
     ...{ check: detail.check, days: Number(params.days), ...readValues(tried, offered).request },

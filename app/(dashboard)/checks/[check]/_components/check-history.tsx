@@ -10,7 +10,7 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useTRPCClient } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import type { CheckHistoryRow } from '@/common/monitoring/check-view';
 
 interface CheckHistoryProps {
@@ -63,9 +63,9 @@ export function CheckHistory({ check, nodeId, first, pageSize, onAllNodes }: Che
   );
 }
 
-type HistoryAsked = Omit<CheckHistoryProps, 'onAllNodes'>;
+type AlertHistoryQuery = Omit<CheckHistoryProps, 'onAllNodes'>;
 
-function useHistory({ check, nodeId, first, pageSize }: HistoryAsked) {
+function useHistory({ check, nodeId, first, pageSize }: AlertHistoryQuery) {
   const client = useTRPCClient();
   const of = `${check} ${nodeId ?? ''}`;
   const [shown, setShown] = useState({ of, rows: first, more: first.length === pageSize });
@@ -87,7 +87,7 @@ function useHistory({ check, nodeId, first, pageSize }: HistoryAsked) {
     mutationFn: () => ask(),
     onSuccess: (found) => add(found, shown.more),
   });
-  useCheckPulse(nodeId === undefined ? undefined : [nodeId], () => newest.mutate());
+  useCheckUpdates(nodeId === undefined ? undefined : [nodeId], () => newest.mutate());
   const oldest = shown.rows.at(-1);
   return {
     rows: shown.rows,

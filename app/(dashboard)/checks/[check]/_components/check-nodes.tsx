@@ -12,7 +12,7 @@ import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import { formatPlural } from '@/common/base/format';
 import { nodeStatus } from '@/common/fleet/node';
 import type { CheckSpan } from '@/common/monitoring/check-span';
@@ -30,7 +30,7 @@ interface CheckNodesProps {
   readonly isFurther: boolean;
 }
 
-/** How a check stands on each of its nodes, and stood within the last day. */
+/** A check's state and last 24 hours on each node. */
 export function CheckNodes(props: CheckNodesProps) {
   const { check, page, firstSpans, explained, onExplain, onAfter, isFurther } = props;
   const spans = useSpans(check, page, firstSpans);
@@ -73,7 +73,7 @@ function useSpans(
       { placeholderData: keepPreviousData, gcTime: 0 },
     ),
   );
-  useCheckPulse(nodeIds, () => void refetch());
+  useCheckUpdates(nodeIds, () => void refetch());
   return data ?? first;
 }
 

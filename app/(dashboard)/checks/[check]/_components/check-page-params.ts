@@ -1,7 +1,7 @@
 import { type inferParserType, parseAsString } from 'nuqs/server';
 import { type CheckQuery, checkQuery } from '@/common/monitoring/check-query';
 
-/** What of a check's page stands in the address. */
+/** URL parameters. */
 export const checkPageParams = {
   /** The node that it is explained on. */
   node: parseAsString,
@@ -13,7 +13,7 @@ export type CheckPageParams = inferParserType<typeof checkPageParams>;
 
 const NODES_SHOWN = 50;
 
-/** The nodes that have it, worst first; those that it is not for stand after them. */
+/** Worst first; nodes where the check does not apply come last. */
 export function statesQuery(check: string, { after }: CheckPageParams): CheckQuery {
   return checkQuery.parse({
     check,

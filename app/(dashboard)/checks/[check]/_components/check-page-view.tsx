@@ -39,7 +39,7 @@ interface CheckPageViewProps {
   readonly mayRun: boolean;
 }
 
-/** A check: why it is as it is, how it is defined, how it stands on its nodes, what happened. */
+/** A check's explanation, definition, status by node and history. */
 export function CheckPageView(props: CheckPageViewProps) {
   const { detail, first, firstParams, historySize, mayRun } = props;
   const { check } = detail;

@@ -29,7 +29,7 @@ interface CataloguePanelProps {
   readonly over: boolean;
   readonly onChoice: (choice: Partial<Choice>) => void;
   readonly onAdd: (target: string) => void;
-  /** On phones it stands above the charts, and is put away while these are looked at. */
+  /** On phones it is above the charts and collapsible. */
   readonly className?: string;
 }
 

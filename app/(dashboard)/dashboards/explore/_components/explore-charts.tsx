@@ -1,15 +1,15 @@
 'use client';
 import { useMemo, useRef } from 'react';
 import { ChartFigure } from '@/app/_components/chart/chart-figure';
-import type { ChartLook } from '@/app/_components/chart/chart-series';
+import type { ChartDisplay } from '@/app/_components/chart/chart-series';
 import type { TimeRange } from '@/app/_components/chart/time-range';
 import { useChanges } from '@/app/_components/chart/use-changes';
 import { Button } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import type { Explored, NodeChoice } from '@/common/metrics/explore';
+import { exploreDisplays } from './explore-display';
 import type { Comparison } from './explore-params';
-import { exploredLooks } from './explored-look';
 import { type ExploredResponse, useExplored } from './use-explored';
 
 interface ExploreChartsProps {
@@ -36,7 +36,7 @@ export function ExploreCharts({ targets, choice, compare, answer, ...rest }: Exp
   const range = compare === 'nothing' ? undefined : past.explored;
   const looks = useMemo(() => {
     const before = range === undefined ? undefined : { range, shiftMs, words };
-    return explored === undefined ? [] : exploredLooks(explored, targets, before);
+    return explored === undefined ? [] : exploreDisplays(explored, targets, before);
   }, [explored, targets, range, shiftMs, words]);
 
   if (error !== undefined) {
@@ -54,7 +54,7 @@ export function ExploreCharts({ targets, choice, compare, answer, ...rest }: Exp
 }
 
 interface ChartProps extends Pick<ExploreChartsProps, 'time' | 'onTime'> {
-  readonly look: ChartLook;
+  readonly look: ChartDisplay;
   readonly explored: Explored;
   readonly retry: () => void;
 }

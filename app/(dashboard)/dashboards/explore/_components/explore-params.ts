@@ -22,7 +22,7 @@ const exploreParams = {
   compare: parseAsStringLiteral(COMPARISONS).withDefault('nothing'),
 };
 
-/** What the page shows stands in its address. */
+/** URL parameters. */
 export function useExploreParams() {
   const [{ t, ...params }, setParams] = useQueryStates(exploreParams, {
     history: 'push',

@@ -40,7 +40,7 @@ export const CPU: ChartSpec = {
       const found = seriesOf(range, `cpustats.%${name}`);
       if (found === undefined) return [];
       const share = { key: name, label, colour, mean: found.mean, min: found.min, max: found.max };
-      // Most machines never have most of these; a line at zero tells nothing.
+      // Most of these are always zero on most hosts.
       return ALWAYS.has(name) || isEverPositive(share) ? [share] : [];
     });
     return [...shares, ...peakOf(range)];

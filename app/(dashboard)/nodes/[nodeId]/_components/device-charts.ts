@@ -3,7 +3,7 @@ import type { Range, RangeSeries } from '@/common/metrics/range';
 
 const COLOURS: readonly ChartColour[] = [1, 2, 3, 4, 6, 5, 7, 8];
 
-/** More lines than this cannot be told apart; the busiest are shown. */
+/** Maximum lines per chart; the busiest are shown. */
 const DEVICES_MAX = 4;
 const MOUNTS_MAX = 8;
 

@@ -1,7 +1,7 @@
 import { groupName } from '@/common/fleet/desired-state';
 import type { CollectorView, NodeDetail, NodeEdit } from '@/common/fleet/node';
 
-/** What stands in the fields of the dialog. */
+/** Form values as typed. */
 export interface EditFields {
   readonly displayName: string;
   /** Separated by spaces or commas. */

@@ -22,7 +22,7 @@ export const MEMORY: ChartSpec = {
   prepare(range) {
     const total = seriesOf(range, 'memory.phys_total');
     const available = seriesOf(range, 'memory.phys_free');
-    // Where the platform does not tell free from reclaimable, all that is available is free.
+    // If the platform does not report reclaimable memory, all available memory counts as free.
     const free = seriesOf(range, 'memory.memfree') ?? available;
     if (total === undefined || available === undefined || free === undefined) return [];
     return [

@@ -9,7 +9,7 @@ import { type NodeDetail, nodeState } from '@/common/fleet/node';
 
 const SKEW_MS_SHOWN = 2_000;
 
-/** What the machine is, and what its agent runs. Grey while nothing is heard of it. */
+/** Host and agent details, greyed out while the node is stale. */
 export function NodeFacts({ node }: { node: NodeDetail }) {
   const isLive = useNow((nowMs) => nodeState(node, nowMs) === 'live');
   const { cpuCount, memoryTotalBytes, uptimeSeconds } = node.vitals;

@@ -98,10 +98,10 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
   );
 }
 
-/** The state, what it is told from, and the groups. */
+/** Status, last report and groups. */
 function Evidence({ node }: { node: NodeDetail }) {
   const { lastReportMs } = node;
-  const heard = useNow((nowMs) => heardWords(node, nowMs));
+  const heard = useNow((nowMs) => lastSeenText(node, nowMs));
   return (
     <div className="mt-1 flex flex-wrap items-center gap-x-2 gap-y-1.5">
       <Link
@@ -135,8 +135,8 @@ function Evidence({ node }: { node: NodeDetail }) {
   );
 }
 
-/** When it was last heard, and while it is, how long a silence may be. */
-function heardWords(node: NodeDetail, nowMs: number): string {
+/** The last report time and the staleness limit. */
+function lastSeenText(node: NodeDetail, nowMs: number): string {
   if (node.lastReportMs === null) return 'no report yet';
   const heard = `last report ${formatAgo(nowMs - node.lastReportMs)}`;
   if (nodeStatus(node, nowMs) !== 'live') return heard;

@@ -2,7 +2,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useSubscription } from '@trpc/tanstack-react-query';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useHeld } from '@/app/_lib/use-held';
+import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import type { CollectorView } from '@/common/fleet/node';
 
 /** The collectors of a node as the page was rendered with them, kept current over the socket. */
@@ -17,7 +17,7 @@ export function useCollectors(
     { initialData: [...first], gcTime: 0 },
   );
   const { data } = useQuery(options);
-  const receive = useHeld<readonly CollectorView[]>(
+  const receive = usePausableUpdates<readonly CollectorView[]>(
     () => nodeId,
     (arrived) => {
       const latest = arrived.at(-1);

@@ -3,7 +3,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useSubscription } from '@trpc/tanstack-react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useHeld } from '@/app/_lib/use-held';
+import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodeDetail, NodeRow } from '@/common/fleet/node';
 
@@ -26,7 +26,7 @@ export function useNode(first: NodeDetail) {
   );
   const { data, refetch } = useQuery(options);
   useRefetch(refetch, !paused && refreshMs(data));
-  const receive = useHeld<NodeRow>(
+  const receive = usePausableUpdates<NodeRow>(
     ({ id }) => id,
     (rows) => {
       const latest = rows.findLast(({ id }) => id === first.id);
@@ -39,7 +39,7 @@ export function useNode(first: NodeDetail) {
       { onData: (event) => receive(event.data) },
     ),
   );
-  // What rows do not tell: why it is not let in, who claims it, whether its key changes.
+  // Rows omit admission details, identity conflicts and key rotation.
   useSubscription(
     trpc.enrolment.watch.subscriptionOptions(
       { nodeId: first.id },

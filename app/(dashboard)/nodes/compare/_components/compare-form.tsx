@@ -24,7 +24,7 @@ interface CompareFormProps {
   readonly right: Side;
 }
 
-/** Which node, and when, on each side; that stands in the address. */
+/** Selects a node and time for each side, stored in the URL. */
 export function CompareForm({ left, right }: CompareFormProps) {
   const router = useRouter();
   const go = (one: Side, other: Side) => router.push(addressOf(one, other));

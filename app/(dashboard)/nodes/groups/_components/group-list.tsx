@@ -14,7 +14,7 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useGroupPulse } from '@/app/_lib/use-group-pulse';
+import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { formatCount, formatPlural } from '@/common/base/format';
 import { findAll } from '@/common/base/fuzzy';
 import type { GroupRow, GroupList as Groups } from '@/common/monitoring/group-view';
@@ -31,7 +31,7 @@ export function GroupList({ first }: { first: Groups }) {
   const { data, error, refetch } = useQuery(
     trpc.groups.list.queryOptions(undefined, { initialData: first, refetchInterval: REFRESH_MS }),
   );
-  useGroupPulse(undefined, () => void refetch());
+  useGroupUpdates(undefined, () => void refetch());
   useCopyCall({ title: 'All groups', path: 'groups.list', type: 'query' });
   const [{ q, set }, setParams] = useQueryStates(params, { history: 'replace', scroll: false });
   const shown = findAll(

@@ -11,11 +11,11 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useGroupPulse } from '@/app/_lib/use-group-pulse';
+import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { formatCount, formatPlural } from '@/common/base/format';
 import type { RoleRow } from '@/common/monitoring/role-view';
 import { FleetTabs } from '../../_components/fleet-tabs';
-import { RoleSum } from './role-status';
+import { RoleHealthSummary } from './role-status';
 
 const REFRESH_MS = 30_000;
 
@@ -33,7 +33,7 @@ export function RoleList({ first }: { first: readonly RoleRow[] }) {
       refetchInterval: REFRESH_MS,
     }),
   );
-  useGroupPulse(undefined, () => void refetch());
+  useGroupUpdates(undefined, () => void refetch());
   useCopyCall({
     title: 'All roles',
     path: 'roles.list',
@@ -84,7 +84,7 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
               <span className="block text-small text-ink-3">{role.summary}</span>
             </RowTh>
             <Td label="Health">
-              <RoleSum {...role} />
+              <RoleHealthSummary {...role} />
             </Td>
             <Td numeric label="Passing">
               {formatCount(role.passing)}

@@ -16,7 +16,7 @@ export function RoleStatus({ health, isOld = false }: { health: RoleHealth; isOl
 }
 
 /** How a role does over its nodes: what is worst, with how many. */
-export function RoleSum({ passing, failing, unknown, silent }: RoleCounts) {
+export function RoleHealthSummary({ passing, failing, unknown, silent }: RoleCounts) {
   const all = passing + failing + unknown;
   if (failing > 0) {
     return (

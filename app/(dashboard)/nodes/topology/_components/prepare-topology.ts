@@ -4,9 +4,9 @@ import { type NodeStatusName, nodeStatus } from '@/common/fleet/node';
 import { ZoneTree } from '@/common/fleet/zone-tree';
 
 export interface Zone {
-  /** Empty for nodes that told of none. */
+  /** Empty for nodes that reported no zone. */
   readonly name: string;
-  /** The zone that it stands in; null for one at the top. */
+  /** The parent zone; null at the top level. */
   readonly parent: string | null;
   readonly nodes: readonly TopologyNode[];
 }
@@ -43,7 +43,7 @@ export interface ZoneCounts {
   readonly standings: Readonly<Partial<Record<NodeStatusName, number>>>;
   /** How many ways of seeing the zone its reporting agents have. */
   readonly views: number;
-  /** What stands on the list of one of them: of all, where there is one view. */
+  /** From one member's list, which represents all if they agree. */
   readonly list: string;
 }
 
@@ -68,7 +68,7 @@ export function listText({ members, gone }: Pick<TopologyNode, 'members' | 'gone
 }
 
 /** A part of the map: nodes of one zone, and the edges between them. */
-export function zoneAlone(topology: Topology, zone: string | null): Topology {
+export function filterByZone(topology: Topology, zone: string | null): Topology {
   if (zone === null) return topology;
   const { nodes, edges } = topology;
   const shown = nodes.filter((node) => node.zone === zone);

@@ -17,7 +17,7 @@ import type { Topology } from '@/common/fleet/membership-view';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Timeline } from '../../../_components/timeline/timeline';
 import { FleetTabs } from '../../_components/fleet-tabs';
-import { zoneAlone, zonesOf } from './prepare-topology';
+import { filterByZone, zonesOf } from './prepare-topology';
 import { TopologyMap } from './topology-map';
 import { TopologyTable } from './topology-table';
 import { ZoneRaft } from './zone-raft';
@@ -49,7 +49,7 @@ function StandaloneCluster() {
 const TOPOLOGY_VIEWS = ['map', 'table', 'views', 'raft', 'history'] as const;
 type TopologyShown = (typeof TOPOLOGY_VIEWS)[number];
 
-/** What of the page stands in the address. */
+/** URL parameters. */
 const topologyParams = {
   view: parseAsStringLiteral(TOPOLOGY_VIEWS).withDefault('map'),
   zone: parseAsString,
@@ -89,7 +89,7 @@ export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
     onNode: 'opsbro gossip members',
   });
   const [{ view, zone }, setParams] = useQueryStates(topologyParams, { history: 'replace' });
-  const shown = zoneAlone(data, zone);
+  const shown = filterByZone(data, zone);
   const zones = zonesOf(data).flatMap(({ name }) => (name === '' ? [] : [name]));
   return (
     <>

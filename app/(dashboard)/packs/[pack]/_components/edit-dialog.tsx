@@ -10,15 +10,15 @@ import { FileDifference } from '../../revisions/_components/file-difference';
 import { FileEditor, type KnownNames } from '../../revisions/_components/file-editor';
 import { PushPreview } from '../../revisions/_components/push-preview';
 import { DEFAULT_WAVES, rolloutOf, WavesField } from '../../revisions/_components/waves-field';
-import type { WantedEdit } from './pack-levels';
+import type { RequestedEdit } from './pack-levels';
 
 interface EditDialogProps {
-  readonly wanted: WantedEdit;
+  readonly wanted: RequestedEdit;
   readonly known: KnownNames;
   readonly onClose: () => void;
 }
 
-const TITLES: Readonly<Record<WantedEdit['edit']['does'], string>> = {
+const TITLES: Readonly<Record<RequestedEdit['edit']['does'], string>> = {
   overload: 'Override a file',
   copy: 'Copy to a new pack',
   promote: 'Promote to all nodes',
@@ -27,12 +27,12 @@ const TITLES: Readonly<Record<WantedEdit['edit']['does'], string>> = {
   update: 'Update from built-in pack',
 };
 
-/** What an edit comes to, which may be changed once more and is then handed out. */
+/** Reviews the resulting files and deploys them. */
 export function EditDialog({ wanted, known, onClose }: EditDialogProps) {
   const { packs } = useTRPC();
   const { scope, edit } = wanted;
   const { mutate, data, error } = useMutation(packs.edit.mutationOptions());
-  // Once: whoever edits it goes on from what was shown, and another revision is a conflict.
+  // Runs once: edits continue from this draft, and a newer revision is a conflict.
   useEffect(() => mutate({ scope, edit }), [mutate, scope, edit]);
   return (
     <Dialog title={`${TITLES[edit.does]}: ${edit.pack}`} onClose={onClose} className="sm:max-w-3xl">
@@ -49,7 +49,7 @@ export function EditDialog({ wanted, known, onClose }: EditDialogProps) {
 
 interface DraftFormProps extends Pick<EditDialogProps, 'known' | 'onClose'> {
   readonly draft: PackEditDraft;
-  readonly edit: WantedEdit['edit'];
+  readonly edit: RequestedEdit['edit'];
 }
 
 function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {

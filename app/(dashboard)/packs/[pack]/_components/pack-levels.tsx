@@ -12,20 +12,20 @@ import {
   GLOBAL_SCOPE,
 } from '@/common/packs/pack-revision';
 import type { KnownNames } from '../../revisions/_components/file-editor';
-import { BeginDialog } from './begin-dialog';
 import { EditDialog } from './edit-dialog';
+import { OverrideDialog } from './override-dialog';
 import { ParametersDialog } from './parameters-dialog';
 
 interface PackLevelsProps {
   readonly name: string;
-  /** Whose packs this server hands out. */
+  /** Scopes that this server deploys packs to. */
   readonly scopes: readonly string[];
   readonly levels: readonly CatalogueLevel[];
   readonly mayChange: boolean;
   readonly known: KnownNames;
 }
 
-export interface WantedEdit {
+export interface RequestedEdit {
   readonly scope: string;
   readonly edit: PackEdit;
 }
@@ -40,9 +40,9 @@ const LINEAGES: Readonly<Record<CatalogueFile['lineage'], string>> = {
 /** What this server lays over a pack, and what can be done with all of it at once. */
 export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevelsProps) {
   const router = useRouter();
-  const [wanted, setWanted] = useState<WantedEdit>();
+  const [wanted, setWanted] = useState<RequestedEdit>();
   const [begun, setBegun] = useState<'change' | 'parameters'>();
-  // `?set=memory_warning=95`: somebody tried these values and wants to keep them.
+  // `?set=memory_warning=95` applies the values of a backtest.
   const [values, setValues] = useQueryState('set', parseAsArrayOf(parseAsString).withDefault([]));
   const isSetting = mayChange && values.length > 0;
   const setting = { scope: GLOBAL_SCOPE, edit: { does: 'set', pack: name, values } } as const;
@@ -55,7 +55,7 @@ export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevel
   const beginning = {
     ...{ name, scopes },
     onClose: () => setBegun(undefined),
-    onChoose: (chosen: WantedEdit) => {
+    onChoose: (chosen: RequestedEdit) => {
       setBegun(undefined);
       setWanted(chosen);
     },
@@ -78,7 +78,7 @@ export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevel
         </div>
       )}
       {begun === 'parameters' && <ParametersDialog {...beginning} />}
-      {begun === 'change' && <BeginDialog {...beginning} />}
+      {begun === 'change' && <OverrideDialog {...beginning} />}
       {shown !== undefined && <EditDialog wanted={shown} known={known} onClose={close} />}
     </Card>
   );
@@ -109,7 +109,7 @@ function LevelFiles({ level: { scope, files } }: { readonly level: CatalogueLeve
 interface LevelActionsProps {
   readonly name: string;
   readonly level: CatalogueLevel;
-  readonly onChoose: (wanted: WantedEdit) => void;
+  readonly onChoose: (wanted: RequestedEdit) => void;
 }
 
 function LevelActions({ name: pack, level: { scope, files }, onChoose }: LevelActionsProps) {

@@ -6,17 +6,17 @@ import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { ParameterField } from '@/common/packs/edits/parameter-fields';
-import type { WantedEdit } from './pack-levels';
+import type { RequestedEdit } from './pack-levels';
 import { ParameterInput, textOfParameter, writtenParameter } from './parameter-input';
 
 interface ParametersDialogProps {
   readonly name: string;
   readonly scopes: readonly string[];
-  readonly onChoose: (wanted: WantedEdit) => void;
+  readonly onChoose: (wanted: RequestedEdit) => void;
   readonly onClose: () => void;
 }
 
-/** The parameters of a pack for a scope; what comes of them is shown next, before it is handed out. */
+/** Edits a pack's parameters for a scope. The next dialog reviews and deploys them. */
 export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: ParametersDialogProps) {
   const { packs } = useTRPC();
   const [scope, setScope] = useState(scopes[0] ?? 'global');
@@ -37,7 +37,7 @@ export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: Para
     const values = changed
       .filter((field) => !isEmpty(field))
       .map((field) => `${field.name}=${writtenParameter(field, textOf(field))}`);
-    const wanted: WantedEdit = { scope, edit: { does: 'set', pack, values, without } };
+    const wanted: RequestedEdit = { scope, edit: { does: 'set', pack, values, without } };
     validation.mutate(wanted, { onSuccess: () => onChoose(wanted) });
   }
 

@@ -42,7 +42,7 @@ export function KvDialog({ nodeId, name, mayWrite, onClose }: KvDialogProps) {
   );
 }
 
-/** For whoever may only look. */
+/** The read-only view. */
 function KvShown({ record }: { readonly record: KvRecord | null }) {
   return (
     <div className="flex flex-col gap-3 p-4">

@@ -1,7 +1,7 @@
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 import type { KvRecord, KvWrite } from '@/common/fleet/kv';
 
-/** What somebody writes for a value that is to stand for good, though it has an end now. */
+/** Input that removes a value's expiry. */
 const NEVER = 'never';
 
 /**

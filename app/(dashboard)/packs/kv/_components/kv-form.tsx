@@ -20,7 +20,7 @@ interface KvFormProps {
   readonly onClose: () => void;
 }
 
-/** Changes a value, or says what stands there by now where somebody else was faster. */
+/** Edits a value, and shows the current one after a conflict. */
 export function KvForm({ nodeId, name, first, onClose }: KvFormProps) {
   const [key, setKey] = useState(name);
   const [value, setValue] = useState(first?.value ?? '');

@@ -1,15 +1,15 @@
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import type { KvRecord } from '@/common/fleet/kv';
 
-interface KvStandingProps {
-  /** What stands there; null for nothing. */
+interface KvStatusProps {
+  /** The current value, if any. */
   readonly known: KvRecord | null;
-  /** Somebody wrote it while the form was open. */
+  /** Whether it changed while the form was open. */
   readonly isBeaten: boolean;
 }
 
 /** Who wrote what is there; its value too where that is not what the form began with. */
-export function KvStatus({ known, isBeaten }: KvStandingProps) {
+export function KvStatus({ known, isBeaten }: KvStatusProps) {
   if (known === null) {
     return isBeaten && <p role="alert">This key was deleted while you were editing.</p>;
   }

@@ -18,7 +18,7 @@ import type { NodeRow } from '@/common/fleet/node';
 import { KvDialog } from './kv-dialog';
 import { KvTable } from './kv-table';
 
-/** What stands in the address, so that a value can be sent to somebody. */
+/** URL parameters. */
 const kvParams = {
   /** Whose agent is asked. */
   node: parseAsString,

@@ -23,7 +23,7 @@ interface FileDialogProps {
   readonly onClose: () => void;
 }
 
-/** One file, changed and handed out at once. */
+/** Edits and deploys one file. */
 export function FileDialog({ scope, base, file, known, onClose }: FileDialogProps) {
   const { packs } = useTRPC();
   const [path, setPath] = useState(file?.path ?? '');

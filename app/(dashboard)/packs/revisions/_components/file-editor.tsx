@@ -12,7 +12,7 @@ import type { NodeRow } from '@/common/fleet/node';
 import type { PackDraft } from '@/common/packs/pack-revision';
 import { DraftErrors } from './draft-errors';
 
-/** What helps whoever writes a file. */
+/** Names for completion. */
 export interface KnownNames {
   readonly functions: readonly FunctionDoc[];
   /** Whose collectors are offered, and where expressions are tried, until another one is chosen. */
@@ -33,7 +33,7 @@ interface FileEditorProps {
   readonly known: KnownNames;
 }
 
-/** A file of a pack while it is written: completed, judged by a node, and explained on one. */
+/** A pack file editor with completion, validation and a test on a node. */
 export function FileEditor(props: FileEditorProps) {
   const { draft, isDrafted, isRemoved = false, known, ...text } = props;
   const [node, setNode] = useState(known.node);

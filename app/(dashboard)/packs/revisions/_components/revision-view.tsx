@@ -38,7 +38,7 @@ interface RevisionViewProps {
 /** How soon a node that took or refused a revision is shown as that. */
 const REFRESH_MS = 2_000;
 
-/** The packs that this server hands out: their files, who runs them, and what they were before. */
+/** Deployed files, the nodes that run them, and revision history. */
 export function RevisionView({
   scope,
   scopes,

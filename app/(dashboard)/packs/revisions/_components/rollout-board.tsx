@@ -142,7 +142,7 @@ function AbortDialog({ scope, onClose }: { readonly scope: string; readonly onCl
   );
 }
 
-/** What rules had changed on nodes, and what became of it when their revision was taken back. */
+/** Changes made by rules, and their outcome after a rollback. */
 function RolloutRollbacks({ undoings }: { readonly undoings: readonly RolloutUndoing[] }) {
   if (undoings.length === 0) return null;
   return (

@@ -1,6 +1,6 @@
 import { Card } from '@/app/_components/ui/card';
 
-/** Of whoever only ever came by the organisation's sign-in. */
+/** For accounts that only use single sign-on. */
 export function NoPasswordCard() {
   return (
     <Card title="Password">

@@ -1,7 +1,7 @@
 'use client';
 import { type FormEvent, useState } from 'react';
+import { HiddenUsername } from '@/app/_components/account/hidden-username';
 import { NewPasswordField } from '@/app/_components/account/new-password-field';
-import { UsernameForManagers } from '@/app/_components/account/username-for-managers';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { FormError } from '@/app/_components/ui/form-error';
@@ -12,7 +12,7 @@ import { passwordError } from '@/app/_lib/password-strength';
 
 const REFUSALS = { INVALID_PASSWORD: 'The current password is incorrect.' };
 
-/** A new password, for whoever knows the present one. */
+/** Changes the password, given the current one. */
 export function PasswordCard({ email }: { email: string }) {
   const [times, setTimes] = useState(0);
   const [error, setError] = useState<string>();
@@ -44,7 +44,7 @@ export function PasswordCard({ email }: { email: string }) {
         onSubmit={(event) => void submit(event)}
         className="flex flex-col gap-4"
       >
-        <UsernameForManagers email={email} />
+        <HiddenUsername email={email} />
         <PasswordField
           label="Current password"
           name="current"

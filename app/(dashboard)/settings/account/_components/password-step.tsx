@@ -1,6 +1,6 @@
 'use client';
 import { type FormEvent, type ReactNode, useState } from 'react';
-import { UsernameForManagers } from '@/app/_components/account/username-for-managers';
+import { HiddenUsername } from '@/app/_components/account/hidden-username';
 import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PasswordField } from '@/app/_components/ui/password-field';
@@ -47,7 +47,7 @@ export function PasswordStep({
       className="flex flex-col gap-4 p-4"
     >
       <p className="text-ink-2">{children}</p>
-      <UsernameForManagers email={email} />
+      <HiddenUsername email={email} />
       <PasswordField label="Password" name="password" autoComplete="current-password" required />
       <FormError>{error}</FormError>
       <div className="flex justify-end gap-2">

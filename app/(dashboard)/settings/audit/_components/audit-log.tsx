@@ -14,12 +14,12 @@ import type { AuditPage } from '@/common/admin/audit';
 import { auditAsCsv } from './audit-csv';
 import { AuditEntry } from './audit-entry';
 import { AuditFilter } from './audit-filter';
-import { type AuditAsked, auditParams, auditQueryOf, isAuditFiltered } from './audit-params';
+import { type AuditListQuery, auditParams, auditQueryOf, isAuditFiltered } from './audit-params';
 import { VerifyCard } from './verify-card';
 
 interface AuditLogProps {
   readonly first: AuditPage;
-  readonly firstQuery: AuditAsked;
+  readonly firstQuery: AuditListQuery;
 }
 
 /** Every change: who, through which door, what it was and what it became. */

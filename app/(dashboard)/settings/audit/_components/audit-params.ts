@@ -2,7 +2,7 @@ import { parseAsString } from 'nuqs/server';
 
 const PAGE_SIZE = 50;
 
-/** What of the log stands in the address. */
+/** URL parameters. */
 export const auditParams = {
   q: parseAsString.withDefault(''),
   action: parseAsString,
@@ -20,7 +20,7 @@ export interface AuditParams {
   readonly before: string | null;
 }
 
-export interface AuditAsked {
+export interface AuditListQuery {
   readonly limit: number;
   readonly before?: string;
   readonly text?: string;
@@ -32,7 +32,7 @@ export interface AuditAsked {
 const WORD_LENGTH_MAX = 256;
 
 /** What to ask of the server; an address may hold anything, so it is cut to what is allowed. */
-export function auditQueryOf({ q, action, actor, target, before }: AuditParams): AuditAsked {
+export function auditQueryOf({ q, action, actor, target, before }: AuditParams): AuditListQuery {
   return {
     limit: PAGE_SIZE,
     ...(before !== null && /^\d{1,18}$/.test(before) ? { before } : {}),

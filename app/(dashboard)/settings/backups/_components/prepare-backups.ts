@@ -2,7 +2,7 @@ import type { StatusKind } from '@/app/_components/ui/status';
 import type { BackupState } from '@/common/admin/backup';
 import { formatAgo } from '@/common/base/format';
 
-interface Standing {
+interface BackupSummary {
   readonly kind: StatusKind;
   readonly words: string;
 }
@@ -11,7 +11,7 @@ interface Standing {
 const OVERDUE_MS = 2 * 86_400_000;
 
 /** Whether there is something to go back to, in a line. */
-export function backupStatus({ lastOkMs, lastFailure }: BackupState, nowMs: number): Standing {
+export function backupStatus({ lastOkMs, lastFailure }: BackupState, nowMs: number): BackupSummary {
   const failing = lastFailure !== null && lastFailure.atMs > (lastOkMs ?? 0);
   if (lastOkMs === null) {
     return failing

@@ -12,15 +12,15 @@ import { useTRPCClient } from '@/app/_lib/trpc';
 import type { ChannelEdit, ChannelPreview, ChannelRow } from '@/common/alerting/channel';
 import { CHANNEL_KINDS } from '@/common/alerting/channels/channel-kinds';
 import { type ChannelFields, channelFieldsOf, channelOf, readLine } from './channel-form';
+import { ChannelTemplates } from './channel-templates';
 import { ChannelTerms } from './channel-terms';
-import { ChannelTexts } from './channel-texts';
 import { KindFields } from './kind-fields';
-import { TryChannel } from './try-channel';
+import { TestChannel } from './test-channel';
 
 interface ChannelDialogProps {
   /** The one to edit; a new one without. */
   readonly channel?: ChannelRow;
-  /** No route leads anywhere yet: a channel alone would hear of nothing. */
+  /** True without routes, when a channel would receive nothing. */
   readonly isFirst?: boolean;
   readonly onDone: () => void;
   readonly onClose: () => void;
@@ -83,7 +83,7 @@ export function ChannelDialog(props: ChannelDialogProps) {
         </div>
         {channel === undefined && <LineField onRead={change} />}
         <KindFields {...{ fields, channel }} errors={errors.values} onChange={change} />
-        <ChannelTexts fields={fields} errors={textErrors} onChange={change} />
+        <ChannelTemplates fields={fields} errors={textErrors} onChange={change} />
         <ChannelTerms fields={fields} hourlyError={errors.hourlyMax} onChange={change} />
         <CheckField
           label="Enabled"
@@ -99,7 +99,7 @@ export function ChannelDialog(props: ChannelDialogProps) {
             hint="Creates the first route. You can change it later in Routing."
           />
         )}
-        <TryChannel edit={edit} onTried={showErrors} onProblems={setUnwritten} />
+        <TestChannel edit={edit} onTried={showErrors} onProblems={setUnwritten} />
         <CopyAs
           path="channels.save"
           input={edit === undefined ? undefined : withoutSecrets(edit)}
@@ -109,7 +109,7 @@ export function ChannelDialog(props: ChannelDialogProps) {
   );
 }
 
-/** What stands in the form, and what is wrong with it once somebody has tried to use it. */
+/** Form values, and their errors after the first submission. */
 function useDraft(channel: ChannelRow | undefined) {
   const [fields, setFields] = useState(() => channelFieldsOf(channel));
   const [isTried, setIsTried] = useState(false);
@@ -119,7 +119,7 @@ function useDraft(channel: ChannelRow | undefined) {
   return {
     ...{ fields, edit, setUnwritten },
     errors: isTried ? errors : { values: {} },
-    /** At once: nobody sees by himself where a template is wrong. */
+    /** Template errors are shown immediately. */
     textErrors: { ...unwritten, ...errors.values },
     showErrors: () => setIsTried(true),
     change(wanted: Partial<ChannelFields>) {
@@ -149,7 +149,7 @@ interface LineFieldProps {
   readonly onRead: (read: Pick<ChannelFields, 'kind' | 'values'>) => void;
 }
 
-/** Takes the line of another tool, or the address that a service hands out, and fills in the form. */
+/** Fills the form from a shoutrrr, Apprise or webhook URL. */
 function LineField({ onRead }: LineFieldProps) {
   const [line, setLine] = useState('');
   const read = line.trim() === '' ? undefined : readLine(line);
@@ -165,7 +165,7 @@ function LineField({ onRead }: LineFieldProps) {
       hint="A shoutrrr or Apprise URL, or the webhook URL from the service."
       onChange={({ target }) => {
         const found = readLine(target.value);
-        // What was read stands in the fields: the line has its secrets, and is not kept.
+        // The URL contains secrets, so it is discarded after parsing.
         setLine('problem' in found ? target.value : '');
         if (!('problem' in found)) onRead({ kind: found.kind, values: found.values });
       }}

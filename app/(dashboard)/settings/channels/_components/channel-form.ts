@@ -7,7 +7,7 @@ import {
 } from '@/common/alerting/channels/channel-settings';
 import { messageOf } from '@/common/base/errors';
 
-/** What stands in the form, as people type it. */
+/** Form values as typed. */
 export interface ChannelFields {
   readonly name: string;
   readonly kind: ChannelKindName;
@@ -63,7 +63,7 @@ export function channelOf(
   return { edit: isWrong ? undefined : read.data, errors };
 }
 
-/** Those of the kind, and its texts: whoever looks at another kind and comes back finds what was typed. */
+/** Settings and templates, preserved when switching channel types. */
 function filled(values: ChannelFields['values'], kind: ChannelKindName): Record<string, string> {
   const names = new Set(fieldsOf(kind).map((field) => field.name));
   const own = Object.entries(values).filter(([name, value]) => names.has(name) && value !== '');

@@ -8,7 +8,7 @@ import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { ChannelRow } from '@/common/alerting/channel';
 import { ChannelTable } from './channel-table';
 import { DeliveriesDialog } from './deliveries-dialog';
@@ -29,7 +29,7 @@ interface ChannelListProps {
   readonly mayChange: boolean;
 }
 
-/** Where people are told, and whether it gets there. */
+/** Notification channels and their delivery status. */
 export function ChannelList({ first, mayChange }: ChannelListProps) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(
@@ -38,7 +38,7 @@ export function ChannelList({ first, mayChange }: ChannelListProps) {
       refetchInterval: REFRESH_MS,
     }),
   );
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   useCopyCall({ title: 'Channels', path: 'channels.list', type: 'query' });
   const [isAdding, setIsAdding] = useState(false);
   const [open, setOpen] = useState<{ of: ChannelRow; action: ChannelAction }>();

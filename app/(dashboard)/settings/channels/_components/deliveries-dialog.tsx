@@ -5,7 +5,7 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { ChannelRow } from '@/common/alerting/channel';
 
 interface DeliveriesDialogProps {
@@ -17,7 +17,7 @@ interface DeliveriesDialogProps {
 export function DeliveriesDialog({ channel: { id, name }, onClose }: DeliveriesDialogProps) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(trpc.channels.deliveries.queryOptions({ id }));
-  useAlertPulse(() => void refetch());
+  useAlertUpdates(() => void refetch());
   return (
     <Dialog title={`Messages sent to ${name}`} onClose={onClose} className="sm:max-w-2xl">
       {data === undefined && error === null && <Skeleton className="m-4 h-24" />}

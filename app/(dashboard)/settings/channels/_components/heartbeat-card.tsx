@@ -14,7 +14,7 @@ import { type Heartbeat, heartbeatEdit } from '@/common/alerting/channel';
 
 const REFRESH_MS = 30_000;
 
-/** Who notices when this server itself is gone: somebody outside who misses its heartbeat. */
+/** Configures the heartbeat that lets an external service monitor this server. */
 export function HeartbeatCard({ mayChange }: { readonly mayChange: boolean }) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(
@@ -27,7 +27,7 @@ export function HeartbeatCard({ mayChange }: { readonly mayChange: boolean }) {
       note="external monitoring of this server"
       actions={mayChange && <Button onClick={() => setIsOpen(true)}>Change</Button>}
     >
-      {data !== undefined && <Standing heartbeat={data} />}
+      {data !== undefined && <HeartbeatStatus heartbeat={data} />}
       {isOpen && (
         <HeartbeatDialog
           onClose={() => setIsOpen(false)}
@@ -41,7 +41,7 @@ export function HeartbeatCard({ mayChange }: { readonly mayChange: boolean }) {
   );
 }
 
-function Standing({ heartbeat: { host, last } }: { readonly heartbeat: Heartbeat }) {
+function HeartbeatStatus({ heartbeat: { host, last } }: { readonly heartbeat: Heartbeat }) {
   if (host === null) {
     return (
       <p className="max-w-prose text-ink-2">

@@ -163,7 +163,7 @@ interface JoinTokenStateProps {
   readonly expiresMs: number;
 }
 
-/** Whether a token still lets somebody in, and for how long. */
+/** Whether a token is still valid, and for how long. */
 function JoinTokenState({ revoked, uses, usesMax, expiresMs }: JoinTokenStateProps) {
   const left = useNow((nowMs) => (expiresMs > nowMs ? formatAge(expiresMs - nowMs) : ''));
   if (revoked) return <Status kind="revoked" word="Revoked" />;

@@ -1,7 +1,7 @@
 import { cx } from '@/app/_lib/cx';
-import type { MachineFact } from './prepare-machine';
+import type { MachineFact } from './host-facts-text';
 
-/** Names and values in a grid; those that differ from a twin's stand out by weight and by a word. */
+/** Host details, highlighting differences from a duplicate. */
 export function MachineFacts({ facts }: { facts: readonly MachineFact[] }) {
   return (
     <dl className="grid grid-cols-[repeat(auto-fill,minmax(min(100%,17rem),1fr))] gap-x-6 gap-y-2">

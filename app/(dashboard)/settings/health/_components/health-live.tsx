@@ -21,7 +21,7 @@ import {
   storeFacts,
 } from './prepare-health';
 
-/** What of the server's keys is told here. */
+/** The displayed details of the server's keys. */
 interface ServerKeys {
   readonly fingerprint: string;
   readonly tls: {
@@ -59,7 +59,7 @@ interface HealthLiveProps {
   readonly keys: ServerKeys;
 }
 
-/** How the server does, asked again every five seconds. What was last heard stays when it fails. */
+/** Server health, polled every five seconds. The last result remains after an error. */
 export function HealthLive({ first, keys }: HealthLiveProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;

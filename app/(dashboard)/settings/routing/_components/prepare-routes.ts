@@ -2,7 +2,7 @@ import type { ChannelRow } from '@/common/alerting/channel';
 import type { RouteAnswer, RouteRow } from '@/common/alerting/route-view';
 import { formatDuration, formatPlural } from '@/common/base/format';
 
-/** The same in another order: the one at `from` stands at `to`. */
+/** Moves the item at `from` to `to`. */
 export function movedTo<T>(all: readonly T[], from: number, to: number): readonly T[] {
   const moved = all.slice(from, from + 1);
   const others = all.filter((_, index) => index !== from);
@@ -10,12 +10,12 @@ export function movedTo<T>(all: readonly T[], from: number, to: number): readonl
 }
 
 export interface StepText {
-  /** `at once`, `after 15 min, if nobody has taken it` */
+  /** Describes a step's delay. */
   readonly when: string;
   readonly channels: string;
 }
 
-/** Whom a route tells, step by step. */
+/** A route's channels for each step. */
 export function stepText(
   { steps }: Pick<RouteRow, 'steps'>,
   channels: readonly Pick<ChannelRow, 'id' | 'name' | 'isOn'>[],
@@ -44,7 +44,7 @@ export function matchingText(matching: number): string {
 }
 
 /** Why a route takes an alert, or does not: `“Databases” takes it: it is for critical; nodes in db` */
-export function askedText({ name, takes, misses }: RouteAnswer['routes'][number]): string {
+export function routeMatchText({ name, takes, misses }: RouteAnswer['routes'][number]): string {
   if (misses !== null) return `“${name}” does not match: limited to ${misses}`;
   return `“${name}” matches: ${takes.length === 0 ? 'applies to all alerts' : `applies to ${takes.join('; ')}`}`;
 }

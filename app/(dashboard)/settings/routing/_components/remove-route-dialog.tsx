@@ -11,7 +11,7 @@ interface RemoveRouteDialogProps {
   readonly onClose: () => void;
 }
 
-/** Before a route goes: what it took is for those below it, or for nobody. */
+/** Confirms removal; its alerts fall through to later routes. */
 export function RemoveRouteDialog({ route, onDone, onClose }: RemoveRouteDialogProps) {
   const trpc = useTRPC();
   const remove = useMutation(trpc.routes.remove.mutationOptions({ onSuccess: onDone }));

@@ -34,7 +34,7 @@ interface RouteDialogProps {
   readonly onClose: () => void;
 }
 
-/** Which alerts, whom they are told, and who is next. */
+/** Edits a route's matchers, channels and escalation. */
 export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogProps) {
   const trpc = useTRPC();
   const [fields, setFields] = useState(() => routeFieldsOf(route));
@@ -90,7 +90,7 @@ export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogPro
   );
 }
 
-/** How much of what is wrong now is meant, while somebody writes it. */
+/** A live count of matching problems. */
 function MatchingNow({ matcher }: { readonly matcher: AlertMatcher | undefined }) {
   const trpc = useTRPC();
   // A silence is about the same things as a route: its preview knows what they are now.

@@ -6,7 +6,7 @@ import { durationText } from '../../../alerts/_components/duration-text';
 import { namesOf, ROLES_EXPECTED } from '../../../alerts/_components/matcher-text';
 import { isTimeZone } from '../../../alerts/_components/span-text';
 
-/** What stands in the form, as people type it. */
+/** Form values as typed. */
 export interface RouteFields {
   readonly name: string;
   readonly group: string;
@@ -26,7 +26,7 @@ export interface RouteFields {
 }
 
 export interface StepFields {
-  /** Tells the steps of a form apart while they come and go. */
+  /** A stable key while steps are added and removed. */
   readonly key: string;
   /** `15m` */
   readonly after: string;

@@ -12,12 +12,12 @@ interface RouteItemProps {
   /** From 0. */
   readonly index: number;
   readonly count: number;
-  /** For whoever may change them. */
+  /** Set if the user may edit. */
   readonly onAction: ((action: 'edit' | 'remove') => void) | undefined;
   readonly onMove: (to: number) => void;
 }
 
-/** One route: what it is for, whom it tells, and its place among the others. */
+/** A route's matchers, channels and position. */
 export function RouteItem({ route, channels, index, count, onAction, onMove }: RouteItemProps) {
   const { name, matcher, hours, goesOn, matching } = route;
   const steps = stepText(route, channels);

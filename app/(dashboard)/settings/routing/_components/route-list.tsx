@@ -9,7 +9,7 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { ChannelRow } from '@/common/alerting/channel';
 import type { RouteRow } from '@/common/alerting/route-view';
 import { movedTo } from './prepare-routes';
@@ -27,7 +27,7 @@ interface RouteListProps {
   readonly mayChange: boolean;
 }
 
-/** Who is told of what, and when; asked from the top. */
+/** Notification routes in evaluation order. */
 export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
   const trpc = useTRPC();
   const routes = useQuery(trpc.routes.list.queryOptions(undefined, { initialData: [...first] }));
@@ -35,7 +35,7 @@ export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
     trpc.channels.list.queryOptions(undefined, { initialData: [...firstChannels] }),
   );
   const refresh = () => void Promise.all([routes.refetch(), channels.refetch()]);
-  useAlertPulse(refresh);
+  useAlertUpdates(refresh);
   useCopyCall({ title: 'Routes', path: 'routes.list', type: 'query' });
   const order = useMutation(trpc.routes.order.mutationOptions({ onSettled: refresh }));
   const [isAdding, setIsAdding] = useState(false);

@@ -14,7 +14,7 @@ interface RouteStepsProps {
 
 const STEPS_MAX = 8;
 
-/** Who is told at once, and who is next while nobody has taken it. */
+/** Notification and escalation steps. */
 export function RouteSteps({ steps, channels, errors, onChange }: RouteStepsProps) {
   const put = (changed: StepFields) =>
     onChange(steps.map((step) => (step.key === changed.key ? changed : step)));

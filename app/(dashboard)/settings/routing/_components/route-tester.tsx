@@ -4,19 +4,19 @@ import { useState } from 'react';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useAlertPulse } from '@/app/_lib/use-alert-pulse';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { RouteAnswer, RouteEdit } from '@/common/alerting/route-view';
 import { PastAlertField } from '../../../alerts/_components/past-alert-field';
-import { askedText, whenText } from './prepare-routes';
+import { routeMatchText, whenText } from './prepare-routes';
 
-interface WhoIsToldProps {
-  /** As it stands in a form; without it the routes are asked as they are. */
+interface RouteTesterProps {
+  /** An unsaved route. Default: test the saved routes. */
   readonly route?: RouteEdit | undefined;
 }
 
-/** Tries the routes out on something that happened: who would hear of it, and why. */
-export function RouteTester({ route }: WhoIsToldProps) {
+/** Shows which channels a past alert would notify, and why. */
+export function RouteTester({ route }: RouteTesterProps) {
   const trpc = useTRPC();
   const [alert, setAlert] = useState<IncidentRow>();
   /** `2026-11-22T03:00` by the reader's clocks; empty for now. */
@@ -34,7 +34,7 @@ export function RouteTester({ route }: WhoIsToldProps) {
       retry: false,
     }),
   );
-  useAlertPulse(() => void (alert !== undefined && refetch()));
+  useAlertUpdates(() => void (alert !== undefined && refetch()));
   return (
     <div className="flex max-w-2xl flex-col gap-3">
       <div className="grid items-start gap-3 sm:grid-cols-[minmax(0,1fr)_auto]">
@@ -56,20 +56,20 @@ export function RouteTester({ route }: WhoIsToldProps) {
       <div role="status" className="flex flex-col gap-2 empty:hidden">
         {error !== null && <p className="text-critical">{error.message}</p>}
         {error === null && alert !== undefined && data !== undefined && (
-          <Told answer={data} tried={route?.name} />
+          <RoutingResult answer={data} tried={route?.name} />
         )}
       </div>
     </div>
   );
 }
 
-interface ToldProps {
+interface RoutingResultProps {
   readonly answer: RouteAnswer;
   /** The name of the route in the form. */
   readonly tried: string | undefined;
 }
 
-function Told({ answer, tried }: ToldProps) {
+function RoutingResult({ answer, tried }: RoutingResultProps) {
   const { routes, channels, refusing, isSilenced } = answer;
   const isAsked = tried === undefined || routes.some(({ name }) => name === tried);
   return (
@@ -93,9 +93,9 @@ function Told({ answer, tried }: ToldProps) {
       {isSilenced && <p className="text-warning">A silence suppresses this alert at that time.</p>}
       <ol aria-label="Evaluated routes" className="flex flex-col gap-1 text-small text-ink-2">
         {routes.map((asked) => (
-          <li key={askedText(asked)} className="flex items-start gap-1.5">
+          <li key={routeMatchText(asked)} className="flex items-start gap-1.5">
             <StatusIcon kind={asked.misses === null ? 'ok' : 'revoked'} />
-            <span className="min-w-0 [overflow-wrap:anywhere]">{askedText(asked)}</span>
+            <span className="min-w-0 [overflow-wrap:anywhere]">{routeMatchText(asked)}</span>
           </li>
         ))}
         {!isAsked && <li>“{tried}” is not evaluated because an earlier route matches.</li>}

@@ -8,9 +8,9 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { addressRangeError } from '@/app/_lib/address-range';
 import { useTRPC } from '@/app/_lib/trpc';
-import { type Scope, scopesAsked } from './prepare-scopes';
+import { CreatedToken } from './created-token';
+import { requestedScopes, type Scope } from './prepare-scopes';
 import { ScopePicker } from './scope-picker';
-import { TokenShown } from './token-shown';
 
 const DAYS = ['7', '30', '90', '365'] as const;
 const NAME_LENGTH_MAX = 64;
@@ -31,7 +31,7 @@ export function CreateDialog({ scopes, pin, onCreated, onClose }: CreateDialogPr
   const [days, setDays] = useState<(typeof DAYS)[number]>('90');
   const [addressRange, setAddressRange] = useState('');
   const create = useMutation(trpc.tokens.create.mutationOptions({ onSuccess: onCreated }));
-  const asked = scopesAsked(chosen);
+  const asked = requestedScopes(chosen);
   const ready =
     nameError(name) === undefined &&
     asked.length > 0 &&
@@ -51,7 +51,7 @@ export function CreateDialog({ scopes, pin, onCreated, onClose }: CreateDialogPr
   }
 
   if (create.data !== undefined) {
-    return <TokenShown token={create.data.token} scopes={asked} pin={pin} onClose={onClose} />;
+    return <CreatedToken token={create.data.token} scopes={asked} pin={pin} onClose={onClose} />;
   }
   return (
     <Dialog title="New API token" onClose={onClose} className="sm:max-w-xl">

@@ -32,7 +32,7 @@ export function isCovered(scope: string, chosen: ReadonlySet<string>): boolean {
 }
 
 /** What is asked for: without those that one of the others covers. */
-export function scopesAsked(chosen: ReadonlySet<string>): string[] {
+export function requestedScopes(chosen: ReadonlySet<string>): string[] {
   return [...chosen].filter((scope) => !isCovered(scope, chosen)).sort();
 }
 

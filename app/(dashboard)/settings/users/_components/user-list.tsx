@@ -23,7 +23,7 @@ const REFRESH_MS = 30_000;
 
 interface UserListProps {
   readonly first: readonly UserRow[];
-  /** Of whoever looks. */
+  /** The signed-in user. */
   readonly ownId: string;
 }
 

@@ -9,7 +9,7 @@ export interface ZoneLine {
   readonly depth: number;
 }
 
-/** Each zone below the one that it stands in. */
+/** Zones in tree order. */
 export function linesOf(zones: readonly ZoneRow[]): readonly ZoneLine[] {
   const tree = new ZoneTree(zones);
   const byName = new Map(zones.map((zone) => [zone.name, zone]));
@@ -23,7 +23,7 @@ export function linesOf(zones: readonly ZoneRow[]): readonly ZoneLine[] {
     .flatMap(({ name }) => lines(name, 0));
 }
 
-/** Zones that this one may stand in: not itself, and nothing that is part of it. */
+/** Valid parents: all zones except this one and its descendants. */
 export function parentsFor(zones: readonly ZoneRow[], name: string): readonly string[] {
   const below = new ZoneTree(zones).below(name);
   return zones.map((zone) => zone.name).filter((each) => each !== name && !below.includes(each));
@@ -36,7 +36,7 @@ export interface GossipText {
   readonly note: string;
 }
 
-/** How the gossip of a zone stands. */
+/** A zone's gossip status. */
 export function gossipText({ hasGossip, change, fault }: ZoneRow): GossipText {
   if (fault !== '') return { kind: 'critical', word: 'Keys missing', note: fault };
   if (!hasGossip) return { kind: 'revoked', word: 'Off', note: '' };

@@ -18,10 +18,10 @@ interface ZoneDialogProps {
   readonly onClose: () => void;
 }
 
-/** Stands for no zone in a list of them: no name is empty. */
+/** Means no zone; real names are never empty. */
 const TOP = '';
 
-/** What a zone is called, what for, and where it stands. */
+/** Edits a zone's name, description and parent. */
 export function ZoneDialog({ zones, zone, onDone, onClose }: ZoneDialogProps) {
   const trpc = useTRPC();
   const [name, setName] = useState(zone?.name ?? '');

@@ -8,8 +8,8 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
 import type { ZoneRow } from '@/common/fleet/zone';
 import { ZoneDialog } from './zone-dialog';
+import { ZoneOperationDialog } from './zone-operation-dialog';
 import { type ZoneAction, ZoneTable } from './zone-table';
-import { ZoneVerbDialog } from './zone-verb-dialog';
 
 const REFRESH_MS = 5_000;
 
@@ -18,7 +18,7 @@ interface ZoneListProps {
   readonly mayChange: boolean;
 }
 
-/** Which agents gossip with one another, under which keys, and how zones stand in one another. */
+/** Zones with their hierarchy, gossip status and keys. */
 export function ZoneList({ first, mayChange }: ZoneListProps) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(
@@ -62,7 +62,7 @@ export function ZoneList({ first, mayChange }: ZoneListProps) {
       {isAdding && <ZoneDialog zones={data} {...dialog} onClose={() => setIsAdding(false)} />}
       {open?.action === 'edit' && <ZoneDialog zones={data} zone={open.zone} {...dialog} />}
       {open !== undefined && open.action !== 'edit' && (
-        <ZoneVerbDialog zone={open.zone} verb={open.action} {...dialog} />
+        <ZoneOperationDialog zone={open.zone} verb={open.action} {...dialog} />
       )}
     </Card>
   );

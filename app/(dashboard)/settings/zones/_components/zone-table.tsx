@@ -6,17 +6,17 @@ import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import type { ZoneRow } from '@/common/fleet/zone';
 import { gossipText, linesOf, type ZoneLine } from './prepare-zones';
-import type { ZoneVerb } from './zone-verb-dialog';
+import type { ZoneOperation } from './zone-operation-dialog';
 
-export type ZoneAction = 'edit' | ZoneVerb;
+export type ZoneAction = 'edit' | ZoneOperation;
 
 interface ZoneTableProps {
   readonly zones: readonly ZoneRow[];
-  /** For whoever may change them. */
+  /** Set if the user may edit. */
   readonly onAction: ((zone: ZoneRow, action: ZoneAction) => void) | undefined;
 }
 
-/** Zones, each below the one that it stands in. */
+/** Zones in tree order. */
 export function ZoneTable({ zones, onAction }: ZoneTableProps) {
   return (
     <Table caption="Zones" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
@@ -58,7 +58,7 @@ export function ZoneTable({ zones, onAction }: ZoneTableProps) {
   );
 }
 
-/** Deeper ones are not told apart. */
+/** Deeper levels share the last indentation. */
 const INDENTS = ['', 'sm:pl-5', 'sm:pl-10', 'sm:pl-15'] as const;
 
 function ZoneTitle({ zone: { name, note, parent }, depth }: ZoneLine) {

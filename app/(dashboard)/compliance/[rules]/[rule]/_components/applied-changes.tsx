@@ -6,9 +6,9 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { RuleHistoryRow } from '@/common/compliance/compliance-view';
-import { OneChange } from './planned-changes';
+import { PlannedChange } from './planned-changes';
 
-/** What a rule or a generator changed; the node is asked when somebody wants to know. */
+/** Changes made by a rule or generator, fetched from the node on demand. */
 export function AppliedChanges({ nodeId, changes }: Pick<RuleHistoryRow, 'nodeId' | 'changes'>) {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -29,6 +29,6 @@ function Made({ nodeId, id }: { readonly nodeId: string; readonly id: string }) 
     useTRPC().compliance.change.queryOptions({ nodeId, id }, { retry: false }),
   );
   if (data !== undefined)
-    return <OneChange change={{ ...data, refusal: '' }} verb={`diff ${id}`} />;
+    return <PlannedChange change={{ ...data, refusal: '' }} verb={`diff ${id}`} />;
   return error === null ? <Skeleton className="h-8" /> : <FormError>{error.message}</FormError>;
 }

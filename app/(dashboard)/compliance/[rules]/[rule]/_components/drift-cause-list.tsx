@@ -14,7 +14,7 @@ interface DriftCausesShownProps {
   readonly rule: string;
 }
 
-/** What changed on a node just before a rule drifted there; asked for when somebody wants to know. */
+/** Changes on a node just before a rule drifted, fetched on demand. */
 export function DriftCauseList(asked: DriftCausesShownProps) {
   const trpc = useTRPC();
   const [isOpen, setOpen] = useState(false);

@@ -23,8 +23,8 @@ export function PlannedChanges({ plan, nodeName }: PlannedChangesProps) {
           {reason !== '' && <p className="text-ink-2 [overflow-wrap:anywhere]">{reason}</p>}
           {planned.length === 0 && <p className="text-ink-2">This requires manual remediation.</p>}
           {planned.map((change, at) => (
-            // biome-ignore lint/suspicious/noArrayIndexKey: the same command may stand there twice
-            <OneChange key={at} change={change} verb="plan" />
+            // biome-ignore lint/suspicious/noArrayIndexKey: a command may appear twice
+            <PlannedChange key={at} change={change} verb="plan" />
           ))}
         </li>
       ))}
@@ -32,14 +32,17 @@ export function PlannedChanges({ plan, nodeName }: PlannedChangesProps) {
   );
 }
 
-interface OneChangeProps {
+interface PlannedChangeProps {
   readonly change: Planned;
   /** Of the command that shows a private text on the node. */
   readonly verb: string;
 }
 
 /** A change with its diff. */
-export function OneChange({ change: { text, diff, refusal, isPrivate }, verb }: OneChangeProps) {
+export function PlannedChange({
+  change: { text, diff, refusal, isPrivate },
+  verb,
+}: PlannedChangeProps) {
   return (
     <div className="min-w-0">
       <p className="font-mono [overflow-wrap:anywhere]">{text}</p>

@@ -61,7 +61,7 @@ export function RemediateDialog({ rules, nodeId, nodeName, mayEnforce, onClose }
   );
 }
 
-/** How each rule stood after it ran. */
+/** Each rule's status after the run. */
 function Outcome({ rules }: { readonly rules: EnforcedRules }) {
   return (
     <ul className="flex flex-col gap-2" aria-label="Result">

@@ -7,7 +7,7 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useRulePulse } from '@/app/_lib/use-rule-pulse';
+import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import type { RuleHistoryRow } from '@/common/compliance/compliance-view';
 import { AppliedChanges } from './applied-changes';
 
@@ -25,7 +25,7 @@ export function RuleHistory({ rules, rule, maySeeDiffs }: RuleHistoryProps) {
   const { data = [], refetch } = useQuery(
     trpc.compliance.history.queryOptions({ rules, rule, limit: SHOWN }),
   );
-  useRulePulse(undefined, () => void refetch());
+  useRuleUpdates(undefined, () => void refetch());
   return (
     <Card flush title="History" note="newest first">
       {data.length === 0 ? (

@@ -16,11 +16,11 @@ interface RuleMembersProps {
   readonly members: readonly RuleMember[];
   /** Undefined for those who may not. */
   readonly onWaive: ((what: Waived) => void) | undefined;
-  /** To see what would mend it; undefined for those who may not. */
+  /** Previews remediation; undefined without permission. */
   readonly onFix: ((what: Waived) => void) | undefined;
 }
 
-/** How each node stands with it: what was expected, and what was found. */
+/** Each node's status, with expected and actual values. */
 export function RuleMembers({ rules, rule, members, onWaive, onFix }: RuleMembersProps) {
   return (
     <Card flush title="Nodes" note={formatPlural(members.length, 'node')}>

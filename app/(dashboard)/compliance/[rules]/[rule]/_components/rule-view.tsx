@@ -9,7 +9,7 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useRulePulse } from '@/app/_lib/use-rule-pulse';
+import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import { formatDuration } from '@/common/base/duration';
 import type { RulePage } from '@/common/compliance/compliance-view';
 import { RemediateDialog } from './remediate-dialog';
@@ -33,7 +33,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
   const { data, error, refetch } = useQuery(
     trpc.compliance.rule.queryOptions(asked, { initialData: first, refetchInterval: REFRESH_MS }),
   );
-  useRulePulse(undefined, () => void refetch());
+  useRuleUpdates(undefined, () => void refetch());
   useCopyCall({ title: 'This rule', path: 'compliance.rule', type: 'query', input: asked });
   const [waived, setWaived] = useState<Waived>();
   const [mended, setMended] = useState<Waived>();

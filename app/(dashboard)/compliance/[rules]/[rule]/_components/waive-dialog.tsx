@@ -35,7 +35,7 @@ const ENDS = [
 
 const ALL_NODES = { value: '', label: 'on all nodes' };
 
-/** Somebody answers for it that a rule is not kept, and for how long. */
+/** Waives a rule, with an owner and an expiry. */
 export function WaiveDialog(props: WaiveDialogProps) {
   const { rules, rule, title, nodeId, nodeName, onDone, onClose } = props;
   const trpc = useTRPC();

@@ -14,7 +14,7 @@ interface WaiverListProps {
   readonly onEnded: () => void;
 }
 
-/** Who answers for it where it is not kept; nothing where nobody does. */
+/** A rule's waivers, if any. */
 export function WaiverList({ waivers, mayEnd, onEnded }: WaiverListProps) {
   const trpc = useTRPC();
   const end = useMutation(trpc.compliance.endWaiver.mutationOptions({ onSuccess: onEnded }));

@@ -10,7 +10,7 @@ import { Table, Th } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import { formatPlural } from '@/common/base/format';
 import type { NodeCheckRow } from '@/common/monitoring/check-view';
 import { NodeCheck } from './node-check';
@@ -38,7 +38,7 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
       },
     ),
   );
-  useCheckPulse([nodeId], () => void refetch());
+  useCheckUpdates([nodeId], () => void refetch());
   useCopyCall({
     title: 'Node checks',
     path: 'checks.onNode',

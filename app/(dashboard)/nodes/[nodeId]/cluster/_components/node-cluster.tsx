@@ -12,9 +12,9 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatCount, formatMs, formatPlural } from '@/common/base/format';
 import type { MemberEventView, MembershipEvidence } from '@/common/fleet/membership-view';
+import { AgentMemberList } from './agent-member-list';
 import { MemberEvents } from './member-events';
-import { OwnList } from './own-list';
-import { Witnesses } from './witnesses';
+import { PeerReports } from './peer-reports';
 
 const REFRESH_MS = 5_000;
 
@@ -52,9 +52,9 @@ export function NodeCluster({ first, events }: NodeClusterProps) {
       {isKnown ? (
         <>
           <OwnCard evidence={evidence} />
-          <Witnesses evidence={evidence} />
+          <PeerReports evidence={evidence} />
           <ReachedBy evidence={evidence} />
-          {evidence.own !== null && <OwnList nodeId={nodeId} />}
+          {evidence.own !== null && <AgentMemberList nodeId={nodeId} />}
         </>
       ) : (
         <NotInCluster />
@@ -122,7 +122,7 @@ function NotInCluster() {
   );
 }
 
-/** Peers whose probes it answered within a minute before they told so. */
+/** Peers that probed it successfully within a minute before their report. */
 function ReachedBy({ evidence }: { evidence: MembershipEvidence }) {
   const { reachedBy, reachedByCount } = evidence;
   if (reachedByCount === 0) return null;

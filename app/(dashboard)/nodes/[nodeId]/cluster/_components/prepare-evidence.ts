@@ -5,7 +5,7 @@ import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view
 /** What its accuser tried itself, rather than had from others. */
 export type FailedProbe = SuspicionReport & { readonly failure: 'no-answer' | 'refused' };
 
-/** Probes of a node that failed, the first on top: many who hold it for gone tell of the same. */
+/** Failed probes, oldest first, deduplicated across peers. */
 export function failedProbes(heldBy: readonly Witness[]): readonly FailedProbe[] {
   const byAccuser = new Map<string, FailedProbe>();
   for (const accusation of heldBy.flatMap(({ accusations }) => accusations)) {

@@ -96,7 +96,7 @@ export function CollectorTable({ nodeId, first, mayRun }: CollectorTableProps) {
   );
 }
 
-/** Every series with its last sample; asked for only while somebody looks into a collector. */
+/** Each series with its last sample, fetched only while a collector is expanded. */
 function useRows(nodeId: string, wanted: boolean) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;

@@ -10,7 +10,7 @@ import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useRulePulse } from '@/app/_lib/use-rule-pulse';
+import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import { RuleLink } from '@/app/(dashboard)/compliance/_components/rule-link';
 import { RULE_STATUSES } from '@/common/compliance/compliance-view';
 import type { ReportedRule, RulesDescriptor } from '@/common/compliance/reported-rules';
@@ -20,13 +20,13 @@ interface NodeRulesProps {
   readonly first: readonly RulesDescriptor[];
 }
 
-/** The rules of a node, file by file, as it told them last. */
+/** A node's last reported rules, by file. */
 export function NodeRules({ nodeId, first }: NodeRulesProps) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(
     trpc.compliance.onNode.queryOptions({ nodeId }, { initialData: [...first] }),
   );
-  useRulePulse([nodeId], () => void refetch());
+  useRuleUpdates([nodeId], () => void refetch());
   useCopyCall({
     title: 'Node compliance',
     path: 'compliance.onNode',

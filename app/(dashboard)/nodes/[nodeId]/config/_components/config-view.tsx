@@ -10,8 +10,8 @@ import { Input } from '@/app/_components/ui/input';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useCheckPulse } from '@/app/_lib/use-check-pulse';
-import { useGroupPulse } from '@/app/_lib/use-group-pulse';
+import { useCheckUpdates } from '@/app/_lib/use-check-updates';
+import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { formatPlural } from '@/common/base/format';
 import type { ReportedPackErrors } from '@/common/base/pack-descriptor';
 import type { NodeDetail } from '@/common/fleet/node';
@@ -32,8 +32,8 @@ export function ConfigView({ node, first }: ConfigViewProps) {
   const { data, error, refetch } = useQuery(
     trpc.configuration.onNode.queryOptions(query, { initialData: first }),
   );
-  useCheckPulse([node.id], () => void refetch());
-  useGroupPulse([node.id], () => void refetch());
+  useCheckUpdates([node.id], () => void refetch());
+  useGroupUpdates([node.id], () => void refetch());
   useCopyCall({
     title: 'Node configuration',
     path: 'configuration.onNode',

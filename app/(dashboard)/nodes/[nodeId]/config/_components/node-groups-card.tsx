@@ -1,7 +1,7 @@
 'use client';
 import Link from 'next/link';
 import { useState } from 'react';
-import { DetectorWhy } from '@/app/_components/explain/agent-why';
+import { DetectorDiagnosis } from '@/app/_components/explain/agent-explanation';
 import { ExplainedRow } from '@/app/_components/explain/explained-row';
 import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
@@ -10,7 +10,7 @@ import { SOURCE_LABELS } from '@/app/(dashboard)/nodes/groups/_components/source
 import { formatPlural } from '@/common/base/format';
 import { groupsInOrder, type NodeDetail } from '@/common/fleet/node';
 import type { NodeConfiguration } from '@/common/packs/configuration-view';
-import { type GroupWhy, groupsWithWhy } from './prepare-groups';
+import { type GroupWithSources, groupsWithSources } from './prepare-groups';
 
 interface NodeGroupsCardProps {
   readonly node: NodeDetail;
@@ -22,7 +22,7 @@ const COLUMNS = 4;
 /** The groups of a node, each with every reason; a rule is explained by the node itself. */
 export function NodeGroupsCard({ node, configuration }: NodeGroupsCardProps) {
   const [open, setOpen] = useState<string>();
-  const reasons = groupsWithWhy(node.groups, configuration.memberships);
+  const reasons = groupsWithSources(node.groups, configuration.memberships);
   const failing = configuration.detectors.filter(({ state }) => state === 'error');
   return (
     <Card flush title="Groups" note={formatPlural(groupsInOrder(node).length, 'group')}>
@@ -57,7 +57,7 @@ export function NodeGroupsCard({ node, configuration }: NodeGroupsCardProps) {
 
 interface GroupRowProps {
   readonly nodeId: string;
-  readonly reason: GroupWhy;
+  readonly reason: GroupWithSources;
   readonly isOpen: boolean;
   readonly onToggle: () => void;
 }
@@ -69,7 +69,7 @@ function GroupRow({ nodeId, reason, isOpen, onToggle }: GroupRowProps) {
       columns={COLUMNS}
       isOpen={isOpen}
       onToggle={detector === '' ? undefined : onToggle}
-      explanation={<DetectorWhy nodeId={nodeId} detector={detector} />}
+      explanation={<DetectorDiagnosis nodeId={nodeId} detector={detector} />}
     >
       <RowTh>
         <Link

@@ -1,9 +1,9 @@
 import type { GroupMembership } from '@/common/monitoring/detection';
 
-export interface GroupWhy extends Omit<GroupMembership, 'sinceMs'> {
-  /** Tells it apart from the other reasons. */
+export interface GroupWithSources extends Omit<GroupMembership, 'sinceMs'> {
+  /** Unique among the sources. */
   readonly key: string;
-  /** Null while the node has not told it. */
+  /** Null until the node reports it. */
   readonly sinceMs: number | null;
 }
 
@@ -11,10 +11,10 @@ export interface GroupWhy extends Omit<GroupMembership, 'sinceMs'> {
  * Every reason for every group, by group. What people gave stands at the server: what the node told
  * of it says since when, and one that people took away is gone at once.
  */
-export function groupsWithWhy(
+export function groupsWithSources(
   given: readonly string[],
   told: readonly GroupMembership[],
-): readonly GroupWhy[] {
+): readonly GroupWithSources[] {
   const people = given.map((group) => {
     const known = told.find((one) => one.source === 'given' && one.group === group);
     return { group, source: 'given' as const, detector: '', sinceMs: known?.sinceMs ?? null };

@@ -17,7 +17,7 @@ export function filterPacks(
   });
 }
 
-/** Whether somebody chose another value than the pack's own. */
+/** Whether the pack's default is overridden. */
 export function isOverridden({
   level,
   value,

@@ -13,7 +13,7 @@ interface NodeDashboardsProps {
   readonly dashboards: readonly ShownDashboard[];
 }
 
-/** Every dashboard that is for a node: by what it is, nobody has to choose them. */
+/** The dashboards that match a node's groups. */
 export function NodeDashboards({ nodeId, dashboards }: NodeDashboardsProps) {
   const [time, onTime] = useTimeRange();
   const nodeIds = useMemo(() => [nodeId], [nodeId]);

@@ -3,7 +3,7 @@ import type { FactValue } from '@/common/base/fact';
 import { factForm } from '../../_components/prepare-facts';
 
 interface FactViewProps {
-  /** Its path, which tells it apart from all others. */
+  /** Its unique path. */
   readonly name: string;
   readonly value: FactValue;
 }

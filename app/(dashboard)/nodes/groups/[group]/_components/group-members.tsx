@@ -2,7 +2,7 @@
 import { Server } from 'lucide-react';
 import Link from 'next/link';
 import { useState } from 'react';
-import { DetectorWhy } from '@/app/_components/explain/agent-why';
+import { DetectorDiagnosis } from '@/app/_components/explain/agent-explanation';
 import { ExplainedRow } from '@/app/_components/explain/explained-row';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
@@ -52,7 +52,7 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
                 }
                 explanation={
                   detector !== undefined && (
-                    <DetectorWhy nodeId={member.nodeId} detector={detector} />
+                    <DetectorDiagnosis nodeId={member.nodeId} detector={detector} />
                   )
                 }
               >

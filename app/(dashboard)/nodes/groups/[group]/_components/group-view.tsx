@@ -11,7 +11,7 @@ import { Pagination } from '@/app/_components/ui/pagination';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useGroupPulse } from '@/app/_lib/use-group-pulse';
+import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { EventIcon } from '@/app/(dashboard)/_components/event-icon';
 import { formatPlural } from '@/common/base/format';
 import type { TimelineEntry } from '@/common/fleet/timeline';
@@ -45,7 +45,7 @@ export function GroupView({ first, firstIndex }: GroupViewProps) {
       refetchInterval: REFRESH_MS,
     }),
   );
-  useGroupPulse(undefined, () => void refetch());
+  useGroupUpdates(undefined, () => void refetch());
   useCopyCall({ title: 'This group', path: 'groups.get', type: 'query', input: query });
   const why = sourcesText(data.bySource);
   return (
@@ -84,7 +84,7 @@ export function GroupView({ first, firstIndex }: GroupViewProps) {
   );
 }
 
-/** Nodes that joined or left, as the timeline tells it. */
+/** Timeline entries for nodes that joined or left. */
 function GroupChanges({ changes }: { changes: readonly TimelineEntry[] }) {
   if (changes.length === 0) {
     return (

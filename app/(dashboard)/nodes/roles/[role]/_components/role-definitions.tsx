@@ -56,7 +56,7 @@ function Definition({ definition }: { definition: RoleDefinition }) {
   );
 }
 
-/** While these have a problem, people hear of that, and not of what comes of it here. */
+/** Problems in these dependencies inhibit this role's alerts. */
 function Needs({ needs }: { needs: readonly string[] }) {
   return (
     <p className="flex flex-wrap gap-x-2 text-ink-2">

@@ -1,7 +1,7 @@
 'use client';
 import Link from 'next/link';
 import { useState } from 'react';
-import { RoleWhy } from '@/app/_components/explain/agent-why';
+import { RoleDiagnosis } from '@/app/_components/explain/agent-explanation';
 import { ExplainedRow } from '@/app/_components/explain/explained-row';
 import { Card } from '@/app/_components/ui/card';
 import { NodeStatus } from '@/app/_components/ui/node-status';
@@ -20,7 +20,7 @@ interface RoleMembersProps {
 
 const COLUMNS = 6;
 
-/** How the role does on each node; what fails stands first, with what makes it fail. */
+/** The role's health on each node, failing first. */
 export function RoleMembers({ role, members }: RoleMembersProps) {
   const [open, setOpen] = useState<string>();
   return (
@@ -57,7 +57,7 @@ function MemberRow({ role, member, isOpen, onToggle }: MemberRowProps) {
       columns={COLUMNS}
       isOpen={isOpen}
       onToggle={onToggle}
-      explanation={<RoleWhy nodeId={member.nodeId} role={role} />}
+      explanation={<RoleDiagnosis nodeId={member.nodeId} role={role} />}
     >
       <RowTh className="align-top font-medium">
         <Link
@@ -89,7 +89,7 @@ interface RoleReasonProps {
   readonly reason: string;
 }
 
-/** Why a role is not healthy on a node; the checks that it names lead to how they stand there. */
+/** Why a role is unhealthy on a node, with links to its checks. */
 function RoleReason({ nodeId, reason }: RoleReasonProps) {
   let at = 0;
   return reasonParts(reason).map(({ text, check }) => {

@@ -6,9 +6,9 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { Pagination } from '@/app/_components/ui/pagination';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useGroupPulse } from '@/app/_lib/use-group-pulse';
+import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { ROLE_MEMBERS_PAGE, type RolePage } from '@/common/monitoring/role-view';
-import { RoleSum } from '../../_components/role-status';
+import { RoleHealthSummary } from '../../_components/role-status';
 import { RoleDefinitions } from './role-definitions';
 import { RoleMembers } from './role-members';
 
@@ -37,7 +37,7 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
       refetchInterval: REFRESH_MS,
     }),
   );
-  useGroupPulse(undefined, () => void refetch());
+  useGroupUpdates(undefined, () => void refetch());
   useCopyCall({ title: 'This role', path: 'roles.get', type: 'query', input: query });
   const all = data.passing + data.failing + data.unknown + data.silent;
   return (
@@ -50,7 +50,7 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
         ]}
         note={
           <span className="flex flex-wrap items-center gap-x-3 gap-y-1">
-            <RoleSum {...data} />
+            <RoleHealthSummary {...data} />
             <span>{data.definitions[0]?.summary}</span>
           </span>
         }

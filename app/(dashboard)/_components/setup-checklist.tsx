@@ -1,0 +1,83 @@
+'use client';
+
+import { X } from 'lucide-react';
+import Link from 'next/link';
+import { useState } from 'react';
+import { IconButton } from '@/app/_components/ui/button';
+import { Card } from '@/app/_components/ui/card';
+import { StatusIcon } from '@/app/_components/ui/status';
+import { formatPlural } from '@/common/base/format';
+import { CHECKLIST_COOKIE } from './checklist-cookie';
+
+export interface SetUpProgress {
+  readonly hasChannel: boolean;
+  readonly hasMonitor: boolean;
+  readonly isDismissed: boolean;
+}
+
+/** The first-run checklist, until it is complete or dismissed. */
+export function SetupChecklist({
+  nodes,
+  hasChannel,
+  hasMonitor,
+  isDismissed,
+}: SetUpProgress & { nodes: number }) {
+  const [dismissed, setDismissed] = useState(isDismissed);
+  function dismiss(): void {
+    // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API needs HTTPS
+    document.cookie = `${CHECKLIST_COOKIE}=1; path=/; max-age=31536000; samesite=lax`;
+    setDismissed(true);
+  }
+  const steps = [
+    {
+      isDone: nodes > 0,
+      href: '/?add=true',
+      label: nodes > 0 ? 'Connect more nodes' : 'Connect a node',
+      text:
+        nodes > 0 ? `${formatPlural(nodes, 'node')} connected.` : 'One command installs the agent.',
+    },
+    {
+      isDone: hasChannel,
+      href: '/settings/channels',
+      label: 'Set up a notification channel',
+      text: 'Get alerts by mail, chat or webhook.',
+    },
+    {
+      isDone: hasMonitor,
+      href: '/monitors?add=http',
+      label: 'Create a monitor',
+      text: 'Watch a website, port or cron job.',
+    },
+  ];
+  const done = steps.filter(({ isDone }) => isDone).length;
+  if (dismissed || done === steps.length) return null;
+  return (
+    <Card
+      title="Get started"
+      note={`${done} of ${steps.length} done`}
+      actions={<IconButton label="Dismiss" icon={X} onClick={dismiss} />}
+    >
+      <ol className="grid gap-x-6 gap-y-3 lg:grid-cols-3">
+        {steps.map(({ isDone, href, label, text }) => (
+          <li key={href} className="flex gap-2.5">
+            <StatusIcon
+              kind={isDone ? 'ok' : 'pending'}
+              label={isDone ? 'Done' : 'To do'}
+              className="mt-0.5"
+            />
+            <div>
+              <Link
+                href={href}
+                prefetch={false}
+                className="touch-target font-medium text-accent hover:underline"
+              >
+                {label}
+              </Link>
+              <p className="text-ink-2">{text}</p>
+            </div>
+          </li>
+        ))}
+      </ol>
+    </Card>
+  );
+}

@@ -1,0 +1,38 @@
+import { X } from 'lucide-react';
+import { Chip } from '@/app/_components/ui/chip';
+import { ChipSet } from '@/app/_components/ui/chip-set';
+import { MatcherFields } from './matcher-fields';
+import type { SilenceErrors, SilenceFields } from './silence-form';
+
+export interface SilencePartProps {
+  readonly fields: SilenceFields;
+  readonly errors: SilenceErrors;
+  readonly onChange: (change: Partial<SilenceFields>) => void;
+}
+
+/** Which alerts are meant. */
+export function SilenceMatchers({ fields, errors, onChange }: SilencePartProps) {
+  const { nodes } = fields;
+  return (
+    <>
+      {nodes.length > 0 && (
+        <ChipSet label="Nodes">
+          {nodes.map((node) => (
+            <Chip
+              key={node.id}
+              pressed
+              onPress={() => onChange({ nodes: nodes.filter((other) => other !== node) })}
+            >
+              <span className="max-w-48 truncate">{node.name}</span>
+              <X aria-label=", remove" className="size-3.5" />
+            </Chip>
+          ))}
+        </ChipSet>
+      )}
+      <MatcherFields
+        groupLabel={nodes.length > 0 ? 'Limit to groups' : 'In groups'}
+        {...{ fields, errors, onChange }}
+      />
+    </>
+  );
+}

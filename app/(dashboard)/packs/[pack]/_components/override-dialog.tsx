@@ -1,0 +1,68 @@
+'use client';
+import { type FormEvent, useState } from 'react';
+import { Dialog } from '@/app/_components/ui/dialog';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { SelectField } from '@/app/_components/ui/select-field';
+import { TextField } from '@/app/_components/ui/text-field';
+import type { RequestedEdit } from './pack-levels';
+
+interface OverrideDialogProps {
+  readonly name: string;
+  readonly scopes: readonly string[];
+  readonly onChoose: (wanted: RequestedEdit) => void;
+  readonly onClose: () => void;
+}
+
+const NOT_SAVED = { isPending: false, error: null };
+const WAYS = [
+  { value: 'overload', label: 'Override a file' },
+  { value: 'copy', label: 'Copy to a new pack' },
+] as const;
+
+/** Which file to change, or how a copy is called; what comes of it is shown next. */
+export function OverrideDialog({ name: pack, scopes, onChoose, onClose }: OverrideDialogProps) {
+  const [way, setWay] = useState<(typeof WAYS)[number]['value']>('overload');
+  const [scope, setScope] = useState(scopes[0] ?? 'global');
+  const [word, setWord] = useState('');
+  const isCopy = way === 'copy';
+  const text = word.trim();
+
+  function submit(event: FormEvent) {
+    event.preventDefault();
+    if (isCopy) onChoose({ scope, edit: { does: 'copy', pack, name: text } });
+    else onChoose({ scope, edit: { does: 'overload', pack, ...(text !== '' && { file: text }) } });
+  }
+
+  return (
+    <Dialog title={`Customise ${pack}`} onClose={onClose}>
+      <DialogForm
+        onSubmit={submit}
+        does="Continue"
+        saving={NOT_SAVED}
+        disabled={isCopy && text === ''}
+        onCancel={onClose}
+      >
+        <SelectField label="Action" value={way} options={WAYS} onChange={setWay} />
+        <SelectField
+          label="Scope"
+          value={scope}
+          options={scopes.map((value) => ({ value, label: value }))}
+          onChange={setScope}
+        />
+        <TextField
+          label={isCopy ? 'Pack name' : 'File'}
+          name="word"
+          autoComplete="off"
+          spellCheck={false}
+          value={word}
+          hint={
+            isCopy
+              ? 'Lowercase letters, digits and hyphens.'
+              : 'For example checks/memory.yaml. Leave empty for the parameters file.'
+          }
+          onChange={({ target }) => setWord(target.value)}
+        />
+      </DialogForm>
+    </Dialog>
+  );
+}

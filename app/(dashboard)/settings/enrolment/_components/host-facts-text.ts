@@ -1,0 +1,83 @@
+import { formatBytes, formatPlural } from '@/common/base/format';
+
+/** Something by which a person recognises a machine. */
+export interface MachineFact {
+  readonly name: string;
+  readonly value: string;
+  /** From what another one that shows the same identity says. */
+  readonly differs?: boolean;
+}
+
+interface ReportedHost {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly address: string;
+  readonly machineId: string;
+  readonly bootId: string;
+  /** Reported at enrolment; see `EnrolmentFacts`. */
+  readonly facts: Readonly<Record<string, unknown>>;
+}
+
+const NOT_TOLD = 'not reported';
+
+export function factsOf(machine: ReportedHost): MachineFact[] {
+  const { nodeId, hostname, address, machineId, bootId, facts } = machine;
+  const lines = [
+    { name: 'Host name', value: hostname },
+    { name: 'Source address', value: address },
+    { name: 'Node ID', value: nodeId },
+    { name: 'Machine ID', value: machineId },
+    { name: 'Boot ID', value: bootId },
+    { name: 'System', value: textOf(facts.os) },
+    { name: 'Kernel', value: joined(' · ', facts.kernel, facts.architecture) },
+    { name: 'Hardware', value: textOf(facts.hardware) },
+    { name: 'Local addresses', value: textOf(facts.addresses) },
+    { name: 'MAC address', value: textOf(facts.mac) },
+    { name: 'Resources', value: sizeOf(facts) },
+  ];
+  return lines.map(({ name, value }) => ({ name, value: value || NOT_TOLD }));
+}
+
+function sizeOf({ cpuCount, memoryBytes }: ReportedHost['facts']): string {
+  const processors = typeof cpuCount === 'number' ? formatPlural(cpuCount, 'CPU') : '';
+  const memory = typeof memoryBytes === 'number' ? formatBytes(memoryBytes) : '';
+  return joined(', ', processors, memory);
+}
+
+function joined(separator: string, ...values: readonly unknown[]): string {
+  return values.map(textOf).filter(Boolean).join(separator);
+}
+
+/** The column is JSON: what is no text and no list of texts is not shown. */
+function textOf(value: unknown): string {
+  if (Array.isArray(value)) return joined(', ', ...value);
+  return typeof value === 'string' ? value : '';
+}
+
+/** One of those who show the same identity. */
+interface Twin {
+  readonly hostname: string;
+  readonly address: string;
+  readonly machineId: string;
+  readonly bootId: string;
+}
+
+/** What a twin says of itself, and where the others say something else. */
+export function duplicateFacts(twin: Twin, all: readonly Twin[]): MachineFact[] {
+  const compared: readonly (readonly [string, keyof Twin])[] = [
+    ['Host name', 'hostname'],
+    ['Source address', 'address'],
+    ['Machine ID', 'machineId'],
+    ['Boot ID', 'bootId'],
+  ];
+  return compared.map(([name, key]) => ({
+    name,
+    value: twin[key] || NOT_TOLD,
+    differs: all.some((other) => other[key] !== twin[key]),
+  }));
+}
+
+/** Whether the hosts report identical details. */
+export function areSame(all: readonly Twin[]): boolean {
+  return all.every((twin) => duplicateFacts(twin, all).every(({ differs }) => differs !== true));
+}

@@ -1,0 +1,128 @@
+'use client';
+import { useMutation } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
+import { useTRPC } from '@/app/_lib/trpc';
+import { formatPlural } from '@/common/base/format';
+import type { ZoneRow } from '@/common/fleet/zone';
+
+export type ZoneOperation = 'on' | 'off' | 'rotate' | 'force' | 'remove';
+
+interface ZoneOperationDialogProps {
+  readonly zone: ZoneRow;
+  readonly verb: ZoneOperation;
+  readonly onDone: () => void;
+  readonly onClose: () => void;
+}
+
+/** Before something is done with a zone. */
+export function ZoneOperationDialog({ zone, verb, onDone, onClose }: ZoneOperationDialogProps) {
+  const { name } = zone;
+  const { title, does, harmless, words } = wordsOf(verb, zone);
+  const run = useVerb(verb, name, onDone);
+  return (
+    <ConfirmDialog
+      title={title}
+      does={does}
+      harmless={harmless}
+      {...(harmless ? {} : { typedName: name })}
+      busy={run.isPending}
+      error={run.error}
+      onConfirm={run.start}
+      onClose={onClose}
+    >
+      {words}
+    </ConfirmDialog>
+  );
+}
+
+function useVerb(verb: ZoneOperation, name: string, onSuccess: () => void) {
+  const { zones } = useTRPC();
+  const gossip = useMutation(zones.switchGossip.mutationOptions({ onSuccess }));
+  const rotate = useMutation(zones.rotateKey.mutationOptions({ onSuccess }));
+  const force = useMutation(zones.forceKey.mutationOptions({ onSuccess }));
+  const remove = useMutation(zones.remove.mutationOptions({ onSuccess }));
+  const starts: Readonly<Record<ZoneOperation, () => void>> = {
+    on: () => gossip.mutate({ name, isOn: true }),
+    off: () => gossip.mutate({ name, isOn: false }),
+    rotate: () => rotate.mutate({ name }),
+    force: () => force.mutate({ name }),
+    remove: () => remove.mutate({ name }),
+  };
+  const all = [gossip, rotate, force, remove];
+  return {
+    start: starts[verb],
+    isPending: all.some(({ isPending }) => isPending),
+    error: all.find(({ error }) => error !== null)?.error?.message,
+  };
+}
+
+interface VerbWords {
+  readonly title: string;
+  readonly does: string;
+  readonly harmless: boolean;
+  readonly words: ReactNode;
+}
+
+function wordsOf(verb: ZoneOperation, zone: ZoneRow): VerbWords {
+  const { name } = zone;
+  switch (verb) {
+    case 'on':
+      return {
+        title: `Enable gossip in ${name}`,
+        does: 'Enable gossip',
+        harmless: true,
+        words: (
+          <p>
+            The server generates a key and sends it to {formatPlural(zone.nodes, 'node')} in this
+            zone. The agents then listen on UDP and TCP port 6768, accept peers that have the key,
+            and monitor each other. Local agent configuration takes precedence.
+          </p>
+        ),
+      };
+    case 'off':
+      return {
+        title: `Disable gossip in ${name}`,
+        does: 'Disable gossip',
+        harmless: false,
+        words: (
+          <p>
+            Agents discard the zone key and stop monitoring each other. Agents that reach this
+            server only through a relay stop reporting until gossip is enabled again.
+          </p>
+        ),
+      };
+    case 'rotate':
+      return {
+        title: `Rotate key for ${name}`,
+        does: 'Rotate key',
+        harmless: true,
+        words: (
+          <p>
+            The new key is sent to all reporting nodes and activated once they confirm it. The old
+            key is retired when all have switched. Gossip is not interrupted, and offline nodes
+            fetch the key when they reconnect.
+          </p>
+        ),
+      };
+    case 'force':
+      return {
+        title: `Force key rotation in ${name}`,
+        does: 'Force next step',
+        harmless: false,
+        words: (
+          <p>
+            {formatPlural(zone.change?.awaited ?? 0, 'node has', 'nodes have')} not confirmed this
+            step and will be unable to gossip until the key is fetched from this server.
+          </p>
+        ),
+      };
+    case 'remove':
+      return {
+        title: `Remove ${name}`,
+        does: 'Remove zone',
+        harmless: false,
+        words: <p>The zone key will also be deleted. Move all nodes and subzones out first.</p>,
+      };
+  }
+}

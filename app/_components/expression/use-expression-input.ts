@@ -1,0 +1,85 @@
+'use client';
+import { type KeyboardEvent, useRef, useState } from 'react';
+import { accepted, completionAt, type Suggestion, type Writing } from './prepare-completion';
+
+export interface ExpressionInputOptions {
+  readonly value: string;
+  readonly onChange: (value: string) => void;
+  readonly caret: number;
+  readonly onCaret: (caret: number) => void;
+  /** For what is written at the caret. */
+  readonly offers: readonly Suggestion[];
+  /** What Enter does; a new line without it. */
+  readonly onSubmit?: () => void;
+  /** Finds what is written at a caret; of an expression by default. */
+  readonly find?: (text: string, caret: number) => Writing | undefined;
+}
+
+/** What keys do while an expression is written: choose among offers, take one, evaluate. */
+export function useExpressionInput(props: ExpressionInputOptions) {
+  const { value, onChange, caret, onCaret, onSubmit, find = completionAt } = props;
+  const area = useRef<HTMLTextAreaElement>(null);
+  const [chosen, setChosen] = useState<number>();
+  const [isOffering, setOffering] = useState(false);
+  const offers = isOffering ? props.offers : [];
+
+  function take(index: number): void {
+    const writing = find(value, caret);
+    const offer = offers[index];
+    if (writing === undefined || offer === undefined) return;
+    const next = accepted(value, writing, offer.label);
+    onChange(next.text);
+    onCaret(next.caret);
+    setChosen(undefined);
+    setOffering(false);
+    // Once the text is there; React would put the caret at the end of it.
+    requestAnimationFrame(() => area.current?.setSelectionRange(next.caret, next.caret));
+  }
+
+  const submit =
+    onSubmit &&
+    (() => {
+      setOffering(false);
+      onSubmit();
+    });
+
+  const step = (by: number) => () => {
+    const from = chosen ?? (by > 0 ? -1 : 0);
+    setChosen((from + by + offers.length) % offers.length);
+  };
+
+  const taken = chosen === undefined ? undefined : () => take(chosen);
+  const actions: Readonly<Record<string, () => void>> = {
+    Tab: taken ?? (() => take(0)),
+    ArrowDown: step(1),
+    ArrowUp: step(-1),
+    Escape: () => setOffering(false),
+  };
+
+  /** Shift and Enter begin a line, Shift and Tab go back to the field before. */
+  function actionFor({ key, shiftKey }: KeyboardEvent): (() => void) | undefined {
+    if (shiftKey) return undefined;
+    if (key === 'Enter') return taken ?? submit;
+    return offers.length === 0 ? undefined : actions[key];
+  }
+
+  return {
+    area,
+    offers,
+    chosen,
+    take,
+    write(text: string, at: number) {
+      onChange(text);
+      onCaret(at);
+      setChosen(undefined);
+      setOffering(true);
+    },
+    leave: () => setOffering(false),
+    press(event: KeyboardEvent) {
+      const act = actionFor(event);
+      if (act === undefined) return;
+      event.preventDefault();
+      act();
+    },
+  };
+}

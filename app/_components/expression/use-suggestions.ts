@@ -1,0 +1,59 @@
+'use client';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useMemo } from 'react';
+import { useTRPC } from '@/app/_lib/trpc';
+import type { FunctionDoc } from '@/common/expression/function-table';
+import {
+  functionSuggestions,
+  pathSuggestions,
+  type Suggestion,
+  type Writing,
+} from './prepare-completion';
+
+interface SuggestionQuery {
+  readonly nodeId: string | undefined;
+  readonly pack: string;
+  readonly functions: readonly FunctionDoc[];
+  /** At the caret. */
+  readonly writing: Writing | undefined;
+}
+
+const LENGTH_MAX = 200;
+
+/** What completes the word at the caret: functions are known here, paths the node knows. */
+export function useSuggestions(wanted: SuggestionQuery): readonly Suggestion[] {
+  const { nodeId = '', pack, functions, writing } = wanted;
+  const isPath = writing?.is === 'path';
+  const trpc = useTRPC();
+  const { data } = useQuery(
+    trpc.lab.complete.queryOptions(
+      { nodeId, text: isPath ? writing.text.slice(0, LENGTH_MAX) : '', pack },
+      {
+        enabled: isPath && nodeId !== '',
+        placeholderData: keepPreviousData,
+        retry: false,
+        staleTime: 10_000,
+      },
+    ),
+  );
+  const notes = useNotes(nodeId, isPath);
+  if (writing === undefined) return [];
+  return isPath
+    ? pathSuggestions(data ?? [], writing.text, notes)
+    : functionSuggestions(functions, writing.text);
+}
+
+/** What the series of a node are, by the paths that expressions have for them. */
+function useNotes(nodeId: string, isWanted: boolean): ReadonlyMap<string, string> {
+  const trpc = useTRPC();
+  const { data } = useQuery(
+    trpc.metrics.rows.queryOptions(
+      { nodeId },
+      { enabled: isWanted && nodeId !== '', retry: false, staleTime: Number.POSITIVE_INFINITY },
+    ),
+  );
+  return useMemo(
+    () => new Map(data?.map(({ path, help }) => [`collector.${path}`, help] as const)),
+    [data],
+  );
+}
