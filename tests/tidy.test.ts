@@ -185,7 +185,7 @@ test('the clock and randomness are injected everywhere but at the edges', () => 
     // The server's clock, for all that a page renders.
     'app/layout.tsx',
     // Frames, and how much of one is left.
-    'app/_components/chart/use-in-turn.ts',
+    'app/_components/chart/use-queued-render.ts',
     // Say when they came into view: by then nothing that would hand them a clock may be left.
     'app/_components/failure.tsx',
     'app/(dashboard)/_components/waiting-for-agent.tsx',

@@ -165,19 +165,23 @@ test('the Cluster tab shows each module, and why one fails', async () => {
   await expectAccessible(page);
 });
 
-test('a DNS monitor compares the records of a real server', async () => {
+test('a DNS monitor compares the records that three nodes receive', async () => {
   const address = zone.address('web-1');
   await page.goto(`${launched.url}/monitors?add=dns`);
   await open(page.getByText('Options', { exact: true }), page.getByLabel('DNS server'));
   await page.getByLabel('Domain name').fill('web-1.node.opsbro');
   await page.getByLabel('DNS server').fill(`${address}:6766`);
+  await page.getByText('Probing nodes').click();
+  await page.getByLabel('From group').fill('shop');
+  await page.getByLabel('Number of nodes').selectOption('3');
+  await page.getByLabel('Nodes that must agree').selectOption('2');
   for (const [records, state] of [
     [address, 'Up'],
     ['127.0.0.1', 'Down'],
   ] as const) {
     await page.getByLabel('Expected records').fill(records);
     await button('Test now').click();
-    await page.getByRole('dialog').getByText(state, { exact: true }).waitFor();
+    await page.getByRole('dialog').getByText(state, { exact: true }).nth(2).waitFor();
   }
 });
 

@@ -286,7 +286,7 @@ test('a pack form rejects a foreign option, and a failing URL is deployed at onc
   await page.getByText(`127.0.0.1:${port}/pack`).first().waitFor();
 });
 
-test('a monitor warns of an expiring certificate, and a TCP monitor validates its quorum', async () => {
+test('a monitor warns of an expiring certificate, and an unnamed TCP monitor is named after its target', async () => {
   const validToMs = Date.now() + 3.5 * 86_400_000;
   const { cert, key } = await makeCertificate({ name: 'localhost', validFromMs: 0, validToMs });
   await using site = createHttpsServer({ cert, key }, (_, response) => response.end());
@@ -305,12 +305,6 @@ test('a monitor warns of an expiring certificate, and a TCP monitor validates it
 
   await dialog().getByText('TCP', { exact: true }).click();
   await dialog().getByLabel('Host and port').fill(`127.0.0.1:${port}`);
-  const quorum = dialog().getByLabel('Nodes that must agree');
-  await open(dialog().getByText('Probing nodes').first(), quorum);
-  await quorum.fill('2');
-  await button('Save').click();
-  await quorum.and(page.locator('[aria-invalid=true]')).waitFor();
-  await quorum.fill('1');
   await button('Save').click();
   await page.getByRole('heading', { name: `127.0.0.1:${port}` }).waitFor();
   await page.getByRole('region', { name: 'Status' }).getByText('Up', { exact: true }).waitFor();
@@ -322,7 +316,7 @@ test('search finds the threshold form, which disables a check for a group', asyn
   await page.keyboard.type('threshold');
   await page.getByRole('option', { name: 'Edit memory thresholds' }).click();
   await dialog().getByLabel('Apply to').selectOption({ label: 'A group' });
-  await dialog().getByLabel('Group', { exact: true }).fill('linux');
+  await dialog().getByLabel('Group', { exact: true }).selectOption('linux');
   await dialog().getByLabel('Check state').selectOption({ label: 'Disabled' });
   await button('Save').click();
   await page

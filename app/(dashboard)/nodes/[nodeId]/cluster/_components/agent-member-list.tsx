@@ -1,5 +1,6 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
+import { ScrollArea } from '@/app/_components/chart/scroll-area';
 import { MemberStatus } from '@/app/_components/membership/member-status';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
@@ -70,43 +71,47 @@ interface MemberTableProps {
 
 function MemberTable({ nodeId, members }: MemberTableProps) {
   return (
-    <Table
-      caption="Members known to this agent"
-      className="cards-on-phones max-h-[32rem] [&_tbody_tr:last-child>*]:border-b-0"
-    >
-      <thead>
-        <tr>
-          <Th>Member</Th>
-          <Th>Zone</Th>
-          <Th>State</Th>
-          <Th>Since</Th>
-          <Th numeric>Round trip</Th>
-          <Th>Last response</Th>
-        </tr>
-      </thead>
-      <tbody>
-        {members.map((member) => (
-          <tr key={member.id}>
-            <RowTh className="font-medium [overflow-wrap:anywhere]">
-              {member.name}
-              {member.id === nodeId && <span className="font-normal text-ink-3"> (this node)</span>}
-            </RowTh>
-            <Td label="Zone">{member.zone}</Td>
-            <Td label="State">
-              <MemberStatus state={member.state} />
-            </Td>
-            <Td label="Since">
-              <RelativeTime atMs={member.sinceMs} />
-            </Td>
-            <Td label="Round trip" numeric>
-              {member.roundTripMs === null ? NOT_KNOWN : formatMs(member.roundTripMs)}
-            </Td>
-            <Td label="Last response">
-              {member.heardMs === null ? NOT_KNOWN : <RelativeTime atMs={member.heardMs} />}
-            </Td>
+    <ScrollArea label="Members" className="max-h-[32rem] overflow-y-auto">
+      <Table
+        caption="Members known to this agent"
+        className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0"
+      >
+        <thead>
+          <tr>
+            <Th>Member</Th>
+            <Th>Zone</Th>
+            <Th>State</Th>
+            <Th>Since</Th>
+            <Th numeric>Round trip</Th>
+            <Th>Last response</Th>
           </tr>
-        ))}
-      </tbody>
-    </Table>
+        </thead>
+        <tbody>
+          {members.map((member) => (
+            <tr key={member.id}>
+              <RowTh className="font-medium [overflow-wrap:anywhere]">
+                {member.name}
+                {member.id === nodeId && (
+                  <span className="font-normal text-ink-3"> (this node)</span>
+                )}
+              </RowTh>
+              <Td label="Zone">{member.zone}</Td>
+              <Td label="State">
+                <MemberStatus state={member.state} />
+              </Td>
+              <Td label="Since">
+                <RelativeTime atMs={member.sinceMs} />
+              </Td>
+              <Td label="Round trip" numeric>
+                {member.roundTripMs === null ? NOT_KNOWN : formatMs(member.roundTripMs)}
+              </Td>
+              <Td label="Last response">
+                {member.heardMs === null ? NOT_KNOWN : <RelativeTime atMs={member.heardMs} />}
+              </Td>
+            </tr>
+          ))}
+        </tbody>
+      </Table>
+    </ScrollArea>
   );
 }
