@@ -36,7 +36,7 @@ const schema = z.object({
     .string()
     .regex(/^[a-z0-9.,\s-]*$/i)
     .default(''),
-  /** The address people type, where a proxy stands before the server: `https://ops.example.org`. */
+  /** The public origin behind a proxy, such as `https://ops.example.org`. */
   OPSBRO_ORIGIN: z.url({ protocol: /^https?$/ }).optional(),
   OPSBRO_LOG_LEVEL: z.enum(['debug', 'info', 'warn', 'error']).default('info'),
   /** A PostgreSQL instead of the embedded database; the name that others give it too. */
@@ -114,9 +114,9 @@ export interface ServerConfig {
   /** Whole paths of those that channels for alerts may run. */
   readonly alertPrograms: readonly string[];
   readonly retention: Retention;
-  /** Where lines of Graphite are taken in; nowhere unless somebody says so. */
+  /** The Graphite listener; off by default. */
   readonly lines: ListenAddress | undefined;
-  /** Where samples are sent on to; nowhere unless somebody says so. */
+  /** Sample forwarding; off by default. */
   readonly forward: ForwardConfig;
   /** The company's sign-in service; see `openOidc`. */
   readonly oidc: OidcSettings;

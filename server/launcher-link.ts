@@ -29,7 +29,7 @@ export type LauncherMessage =
 export interface NewAgent {
   readonly publicKey: Uint8Array<ArrayBuffer>;
   readonly hostname: string;
-  /** Empty for the one that everybody is in at first. */
+  /** Empty for the default zone. */
   readonly zone: string;
 }
 

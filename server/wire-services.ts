@@ -181,7 +181,7 @@ function startNodeWatches({
   ] as const;
 }
 
-/** Makes everything that stands on the database and hands each part what it needs. */
+/** Creates and connects all services that use the database. */
 export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const { database, clock, log } = deps;
   const bus = createBus();

@@ -11,7 +11,7 @@ export interface AgentFacts
   readonly groups: NodeGroups;
 }
 
-/** How an agent stands, for whoever asks it on its machine. */
+/** The agent's status for local clients. */
 export function agentInfo(deps: AgentDeps, { groups, ...facts }: AgentFacts): AgentInfo {
   const { config, host, uplink, version, process, store } = deps;
   return {

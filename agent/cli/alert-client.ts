@@ -34,7 +34,7 @@ const NOW: SilenceTimes = { startsMs: undefined, recurrence: null };
 /** The first of them, and how many there are. */
 export type Incidents = Pick<IncidentPage, 'rows' | 'total'>;
 
-/** Alerts, as far as whoever asks may see and change them. */
+/** Alert operations, limited to the caller's permissions. */
 export interface AlertClient {
   /** Nothing but this node is seen through it. */
   readonly isOfNode: boolean;

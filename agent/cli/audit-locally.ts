@@ -85,7 +85,7 @@ interface Place {
   readonly directory: string;
   /** Below which everything was asked for. */
   readonly path: string;
-  /** What stands for it in sentences. */
+  /** Its name in messages. */
   readonly shown: string;
 }
 

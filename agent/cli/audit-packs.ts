@@ -103,7 +103,7 @@ function isOn({ enabled }: { readonly enabled: boolean }): boolean {
   return enabled;
 }
 
-/** One that fails has no data, and whoever reads from it says so. */
+/** A failed collector has no data, which its readers report. */
 async function runIfThere(runner: CollectorRunner, name: string): Promise<void> {
   if (!runner.has(name)) return;
   try {

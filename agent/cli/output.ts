@@ -11,7 +11,7 @@ export interface Output {
   readonly isTerminal: boolean;
   /** What a terminal would obey in it is shown instead; so in all but `write`. */
   line(text?: string): void;
-  /** As it stands. */
+  /** Writes the text unchanged. */
   write(text: string): void;
   json(value: unknown): void;
   table(table: TableData): Promise<void>;

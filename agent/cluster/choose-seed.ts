@@ -1,9 +1,6 @@
 import type { DetectedMember } from './cluster-api';
 
-/**
- * Whom to join of those that were found: a relay of the own zone, else another of it, else a relay
- * of whatever zone; the same one for everybody who finds the same.
- */
+/** Chooses deterministically: a relay of this zone, another member of it, or any relay. */
 export function chooseSeed(
   found: readonly DetectedMember[],
   zone: string,

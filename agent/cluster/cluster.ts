@@ -43,8 +43,8 @@ const COMES_BACK = 'run "opsbro gossip join" or restart it to rejoin.';
 type Status = Pick<ClusterStatus, 'state' | 'reason'>;
 
 /**
- * The part of an agent that gossips: opens what its zone and its keys allow, and opens it anew when
- * those change. It never takes the agent down: what stands in its way is a reason, in a sentence.
+ * Runs gossip for the current zone and keys, and reopens it when they change. Failures become a
+ * status and never stop the agent.
  */
 export class Cluster {
   readonly #deps: ClusterDeps;
@@ -145,7 +145,10 @@ export class Cluster {
     if (this.#ownZone === '') void this.#moveTo(this.#serverZone);
   }
 
-  /** The zone that somebody on this machine says. @returns when it gossips there, or is refused */
+  /**
+   * Sets the zone locally.
+   * @returns when gossip runs there or has failed
+   */
   setZone(zone: string): Promise<void> {
     this.#ownZone = zone;
     return this.#moveTo(zone);

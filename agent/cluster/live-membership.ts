@@ -38,9 +38,9 @@ const PROFILES: Record<GossipChoice['profile'], GossipConfig> = {
   local: LOCAL,
 };
 
-/** Results of checks come many a second; their counts on the card need not. */
+/** Limits how often check results update the metadata. */
 const FACTS_EVERY_MS = 1_000;
-/** Whoever has just started does not know yet who speaks for the zone. */
+/** A new member needs time to learn the current relays. */
 const ELECT_AFTER_MS = 5_000;
 /** A machine's addresses and the names of seeds are looked at again. */
 const LOOK_EVERY_MS = 60_000;

@@ -29,7 +29,7 @@ export interface LocalPlacement {
   readonly isElected: boolean;
 }
 
-/** The card of this agent, as far as the protocol does not know it by itself. */
+/** The metadata fields that come from outside the gossip protocol. */
 export function metadataFacts(
   own: LocalMetadata,
   { zone, addresses, relay, isElected }: LocalPlacement,

@@ -5,9 +5,9 @@ import { writeFileAtomic } from '@/common/node/atomic-file';
 import { newPrivateKey, type Signer, signerOf } from '@/common/node/ed25519';
 
 /**
- * The key that may say of any member of a zone that it left, made unless the file has it already. It
- * belongs on no node: whoever has it may send all of them away.
- * @returns its public half, raw @throws {AppError} INVALID when the file holds something else
+ * Reads or creates the key that can evict any member. It should not be stored on a node.
+ * @returns the raw public key
+ * @throws {AppError} INVALID if the file is not a key
  */
 export function openMasterKey(path: string): Uint8Array {
   if (existsSync(path)) return readMasterKey(path, '').publicKey;

@@ -23,7 +23,7 @@ export function originalNode({ card, state, sinceMs }: MemberView) {
     zone: card.zone,
     is_proxy: card.isRelay,
     services: Object.fromEntries(card.roles.map((role) => [role, {}])),
-    // The original names each check; a card here counts them.
+    // The original lists each check; our metadata has only counts.
     checks: Object.fromEntries(
       Object.entries(STATE_IDS).flatMap(([name, stateId]) =>
         card.checks[name as keyof typeof STATE_IDS] === 0 ? [] : [[name, { state_id: stateId }]],

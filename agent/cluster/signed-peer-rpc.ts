@@ -35,8 +35,8 @@ const encodedRequest = z.object({
 const WRITERS_MAX = 4_096;
 
 /**
- * Letters under the key of whoever writes them: with that of the zone anybody could write in the name
- * of others. Each is taken once, and by the one run that it was written to.
+ * Peer requests signed with the sender's key, because the zone key allows impersonation. Each is
+ * accepted once, and only by the addressed run.
  */
 export class SignedPeerRpc implements PeerRpc {
   readonly #deps: SignedPeerRpcDeps;

@@ -137,7 +137,7 @@ function stored({ news, left, state, sinceMs }: RememberedMember): z.input<typeo
   return { news: textOf(news), state, sinceMs, left: left && textOf(left) };
 }
 
-/** Who signed it is looked at by whoever takes it in, as if it came over the wire. */
+/** The signature is verified later, as for received broadcasts. */
 function remembered(entry: unknown): RememberedMember | undefined {
   const { data } = storedMember.safeParse(entry);
   if (data === undefined) return undefined;

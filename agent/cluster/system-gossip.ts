@@ -44,7 +44,7 @@ async function openWire(system: SystemGossip, options: WireOptions): Promise<Wir
     return !missed.includes(zone);
   };
   reloadKeys();
-  // Drawn anew for each opening: two of them with one epoch would seal with the same nonces.
+  // Each opening needs a new epoch, or nonces would repeat.
   const epoch = new BootEpoch(dataDirectory, clock);
   // It may have another key than when the agent started.
   const identity = openIdentity(dataDirectory);

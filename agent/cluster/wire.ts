@@ -17,7 +17,7 @@ export interface Wire {
   readonly tunnels: TunnelWire;
   /** Questions between parts of agents. */
   readonly letters: PeerRpc;
-  /** What this agent says to whoever looks for others on the network. */
+  /** Sets this agent's discovery response. */
   announce(self: () => Omit<DetectedMember, 'address'>): void;
   /**
    * Reloads the zone's keyring.

@@ -14,7 +14,7 @@ const description = z.object({
   'sub-zones': z.array(zoneName).max(FILES_MAX).nullish(),
 });
 
-/** In the form of the original the same stands below `zone`. */
+/** The original nests the same fields under `zone`. */
 const file = z.union([description, z.object({ zone: description }).transform(({ zone }) => zone)]);
 
 /** Zones that files describe, and what is wrong with those that could not be read. */
@@ -25,9 +25,9 @@ export interface ZoneFiles {
 }
 
 /**
- * The zones of agents without a server: `<zone>.yaml` with `name` and `sub-zones`. A zone stands in
- * the one that names it among its sub zones; of two that do, in the first by name of the file.
- * @param directory none is no zone
+ * Reads zones without a server from `<zone>.yaml`, with `name` and `sub-zones`. If two list the
+ * same subzone, the first by file name is its parent.
+ * @param directory may be missing
  */
 export function readZoneFiles(directory: string): ZoneFiles {
   const faults: string[] = [];

@@ -2,7 +2,10 @@ import type { FactValue } from '@/common/base/fact';
 import type { SeriesDescription } from '@/common/base/metric';
 import type { CollectorReport, CollectorRunner } from './runner';
 
-/** How a collector stands, with its last good data. @throws {AppError} NOT_FOUND */
+/**
+ * A collector's status and last good data.
+ * @throws {AppError} NOT_FOUND
+ */
 export function collectorDetail(runner: CollectorRunner, name: string): CollectorDetail {
   const report = runner.report(name);
   const data = runner.tree(name);

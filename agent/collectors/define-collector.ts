@@ -8,7 +8,7 @@ export interface NotEligible {
   readonly reason: string;
 }
 
-/** It could run if somebody configured it; `fix` says what to write where. */
+/** The collector needs configuration, which `fix` describes. */
 export interface MissingConfiguration {
   readonly kind: 'missing-configuration';
   readonly reason: string;

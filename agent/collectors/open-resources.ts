@@ -4,8 +4,8 @@ export interface Closable {
 }
 
 /**
- * Gives what is kept open under `key`, and opens it when that is not there yet. A collector keeps one
- * thing at a time: another key closes the one before, so that a port is free when it is opened anew.
+ * Returns the resource for `key`, opening it if needed. A collector has one at a time: a new key
+ * closes the previous resource first, which frees its port.
  */
 export type Keep = <Thing extends Closable>(
   key: string,

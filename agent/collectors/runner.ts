@@ -296,7 +296,7 @@ function noParameter(name: string): never {
   throw new Error(`Parameter ${name} not found: the collector could not be loaded.`);
 }
 
-/** Stands for a collector that could not be loaded, so that it is seen. It never runs. */
+/** Makes a collector that failed to load visible. It never runs. */
 function placeholder({ name, pack }: BrokenCollector) {
   return {
     name,

@@ -1,6 +1,6 @@
 /**
- * What a collector promises to return, written before the code that returns it: a tree whose leaves
- * are metrics (numbers with a unit, kept as series) and facts (what is known, kept as it stands now).
+ * A collector's declared output: a tree of metrics (numbers with a unit, stored as series) and
+ * facts (current values only).
  */
 import type { FactValue } from '@/common/base/fact';
 import type { MetricKind, Unit } from '@/common/base/metric';
@@ -88,7 +88,7 @@ export function open<const S extends Shape>(
 
 /** Series that others name, who send them to this machine. Their names begin with the path of this place. */
 export interface Received {
-  /** What holds now, one sample of each series: seen by expressions and by whoever looks. */
+  /** The current sample of each series, for expressions and display. */
   readonly standing: readonly Sample[];
   /** What is new since the run before, and so becomes history; perhaps several moments of a series. */
   readonly news: readonly Sample[];

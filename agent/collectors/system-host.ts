@@ -64,7 +64,7 @@ const SEARCH_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 
 const TEXT_BYTES_MAX = 4 * 1024 * 1024;
 
-/** Never waits for the other end of a pipe that somebody put where a file should be. */
+/** Non-blocking, in case the path is a FIFO. */
 const OPEN_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 
 /**

@@ -1,7 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 
-/** Whoever asks may send any name; comparing a long one with all the others is work for nothing. */
+/** Longer names are not worth a spelling suggestion. */
 const NAME_LENGTH_MAX = 64;
 
 /** NOT_FOUND, with the name that was probably meant, else with all of them. */

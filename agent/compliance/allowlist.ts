@@ -24,10 +24,10 @@ const ceilingForm = z.strictObject({
   exec: words,
 });
 
-/** What rules may cause on this machine, whoever wrote them. */
+/** The changes that any rule may make on this host. */
 export type Allowlist = z.output<typeof ceilingForm>;
 
-/** Without a word of whoever owns the machine, rules look and change nothing. */
+/** By default, rules only audit. */
 export const AUDIT_ONLY: Allowlist = { enforce: [], files: [], exec: [] };
 
 const OTHERS_MAY_WRITE = 0o022;

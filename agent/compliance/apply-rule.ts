@@ -19,7 +19,7 @@ import type { RunView } from './run-view';
 export type RuleOutcome = Pick<RuleResult, 'state' | 'reason' | 'differences' | 'changes'>;
 
 export interface ApplyContext {
-  /** The file of rules with the rule's name, for whoever asks what changed something. */
+  /** The rule file and rule name, for the change journal. */
   readonly author: string;
   readonly mode: ComplianceMode;
   /** Why it is an audit, though its file says otherwise. */

@@ -10,9 +10,9 @@ export interface BackUpDeps {
 }
 
 /**
- * Keeps what a change replaces, so that it can come back.
- * @param folder for what is too large for the journal, or no text
- * @throws {AppError} CONFLICT when something else stands there than the rule saw
+ * Backs up what a change replaces.
+ * @param folder for binary content or content too large for the journal
+ * @throws {AppError} CONFLICT if it changed since inspection
  */
 export async function backUp(
   change: KnownChange,

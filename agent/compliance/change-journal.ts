@@ -8,7 +8,7 @@ import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import type { FileHash, KnownChange, Rights } from './change';
 import { FileBackups } from './file-backups';
 
-/** What stood in a place before a change. */
+/** A path's state before a change. */
 export type Before =
   | { readonly is: 'nothing' }
   | { readonly is: 'file'; readonly content: string; readonly rights: Rights }
@@ -49,7 +49,7 @@ export const UNDO = 'undo ';
 
 /** The end of the name of a change that is under way, or was when the agent ended. */
 const BEGUN = '.begun';
-/** Longer than a change takes until it stands here. */
+/** Longer than any change takes to reach the journal. */
 const PREPARED_MS = 86_400_000;
 
 /**

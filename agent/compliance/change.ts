@@ -11,18 +11,17 @@ export interface FileChange {
   readonly is: 'file';
   readonly path: string;
   readonly content: string;
-  /** What the rule saw there; null for nothing. Whatever else stands there by now is left alone. */
+  /** The inspected state, or null if absent. A different state is left alone. */
   readonly was: string | null;
   /** One that is replaced keeps what is left out here. */
   readonly rights: Rights;
-  /** Others than these were given by somebody since, and are left alone; any will do without it. */
+  /** The inspected permissions. If set, different ones are left alone. */
   readonly wasRights?: Rights;
   /**
-   * A program that has to approve of the new text before it takes its place, as `sshd -t` does;
-   * `{file}` among its words stands for the path of that text.
+   * A command that validates the new content, such as `sshd -t`. `{file}` is replaced by its path.
    */
   readonly check?: readonly string[];
-  /** The words of that program are those of whoever wrote the rule, see `CommandChange`. */
+  /** The command comes from the rule's author; see `CommandChange`. */
   readonly isFree?: boolean;
 }
 
@@ -31,7 +30,7 @@ export interface RightsChange {
   readonly is: 'rights';
   readonly path: string;
   readonly rights: Rights;
-  /** No file that somebody puts in its place gets them: with 2775 it would run as the group. */
+  /** Prevents applying the mode to a substituted file, which 2775 would make setgid. */
   readonly isDirectory?: boolean;
   /** See `FileChange`. */
   readonly wasRights?: Rights;
@@ -48,7 +47,7 @@ export interface LinkChange {
   readonly is: 'link';
   readonly path: string;
   readonly target: string;
-  /** Where it pointed; null where nothing stood. */
+  /** The previous target; null if absent. */
   readonly was: string | null;
 }
 
@@ -73,7 +72,7 @@ export interface DownloadChange {
   readonly url: string;
   /** None for what TLS alone vouches for. */
   readonly hash?: FileHash | undefined;
-  /** What the rule saw there; null for nothing. Whatever else stands there by now is left alone. */
+  /** The inspected state, or null if absent. A different state is left alone. */
   readonly was: FileHash | null;
   readonly rights: Rights;
   /** See `FileChange`. */
@@ -103,7 +102,7 @@ export interface TreeChange {
   readonly parts: readonly FilesChange[];
 }
 
-/** Stands among the words of a command for the directory that it writes to. */
+/** The placeholder for a command's output directory. */
 export const TARGET = '{target}';
 
 /** A program of the machine changes what no file alone is. */
@@ -124,7 +123,7 @@ export interface CommandChange {
   readonly interrupts?: boolean;
   /** What else it stops: `service b` of `systemctl restart a b`. */
   readonly alsoStops?: readonly string[];
-  /** Its words are those of whoever wrote the rule: the machine's owner has to allow them one by one. */
+  /** The command comes from the rule's author and must be allowlisted individually. */
   readonly isFree?: boolean;
   /**
    * Activates earlier file changes. Inspection cannot detect it, so it stays pending until it has

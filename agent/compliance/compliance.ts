@@ -161,9 +161,9 @@ export class Compliance {
   }
 
   /**
-   * Runs a file of rules now. The original's, whose condition keeps them from everybody, are meant for
-   * this machine from then on; not where all files are looked at in turn, as by `compliance check`.
-   * @param name `linux.passwd`, or `passwd` where no other pack has one
+   * Runs a rule file now. This also activates an original-format file that applies to no host,
+   * except in bulk runs such as `compliance check`.
+   * @param name `linux.passwd`, or `passwd` if unique
    * @throws {AppError} NOT_FOUND
    */
   async run(name: string): Promise<ComplianceReport> {

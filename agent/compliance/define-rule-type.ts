@@ -34,7 +34,7 @@ export interface RuleType<Parameters = unknown> {
 
 /** A kind of rule is one file: its parameters, and a look at the machine. */
 export function defineRuleType<Parameters>(type: RuleType<Parameters>): RuleType {
-  // Whoever calls `inspect` has parsed the parameters with the schema beside it.
+  // Callers of `inspect` have parsed the parameters with this schema.
   return {
     ...type,
     inspect: (wanted, machine) =>

@@ -97,8 +97,8 @@ export class Enforcer {
   }
 
   /**
-   * Takes a change back, for a person who asks for it.
-   * @throws {AppError} NOT_FOUND; CONFLICT when something else stands there by now
+   * Reverts a change on request.
+   * @throws {AppError} NOT_FOUND; CONFLICT if the target has changed since
    */
   async undo(id: string): Promise<string> {
     const { pause, journal } = this.#deps;
@@ -113,8 +113,8 @@ export class Enforcer {
   }
 
   /**
-   * Takes a change back since its rule is gone, with no more rights than the rule had.
-   * @throws {AppError} CONFLICT when something else stands there by now, and for what has no way back
+   * Reverts a removed rule's change, with that rule's permissions.
+   * @throws {AppError} CONFLICT if the target has changed or the change is irreversible
    */
   async takeBack(entry: JournalEntry): Promise<Enforced> {
     const { pause, ceiling } = this.#deps;

@@ -35,7 +35,7 @@ export class FollowUps {
     return this.#due.has(rule);
   }
 
-  /** With what is due, unless it has that anew or the rule wants something else by now. */
+  /** Adds pending commands, unless the finding has them or the rule has changed. */
   addedTo(finding: Finding, author: ChangeAuthor): Finding {
     const due = this.#due.get(author.rule);
     if (due?.wanted !== wantedBy(author) || finding.changes.some(isFollowUp)) return finding;

@@ -5,7 +5,7 @@ import type { FileReader } from './files/file-reader';
 const MAY_OTHERS_READ = 0o004;
 const MAY_OTHERS_ENTER = 0o001;
 
-/** Whether a change shows text that not everybody on the machine may read, before it or after it. */
+/** Whether the old or new content is not world-readable. */
 export async function isPrivate(change: Change, files: FileReader): Promise<boolean> {
   if (change.is !== 'file' && change.is !== 'remove') return false;
   const will = change.is === 'file' ? change.rights.mode : undefined;

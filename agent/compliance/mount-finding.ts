@@ -76,7 +76,7 @@ async function liveFinding(
   }
   if (source === undefined) return differing('not mounted', 'mounted', unmount);
   const [device = '', , type, options = ''] = mounted;
-  // It is mounted once somebody looks into it.
+  // It is mounted on first access.
   if (type === 'autofs') return { commands: [] };
   if (
     (source.type === 'tmpfs' && type !== 'tmpfs') ||

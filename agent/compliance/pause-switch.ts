@@ -5,7 +5,7 @@ import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 export interface PauseSwitchDeps {
   /** Where a pause is kept over restarts. */
   readonly path: string;
-  /** A file of whoever owns the machine; while it is there nothing is changed, whatever anybody says. */
+  /** While this file exists, nothing is changed, regardless of other settings. */
   readonly forcePath: string;
   /** Why the whole fleet is paused. Neither that nor a pause of this machine lifts the other. */
   readonly fleet: () => string | undefined;

@@ -11,7 +11,7 @@ type Make = Pick<Enforcer, 'make'>;
 
 export interface PendingCommandsDeps {
   readonly log: Log;
-  /** What is due stands in this file too, since the agent may end before it has run. */
+  /** Persists pending commands across restarts. */
   readonly path: string;
 }
 
@@ -38,8 +38,8 @@ export class PendingCommands {
   }
 
   /**
-   * Before the change: whoever ended the agent right after it would leave a service with its former file.
-   * @returns takes it back, for a change that was not made after all
+   * Call before the change, so that a crash cannot skip the reload.
+   * @returns a function that cancels it if the change fails
    */
   owe(rule: string, commands: Commands): () => void {
     if (commands.length === 0) return () => undefined;

@@ -107,7 +107,7 @@ export class RemediationLoops {
     const rules = [...this.#runs].filter(([rule]) => this.#remediationsOf(rule, object) > 1);
     const versions = Object.fromEntries(rules.map(([rule, { version }]) => [rule, version]));
     this.#loops.set(object, { sinceMs, versions });
-    // After the end of the fight they begin anew.
+    // Counting restarts after a loop is cleared.
     for (const [rule, { version, mended }] of rules) {
       const others = mended.map((each) => each.filter((one) => one !== object));
       this.#runs.set(rule, { version, mended: others });

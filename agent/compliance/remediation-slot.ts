@@ -14,9 +14,8 @@ export interface RemediationSlotDeps {
 }
 
 /**
- * When this node may begin to change itself, so that a cluster never does so as a whole. Nobody is
- * asked: everybody counts the same members in the same order, and looks at the clock. Those that are
- * gone count too, so that a network in two halves has the turns of the whole one.
+ * Staggers remediation across a cluster without coordination, using the member order and the clock.
+ * Dead members count too, so that partitions keep the same slots.
  */
 export class RemediationSlot {
   readonly #deps: RemediationSlotDeps;

@@ -30,7 +30,7 @@ export interface RuleStateStoreDeps {
   readonly path: string;
 }
 
-/** How rules stood when the agent ended, and what happened to them: one file, replaced as a whole. */
+/** Persists rule status and events in one atomically replaced file. */
 export class RuleStateStore {
   readonly #deps: RuleStateStoreDeps;
   readonly #reports: Map<string, Kept>;

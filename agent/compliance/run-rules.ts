@@ -97,7 +97,7 @@ export class RunRules {
   }
 }
 
-/** Nothing is held open while the machine is changed, and whatever is asked after it is read anew. */
+/** Releases handles and cached reads before each change. */
 function forgetting(machine: RunView, enforcer: RunRulesDeps['enforcer']) {
   const make: Enforcer['make'] = async (...change) => {
     await machine.forget();

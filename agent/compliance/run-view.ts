@@ -18,8 +18,8 @@ export interface RunViewDeps {
 const KEPT_MS = 1_000;
 
 /**
- * The machine as the rules of one run see it. What many of them ask is read once: users and groups, the
- * list of packages, and the way to a directory. Whoever is about to change something forgets it first.
+ * A cached view of the host for one run: accounts, packages and directory handles. It must be
+ * cleared before a change.
  */
 export class RunView implements MachineView, AsyncDisposable {
   readonly files: FileReader;
@@ -57,7 +57,7 @@ export class RunView implements MachineView, AsyncDisposable {
     return this.#packages;
   }
 
-  /** Whatever is asked from now on is read anew. Not while a rule looks. */
+  /** Clears the cache. Do not call it during an inspection. */
   async forget(): Promise<void> {
     this.#sinceMs = this.#deps.clock.nowMs();
     this.#accounts = undefined;

@@ -7,7 +7,7 @@ import { undoOfFile } from './undo-change';
 
 type Writer = Pick<FileWriter, 'apply' | 'rollBack'>;
 
-/** The parts of a change, each with what stood there before. */
+/** A part of a change, with its previous state. */
 type Part = readonly [change: FilesChange, before: Before];
 
 export function partsOf({ change, before }: Pick<JournalEntry, 'change' | 'before'>): Part[] {
@@ -35,7 +35,7 @@ export async function applyParts(
   }
 }
 
-/** The last one first; what was not made, or is somebody else's by now, stays as it is. */
+/** Reverts in reverse order, skipping parts that were not applied or have changed since. */
 export async function rollBackParts(
   parts: readonly Part[],
   writer: Writer,
@@ -50,7 +50,7 @@ export async function rollBackParts(
   }
 }
 
-/** Somebody put files of their own into a directory that would go. */
+/** The directory to remove contains other files. */
 function isStillUsed(change: FilesChange, error: unknown): boolean {
   const isDirectory = change.is === 'remove' && change.was.is === 'directory';
   return isDirectory && error instanceof Error && hasErrno(error.cause, 'ENOTEMPTY');

@@ -36,7 +36,7 @@ function removalOf(change: FilesChange): FilesChange {
   return { is: 'remove', path, was: { is: 'fetched', hash: fetchedHash(change) } };
 }
 
-/** What stood there comes back. */
+/** Restores the previous state. */
 function restored(
   change: FilesChange,
   before: Exclude<Before, { is: 'nothing' | 'parts' }>,

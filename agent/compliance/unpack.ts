@@ -19,11 +19,11 @@ export interface UnpackDeps {
 }
 
 /**
- * Unpacks an archive where nobody else can reach: a program that unpacked in its directory could be led
- * elsewhere by whoever may write there.
- * @param folder gains what was unpacked, which has to stay until the change is made
- * @returns what has to change for all of it to be in its place
- * @throws {AppError} INVALID with what the program said
+ * Unpacks into a private directory, because other writers could redirect an unpacker at the
+ * destination.
+ * @param folder receives the files, and must remain until the change is applied
+ * @returns the changes that install them
+ * @throws {AppError} INVALID with the program's output
  */
 export async function unpack(
   { path, archive }: UnpackChange,

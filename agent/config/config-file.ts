@@ -113,7 +113,7 @@ export class ConfigFile {
     } catch (cause) {
       this.#document = before;
       if (cause instanceof ConfigError) throw cause;
-      // Something else stands where keys with values should be.
+      // A mapping was expected.
       throw new ConfigError(`${this.path}: ${messageOf(cause)}.`, { cause });
     }
   }

@@ -25,8 +25,8 @@ const MEBIBYTE = 1_048_576;
 const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const satisfies LogLevel[];
 
 /**
- * What is answered when the server asks. `checks`: why checks, detectors and roles are as they are, and
- * to run checks and collectors now; `all`: expressions that somebody writes, too.
+ * Permitted server requests. `checks`: explain checks, detectors and roles, and run checks and
+ * collectors; `all`: also user-written expressions.
  */
 const ANSWERS = ['all', 'checks', 'none'] as const;
 
@@ -132,7 +132,7 @@ export interface AgentConfig extends ModuleConfig {
   >;
   readonly outbox: { readonly bytes: number; readonly ageMs: number };
   readonly store: { readonly enabled: boolean; readonly bytes: number };
-  /** Whose writes to the key-value store count besides its own; everybody's where it names nobody. */
+  /** Other nodes whose key-value writes are accepted; empty accepts all. */
   readonly kv: { readonly writers: readonly string[] };
 }
 

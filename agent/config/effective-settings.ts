@@ -18,8 +18,7 @@ export interface EffectiveSetting {
 }
 
 /**
- * Every setting with the value that holds, and who says so; of single collectors those that
- * somebody has set.
+ * Each setting's effective value and source. Per-collector settings appear only if set.
  * @throws {ConfigError} as `loadConfig`
  */
 export function effectiveSettings(inputs: ConfigInputs): EffectiveSetting[] {
@@ -63,7 +62,7 @@ const FIXED_DEFAULTS: Readonly<Record<string, string | null>> = {
   'nagios.interval': '30s',
 };
 
-/** As somebody would write it. */
+/** The default in configuration syntax. */
 function defaultText(config: AgentConfig, parameter: string): unknown {
   if (parameter === 'packs') return config.packsDirectory;
   if (parameter === 'outbox.maxBytes') return `${config.outbox.bytes / 2 ** 20}MiB`;

@@ -36,7 +36,7 @@ function readConfigFile(path: string): string {
   }
 }
 
-/** Where the key stands in the file, or the nearest one around it. */
+/** The offset of a key or its nearest ancestor. */
 function offsetOf(root: unknown, keys: readonly PropertyKey[]): number | undefined {
   let node = root;
   let offset: number | undefined;

@@ -33,7 +33,7 @@ export interface ChunkFileSpan {
   readonly toMs: number;
 }
 
-/** What stands behind the chunks. */
+/** The trailer after the chunks. */
 export function endOf(entries: readonly ChunkEntry[], { fromMs, toMs }: ChunkFileSpan): Buffer {
   const indexBytes = entries.length * ENTRY_BYTES;
   const end = Buffer.alloc(indexBytes + FOOT_BYTES);

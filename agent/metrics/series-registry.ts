@@ -10,7 +10,7 @@ import { fsyncDirectory, hasErrno } from '@/common/node/atomic-file';
 const SILENT_MS = 3_600_000;
 const LOOK_AGAIN_MS = 60_000;
 
-/** A series with the number that stands for it in the files of samples, for ever. */
+/** A series with its permanent ID in the sample files. */
 export interface StoredSeries {
   readonly id: number;
   readonly series: SeriesDescription;
@@ -24,8 +24,8 @@ interface Entry {
 }
 
 /**
- * Which number stands for which series, in a file that is appended to, and written anew when some
- * are forgotten. A collector that gives the same description object from run to run costs one look-up a sample.
+ * Maps IDs to series in an append-only file that is compacted after removals. Reusing a description
+ * object costs one lookup per sample.
  */
 export class SeriesRegistry {
   readonly #path: string;
@@ -77,7 +77,7 @@ export class SeriesRegistry {
     return this.#unsaved.length === 0;
   }
 
-  /** A sample is written after this, so that no number ever stands for two series. */
+  /** Call before writing samples, so that an ID is never reused. */
   async save(): Promise<void> {
     const fresh = this.#unsaved;
     const staleCount = this.#staleCount;

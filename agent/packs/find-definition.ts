@@ -1,17 +1,17 @@
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 
-/** Characters of a name that somebody asked for which an answer repeats. */
+/** The maximum length of a requested name in a response. */
 const NAME_LENGTH = 60;
 const NAMES_MAX = 50;
 
 /**
- * One of the definitions that are in force.
- * @param entries by id: the pack and the file
+ * Finds an active definition.
+ * @param entries by ID (pack and file)
  * @param noun such as `check`
- * @param name `linux.memory`, or `memory` where no other pack has one that is likely meant
- * @param isLikely whether somebody who does not name the pack may mean this one
- * @throws {AppError} NOT_FOUND with the id that was probably meant, or with all that may be
+ * @param name `linux.memory`, or `memory` if unambiguous
+ * @param isLikely whether an unqualified name may mean this entry
+ * @throws {AppError} NOT_FOUND with suggestions
  */
 export function findDefinition<Entry>(
   entries: ReadonlyMap<string, Entry>,

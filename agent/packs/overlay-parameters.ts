@@ -48,7 +48,7 @@ export function overlayParameters(
   return { parameters, faults };
 }
 
-/** Whoever could name programs from afar could do everything on this machine. */
+/** Naming programs remotely would give full control of this host. */
 function withoutPrograms(
   entries: readonly ParameterEntry[],
   known: ReadonlyMap<string, ParameterDefinition>,

@@ -33,8 +33,8 @@ export function overloadLocation(
 }
 
 /**
- * Writes a file of an overload, whole or not at all. Directories that are missing are made.
- * @throws {AppError} FORBIDDEN when a link stands in its way
+ * Writes an override file atomically and creates missing directories.
+ * @throws {AppError} FORBIDDEN if the path contains a link
  */
 export function writeOverload({ root }: OverloadLocation, path: string, text: string): void {
   mkdirSync(root, { recursive: true, mode: 0o700 });

@@ -29,9 +29,8 @@ export function overloadFile(pack: Pack, file: string, place: OverloadLocation):
 }
 
 /**
- * Begins an overload: a file that names every parameter with its help and present value, none of
- * them in force until somebody takes its # away.
- * @throws {AppError} CONFLICT when there is one already
+ * Creates an override file with every parameter, its help and its value commented out.
+ * @throws {AppError} CONFLICT if it exists
  */
 export function beginOverload(pack: Pack, place: OverloadLocation): string {
   const title = `Parameters of the pack ${pack.name} at the level ${place.level}`;

@@ -42,7 +42,7 @@ export interface PackDirectoryAt {
   readonly path: string;
 }
 
-/** A definition that is in force, as its file says it. Whoever it belongs to gives it a meaning. */
+/** An active definition, parsed but not yet interpreted. */
 export interface PackFile {
   readonly kind: PackFileKind;
   readonly pack: string;
@@ -52,17 +52,17 @@ export interface PackFile {
   readonly level: PackLevel;
   /** The word above the definition in the original's form (`check`, `service`, `detector`). */
   readonly root: string | undefined;
-  /** What stands in the file (below `root`), without the key `enabled`. */
+  /** The content below `root`, without `enabled`. */
   readonly document: unknown;
   /** `false` in the file switches it off. */
   readonly enabled: boolean;
-  /** Where the value at `keys` of `document` stands: `/…/memory.yaml:3:7`. */
+  /** The location of `keys` in `document`, such as `/…/memory.yaml:3:7`. */
   at(keys: readonly PropertyKey[]): string;
-  /** The files of weaker levels that it stands before, the strongest first. */
+  /** The files that it overrides, highest level first. */
   readonly hides: readonly PackFilePlace[];
 }
 
-/** What whoever compiles a definition needs of its file. */
+/** The parts of a file needed to compile a definition. */
 export type DefinitionFile = Pick<
   PackFile,
   'name' | 'pack' | 'path' | 'level' | 'root' | 'document' | 'at'

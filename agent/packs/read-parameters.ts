@@ -109,7 +109,7 @@ function unknownParameter(
   return `${name} is not a parameter of the pack ${pack}; ${didYouMean(name, [...known.keys()])}.`;
 }
 
-/** A secret stands in no message. */
+/** Secrets never appear in messages. */
 function foundIn({ secret }: ParameterDefinition, said: unknown): string {
   return secret === true
     ? 'something else'

@@ -3,10 +3,10 @@ import { nearest } from '@/common/base/nearest';
 import { redactValue } from '@/common/base/redact';
 
 /**
- * What a document has wrong, against its schema.
- * @param at where a key of the document stands: `/…/pack.yaml:3:1`
- * @param name how the document is called in its file, when it is a part of it
- * @returns one sentence: place, key, what was found, what was expected; `undefined` when it fits
+ * Validates a document against its schema.
+ * @param at locates a key, such as `/…/pack.yaml:3:1`
+ * @param name the document's key, if it is part of a file
+ * @returns the location, key, found and expected value; `undefined` if valid
  */
 export function schemaError(
   schema: z.ZodType,

@@ -20,7 +20,7 @@ export function withLocation<Made>(
   }
 }
 
-/** What is wrong with a file, as whoever compiles it says it. */
+/** A file's compile error, if any. */
 export function errorOf(compile: () => unknown): string | undefined {
   try {
     compile();

@@ -5,7 +5,7 @@ import { parseYaml } from '@/common/base/parse-yaml';
 /** A YAML file that could be read. */
 export interface YamlText {
   readonly value: unknown;
-  /** Where the key stands, or the nearest one around it: `/…/pack.yaml:3:1`. */
+  /** The location of a key or its nearest ancestor, such as `/…/pack.yaml:3:1`. */
   at(keys: readonly PropertyKey[]): string;
   /** The comment above a key, as the original documents its parameters; empty without one. */
   commentAbove(key: string): string;
@@ -27,7 +27,7 @@ type YamlVersion = '1.1' | '1.2';
  */
 export function readYaml(path: string, text: string, version: YamlVersion = '1.2'): YamlText {
   const { read, value } = readValue(path, text, version);
-  // The tree is ten times the text and seldom asked again: whoever does so later has it read anew.
+  // The tree is ten times the size of the text and rarely needed, so it is reparsed on demand.
   const held = new WeakRef(read);
   const tree = () => held.deref() ?? readTree(path, text, version);
   return {
@@ -100,7 +100,7 @@ function commentAbove(document: Tree['document'], key: string): string {
   const index = root.items.findIndex((item) => isScalar(item.key) && item.key.value === key);
   const pair = root.items[index];
   if (pair === undefined || !isScalar(pair.key)) return '';
-  // What stands above the first key belongs to the map, or to the whole document.
+  // Comments above the first key belong to the map or the document.
   const first = index === 0 ? [document.commentBefore ?? '', root.commentBefore ?? ''] : [];
   return [...first, pair.key.commentBefore ?? '']
     .join('\n')

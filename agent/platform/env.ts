@@ -16,7 +16,7 @@ export function readEnvironment(): Environment {
   return { opsbro, noColor: (process.env.NO_COLOR ?? '') !== '' || process.env.TERM === 'dumb' };
 }
 
-/** All of it, as it stands now. */
+/** The current environment. */
 export function environmentVariables(): Readonly<Record<string, string | undefined>> {
   return process.env;
 }

@@ -112,7 +112,7 @@ function endGroup(child: ChildProcess, clock: Clock): void {
   clock.after(PATIENCE_MS, () => signalGroup(child, 'SIGKILL'));
 }
 
-/** The group has its first process' number for as long as anybody is in it. */
+/** A process group keeps its leader's PID while it has members. */
 function signalGroup({ pid, exitCode }: ChildProcess, signal: NodeJS.Signals): void {
   if (pid === undefined || (isWindows && exitCode !== null)) return;
   try {

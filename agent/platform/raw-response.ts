@@ -1,4 +1,4 @@
-/** An answer that is written as it stands, where a caller of another program expects its form. */
+/** A response written verbatim, for clients that expect another program's format. */
 export class RawResponse {
   readonly status: number;
   readonly type: string;

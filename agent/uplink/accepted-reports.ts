@@ -4,8 +4,8 @@ import { RangeSet } from './outbox/range-set';
 type Range = Pick<ReceivedRange, 'first' | 'last'>;
 
 /**
- * What a server has said that it took of one epoch. It is forgotten here then, so when the server's
- * database is put back to an earlier day, nobody has it any more, and somebody should say so.
+ * An epoch's acknowledged reports. They are deleted locally, so this detects their loss when the
+ * server is restored from a backup.
  */
 export class AcceptedReports {
   /** As of the last session's beginning. */

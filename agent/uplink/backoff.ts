@@ -9,12 +9,10 @@ const GOOD_AFTER_MS = 30_000;
 const ASKED_JITTER_MS = 250;
 
 /**
- * How long to wait before the next connection, so that a fleet that lost its server does not come
- * back in one moment: full jitter over as long as the agent has waited so far, 1 to 60 s, the first
- * retry within half a second. So an agent is back within twice the time that its server was away.
- * Time that a connection was good is taken off again.
- * A refusal can be cured by somebody at any moment, so its waits end at 5–15 s. A server that is
- * alive and says when it has time is taken at its word, and a little later.
+ * Reconnection backoff with full jitter over the time waited so far: 1 to 60 s, and under 0.5 s at
+ * first. An agent returns within twice the outage's length. Healthy connection time reduces the
+ * backoff. Rejections can be fixed at any time, so they wait at most 5–15 s. A server's retry time
+ * is honoured, with jitter.
  * @see https://aws.amazon.com/blogs/architecture/exponential-backoff-and-jitter/
  */
 export class Backoff {

@@ -15,10 +15,9 @@ export const PROXY_HINT =
   'If that is your own proxy, add its CA certificate to NODE_EXTRA_CA_CERTS.';
 
 /**
- * A certificate that a public authority vouches for is enough by itself, since a proxy may end the
- * TLS before the server. Any other certificate means nothing: then the server's proof must be made
- * for this very connection, which whoever sits in between cannot have.
- * @throws {AppError} UNAUTHENTICATED for TLS that gives no such material
+ * A publicly trusted certificate is sufficient, because a proxy may terminate TLS. Otherwise the
+ * server's proof must be bound to this connection, which defeats interception.
+ * @throws {AppError} UNAUTHENTICATED if TLS provides no binding material
  */
 export function channelOf(socket: Socket): Channel {
   if (!(socket instanceof TLSSocket) || socket.authorized) {

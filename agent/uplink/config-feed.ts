@@ -4,7 +4,7 @@ import type { Connection } from './connection';
 
 type OnOrder = (said: unknown) => void;
 
-/** Follows what a server orders: all topics that are asked for in one turn, by one subscription. */
+/** Follows pushed configuration. Topics requested in one tick share a subscription. */
 export class ConfigFeed {
   readonly #connection: Connection;
   readonly #followers = new Map<unknown, OnOrder>();

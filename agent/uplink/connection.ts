@@ -145,14 +145,14 @@ export class Connection {
   }
 }
 
-/** Plain text would be read by whoever passes it on, so there is none. */
+/** Tunnels always use TLS, because relays could read plaintext. */
 function tlsOverTunnel(socket: Duplex, address: string): TLSSocket {
   const { hostname } = new URL(address);
   const servername = isIP(hostname.replace(/^\[|\]$/g, '')) === 0 ? hostname : '';
   return connectTls({ socket, servername, minVersion: 'TLSv1.2', rejectUnauthorized: false });
 }
 
-/** Why a connection is over, for whoever reads the state of the link. */
+/** The close reason shown in the link's status. */
 function closeReason(code: number | undefined): string {
   return code === undefined || code === 1006
     ? 'The connection to the server was lost.'

@@ -36,9 +36,9 @@ export class DesiredApplier {
   }
 
   /**
-   * The server's word holds, also when its revision is lower than ours: it comes in order over a
-   * session that the server opened, and a server that was set up anew counts from the start again.
-   * @param said what the server said, unchecked
+   * Accepts even a lower revision: updates arrive in order, and a reinstalled server restarts its
+   * count.
+   * @param said the unvalidated state
    */
   take(said: unknown): void {
     const parsed = desiredState.safeParse(said);

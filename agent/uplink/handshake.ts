@@ -114,7 +114,7 @@ async function keepTicket(
   await link.confirm({ ticket });
 }
 
-/** When somebody asked for it, or when an earlier change was cut short. */
+/** Rotates the key on request, or completes an interrupted rotation. */
 async function changeKey(
   link: ServerLink,
   { nonces, isAsked }: { readonly nonces: SessionNonces; readonly isAsked: boolean },

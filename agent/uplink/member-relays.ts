@@ -18,7 +18,7 @@ interface LiveMembers {
 export class MemberRelays implements Relays {
   readonly #live: () => LiveMembers | undefined;
 
-  /** @param live asked each time: gossip begins anew with another zone or key */
+  /** @param live read each time, because gossip restarts after a zone or key change */
   constructor(live: () => LiveMembers | undefined) {
     this.#live = live;
   }

@@ -112,7 +112,7 @@ function understoodBy(protocol: number, report: Report): Report {
   ) as Report;
 }
 
-/** The part of a report that somebody can make sense of, and the rest as a loss. */
+/** Keeps a report's known series and records the rest as a loss. */
 function keepKnownSlots(
   report: Report,
   known: ReadonlySet<number>,

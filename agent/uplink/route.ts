@@ -1,7 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import type { Relay, Relays } from './relays';
 
-/** Connections that must fail before somebody else is asked to pass them on. */
+/** Failed direct connections before a relay is used. */
 const DIRECT_TRIES = 3;
 /** How long a relay is left alone after it failed, so that the others and the direct way get their turn. */
 const REST_MS = 15_000;

@@ -16,8 +16,8 @@ const serverFile = z.strictObject({
 export type ServerFile = z.infer<typeof serverFile>;
 
 /**
- * @returns `undefined` for a node that never joined a server
- * @throws {AppError} INVALID when the file is damaged: a server that anybody could be is worse than none
+ * @returns `undefined` for a node that never enrolled
+ * @throws {AppError} INVALID for a damaged file, because the server could not be authenticated
  */
 export function readServerFile(dataDirectory: string): ServerFile | undefined {
   const path = pathOf(dataDirectory);

@@ -79,7 +79,7 @@ export interface ServerLink {
   questions(onQuestion: (asked: unknown) => void): void;
   /** An answer that comes too late is refused, which harms nobody. */
   answer(answer: AgentResponse): Promise<void>;
-  /** What somebody at this machine asks about its alerts. */
+  /** Forwards a local alert request. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
   /** @param reason the value of `ended` */
   close(reason: AppError): void;

@@ -3,8 +3,8 @@ import { REPORT_LIMITS } from '@/common/protocol/report';
 import type { AnnouncedSeries } from './outbox/series-file';
 
 /**
- * Which number stands for which series, within one epoch, in order of first appearance. A
- * collector that gives the same description object from run to run costs one look-up a sample.
+ * Numbers an epoch's series in order of appearance. Reusing a description object costs one lookup
+ * per sample.
  */
 export class SlotTable {
   readonly #byObject = new WeakMap<SeriesDescription, number>();

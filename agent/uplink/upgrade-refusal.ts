@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { AppError } from '@/common/base/errors';
 
-/** Read of an answer that nobody asked for; whoever gives it is not known yet. */
+/** The read limit for an unexpected, unauthenticated response. */
 const BYTES_MAX = 1_024;
 const LETTERS_MAX = 200;
 

@@ -66,8 +66,8 @@ export interface Uplink {
   /** Whom to ask when the server does not answer; without any, nobody is. */
   setRelays(relays: Relays): void;
   /**
-   * A connection to the own server for somebody else, on the way that the own session takes.
-   * @param hops relays that it has come through, this agent among them
+   * Connects to the server for a peer, over this agent's own route.
+   * @param hops the relays so far, including this agent
    */
   dialServer(hops: number): Duplex;
   status(): UplinkStatus;
@@ -189,7 +189,7 @@ class LinkedUplink implements Uplink {
   }
 
   setRelays(relays: Relays): void {
-    // Plain text ends on this machine, and would be read by whoever passes it on.
+    // Plaintext is for local use only, because relays could read it.
     if (this.#url.startsWith('wss:')) this.#reconnector.route.setRelays(relays);
   }
 

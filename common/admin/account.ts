@@ -40,7 +40,7 @@ export type UserEdit = z.infer<typeof userEdit>;
 const linkCode = z.string().min(1).max(128);
 export const linkRequest = z.strictObject({ code: linkCode });
 
-/** What whoever follows an invite or a reset link answers it with. */
+/** The form submitted from an invitation or reset link. */
 export const linkResponse = z.strictObject({
   code: linkCode,
   name: personName,

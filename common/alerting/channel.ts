@@ -24,7 +24,7 @@ export const channelEdit = z.strictObject({
 
 export type ChannelEdit = z.infer<typeof channelEdit>;
 
-/** What a channel is tried out with, as it stands in a form. */
+/** Unsaved channel settings to test. */
 export const channelTest = z.strictObject({
   ...channelEdit.shape,
   /** A real alert, open or over; an invented one without. */

@@ -23,7 +23,7 @@ export interface RouteRow extends AlertRoute {
 export const routeRequest = z.strictObject({
   /** One that is open, or over. */
   incidentId,
-  /** A route as it stands in a form: in the place of the one with its id, or after all others. */
+  /** An unsaved route, which replaces the one with its ID or is appended. */
   route: routeEdit.optional(),
   /** When it would come; now, unless given. */
   atMs: moment.optional(),

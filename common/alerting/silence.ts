@@ -48,7 +48,7 @@ export const formerDuration = z.object({
 
 export type FormerDuration = z.infer<typeof formerDuration>;
 
-/** Somebody sees to an incident: people are reminded once a week at most, and it goes no further up. */
+/** An acknowledgement stops escalation and limits reminders to one a week. */
 export const acknowledgement = z.strictObject({
   by: z.string().min(1).max(128),
   atMs: moment,

@@ -1,10 +1,7 @@
 /** What one run of a check may come to; the place in the list is the exit code of a plugin. */
 export const RESULT_STATES = ['ok', 'warning', 'critical', 'unknown'] as const;
 
-/**
- * How a check stands. `pending`: nothing has been confirmed yet. `stale`: it should have given
- * results and gave none, so that nobody knows.
- */
+/** Check states. `pending`: no confirmed result yet. `stale`: expected results are missing. */
 export const CHECK_STATES = [...RESULT_STATES, 'pending', 'stale'] as const;
 
 export function isProblem(state: (typeof CHECK_STATES)[number]): boolean {

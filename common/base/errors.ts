@@ -7,7 +7,7 @@ export type ErrorCode =
   | 'INVALID'
   | 'UNREACHABLE'
   | 'BUSY'
-  /** Of one address, person or token; `BUSY` is for what anybody would meet. */
+  /** A limit per address, user or token. `BUSY` is for global limits. */
   | 'TOO_MANY';
 
 const brand = Symbol.for('opsbro.app-error');

@@ -1,6 +1,6 @@
 import type { Unit } from './metric';
 
-/** What stands for a number that nobody knows. Never "0". */
+/** Shown for an unknown number, instead of zero. */
 export const NOT_KNOWN = '—';
 
 /**
@@ -74,7 +74,7 @@ export function formatNumber(value: number, decimalsMax: number): string {
   return value < 0 && Number(text) !== 0 ? `−${text}` : text;
 }
 
-/** As uptime(1) shows it, so that a column of them stands in line: `0.66`, `8.00`. */
+/** Two decimals, as in uptime(1), so that columns align. */
 export function formatLoad(load: number | null): string {
   return load === null ? NOT_KNOWN : load.toFixed(2);
 }

@@ -9,6 +9,6 @@ export interface Log {
   info(message: string, fields?: Record<string, unknown>): void;
   warn(message: string, fields?: Record<string, unknown>): void;
   error(message: string, fields?: Record<string, unknown>): void;
-  /** The log of one part, such as `uplink`; the name stands in every line. */
+  /** A component's logger, such as `uplink`, which adds its name to each line. */
   part(name: string): Log;
 }

@@ -4,8 +4,8 @@ import type { ReportedRule, RulesDescriptor } from './reported-rules';
 import type { WaiverEdit } from './waiver';
 
 /**
- * How a rule stands on a node, for people, the worst first: as the node says it, unless somebody
- * answers for it (`waived`) or the node says nothing any more (`no-report`), which is never compliant.
+ * Displayed rule statuses, worst first: the reported state, `waived`, or `no-report`, which is
+ * never compliant.
  */
 export const RULE_STATUSES = [
   'error',

@@ -115,7 +115,7 @@ export interface PlannedChange {
 /** What a rule did to the machine. */
 export type AppliedChange = Omit<PlannedChange, 'refusal'>;
 
-/** How a rule stands and what it would change, in its order. */
+/** A rule's status and planned changes, in order. */
 export interface PlannedRule
   extends Pick<RuleResult, 'name' | 'title' | 'type' | 'state' | 'reason' | 'differences'> {
   /** Its file: `linux.passwd`. */
@@ -128,7 +128,7 @@ export function differenceText({ what, expected, found }: Difference): string {
   return `${what}: expected ${expected}, found ${found}`;
 }
 
-/** Why a rule stands as it does: what differs, and why that was left so. */
+/** Explains a rule's status: its differences and why they remain. */
 export function ruleNote({
   differences,
   reason,

@@ -34,7 +34,7 @@ export interface RuleDefinition {
   readonly variables: Readonly<Record<string, string>>;
   /** The first one whose condition is true says what is wanted; at least one. */
   readonly environments: readonly RuleEnvironment[];
-  /** Where the rule stands in its file. */
+  /** The rule's location in its file. */
   readonly keys: readonly PropertyKey[];
 }
 
@@ -55,8 +55,8 @@ const parameters = z.record(z.string(), z.unknown());
 const SHELL_TEXT = /[*?[~$#\n]/;
 
 /**
- * The words of a command, never a shell's text; whoever wants a shell names it: `[sh, -c, …]`.
- * Commands of the original were written for one, and get it where they need it.
+ * A command's arguments, run without a shell unless it is named: `[sh, -c, …]`. Original-format
+ * commands get a shell where they need one.
  */
 export function command(isOriginal: boolean) {
   return z.union([z.array(z.string().min(1)).min(1).max(256), line]).transform((value, context) => {
@@ -119,7 +119,7 @@ const ownForm = z
   .strictObject({ summary, if: expression.optional(), ...head })
   .transform(({ if: condition = null, ...rest }) => ({ ...rest, condition }));
 
-/** Without a condition the original's rules are for nobody until somebody launches them. */
+/** Original-format rules without a condition apply only after a manual launch. */
 const originalForm = z
   .looseObject({ name: summary.optional(), verify_if: expression.default('False'), ...head })
   .transform(({ name, verify_if: condition, mode, interval, rule, rules }) => {

@@ -36,7 +36,7 @@ export const reportedPlan = z.array(
 
 export type ReportedPlan = z.infer<typeof reportedPlan>;
 
-/** How the rules of a file stood after it ran because somebody asked for it. */
+/** A file's rule status after a manual run. */
 export const enforcedRules = z.array(
   z.object({
     name: machineText(200, 1),

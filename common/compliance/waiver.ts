@@ -8,7 +8,7 @@ export const WAIVER_MS_MAX = 366 * 86_400_000;
 /** For one node, and as many for all nodes and groups: together they fit into one frame to an agent. */
 export const WAIVERS_MAX = 250;
 
-/** Whoever waives a rule says why, who answers for it, and until when. */
+/** A waiver needs a reason, an owner and an expiry. */
 export const waiverEdit = z.strictObject({
   rules: machineText(200, 1),
   /** Empty for all rules in the file. */

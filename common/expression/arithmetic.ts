@@ -64,7 +64,7 @@ export function powerNumbers(base: Numeric, exponent: Numeric): Numeric {
   if (isInt(base) && isInt(exponent) && Number(exponent) >= 0) return integerPower(base, exponent);
   const [a, b] = [toDouble(base), toDouble(exponent)];
   if (a === 0 && b < 0) throw new OperationError('zero cannot be raised to a negative power.');
-  // JavaScript has 1 ** nan and (-1) ** inf as nan, everybody else as 1.
+  // JavaScript gives NaN for 1 ** nan and (-1) ** inf; Python gives 1.
   if (a === 1 || (a === -1 && Math.abs(b) === Number.POSITIVE_INFINITY)) return float(1);
   if (a < 0 && Number.isFinite(a) && Number.isFinite(b) && !Number.isInteger(b)) {
     throw new OperationError('a negative number cannot be raised to a fractional power.');

@@ -62,7 +62,7 @@ interface FieldForm {
   readonly type: string;
 }
 
-/** What stands behind the colon of a field. */
+/** Parses the specification after a field's colon. */
 function readForm(spec: string): FieldForm {
   const match = SPEC.exec(spec);
   if (match === null) {

@@ -6,7 +6,7 @@ export interface Span {
   readonly end: number;
 }
 
-/** An operation that cannot be done with these values; the evaluation adds where it stands. */
+/** An operation on unsuitable values. The evaluator adds the position. */
 export class OperationError extends Error {}
 
 /** What is wrong with an expression, where in its text. The message shows the place with a caret. */

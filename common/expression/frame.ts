@@ -50,7 +50,7 @@ export class Frame implements FunctionTools {
   at: Node;
   /** What is known of earlier runs of the same evaluation; absent where there is only one. */
   readonly answers: Map<string, Value> | undefined;
-  /** What each node came to; absent unless somebody wants it explained. */
+  /** Each node's value, present only when explaining. */
   readonly trace: Map<Node, Value> | undefined;
   #wallMs: number | undefined;
 

@@ -47,7 +47,7 @@ export interface ClusterFacts {
   driftedRules(mode: string): Value;
   failedHandlers(): Value;
   isHostingDriverActive(name: string): Value;
-  /** What stands under a key of the zone's key-value store. */
+  /** A value from the zone's key-value store. */
   keyValue(key: string): Value;
   /** All whose keys begin so, as a dict. */
   keyValues(prefix: string): Value;

@@ -109,7 +109,7 @@ function parseParentheses(parser: Parser, start: number): Node {
   const isTuple = items.length !== 1 || isTrailingComma(parser);
   const { end } = reader.expectOperator(')', 'or a comma');
   const [only] = items;
-  // With its parentheses, so that whoever points at it points at all of it.
+  // The span includes the parentheses.
   if (!isTuple && only !== undefined) return reader.node({ ...only, start, end });
   return reader.node({ kind: 'tuple', items, start, end });
 }

@@ -72,7 +72,7 @@ export function itemOf({ reader }: Parser, container: Node, index: Node, end: nu
   return reader.node(callOf(ITEM, [container, index], { start, end }));
 }
 
-/** `a.b` and `a['b']` are one path, so that whoever has the values is asked for that one alone. */
+/** Joins `a.b` and `a['b']` into one path, so that only that value is looked up. */
 function longerPath(container: Node, index: Node): ReferenceNode | undefined {
   if (container.kind !== 'reference' || index.kind !== 'literal') return undefined;
   const { value } = index;
@@ -105,7 +105,7 @@ export function parseFilter(parser: Parser, operand: Node): Node {
   });
 }
 
-/** What stands behind `is`: `defined`, `not none`. */
+/** Parses the test after `is`, such as `defined` or `not none`. */
 export function parseTest(parser: Parser, subject: Node, operand: () => Node): Node {
   const { reader } = parser;
   const isNot = reader.takeName('not');

@@ -20,8 +20,8 @@ export interface Language {
    */
   readonly filters?: ReadonlyMap<string, ExpressionFunction>;
   /**
-   * Why nothing can ever be at a path, in a sentence. Only whoever checks files says so: in an agent
-   * what is not there is missing, since it may come.
+   * Why a path can never exist. Only file validation sets this; at run time an absent value is
+   * missing, because it may appear later.
    */
   readonly pathProblem?: (path: Path) => string | undefined;
 }
@@ -45,7 +45,7 @@ export interface ReadSize {
   depth: number;
 }
 
-/** For whoever reads more than one expression, as the tags of a template are. */
+/** For parsing several expressions, as in template tags. */
 export function createParser(
   source: string,
   within: Span,

@@ -22,7 +22,10 @@ export interface Program {
    * @throws {ExpressionError} where it is wrong
    */
   evaluate(around: EvaluationContext): Value;
-  /** As `evaluate`, asking the machine without holding anybody up. @throws {ExpressionError} */
+  /**
+   * Like `evaluate`, with asynchronous host queries.
+   * @throws {ExpressionError}
+   */
   resolve(around: EvaluationContext): Promise<Value>;
   /** As `resolve`, with what each part came to and why. What is wrong is in the explanation. */
   explain(around: EvaluationContext): Promise<Explanation>;

@@ -43,8 +43,8 @@ interface ReadPath {
 }
 
 /**
- * What stands behind a single `|`. For parameters it is the next one to try. A collector has no
- * use for that, so whoever writes `{{collector.x|UNKNOWN}}` means a default, as with `||`.
+ * Parses the text after a single `|`: the next parameter to try or, for collectors, a default as
+ * with `||`.
  */
 function readAlternative(reader: ReferenceReader, within: Span, first: Path): ReadPath | undefined {
   const { source, roots } = reader;

@@ -25,7 +25,7 @@ export interface Scope {
 /** The part of a scope below one root. */
 export type RootScope = Scope;
 
-/** The words with which paths may begin, unless somebody adds more. */
+/** The default path roots. */
 export const ROOTS: ReadonlySet<string> = new Set([
   'collector',
   'parameters',

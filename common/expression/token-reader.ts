@@ -71,7 +71,10 @@ export class TokenReader {
     return this.#take('name', text);
   }
 
-  /** @returns where it stood. @throws {ExpressionError} when it does not come */
+  /**
+   * @returns its position
+   * @throws {ExpressionError} if it is absent
+   */
   expectOperator(text: string, where: string): Span {
     const token = this.peek();
     if (this.takeOperator(text)) return token;

@@ -35,7 +35,7 @@ export class Tuple {
   }
 }
 
-/** What stands for a value in a dict or a set; equal for values that are equal. */
+/** A dict or set key, equal for equal values. */
 export type HashKey = string | number | bigint;
 
 /** Keys of any hashable kind, in the order of their coming. Data can reach no prototype through it. */
@@ -101,7 +101,7 @@ function kindOfObject(value: Value): string {
   return value instanceof ValueSet ? 'a set' : 'a missing value';
 }
 
-/** As Python tests it. A missing value is not asked: whoever could meet one looks first. */
+/** Python truthiness. Callers must handle missing values first. */
 export function isTrue(value: Value): boolean {
   if (typeof value === 'boolean') return value;
   if (typeof value === 'string') return value !== '';

@@ -3,9 +3,8 @@ import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 
 /**
- * What a collector's last run came to.
- * `pending`: not run yet. `not-eligible`: this machine has no such thing. `missing-configuration`:
- * somebody must say something first. `error`: it threw, ran out of time, or returned nonsense.
+ * Collector states. `pending`: not run yet. `not-eligible`: does not apply to this host.
+ * `missing-configuration`: needs settings. `error`: threw, timed out or returned invalid data.
  */
 export const COLLECTOR_STATES = [
   'pending',

@@ -37,10 +37,10 @@ const kvRecord = z.object({
   expiresMs: moment.nullable(),
 });
 
-/** What stands under a key, and who wrote it. */
+/** A key's value and writer. */
 export type KvRecord = Readonly<z.infer<typeof kvRecord>>;
 
-/** A record, or null where nothing stands under a key. */
+/** A record, or null for an absent key. */
 export const kvFound = kvRecord.nullable();
 
 /** Some records as a list shows them: the start of long values alone. */
@@ -59,20 +59,20 @@ const expected = {
   version: version.optional(),
 };
 
-/** Of what somebody deletes. */
+/** A delete request. */
 export const kvDeletion = z.strictObject(expected);
 
-/** Of what somebody writes. */
+/** A write request. */
 export const kvWrite = z.strictObject({
   ...expected,
   value: machineText(KV_LIMITS.valueBytes),
-  /** How long it stands; for good without. */
+  /** The value's lifetime; unlimited if absent. */
   ttlMs: z
     .number()
     .min(1_000)
     .max(10 * 365 * 86_400_000)
     .optional(),
-  /** It ends when what stands there does; `ttlMs` goes before. */
+  /** Keeps the current expiry, unless `ttlMs` is set. */
   keepTtl: z.boolean().optional(),
 });
 

@@ -5,8 +5,8 @@ import { machineText } from '@/common/base/text';
 import { groupName } from './desired-state';
 
 /**
- * What one agent believes of another. `suspect`: somebody did not reach it, and it may still prove
- * itself; `dead`: nobody did in time; `left`: it said that it goes.
+ * A member's state in one agent's view. `suspect`: a probe failed, and it can still refute; `dead`:
+ * it did not in time; `left`: it announced its departure.
  */
 export const MEMBER_STATES = ['alive', 'suspect', 'dead', 'left'] as const;
 export type MemberState = (typeof MEMBER_STATES)[number];
@@ -32,13 +32,10 @@ const count = z.number().int().min(0).max(1_000_000);
 export const NOTIFIER_STATES = ['none', 'served', 'alone'] as const;
 export type NotifierState = (typeof NOTIFIER_STATES)[number];
 
-/**
- * What a member says of itself: signed by its own key, carried by everybody, believed from nobody
- * else. At most `METADATA_BYTES_MAX` as it is signed.
- */
+/** A member's self-signed metadata, at most `METADATA_BYTES_MAX` when encoded. */
 export const memberMetadata = z.strictObject({
   id: memberId,
-  /** Raised by the member alone: to refute an accusation, or because its card changed. */
+  /** Raised only by the member, to refute a suspicion or change its metadata. */
   incarnation: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),
   /** When this run of its agent began, by its own clock. Of two that show one id the later goes on. */
   bootEpochMs: moment,

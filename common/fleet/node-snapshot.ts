@@ -19,7 +19,7 @@ export const SNAPSHOT_PARTS = [
 ] as const;
 export type SnapshotPart = (typeof SNAPSHOT_PARTS)[number];
 
-/** A part as it stands at some moment. */
+/** A snapshot part at one time. */
 export type SnapshotEntries = ReadonlyMap<string, string>;
 
 /** Null for what is gone. */

@@ -54,8 +54,8 @@ export interface NodeVitals {
 }
 
 /**
- * Whether a node is let in: `pending` until somebody approves, `quarantined` while its identity is
- * in use twice, `revoked` when it was shut out.
+ * A node's admission: `pending` until approved, `quarantined` while its identity is duplicated, or
+ * `revoked`.
  */
 export const ADMISSIONS = ['active', 'pending', 'quarantined', 'revoked'] as const;
 export type Admission = (typeof ADMISSIONS)[number];

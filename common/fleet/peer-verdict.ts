@@ -18,11 +18,10 @@ export interface PeerOpinion {
 }
 
 /**
- * What peers together hold of a node: those of its zone if any of them speaks, else whoever knows
- * it, and more of them than hold the contrary. So one that is cut off itself, and holds all others
- * for dead, is outvoted; of the two halves of a cut cluster the larger one counts.
- * @param opinions of others, none of its own; only of those that report
- * @returns `undefined` where nobody says anything
+ * The majority opinion about a node, from its zone if any member reports, or else from all that
+ * know it. An isolated peer is outvoted, and the larger side of a partition wins.
+ * @param opinions from reporting peers only
+ * @returns `undefined` without opinions
  */
 export function peerConsensus(opinions: readonly PeerOpinion[]): MemberState | undefined {
   const ofZone = opinions.filter(({ isOfZone }) => isOfZone);

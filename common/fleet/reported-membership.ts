@@ -9,7 +9,7 @@ export const ROUND_TRIPS_REPORTED_MAX = 64;
 
 const members = z.number().int().min(0).max(1_000_000);
 
-/** A member that somebody does not hold for alive, and why. */
+/** A member that is not considered alive, and why. */
 export const goneMember = z.strictObject({
   id: memberId,
   name: machineText(128, 1),
@@ -32,7 +32,7 @@ export const reportedMembership = z.discriminatedUnion('gossip', [
     gossip: z.literal('on'),
     zone: zoneName,
     isRelay: z.boolean(),
-    /** Of its own card. */
+    /** The reporting agent's incarnation. */
     incarnation: memberMetadata.shape.incarnation,
     addresses: memberMetadata.shape.addresses,
     /** 64 bits over ids and states of its zone: who has the same sees the same. */

@@ -5,7 +5,7 @@ export interface ZonePlace {
   readonly parent: string | null;
 }
 
-/** How one zone stands to another, seen from the first: `above` is nearer to the top. */
+/** The relation between two zones. `above` is nearer the root. */
 export type ZoneRelation = 'same' | 'above' | 'below' | 'strange';
 
 /**
@@ -29,7 +29,7 @@ export class ZoneTree {
     return this.#parents.has(zone);
   }
 
-  /** The zone that it stands in, null for one at the top. */
+  /** The parent zone; null for a root. */
   parentOf(zone: string): string | null {
     const parent = this.#parents.get(zone) ?? null;
     return parent !== null && this.#parents.has(parent) ? parent : null;
@@ -40,7 +40,7 @@ export class ZoneTree {
     return this.#children.get(zone) ?? [];
   }
 
-  /** From the one that it stands in up to the top. */
+  /** The ancestors, nearest first. */
   above(zone: string): readonly string[] {
     const found = new Set([zone]);
     for (let next = this.parentOf(zone); next !== null && !found.has(next); ) {
@@ -50,27 +50,27 @@ export class ZoneTree {
     return [...found].slice(1);
   }
 
-  /** Everything that stands in it, however deep, those nearest first. */
+  /** The descendants, nearest first. */
   below(zone: string): readonly string[] {
     const found = new Set([zone]);
     for (const each of found) for (const child of this.childrenOf(each)) found.add(child);
     return [...found].slice(1);
   }
 
-  /** How `zone` stands to `viewer`. */
+  /** The relation of `zone` to `viewer`. */
   relation(viewer: string, zone: string): ZoneRelation {
     if (viewer === zone) return 'same';
     if (this.above(viewer).includes(zone)) return 'above';
     return this.above(zone).includes(viewer) ? 'below' : 'strange';
   }
 
-  /** Whether whoever is in `viewer` may know of that member. */
+  /** Whether a member is visible from `viewer`. */
   sees(viewer: string, member: { readonly zone: string; readonly isRelay: boolean }): boolean {
     const relation = this.relation(viewer, member.zone);
     return relation === 'above' ? member.isRelay : relation !== 'strange';
   }
 
-  /** As far as whoever is in `viewer` may know of it. */
+  /** The zones visible from `viewer`. */
   seenFrom(viewer: string): readonly ZonePlace[] {
     const seen = [...this.above(viewer), viewer, ...this.below(viewer)];
     return seen.map((name) => ({ name, parent: this.parentOf(name) }));

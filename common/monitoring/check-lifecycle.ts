@@ -112,7 +112,7 @@ function untilDue(
   return nextAttempt(soft?.state === turn.state ? soft : null, turn.state, at);
 }
 
-/** @param silentMs since the last result, or since anybody waits for one */
+/** @param silentMs since the last result or the start of the wait */
 export function afterStale(
   life: CheckLifecycle,
   silentMs: number,

@@ -14,9 +14,9 @@ interface Change {
 }
 
 /**
- * The states of a check one after another, oldest first.
- * @param changes oldest first, those since `sinceMs` or the newest of them
- * @param now how it stands: of a check that did not change it is all there is
+ * A check's consecutive states, oldest first.
+ * @param changes oldest first, since `sinceMs` or only the newest
+ * @param now the current status, used alone if nothing changed
  */
 export function spansOf(
   changes: readonly Change[],

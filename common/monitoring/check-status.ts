@@ -48,7 +48,7 @@ export const checkDescriptor = z.strictObject({
 
 export type CheckDescriptor = z.infer<typeof checkDescriptor>;
 
-/** How a check of a node stands. */
+/** The status of a node's check. */
 export const reportedCheckStatus = z.strictObject({
   check: machineText(200, 1),
   state: z.enum(CHECK_STATES),

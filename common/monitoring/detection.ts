@@ -5,9 +5,8 @@ import { machineText } from '@/common/base/text';
 import type { Explanation } from '@/common/expression/explain';
 
 /**
- * Why a node is in a group. `given`: people said so on the server. `configured`: its own
- * configuration does. `detected`: a detector's rule holds. `hosting`: whoever runs the machine's
- * hardware says so, such as tags of a cloud.
+ * Group sources. `given`: assigned on the server. `configured`: the agent's settings. `detected`: a
+ * detector. `hosting`: the provider, such as cloud tags.
  */
 export const GROUP_SOURCES = ['given', 'configured', 'detected', 'hosting'] as const;
 export type GroupSource = (typeof GROUP_SOURCES)[number];

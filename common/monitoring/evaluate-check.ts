@@ -67,7 +67,7 @@ export function evaluateCheck(check: CheckPrograms, surroundings: ContextOf): Ch
   });
 }
 
-/** As `evaluateCheck`, asking the machine without holding anybody up. */
+/** Like `evaluateCheck`, with asynchronous host queries. */
 export async function resolveCheck(
   check: CheckPrograms,
   surroundings: ContextOf,

@@ -30,7 +30,7 @@ const ownDetector = z.strictObject({
   if: expression,
   groups,
   interval,
-  /** `hosting` for what whoever runs the hardware says, such as the tags of a cloud. */
+  /** `hosting` for provider data, such as cloud tags. */
   source: z.literal('hosting').optional(),
 });
 

@@ -18,7 +18,7 @@ export interface Ran {
 
 const OUTPUT_LENGTH_MAX = 4_000;
 const NOT_FOUND = 127;
-/** Nothing of whoever types the command reaches the service. */
+/** The caller's environment is not passed to the service. */
 const ENVIRONMENT = {
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
   LC_ALL: 'C',

@@ -15,11 +15,11 @@ import { AppError, messageOf } from '@/common/base/errors';
 import { fsyncDirectory, hasErrno, writeWhole } from './atomic-file';
 
 /**
- * Puts a file of the system in place whole or not at all: a fresh file beside it, fsync, rename,
- * fsync of the directory. A link that stands there is replaced, and what it points to stays as it is.
- * @param mode such as 0o644, whatever the umask is
+ * Writes a system file atomically: temporary file, fsync, rename, directory fsync. A link is
+ * replaced, not followed.
+ * @param mode such as 0o644, regardless of the umask
  * @returns whether anything changed
- * @throws {AppError} INVALID naming the file and what the system said
+ * @throws {AppError} INVALID with the file and system error
  */
 export function placeFile(path: string, content: string, mode: number): boolean {
   if (isSame(path, content, mode)) return false;

@@ -10,7 +10,7 @@ export type ReleaseSocket = () => void;
 export interface SocketClaimRules {
   /** Who listens at a path; `undefined` for nobody. Never throws. */
   holderOf(path: string): Promise<string | undefined>;
-  /** The refusal of whoever comes second. */
+  /** The error for a second claimant. */
   heldBy(holder: string): AppError;
 }
 

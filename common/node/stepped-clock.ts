@@ -6,7 +6,7 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** Time that moves when somebody says so. Timers fire in order of due time, then of arming. */
+/** A manually advanced clock. Timers fire by due time, then by creation. */
 export class SteppedClock implements Clock {
   #nowMs = 0;
   #armed = 0;
@@ -31,7 +31,7 @@ export class SteppedClock implements Clock {
     return () => this.#timers.delete(timer);
   }
 
-  /** The wall clock jumps, as when somebody sets the date; monotonic time and timers do not. */
+  /** Moves the wall clock without affecting monotonic time or timers. */
   jumpWall(byMs: number): void {
     this.#wallOffsetMs += byMs;
   }

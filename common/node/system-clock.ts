@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 
-/** The clock of this process. Timers do not keep the process alive: whoever serves or listens does. */
+/** The real clock. Its timers do not keep the process alive. */
 export const systemClock: Clock = {
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),

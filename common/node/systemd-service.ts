@@ -20,9 +20,9 @@ export function systemdService(machine: Machine, name: string) {
       refuseMasked(path, unit);
       mkdirSync(dirname(path), { recursive: true });
       placeFile(path, unitText, 0o644);
-      // Also has systemd read its units anew.
+      // Also reloads systemd's units.
       await systemctl('enable', '--quiet', unit);
-      // The program may be another one under the same path, so that it starts anew in any case.
+      // Always restart, because the program may have been replaced.
       await systemctl('restart', unit);
     },
     async remove() {

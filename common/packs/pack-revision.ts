@@ -8,7 +8,7 @@ import { rolloutPlan } from './rollout';
 const REVISION_FILES_MAX = 1_500;
 const REVISION_BYTES_MAX = 4 * 1_048_576;
 const PACK_FILE_BYTES_MAX = 262_144;
-/** Of a revision as somebody sends it: in JSON, quotes and ends of lines take two. */
+/** The request size limit, allowing for JSON escapes. */
 export const PUSH_BYTES_MAX = 2 * REVISION_BYTES_MAX;
 const PATH_LENGTH_MAX = 200;
 
@@ -99,7 +99,7 @@ const packFileChange = z.strictObject({
 
 export type PackFileChange = z.infer<typeof packFileChange>;
 
-/** What somebody means to push. */
+/** A proposed revision. */
 export const packDraft = z.strictObject({
   scope: packScope,
   /** The revision that was looked at; another one that came meanwhile is a conflict, never lost. */

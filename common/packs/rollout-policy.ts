@@ -32,7 +32,7 @@ export const rolloutPolicy = z.strictObject({
 
 export type RolloutPolicy = z.infer<typeof rolloutPolicy>;
 
-/** With what was there before, so that a change that somebody else made meanwhile is not lost. */
+/** Includes the previous policy, to detect concurrent changes. */
 export const rolloutPolicyChange = rolloutPolicy.extend({ before: rolloutPolicy.optional() });
 
 export type RolloutPolicyChange = z.infer<typeof rolloutPolicyChange>;

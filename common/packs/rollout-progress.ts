@@ -95,7 +95,7 @@ export function evaluateRollout(
   const doubtful = nodes.find(({ reason }) => reason !== '');
   const name = observed.get(doubtful?.nodeId ?? '')?.name;
   const reason = doubtful === undefined ? '' : `${name}: ${doubtful.reason}`;
-  // Whoever has just got it, or has yet to change by it, is watched for the whole time.
+  // A node that just received it, or has pending changes, is watched for the full period.
   const isBegun = ({ nodeId, state }: RolloutNode) =>
     state === 'handed' ||
     (state === 'taken' && observed.get(nodeId)?.signs.some(({ isAhead }) => isAhead === true));
@@ -175,9 +175,8 @@ export function isDue({ state, wave, heldMs, plan }: Rollout): boolean {
 }
 
 /**
- * Hands the revision to the next wave; waves without anybody are passed over. After the last one it
- * is done, once nobody is waited for.
- * @param fleet every node that the packs are for
+ * Deploys to the next non-empty wave. The rollout ends after the last, once no node is pending.
+ * @param fleet all nodes in the scope
  */
 export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs: number): Rollout {
   const touched = new Set(rollout.nodes.map(({ nodeId }) => nodeId));
@@ -190,7 +189,7 @@ export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs:
   const candidates = rest.map(
     ({ nodeId, groups, presence }): Candidate => ({ nodeId, groups, isHere: presence === 'here' }),
   );
-  // Whoever is in none of the waves comes last.
+  // Nodes outside all waves come last.
   const waves = [...rollout.plan.waves, 'all'];
   for (let wave = rollout.wave; wave < waves.length && rest.length > 0; wave++) {
     const chosen = readWave(waves[wave] ?? 'all')(candidates, fleet.length);

@@ -66,7 +66,7 @@ export const agentRequest = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('record-pack'), pack: machineText(64, 1) }),
   /** A `KvList`: what the key-value store of its zone has, by what keys begin with. */
   z.strictObject({ ask: z.literal('kv-list'), prefix: machineText(KV_LIMITS.keyLength) }),
-  /** A `KvRecord`; null where nothing stands under the key. */
+  /** A `KvRecord`, or null for an absent key. */
   z.strictObject({ ask: z.literal('kv-get'), key: kvKey }),
   /** The `KvRecord` that it wrote. */
   z.strictObject({ ask: z.literal('kv-put'), ...kvWrite.shape }),

@@ -1,4 +1,4 @@
-/** What stands behind the address that a new machine fetches the agent from. */
+/** The source from which a new host downloads the agent. */
 export interface InstallSource {
   /** `https://host:port`; plain `http` only to the machine itself. */
   readonly origin: string;

@@ -15,7 +15,7 @@ const wish = {
     .max(NODE_SILENCE_MS_MAX, 'a node can silence itself for at most one week'),
 };
 
-/** What whoever is at a machine may ask of its server about alerts: of that node, and nothing else. */
+/** Alert requests from a host's local users, limited to that node. */
 export const nodeAlertRequest = z.discriminatedUnion('ask', [
   /** `IncidentRow[]` of what is open. */
   z.strictObject({ ask: z.literal('incidents') }),
@@ -44,14 +44,14 @@ export type NodeAlertRequest = z.infer<typeof nodeAlertRequest>;
 const handedSilence = z.strictObject({
   ask: z.literal('take-silence'),
   nodeId: machineText(64, 1),
-  /** The same from whoever says it. */
+  /** The same ID from every reporter. */
   id: z.uuid(),
   ...wish,
 });
 
 export type ForwardedSilence = z.infer<typeof handedSilence>;
 
-/** What agents ask of the server about alerts, for whoever is at their machine and of their own accord. */
+/** Alert requests from an agent or its local users. */
 export const agentAlertRequest = z.discriminatedUnion('ask', [
   ...nodeAlertRequest.options,
   handedSilence,

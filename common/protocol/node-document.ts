@@ -51,7 +51,7 @@ export type DocumentOf<Kind extends DocumentKind> = z.output<(typeof DOCUMENT_SC
 export const ALL_KEYS = '*';
 export const allKeys = z.array(machineText(200, 1)).max(10_000);
 
-/** Characters of one document; what is longer is cut by whoever makes it, and says so. */
+/** The maximum document length. Producers truncate longer ones and mark them. */
 export const DOCUMENT_LENGTH_MAX = 65_536;
 
 export const nodeDocument = z.strictObject({

@@ -22,7 +22,7 @@ export const packDeployment = z.strictObject({
   files: revisionFiles,
   /** Rolled-back revisions, whose rule changes the node must revert. */
   undone: z.array(z.number().int().min(1)).max(UNDONE_MAX).optional(),
-  /** It has come to everybody's turn: a node may take it from another one, too. */
+  /** Deployed to all nodes, so peers may forward it. */
   isForAll: z.literal(true).optional(),
 });
 
@@ -31,7 +31,7 @@ export type PackDeployment = z.infer<typeof packDeployment>;
 /** Two of them fit into a frame. */
 const ORDER_LENGTH_MAX = 500_000;
 
-/** Signed as text, so that whoever passes it on need not write it the same way again. */
+/** Signed as text, so that forwarding needs no canonical encoding. */
 const signedPackOrder = z.strictObject({
   /** A `PackDeployment` as JSON. */
   text: z.string().max(ORDER_LENGTH_MAX),
@@ -75,7 +75,7 @@ export const packTextsRequest = z.strictObject({
 
 export const packTexts = z.array(z.string());
 
-/** How an agent stands to one scope. */
+/** An agent's deployment status for one scope. */
 const scopeTaken = z.strictObject({
   scope: packScope,
   /** What it runs; 0 for nothing. */

@@ -18,5 +18,5 @@ export const configTopics = z.strictObject({
 export type ConfigTopics = z.infer<typeof configTopics>;
 export type ConfigTopic = keyof ConfigTopics;
 
-/** What is said on a topic is checked by whoever follows it. */
+/** Each topic's subscriber validates its payload. */
 export type ConfigUpdate = readonly [topic: ConfigTopic, said: unknown];

@@ -7,11 +7,14 @@ import {
   pushedSilence,
 } from './fallback-config';
 
-/** What an agent makes of its orders. */
+/** The parsed fallback configuration. */
 interface ReadOrders {
   /** Undefined when nothing can be made of them. */
   readonly orders: FallbackConfig | undefined;
-  /** Where they say what this version does not know: `routes.2.matcher.tags`. Never what stands there: it may be secret. */
+  /**
+   * Paths of unknown fields, such as `routes.2.matcher.tags`. Values are omitted because they may
+   * be secret.
+   */
   readonly unknown: readonly string[];
 }
 
@@ -84,7 +87,7 @@ function understood<Part>({ part, unknown }: ReadPart<Part>): readonly Part[] {
   return part === undefined || unknown.length > 0 ? [] : [part];
 }
 
-/** @returns what stood there */
+/** @returns the removed value */
 function takeOut(from: unknown, place: readonly PropertyKey[]): unknown {
   const [name, ...rest] = place;
   if (typeof from !== 'object' || from === null || name === undefined) return from;

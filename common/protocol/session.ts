@@ -130,7 +130,7 @@ export interface SessionOpened {
   readonly nodeId: string;
   /** The server's clock, to measure the skew. */
   readonly serverTimeMs: number;
-  /** `pending`: somebody has to approve the node first; nothing is taken until then. */
+  /** `pending`: no reports are accepted until the node is approved. */
   readonly admission: 'active' | 'pending';
   /** To be stored, then confirmed, and shown at the next session; empty while pending. */
   readonly ticket: Uint8Array<ArrayBuffer>;

@@ -18,7 +18,10 @@ export interface GrafanaApi {
 /** Grafana does not let us in. */
 export class GrafanaRefusal extends Error {}
 
-/** What stands for a server of OpsBro: its metrics in both languages. @param server without a `/` at its end */
+/**
+ * The Graphite and Prometheus data sources of a server.
+ * @param server without a trailing slash
+ */
 export function dataSourcesOf(server: string): readonly DataSource[] {
   return [
     {

@@ -12,7 +12,7 @@ interface Rule {
   readonly what: { readonly from: number; readonly to: number } | string;
 }
 
-/** Which open ports somebody said to be as they should. */
+/** The ports that are expected to be open. */
 export class AllowedPorts {
   readonly #rules: readonly Rule[];
 

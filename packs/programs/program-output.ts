@@ -12,9 +12,9 @@ export const VALUES_MAX = 200;
 const DEPTH_MAX = 8;
 
 /**
- * Reads JSON, whose keys are joined by dots; or `key=value` with or without a unit, the form of
- * performance data: all of the text, or what stands behind a `|` as plugins have it.
- * @throws {SyntaxError} for a text that begins as JSON and is none
+ * Reads JSON with keys joined by dots, or `key=value` performance data from the whole text or after
+ * a `|`.
+ * @throws {SyntaxError} for malformed JSON
  */
 export function readProgramOutput(
   text: string,

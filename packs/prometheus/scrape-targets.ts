@@ -13,9 +13,8 @@ export interface ScrapeTarget {
 }
 
 /**
- * @param hostname of this machine: what stands in the label `instance` in the place of `127.0.0.1`,
- *   which is the same on every machine
- * @throws {Error} naming the target and what was expected
+ * @param hostname replaces the ambiguous `127.0.0.1` in the `instance` label
+ * @throws {Error} with the target and the expected format
  */
 export function readScrapeTargets(texts: readonly string[], hostname: string): ScrapeTarget[] {
   const targets = readTargets(texts, {

@@ -10,7 +10,10 @@ export interface Bucket {
   readonly seriesCount: number;
   /** @returns why it is refused */
   take(line: StatsdLine): Refusal | undefined;
-  /** What it comes to, and begins anew. @param seconds since the flush before; above 0 */
+  /**
+   * Returns the aggregates and resets.
+   * @param seconds since the previous flush; positive
+   */
   flush(seconds: number): readonly Sample[];
 }
 

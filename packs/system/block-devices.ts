@@ -21,7 +21,7 @@ function isHidden(host: Host, name: string): boolean {
 /** What the driver of optical drives says of one that it finds no disc in: 1 GiB less a sector. */
 const NO_DISC = String(0x1f_ffff);
 
-/** A size that cannot be read is one: whoever needs it says what is wrong. */
+/** An unreadable size counts, so that its reader reports the error. */
 function hasSize(host: Host, name: string): boolean {
   const size = host.tryText(`/sys/block/${name}/size`)?.trim();
   return size !== '0' && !(size === NO_DISC && name.startsWith('sr'));

@@ -6,8 +6,8 @@ const NOT_OF_THE_MACHINE =
   /^(?:lo0?$|veth|cali|lxc[0-9a-f]{6}|vnet\d|tap[0-9a-f]{8}|tap\d+i\d|fw(?:br|ln|pr)\d)/;
 
 /**
- * Whether an interface is worth a history. Ends of containers and virtual machines come and go under
- * names of chance by the hundred, and what passes them passes a bridge or a card of the machine too.
+ * Excludes container and VM interfaces, which are numerous, short-lived and already counted on a
+ * bridge or NIC.
  */
 export function isOwnInterface(name: string): boolean {
   return !NOT_OF_THE_MACHINE.test(name);

@@ -11,7 +11,7 @@ import type { TlsProbe } from '@/agent/collectors/probe/tls-probe';
 export interface TlsTarget extends TlsProbe {
   readonly name: string;
   readonly timeoutMs: number;
-  /** Whether somebody who is trusted has to have signed the certificate. */
+  /** Whether the certificate must chain to a trusted CA. */
   readonly needsTrust: boolean;
 }
 

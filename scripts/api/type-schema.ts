@@ -53,8 +53,8 @@ export class TypeSchemas {
   }
 
   /**
-   * @param place where the type stands, for the error
-   * @throws {Error} for what JSON cannot carry
+   * @param place the type's location, for errors
+   * @throws {Error} for types that JSON cannot represent
    */
   of(type: Type, place: string): JsonSchema {
     const name = nameOf(type);
@@ -166,7 +166,7 @@ function nameOf(type: Type): string | undefined {
   return symbol === undefined || isForeign(symbol) ? undefined : symbol.name;
 }
 
-/** Whether it was declared by somebody else, such as the language's own `Date`. */
+/** Whether it is declared outside the project, such as `Date`. */
 function isForeign(symbol: TypeSymbol | undefined): boolean {
   if (symbol?.name === '__type') return false;
   const paths = symbol?.declarations.map(({ path }) => path) ?? [];

@@ -5,7 +5,7 @@ const NAME_WIDTH = 22;
 /** An expected failure, printed without a stack trace. */
 export class Trouble extends Error {}
 
-/** Prints no more of the stages that are under way: somebody is stopping them. */
+/** Stops progress output during shutdown. */
 export function quietStages() {
   isQuiet = true;
 }

@@ -43,7 +43,7 @@ export interface AccessModuleDeps {
 
 export type AccessModule = ReturnType<typeof openAccessModule>;
 
-/** Makes all that decides who somebody is, and keeps who is let in. */
+/** Creates the authentication and account services. */
 export function openAccessModule(deps: AccessModuleDeps) {
   const { database, clock, directory, oidc } = deps;
   const log = deps.log.part('auth');

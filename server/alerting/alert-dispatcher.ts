@@ -33,8 +33,8 @@ export interface DispatchInput extends Changed {
 const HOLDS_SHARE = 20;
 
 /**
- * Alerting, while this server does it: how everything stands goes into the engine, and what comes of
- * that into the database. After a failure another one goes on from there.
+ * Feeds conditions to the engine and stores its effects while this server leads alerting. A
+ * successor resumes from the database.
  */
 export class AlertDispatcher {
   readonly #deps: AlertDispatcherDeps;

@@ -10,8 +10,8 @@ import { listRoutes, type StoredRoute } from './route-store';
 import { findSilences } from './silences/silence-store';
 
 /**
- * All that people decided, and what the engine must know of the fleet.
- * @param revised the routes as somebody thinks of having them
+ * Reads the alert configuration and fleet data.
+ * @param revised proposed routes
  */
 export async function readAlertSettings(
   sql: Sql,

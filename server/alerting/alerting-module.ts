@@ -42,7 +42,7 @@ export type AlertingServices = Awaited<ReturnType<typeof openAlertingModule>>['s
 /** Without a look for so long, alerting does not work. */
 const WORKING_MS = 60_000;
 
-/** Alerts: from how everything stands, over incidents, to messages; and what people do about them. */
+/** Creates the alerting pipeline and its user-facing services. */
 export async function openAlertingModule(deps: AlertingModuleDeps) {
   const { database, clock, claims, directory, origin, alertPrograms = [] } = deps;
   const courier = createChannelSender({ clock, programs: alertPrograms });

@@ -83,7 +83,7 @@ export class ConditionFeed {
   async *look({ nodeIds, isOutside }: Changed): AsyncGenerator<ObservedConditions> {
     const { database } = this.#deps;
     yield await this.#lookAtSilence();
-    // After the silent ones: whoever is removed while down must not show its checks for a moment.
+    // After stale nodes, so that a node removed while down does not briefly expose its checks.
     const ids = [...new Set([...nodeIds, ...(await this.#shutOut())])];
     for (let from = 0; from < ids.length; from += NODES_AT_ONCE) {
       yield await this.#lookAtChecks(ids.slice(from, from + NODES_AT_ONCE));

@@ -62,7 +62,7 @@ export class EffectsWriter {
     const told = timelineOf(effects.history, find);
     const { members, incidents } = this.#record.changes(effects.incidents, holds);
     if (isNothing(effects) && acks.length === 0 && incidents.length === 0) return;
-    // Ahead of the rest: whoever goes on after a crash looks at how they stand anyway.
+    // Safe to write early, because recovery re-evaluates the subjects.
     for (let from = 0; from < members.length; from += MEMBERS_AT_ONCE) {
       await database.transaction(async (sql) => {
         await claim.assertHeld(sql);

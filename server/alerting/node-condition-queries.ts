@@ -5,7 +5,7 @@ import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
 import { isLiveSql, signColumns } from '@/server/fleet/nodes/status-sql';
 import { rolesSql } from '@/server/monitoring/roles/roles-sql';
 
-/** What alerts say of a node, and how it stands. */
+/** A node's alert details and status. */
 export interface WatchedNode extends NodeSigns {
   readonly id: string;
   readonly name: string;

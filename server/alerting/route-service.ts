@@ -148,7 +148,7 @@ async function checkChannels(sql: Sql, { steps }: Omit<RouteEdit, 'id'>): Promis
   if (strange !== undefined) throw new AppError('NOT_FOUND', `Channel ${strange} not found.`);
 }
 
-/** The others with one as somebody thinks of having it. */
+/** The routes with one proposed edit. */
 function withRoute(
   routes: readonly StoredRoute[],
   { id = '', ...route }: RouteEdit,

@@ -30,7 +30,7 @@ import type { HealthService } from './health/health-service';
 import type { HistoryService } from './history/history-service';
 import type { MonitoringServices } from './monitoring-services';
 
-/** Who somebody is, and what keeps who is let in; see `openAccountPart`. */
+/** Authentication and account services. */
 type AccountServices = AccessModule['services'];
 
 /** How machines are let in; see `openEnrolmentPart`. */

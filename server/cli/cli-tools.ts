@@ -10,7 +10,7 @@ export interface CliTools {
   readonly out: CliOutput;
   readonly places: CliLocations;
   readonly clock: Clock;
-  /** Whoever runs the command, as the audit log names him. */
+  /** The caller, as named in the audit log. */
   readonly actor: Actor;
   /** The running server of the data directory that the options name. */
   client(options: LocationOptions): ConsoleClient;

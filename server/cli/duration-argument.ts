@@ -1,7 +1,10 @@
 import { InvalidArgumentError } from 'commander';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 
-/** What somebody wrote for a time, in milliseconds. @throws {InvalidArgumentError} for anything else */
+/**
+ * Parses a duration into milliseconds.
+ * @throws {InvalidArgumentError} if invalid
+ */
 export function durationArgument(text: string): number {
   const durationMs = parseDuration(text);
   if (durationMs !== undefined) return durationMs;

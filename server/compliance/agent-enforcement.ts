@@ -22,7 +22,7 @@ export class AgentEnforcement {
     this.#deps = deps;
   }
 
-  /** The orders for this node, now and whenever they change, until `signal` ends. */
+  /** Streams a node's restrictions until `signal` aborts. */
   async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<EnforcementConfig> {
     using changes = this.#deps.bus.follow(['enforcement', 'resync'], signal);
     let reported = (await this.#read(nodeId))(nodeId);

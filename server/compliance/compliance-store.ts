@@ -66,7 +66,7 @@ export function createComplianceStore(database: Database) {
       return undefined;
     },
 
-    /** Since when a rule of a node has stood as it does, and how often it is looked at. */
+    /** A rule's last state change and interval on a node. */
     async lookOf(nodeId: string, rules: string, rule: string) {
       const { rows } = await database.query<{ sinceMs: number; intervalMs: number }>(
         `SELECT (item ->> 'sinceMs')::float8 AS "sinceMs",

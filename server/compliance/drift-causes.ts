@@ -14,7 +14,7 @@ export interface DriftCausesDeps {
 const BEFORE_MS = 3_600_000;
 const ENTRIES_MAX = 50;
 
-/** What happened shortly before a rule stood otherwise: what the server knows, and the node's own logs. */
+/** Events shortly before a rule's state changed, from the server and the node's logs. */
 export function driftCauses(
   { entries, ask }: DriftCausesDeps,
   store: Pick<ReturnType<typeof createComplianceStore>, 'lookOf'>,

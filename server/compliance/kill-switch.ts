@@ -24,7 +24,7 @@ export function killSwitch(deps: KillSwitchDeps) {
   return {
     killSwitch: (): Promise<FleetSwitchView> => findSwitchView(database),
 
-    /** During a pause it says anew who wants it, and why. */
+    /** During a pause, this updates its author and reason. */
     async pause(reason: string, by: Actor): Promise<void> {
       const pause = { by: by.user.name, reason, atMs: clock.wallMs() };
       await moveSwitch(deps, by, ({ serial }) => ({ serial, pause }));

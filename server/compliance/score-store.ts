@@ -57,7 +57,7 @@ export function addedUp<Row extends { readonly standing: string; readonly count:
   return counts;
 }
 
-/** Writes down how much of the rules is kept today; the last word of a day stands for it. */
+/** Records today's compliance scores. The last value of a day wins. */
 export async function recordScores(sql: Sql, nowMs: number): Promise<void> {
   const day = Math.floor(nowMs / DAY_MS);
   const rows: object[] = [];

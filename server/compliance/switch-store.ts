@@ -4,7 +4,7 @@ import type { Sql } from '@/server/db/database';
 
 const NAMED_MAX = 10;
 
-/** How the kill switch stands; the serial is 0 where nobody ever paused. */
+/** The kill switch state. The serial is 0 before the first pause. */
 export async function findSwitch(sql: Sql): Promise<SwitchPosition> {
   const { rows } = await sql.query<SwitchPosition>(
     'SELECT serial::float8, pause FROM "FleetSwitch"',

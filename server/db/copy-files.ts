@@ -17,12 +17,10 @@ const CONTROL = 'global/pg_control';
 const PASSES_MAX = 3;
 
 /**
- * Copies the files of a database that goes on working, as a base backup does (PostgreSQL's manual, "Continuous
- * Archiving"): all of them first, and then, while nobody has a turn, the end of the WAL. Whatever was written
- * to tables meanwhile, also half, is in there, and is replayed from the last checkpoint by whoever opens the copy.
- *
- * A checkpoint in between has given up the WAL before it: then there is another pass, and after the last one all
- * that changed is copied during the pause.
+ * Copies a running database like a base backup (PostgreSQL manual, "Continuous Archiving"): all
+ * files, then the end of the WAL during a pause. Opening the copy replays concurrent writes. An
+ * intervening checkpoint forces another pass; after the last, all changes are copied during the
+ * pause.
  */
 export async function copyFiles(
   { directory, connection, clock }: CopyFilesDeps,

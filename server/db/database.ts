@@ -36,9 +36,9 @@ export interface Database extends Sql {
   transaction<Result>(work: (sql: Sql) => Promise<Result>): Promise<Result>;
   health(): DatabaseHealth;
   /**
-   * Copies the files of an embedded database as they are at one moment, between two statements, into
-   * a directory that is not there yet: what opens the copy recovers it as after a crash.
-   * @returns how long everybody else had to wait
+   * Copies an embedded database, consistent between two statements, into a new directory. Opening
+   * the copy runs crash recovery.
+   * @returns how long other statements were blocked
    */
   copyFiles?(target: string): Promise<{ readonly pauseMs: number }>;
   /** Waits for what is under way, checkpoints and closes. */

@@ -16,8 +16,8 @@ export interface FreeSpaceOptions {
 }
 
 /**
- * Watches the disk under the database. A PostgreSQL that runs into a full disk refuses statements
- * cleanly at first, but its next checkpoint may hang for ever: whoever writes much stops before.
+ * Monitors free space so that bulk writers stop early. On a full disk, a PostgreSQL checkpoint can
+ * hang forever.
  */
 export class FreeSpace {
   /** Null until first read, and while it cannot be read. */

@@ -9,7 +9,7 @@ export class LockQueue {
     return this.#waiting.length;
   }
 
-  /** Waits for a turn; whoever gets it must call `end`, once. */
+  /** Acquires the lock. The caller must call `end` once. */
   async begin(): Promise<void> {
     if (!this.#taken) {
       this.#taken = true;

@@ -151,7 +151,7 @@ const TASKS: readonly Task[] = [
     of: 'pg_stat_get_live_tuples(oid) > 2 * reltuples + 200',
   },
   {
-    // What a large fleet writes and leaves behind in an hour would hold everybody up for seconds.
+    // Vacuuming a large fleet's whole hour would block queries for seconds.
     name: 'vacuum the journal',
     isDue: (elapsedMs) => elapsedMs >= MINUTE_MS,
     command: 'VACUUM (TRUNCATE false)',

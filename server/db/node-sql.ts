@@ -23,5 +23,5 @@ export function groupSetSql(set: GroupSet, parameters: SqlValue[]): string {
   }
 }
 
-/** The zone of a node, whose column is empty for the one that everybody is in at first. */
+/** A node's zone. The column is empty for the default zone. */
 export const ZONE_OF_NODE = `COALESCE(NULLIF("Node".zone, ''), 'default')`;

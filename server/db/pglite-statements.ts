@@ -18,9 +18,8 @@ const KEPT_MAX = 200;
 const REDEFINES = /^(ALTER|CREATE|DEALLOCATE|DISCARD|DO|DROP)\b/;
 
 /**
- * Statements in one exchange each, prepared once (PostgreSQL's manual, "Extended Query" and "Pipelining").
- * PGlite's own `query` makes six exchanges and has each statement read and planned anew: 0.9 ms for a row by
- * its key instead of 0.1, on the one connection that everything waits for.
+ * Runs prepared statements in one exchange (PostgreSQL manual, "Extended Query" and "Pipelining").
+ * PGlite's `query` needs six and replans each time: 0.9 ms instead of 0.1 for a key lookup.
  */
 export class PgliteStatements {
   readonly #pglite: PGlite;

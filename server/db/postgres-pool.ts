@@ -89,7 +89,7 @@ export class PostgresPool {
     client.release(isSpoilt);
   }
 
-  /** Called by whoever notices that a connection is of no use any more. */
+  /** Marks the connection as unusable. */
   lose(error: unknown): void {
     if (this.state !== 'open') return;
     const { clock, log, address } = this.#options;

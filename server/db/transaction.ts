@@ -9,7 +9,7 @@ import type { StatementResult } from './thread-message';
 export interface TransactionDeps {
   readonly connection: Connection;
   readonly clock: Clock;
-  /** From BEGIN to COMMIT: whoever waits for something else in between holds up everybody. */
+  /** The time limit from BEGIN to COMMIT, since an idle transaction blocks others. */
   readonly limitMs: number;
 }
 

@@ -78,7 +78,7 @@ function moved(report: Report, timeOf: (atMs: number) => number): Report {
   };
 }
 
-/** A check may well have stood as it does for longer than any backlog lasts. */
+/** A check's state can be older than any backlog. */
 function standingBy(timeOf: (atMs: number) => number) {
   return (status: ReportedCheckStatus): ReportedCheckStatus => {
     const { sinceMs, lastResultMs } = status;

@@ -85,7 +85,7 @@ export interface AgentConnection {
   /** Records the agent's fallback notifications. */
   alertsTold(reported: SavedAlerts): Promise<void>;
 
-  /** What somebody at its machine asks about its alerts; see `AgentAlertRequest` for the answers. */
+  /** A local alert request; see `AgentAlertRequest` for the responses. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
 
   /** The packs that the server owns, now and whenever they change, until `signal` ends it. */

@@ -40,7 +40,7 @@ const t = initTRPC.context<AgentContext>().create({
 
 export const agentRouterOf = t.router;
 
-/** Open to whoever connects: all that it may lead to is a proof. */
+/** Open to any client, and leads only to authentication. */
 export const unauthenticatedProcedure = procedureFor(() => true);
 
 /** For an agent that has proven who it is. */

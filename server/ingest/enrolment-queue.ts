@@ -11,9 +11,9 @@ const AT_ONCE = {
   refusal: 'Too many hosts are enrolling. Try again in a minute.',
 };
 
-/** Whoever can reach this server may ask to join it, so it is done in turn. */
+/** Queues enrolments, because any client can request one. */
 export interface EnrolmentQueue {
-  /** For one connection: throws an `AppError` FORBIDDEN to whoever asks without waiting, too. */
+  /** For one connection. Concurrent requests get an `AppError` FORBIDDEN. */
   forConnection(): NodeAdmitter;
 }
 

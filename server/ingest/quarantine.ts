@@ -22,8 +22,8 @@ export type Suspect = Pick<SessionProof, 'hostname' | 'machineId' | 'bootId' | '
 const REASON = 'Duplicate identity: the host was cloned, or an old image was started.';
 
 /**
- * Shuts out a node whose identity was shown by a copy, both of them, until somebody decides.
- * @returns what the timeline gained
+ * Blocks a node and its clone until an operator decides.
+ * @returns the new timeline entries
  */
 export async function quarantine(
   sql: Sql,

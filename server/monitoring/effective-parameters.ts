@@ -2,7 +2,7 @@ import type { PackDescriptor, ReportedParameter } from '@/common/base/pack-descr
 import type { ParameterView } from '@/common/monitoring/check-view';
 import type { Counted } from './document-count-queries';
 
-/** Nodes may have other values, levels and places for a name; each way stands there with its number. */
+/** Each distinct value, level and location of a parameter, with its node count. */
 export function effectiveParameters(
   packs: readonly Counted<PackDescriptor>[],
   isMeant: (name: string) => boolean = () => true,

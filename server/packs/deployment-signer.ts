@@ -25,7 +25,7 @@ interface HandedOut {
   readonly hashes: ReadonlySet<string>;
 }
 
-/** An order is signed anew when a quarter of its time is over. */
+/** A deployment is re-signed after a quarter of its validity. */
 export const RENEWED_MS = DEPLOYMENT_VALID_MS / 4;
 const KEPT_MAX = 4;
 

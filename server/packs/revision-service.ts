@@ -123,8 +123,8 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     },
 
     /**
-     * @returns the number of the new revision
-     * @throws {AppError} CONFLICT when somebody else was faster; INVALID for what is no YAML
+     * @returns the new revision number
+     * @throws {AppError} CONFLICT after a concurrent push; INVALID for malformed YAML
      */
     push({ changes, follows, source, ...wanted }: PackPush, by: Actor): Promise<number> {
       for (const change of changes) validateText(change, wanted.scope);
@@ -231,7 +231,7 @@ function hashesOf(files: readonly RevisionFile[]): string[] {
   return files.map(({ sha256 }) => sha256);
 }
 
-/** Nodes that are tried, so that one which is away does not keep whoever writes waiting. */
+/** Nodes to try, so that an offline one does not block the editor. */
 const TRIED_MAX = 3;
 
 /** Whether nodes would take a draft, as the first of them that answers finds it. */

@@ -12,10 +12,9 @@ const HOPS_MAX = 16;
 export type ClientAddress = (request: IncomingMessage) => string;
 
 /**
- * The address of the socket; of whoever stands behind it where that is a proxy which is trusted.
- * The header is read from its end: each proxy adds whom it saw, and only what one of ours added is
- * known to be true.
- * @param trusted the proxies' addresses; none to believe nobody
+ * The socket's peer, or the client behind a trusted proxy. The header is read from the end, because
+ * only entries added by trusted proxies are reliable.
+ * @param trusted the proxy addresses, if any
  */
 export function createClientAddress(trusted: readonly AddressRange[]): ClientAddress {
   const isTrusted = (address: string) => trusted.some((range) => isWithin(address, range));

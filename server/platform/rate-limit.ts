@@ -6,10 +6,7 @@ export interface RateLimitOptions {
   readonly windowMs: number;
 }
 
-/**
- * Lets each person have so many turns in a stretch of time, in this process; what is over that is
- * refused. For what costs somebody else's machine something.
- */
+/** A per-user, per-process rate limit for operations that load a node. */
 export function createRateLimit(clock: Clock, { turns, windowMs }: RateLimitOptions) {
   const taken = new Map<string, number[]>();
 

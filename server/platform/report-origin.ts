@@ -1,7 +1,7 @@
 /** The report that something came in, and with it whether it is newer than what is here. */
 export interface Origin {
   readonly nodeId: string;
-  /** The agent's time: shown, and never compared, since somebody may set that clock back. */
+  /** The agent's time, for display only, because its clock can go back. */
   readonly atMs: number;
   readonly epoch: string;
   readonly sequence: number;

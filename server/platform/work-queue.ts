@@ -12,10 +12,7 @@ export interface WorkQueueLimits {
 /** Runs what it is given, a few at a time, in the order of arrival. */
 export type WorkQueue = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
-/**
- * What is dear and what anybody may ask for stands in a short line.
- * The gate throws an `AppError` BUSY when the line is full.
- */
+/** A short queue for expensive, publicly reachable work. It throws an `AppError` BUSY when full. */
 export function createWorkQueue({ runningMax, waitingMax, refusal }: WorkQueueLimits): WorkQueue {
   const waiting: (() => void)[] = [];
   let running = 0;
@@ -29,7 +26,7 @@ export function createWorkQueue({ runningMax, waitingMax, refusal }: WorkQueueLi
     await new Promise<void>((resolve) => waiting.push(resolve));
   }
 
-  /** Whoever is next takes the place over, so that nobody slips in between. */
+  /** Transfers the slot directly, so that no caller can jump the queue. */
   function leave(): void {
     const next = waiting.shift();
     if (next === undefined) running -= 1;

@@ -18,7 +18,7 @@ export class AlertConfigStore implements AlertFollower {
   readonly #notificationFile: AlertFile<SavedAlerts | null>;
   readonly #listeners = new Set<() => void>();
   #orders: FallbackConfig | undefined;
-  /** Places in the last orders of which this agent knows nothing. */
+  /** Unknown fields in the last configuration. */
   #unknown = '';
   /** Undefined when the server knows it all. */
   #unreported: SavedAlerts | undefined;
@@ -73,7 +73,7 @@ export class AlertConfigStore implements AlertFollower {
       this.#log.error('invalid alert configuration from the server', { places });
       return;
     }
-    // Orders come with each change of an alert: the same is logged once.
+    // The configuration arrives with every alert change, so log this only once.
     if (places !== this.#unknown && places !== '') {
       this.#log.warn('unsupported alert configuration: update this agent', { places });
     }

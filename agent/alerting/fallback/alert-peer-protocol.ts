@@ -35,9 +35,9 @@ export const alertPeerRequest = z.discriminatedUnion('kind', [
     kind: z.literal('silences'),
     silences: z.array(localSilence).max(LOCAL_SILENCES_MAX),
   }),
-  /** Somebody at its node asks about its alerts: answered with `knownAlerts`. */
+  /** Requests a node's alerts. The response is `knownAlerts`. */
   z.object({ kind: z.literal('ask') }),
-  /** Somebody at its node sees to an incident, or gives it back: answered with true, or why not. */
+  /** Acknowledges or releases an incident. The response is true or an error. */
   z.object({ kind: z.literal('take'), incidentId, ack: acknowledgement.nullable() }),
 ]);
 

@@ -32,7 +32,7 @@ export interface AlertRequestsDeps {
   };
 }
 
-/** Answers whoever sits at this machine and asks about its alerts: the server does, or members while it is away. */
+/** Serves local alert requests from the server or, while it is offline, from peers. */
 export class AlertRequests {
   readonly #deps: AlertRequestsDeps;
 

@@ -25,7 +25,7 @@ export function dispatcherSettings(
       channels.map(({ id, kind, values }) => [id, { kind, values }] as const),
     ),
     source: { name: sourceName, url: null },
-    // Members are seen directly, whoever passes their reports on.
+    // Members are observed directly, regardless of relays.
     fleet: { nodes: present.length, relays: {}, roles },
   };
 }

@@ -111,12 +111,12 @@ export class FallbackAlerting {
     this.#questions = new AlertRequests({ ...deps, silences, members: this.#asked });
   }
 
-  /** What the card of this agent says. */
+  /** The notifier state in this agent's metadata. */
   get teller(): NotifierState {
     return this.#teller;
   }
 
-  /** For whoever asks this agent how it stands. */
+  /** This agent's alerting status. */
   standing(): AlertStatus {
     const role = this.#role;
     const channels = this.#plan().channels.length;
@@ -129,7 +129,10 @@ export class FallbackAlerting {
     return { by: isServed ? 'server' : 'nobody', member: '', channels };
   }
 
-  /** What somebody at this machine asks about its alerts, or wants done. @throws {AppError} */
+  /**
+   * Handles a local alert request.
+   * @throws {AppError}
+   */
   ask(request: NodeAlertRequest): Promise<unknown> {
     return this.#questions.ask(request);
   }
@@ -165,7 +168,7 @@ export class FallbackAlerting {
     this.#deps.cluster.factsChanged();
   }
 
-  /** The server's word holds for whoever has one. */
+  /** A server's configuration overrides the local one. */
   #plan(): AlertPlan {
     const orders = this.#server.hasServer ? this.book.orders : undefined;
     return orders ?? this.#deps.ownPlan();

@@ -52,7 +52,7 @@ export class FallbackNotifier {
   async close(): Promise<boolean> {
     const dispatcher = this.#dispatcher;
     if (dispatcher === undefined) {
-      // Closed by somebody else, who may still wait: what people know is written down after that.
+      // Another close may be in progress; the log is saved after it.
       const isClosing = this.#closing !== undefined;
       await this.#closing;
       return isClosing;

@@ -24,7 +24,7 @@ export const knownAlerts = z.object({
 
 export type KnownAlerts = z.infer<typeof knownAlerts>;
 
-/** One node, as whoever sits at it asks about it. */
+/** The node that an alert request refers to. */
 export interface RequestedNode {
   readonly card: Pick<MemberView['card'], 'id' | 'name' | 'groups' | 'roles'>;
   /** What is wrong on it, by its own checks. */
@@ -32,7 +32,7 @@ export interface RequestedNode {
   readonly nowMs: number;
 }
 
-/** The worst first; what no message is about yet stands without a number. */
+/** Most severe first. Problems without a notification have no number yet. */
 export function openRows(known: KnownAlerts, node: RequestedNode): readonly IncidentRow[] {
   const heldBy = heldText(known.silences, node.nowMs);
   const open = known.told.incidents.filter(({ closedMs }) => closedMs === null);

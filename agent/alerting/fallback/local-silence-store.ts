@@ -80,7 +80,7 @@ export class LocalSilenceStore {
     return before.length - left.length;
   }
 
-  /** What others silenced is known from somebody else by now. */
+  /** Drops other nodes' silences, which now come from elsewhere. */
   keepOnly(nodeId: string): void {
     for (const id of [...this.#silences.keys()]) if (id !== nodeId) this.replace(id, []);
   }

@@ -72,7 +72,7 @@ export class NotificationLog {
     return true;
   }
 
-  /** For whoever goes on from here: another engine, another agent, the server. */
+  /** The state to transfer to another engine, agent or server. */
   known(): SavedAlerts {
     const told = [
       ...this.#saved.told.filter(({ channelId }) => !this.#unreached.has(channelId)),

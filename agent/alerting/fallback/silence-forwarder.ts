@@ -34,7 +34,7 @@ export interface Receivers {
 /** Forwards local silences to the notifiers, and to the server when it returns. */
 export class SilenceForwarder {
   readonly #deps: SilenceForwarderDeps;
-  /** Members may take one for valid that somebody ended here. */
+  /** Peers may still hold a silence that was ended here. */
   #hasEnded = false;
   #isHanding = false;
   /** Of others, that this server has by now. */

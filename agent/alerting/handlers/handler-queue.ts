@@ -15,7 +15,7 @@ export interface HandlerTools {
   readonly ran: (text: string) => void;
 }
 
-/** How a handler stands, for whoever asks the agent. */
+/** A handler's status. */
 export interface HandlerReport {
   /** `mail.mail` */
   readonly id: string;

@@ -7,7 +7,7 @@ import { AppError } from '@/common/base/errors';
 export interface AccessControl {
   /** Besides addresses and `localhost`, in lower case. */
   readonly names: readonly string[];
-  /** Undefined where whoever reaches the port may read. */
+  /** Undefined if the port needs no authentication. */
   readonly token: string | undefined;
 }
 
@@ -37,7 +37,7 @@ export function hasToken(authorization: string, token: string): boolean {
   return timingSafeEqual(digestOf(tokenIn(authorization)), digestOf(token));
 }
 
-/** The user of Basic may be anybody. */
+/** The Basic user name is ignored. */
 function tokenIn(authorization: string): string {
   const [, scheme = '', given = ''] = /^(bearer|basic) +(\S+)$/i.exec(authorization) ?? [];
   if (scheme.toLowerCase() !== 'basic') return given;

@@ -91,7 +91,7 @@ function listener({ api, clock, log }: HttpPortDeps, gate: AccessControl): Reque
         'This port serves /, /metrics and the Graphite and Prometheus query APIs. Use the agent socket for everything else.',
       );
     }
-    // One at a time, and none for whoever is gone: the agent holds the samples of one question.
+    // Serve one query at a time to bound memory, and skip disconnected clients.
     const answer = turn.then(() => (socket.destroyed ? null : respondBy(route, api, call)));
     turn = answer.then(nothing, nothing);
     return answer;

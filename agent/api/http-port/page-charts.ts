@@ -5,7 +5,7 @@ import type { Unit } from '@/common/base/metric';
 import type { LocalApi } from '../local/local-api';
 import { html, type Markup } from './markup';
 
-/** `keptMs`: how long its charts are shown again instead of being read anew. */
+/** `keptMs`: how long the range's charts are cached. */
 export const RANGES = [
   { name: 'hour', seconds: 3_600, start: '1 hour ago', keptMs: 4_000 },
   { name: 'day', seconds: 86_400, start: '24 hours ago', keptMs: 60_000 },

@@ -77,7 +77,7 @@ export const CHECK_ROUTES: readonly Route[] = [
 ];
 
 const RESULT_FORM = `{"state": "${RESULT_STATES.join('|')}", "output": "…"}`;
-/** Of a name that somebody asked for, as much as an answer repeats. */
+/** The maximum length of a requested name in a response. */
 const ASKED_LENGTH = 60;
 const HEARTBEAT_FORM = 'nothing, or {"output": "…"}';
 

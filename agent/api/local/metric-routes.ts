@@ -62,7 +62,7 @@ function newest(api: LocalApi) {
   return api.collectors().flatMap(({ collector }) => api.collector(collector).data?.samples ?? []);
 }
 
-/** The original answers JSON to whoever names no format; Graphite itself would draw. */
+/** The default format is JSON, as in the original; Graphite's is an image. */
 async function graphite(api: LocalApi, path: string, body: string, query: URLSearchParams) {
   const given = withForm(query, body);
   if (path === 'render' && !given.has('format')) given.set('format', 'json');

@@ -28,9 +28,8 @@ const PARTS_MAX = 64;
 const KEY_LENGTH = 80;
 
 /**
- * Every expression of a file that somebody is writing, evaluated on the data of this moment, with what
- * each part of it came to.
- * @throws {AppError} INVALID where the file would not be taken, CONFLICT where it has no expression
+ * Evaluates and explains each expression of a draft on current data.
+ * @throws {AppError} INVALID for an invalid file; CONFLICT if it has no expression
  */
 export async function explainDraft(
   { path, text }: PackFileChange,
@@ -66,7 +65,7 @@ export async function explainDraft(
   return parts;
 }
 
-/** In all kinds of files an expression stands behind `if`, `…_if` and the names of variables. */
+/** Expressions are the values of `if`, `…_if` and variables in every file type. */
 function expressionsIn(
   value: unknown,
   around: readonly string[] = [],

@@ -16,7 +16,7 @@ import {
 export interface RecordingFile {
   readonly path: string;
   readonly recording: PackRecording;
-  /** Where the value at `keys` stands: `/…/recordings/db-1.yaml:3:7`. */
+  /** The location of `keys`, such as `/…/recordings/db-1.yaml:3:7`. */
   at(keys: readonly PropertyKey[]): string;
 }
 

@@ -22,7 +22,7 @@ export interface RecordingTools {
 export interface TestedRecording {
   /** What is otherwise than the recording wants it, each with its place. */
   readonly faults: readonly string[];
-  /** How all stood at the end of each moment; nothing where the recording itself is wrong. */
+  /** The status after each step; empty for an invalid recording. */
   readonly found: readonly ReplayedMoment[];
 }
 

@@ -54,7 +54,7 @@ export class CheckReporter {
     this.#deps = deps;
   }
 
-  /** Whoever listens knows nothing any more. */
+  /** Forgets what was reported. */
   forget(): void {
     this.#reported.clear();
   }

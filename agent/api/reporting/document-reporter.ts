@@ -39,7 +39,7 @@ export class DocumentReporter {
     this.#deps = deps;
   }
 
-  /** Whoever listens knows nothing any more: the next `tell` of each kind says everything. */
+  /** Forgets what was reported, so that each kind is next reported in full. */
   forget(): void {
     this.#reported.clear();
   }

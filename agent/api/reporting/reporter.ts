@@ -51,7 +51,7 @@ export class Reporter {
     });
   }
 
-  /** Everything, for somebody who knows nothing of it, or not any more. */
+  /** Sends a full report. */
   tellAll(): void {
     if (this.#cancelAgain !== undefined) return;
     const { clock } = this.#deps;

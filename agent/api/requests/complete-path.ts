@@ -5,8 +5,8 @@ const ANSWERS_MAX = 200;
 const DEPTH_MAX = 8;
 
 /**
- * What may follow what somebody has typed of a reference: keys of collectors and parameters.
- * @param text `collector.mem`, `parameters.`
+ * Completes a collector or parameter reference.
+ * @param text such as `collector.mem` or `parameters.`
  */
 export function completePath(
   text: string,

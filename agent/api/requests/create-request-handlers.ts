@@ -103,7 +103,7 @@ function gossiping(membership: Membership | undefined): Membership {
   );
 }
 
-/** Those that come with the language are known to whoever asks. */
+/** The caller already knows the built-in functions. */
 function addedFunctions(all: readonly FunctionDoc[]): FunctionDoc[] {
   const known = new Set(FUNCTIONS.map(({ name }) => name));
   return all.filter(({ name }) => !known.has(name));

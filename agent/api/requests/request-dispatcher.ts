@@ -46,7 +46,7 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
 };
 const MESSAGE_LENGTH = 2_048;
 
-/** What somebody wrote, rather than what the files of this node define. */
+/** Requests that carry user-written content instead of this node's definitions. */
 const FREE: readonly Ask[] = [
   ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
   ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),

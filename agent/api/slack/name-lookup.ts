@@ -10,10 +10,9 @@ export interface NamedMember {
 }
 
 /**
- * Who a name stands for, as a name server would say it: `redis.group.paris.opsbro` for members of a
- * group in a zone, `web-1.name.opsbro` for one member; of any zone where none is said. Nobody who is
- * dead or has left.
- * @returns undefined for a text that is no such name
+ * Resolves `redis.group.paris.opsbro` or `web-1.name.opsbro` to live members, in all zones unless
+ * one is named.
+ * @returns undefined for other names
  */
 export function membersNamed(
   question: string,

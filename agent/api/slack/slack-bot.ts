@@ -128,7 +128,7 @@ export class SlackBot {
     const answer = await replyToUser(text, { agent, by, server: this.#server() });
     log.info('Slack command received', { user, text: text.slice(0, 100) });
     const place = thread === undefined ? { channel } : { channel, thread_ts: thread };
-    // As plain text nothing that a machine says calls anybody or leads anywhere.
+    // Plain text prevents mentions and links in host data.
     const shown = { type: 'plain_text', text: answer, emoji: false };
     const body = { ...place, text: 'OpsBro', blocks: [{ type: 'section', text: shown }] };
     try {

@@ -27,7 +27,7 @@ interface Asked {
 interface Order {
   readonly form: string;
   readonly help: string;
-  /** Does something, so that not everybody may say it. */
+  /** The command changes state and needs authorisation. */
   readonly isOrder?: boolean;
   answer(words: string, asked: Asked): Promise<string> | string;
 }
@@ -86,10 +86,7 @@ const ORDERS: Readonly<Record<string, Order>> = {
 
 const LENGTH_MAX = 3_000;
 
-/**
- * Answers what somebody wrote to the bot: an order, or a name such as `redis.group.paris.opsbro`,
- * whose addresses it says.
- */
+/** Responds to a command, or resolves a name such as `redis.group.paris.opsbro`. */
 export async function replyToUser(text: string, asked: Asked): Promise<string> {
   const [word = '', ...rest] = text.trim().split(/\s+/);
   try {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 const word = z.string().max(200);
 
-/** What Slack says in Socket Mode; only what somebody wrote to the bot is read further. */
+/** A Socket Mode envelope. Only messages to the bot are parsed further. */
 const envelope = z.looseObject({
   type: word,
   envelope_id: word.optional(),
@@ -30,7 +30,7 @@ export interface SlackEnvelope {
   readonly written: WrittenToBot | undefined;
 }
 
-/** Somebody wrote to the bot. */
+/** A message to the bot. */
 export interface WrittenToBot {
   /** The same when Slack says it again. */
   readonly eventId: string;

@@ -2,7 +2,10 @@ import type { EditedLevel } from '@/agent/packs/edit-level';
 import type { ExitCode } from '../define-command';
 import type { Output } from '../output';
 
-/** Says what became of the files of a level. @returns 1 where somebody has to settle something */
+/**
+ * Prints the result for a level's files.
+ * @returns 1 if conflicts need resolving
+ */
 export function printEdited(
   { changes, paths, notes, conflicts }: EditedLevel,
   out: Output,

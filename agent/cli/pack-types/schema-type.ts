@@ -23,7 +23,7 @@ const PLAIN: Readonly<Record<string, string>> = {
   null: 'null',
 };
 
-/** What somebody may write where a schema reads, as a type of TypeScript. */
+/** A schema's input type as TypeScript. */
 export function typeOfSchema(schema: z.ZodType): string {
   return typeOf(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as Schema);
 }

@@ -63,7 +63,7 @@ function dataPart(dataDirectory: string): string | undefined {
   );
 }
 
-/** A folder called "identity" may be anybody's, and a link in it may lead anywhere. */
+/** An "identity" directory may belong to other software, and its links may point anywhere. */
 function holdsKey(dataDirectory: string): boolean {
   const identity = join(dataDirectory, 'identity');
   const kept = (path: string) => lstatSync(path, { throwIfNoEntry: false });
@@ -76,7 +76,7 @@ function isOurLink(path: string): boolean {
   return isLink && readlinkSync(path).startsWith(`${PROGRAM}/`);
 }
 
-/** A link goes and what it leads to stays: somebody put both there. */
+/** Removes a link, but not its target. */
 function removePart(path: string): string[] {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return [];

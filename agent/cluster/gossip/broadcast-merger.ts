@@ -75,8 +75,8 @@ export class BroadcastMerger {
   }
 
   /**
-   * Somebody declines what was asked, and shows why: another run goes on with this member's id,
-   * whatever its incarnation, or a member is in another zone by now.
+   * Handles the proof of a declined request: a later run uses this member's ID, or a member has
+   * changed zone.
    */
   hearProof(proof: Broadcast): void {
     if (proof.kind !== 'alive') return;
@@ -128,7 +128,7 @@ export class BroadcastMerger {
   #ofSelf(broadcast: MetadataBroadcast): MergeResult {
     const { own, twin } = this.#parts;
     const order = compareMetadata(broadcast, own.news);
-    // No two runs share an incarnation: else whoever has the one would not miss the other.
+    // Runs must not share an incarnation, or peers could not distinguish them.
     const isShared = order < 0 && broadcast.card.incarnation === own.card.incarnation;
     if (order < 0 && !isShared) return 'stale';
     if (order === 0 && Buffer.compare(broadcast.signature, own.news.signature) === 0)
@@ -138,7 +138,7 @@ export class BroadcastMerger {
     return 'known';
   }
 
-  /** Of one that is only remembered from the last run, its last card is new as well. */
+  /** For a member restored from the previous run, its last metadata counts as new. */
   #isOld(broadcast: MetadataBroadcast, known: Member): MergeResult | null {
     const order = compareMetadata(broadcast, known.news);
     if (order < 0) return 'stale';
@@ -245,7 +245,7 @@ export class BroadcastMerger {
     return own.refute(incarnation, accuser, this.#isReproach(broadcast)) ? 'stale' : 'known';
   }
 
-  /** Whoever has the zone's key can write accusations; only a witness says that this agent is slow. */
+  /** Any holder of the zone key can write suspicions, so only a witness lowers local health. */
   #isReproach(broadcast: SuspectBroadcast): boolean {
     const { limit, roster } = this.#parts;
     const { accuser } = broadcast.accusation;
@@ -302,7 +302,7 @@ export class BroadcastMerger {
 
 type Difference = readonly [change: MemberChange['change'], detail: string];
 
-/** What people may want to know of a card that took the place of another. */
+/** User-visible differences between two versions of metadata. */
 export function metadataChanges(before: MemberMetadata, after: MemberMetadata): Difference[] {
   const found: Difference[] = [];
   if (before.name !== after.name) found.push(['renamed', `${before.name} → ${after.name}`]);

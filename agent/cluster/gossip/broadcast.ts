@@ -19,7 +19,7 @@ export function broadcastKey(broadcast: Broadcast): string {
   }
 }
 
-/** Whom it is about, by whoever it was said. */
+/** The member that a broadcast is about. */
 export function subjectOf(broadcast: Broadcast): string {
   switch (broadcast.kind) {
     case 'alive':
@@ -38,8 +38,8 @@ export function suspectKey(subject: string, accuser: string): string {
 }
 
 /**
- * Which of two cards of one member counts: the one under more keys (a stolen key that was replaced
- * speaks no more), then the higher incarnation, then the later run. 0 for the same.
+ * Orders metadata by key lineage length, which silences a replaced key, then incarnation, then run.
+ * Returns 0 if equal.
  */
 export function compareMetadata(a: MetadataBroadcast, b: MetadataBroadcast): number {
   return (

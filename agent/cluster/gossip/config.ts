@@ -12,7 +12,7 @@ export interface GossipConfig {
    */
   readonly probeTimeoutMsMin: number;
   readonly probeTimeoutMsMax: number;
-  /** Members that are asked to probe whoever does not answer. */
+  /** The number of members used for indirect probes. */
   readonly helperCount: number;
   /**
    * Rounds of direct and indirect probes, one timeout apart. At 20% packet loss, each round divides
@@ -45,8 +45,8 @@ export interface GossipConfig {
    */
   readonly transmitFactor: number;
   /**
-   * Two lists are compared this often; above 128 members scaled by 1 + log2(n / 128). Whoever missed a death
-   * finds out by this, and then waits as one of two accusers does: together they are to stay within a minute.
+   * The push-pull interval, scaled by 1 + log2(n / 128) above 128 members. It bounds how long a
+   * death is missed, and with the two-witness suspicion timeout must stay within a minute.
    */
   readonly exchangeIntervalMs: number;
   /** Interval of push-pull with each neighbouring zone. Broadcasts are forwarded immediately. */
@@ -58,7 +58,7 @@ export interface GossipConfig {
   /** The dead are kept and pinged for this long, who left is remembered so that nobody revives it. */
   readonly deadKeptMs: number;
   readonly leftKeptMs: number;
-  /** Whoever is alone asks its seeds again after this long, twice as long each time. */
+  /** The initial delay before an isolated member retries its seeds. It doubles each time. */
   readonly rejoinIntervalMsMin: number;
   readonly rejoinIntervalMsMax: number;
   /** Minimum interval between metadata broadcasts that change only check counts. */

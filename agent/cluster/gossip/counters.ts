@@ -2,7 +2,7 @@
 export const DROP_REASONS = [
   /** Its signature is not of whom it should be. */
   'signature',
-  /** By somebody who is not known here. */
+  /** From an unknown member. */
   'unknown',
   'zone',
   'protocol',

@@ -31,9 +31,9 @@ export type CrossZoneOutcome =
 type Comparing = StreamRequest & { readonly kind: 'compare' | 'exchange' };
 
 /**
- * Push-pull between two zones of which one stands in the other. What both may know is the same set:
- * all members of the lower zone and of those below it, and the relays of the upper zone and of those
- * above. Whoever is suspected is up abroad; who is gone is so by a word that can be shown.
+ * Push-pull between a parent and a child zone. Both see the members of the child and its
+ * descendants, and the relays of the parent and its ancestors. Suspects count as alive, and a
+ * departure needs signed proof.
  */
 export class CrossZoneExchange {
   readonly #deps: GossipDeps;
@@ -44,7 +44,7 @@ export class CrossZoneExchange {
     this.#parts = parts;
   }
 
-  /** @param zone the neighbouring one, of which somebody listens there */
+  /** @param zone the neighbouring zone of the address */
   begin(zone: string, address: string, done: (outcome: CrossZoneOutcome) => void): void {
     const { config, transport } = this.#deps;
     const { horizon } = this.#parts;
@@ -72,7 +72,7 @@ export class CrossZoneExchange {
     });
   }
 
-  /** To what somebody of the neighbouring zone asks. */
+  /** Responds to a request from a neighbouring zone. */
   answer(zone: string, request: Comparing): StreamResponse {
     this.#parts.silent.heard(zone);
     if (request.kind === 'exchange') {
@@ -105,7 +105,8 @@ export class CrossZoneExchange {
     const isUnlisted = ({ id, incarnation }: Member) => {
       const status = statuses.get(id);
       if (status !== undefined && !isPresent(status.state)) return true;
-      // A zone below takes a card that it lacks, and looks for itself; one above takes none of its own from here.
+      // A child zone accepts missing metadata and probes it. A parent accepts none about its own
+      // members.
       const isLacked = differing.has(bucketOf(id)) && (status?.incarnation ?? -1) < incarnation;
       return isLacked && zone === horizon.above;
     };
@@ -179,8 +180,8 @@ export class CrossZoneExchange {
       if (horizon.isShared(zone, card)) {
         return remoteBroadcast(member, status, verdicts.farewellOf(member));
       }
-      // It moved, or speaks for its zone no more: they know it, and are to forget it. With the same incarnation
-      // they have the card of another run, such as that of a copy.
+      // It moved or is no longer a relay, so they must forget it. With the same incarnation, they
+      // hold another run's metadata, such as a clone's.
       const isHeldUp = status !== undefined && isPresent(status.state);
       return isHeldUp && status.incarnation <= member.incarnation ? [member.news] : [];
     }

@@ -49,7 +49,7 @@ export class CrossZoneFilter {
     return learned;
   }
 
-  /** From below it is no charge, whoever signed it; but nothing less than a new card ends what is held there. */
+  /** A child zone's claim is not a suspicion, but only new metadata clears it there. */
   #object(zone: string, { accusation }: SuspectBroadcast): void {
     const { own } = this.#parts;
     const isHeldDead = accusation.subject === own.card.id && accusation.failure === 'judged';
@@ -93,7 +93,7 @@ export class CrossZoneFilter {
     if (zone !== horizon.above || this.#isDue(member)) tell(zone, broadcast);
   }
 
-  /** Of one above that lost its state, a card from before: not believed here, and for that one to outbid. */
+  /** Forwards old metadata to a parent member that lost its state, so that it can supersede it. */
   #passUp(broadcast: MetadataBroadcast): void {
     const { horizon, roster, tell } = this.#parts;
     const member = roster.get(broadcast.card.id);

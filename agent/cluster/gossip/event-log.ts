@@ -116,7 +116,7 @@ export class EventLog {
     }
   }
 
-  /** What is left of its time: begun anew by each who joins, an event would never end. */
+  /** Uses the remaining lifetime; restarting it on each join would keep an event forever. */
   #keptMs({ atMs }: ClusterEvent): number {
     const { clock, config } = this.#deps;
     return Math.max(KEPT_MS_MIN, config.eventKeptMs - Math.max(0, clock.wallMs() - atMs));

@@ -21,7 +21,7 @@ export class FailureAnnouncer {
     return left.by === 'itself' ? left : this.#of(member);
   }
 
-  /** Of one that is not there, by the card that somebody has of it. */
+  /** Declares an absent member gone, given its metadata. */
   over({ id, incarnation }: MemberMetadata): SuspectBroadcast {
     const { clock, keys } = this.#deps;
     const accusation: SuspicionReport = {

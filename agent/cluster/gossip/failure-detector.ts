@@ -26,8 +26,8 @@ interface FailureDetectorParts {
 }
 
 /**
- * Who is dead is each member's own judgement: accusations are gathered, the accused has time to
- * prove itself, and nobody dies by one word of somebody else.
+ * Each member reaches its own verdict. Suspicions accumulate, the suspect has time to refute them,
+ * and one peer's claim is never enough.
  */
 export class FailureDetector {
   readonly #deps: GossipDeps;
@@ -79,7 +79,7 @@ export class FailureDetector {
     member.verdict = null;
   }
 
-  /** Somebody else holds it for dead: looked at, not taken on trust. Where that fails, they are two. */
+  /** Probes a member that a peer considers dead. A failure counts as two suspicions. */
   verify(member: Member): void {
     this.#parts.probe(member, (outcome) => {
       if (outcome.is !== 'failed') return;

@@ -17,7 +17,7 @@ export interface GossipDeps {
   readonly config: GossipConfig;
   readonly keys: MemberKeys;
   readonly epoch: BootEpoch;
-  /** Null for a member that begins anew each time. */
+  /** Null for a member without persistent state. */
   readonly store: GossipStore | null;
   /** The list to begin with, where all of a simulated zone know one another; an empty one otherwise. */
   readonly roster?: Roster;

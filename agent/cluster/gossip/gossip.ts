@@ -150,7 +150,7 @@ export class Gossip implements Membership {
     };
     rendezvous.join(address, (outcome) => {
       if (outcome.is === 'done') joined();
-      // Whoever is silent is so whatever the key.
+      // Silence does not depend on the key.
       else if (outcome.reason === STREAM_FAILURES.timeout) done(outcome);
       else border.join(address, (isJoined) => (isJoined ? joined() : done(outcome)));
     });

@@ -13,7 +13,7 @@ export function newestKeyOf({ firstKey, successions }: KeyLineage): Uint8Array {
   return successions.at(-1)?.publicKey ?? firstKey;
 }
 
-/** The member that a lineage is of, whoever shows it. */
+/** The member ID of a lineage. */
 export function memberIdOf({ firstKey }: KeyLineage): string {
   return nodeIdOf(firstKey);
 }

@@ -9,7 +9,7 @@ import { createMetadata } from './metadata';
 import type { PacketSender } from './packet-sender';
 import type { Roster } from './roster';
 
-/** Whoever accuses faster is answered once for all. */
+/** Suspicions within this interval share one refutation. */
 const REFUTATION_INTERVAL_MS = 500;
 
 interface OwnParts {
@@ -88,7 +88,7 @@ export class LocalMember {
     return true;
   }
 
-  /** A new card goes to everybody. */
+  /** Broadcasts new metadata. */
   raise(incarnation: number): void {
     if (this.#left !== null || incarnation > Number.MAX_SAFE_INTEGER) return;
     const { clock } = this.#deps;

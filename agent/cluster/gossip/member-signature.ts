@@ -41,7 +41,7 @@ export class MemberSignatures {
   /** Hashes of what was found right. */
   readonly #right = new BoundedCache<string, true>(REMEMBERED_MAX);
 
-  /** @param masterKey raw Ed25519 of whoever may say of others that they left; none for nobody */
+  /** @param masterKey the raw Ed25519 key that may evict members, if any */
   constructor(key: SigningKey, masterKey: () => Uint8Array | undefined = () => undefined) {
     this.#key = key;
     this.#masterKey = masterKey;

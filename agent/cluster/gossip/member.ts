@@ -4,7 +4,7 @@ import type { MemberStatus } from './message';
 import type { RoundTrip } from './round-trip';
 import type { Suspicion } from './suspicion';
 
-/** What this agent knows of one other. Only the roster changes where it stands. */
+/** The local view of one member. Only the roster changes its state. */
 export class Member {
   news: MetadataBroadcast;
   state: MemberState;

@@ -8,8 +8,8 @@ export interface Membership {
   /** All that are known, this one too, by id. */
   members(): readonly MemberView[];
   /**
-   * @param name an id, a name or a host name. An id wins, then whoever is up: a machine that was installed
-   *   anew has the name of its former self. What is still ambiguous finds nothing.
+   * @param name an ID, name or host name. IDs win, then live members, because a reinstalled host
+   *   reuses its name. An ambiguous name finds nothing.
    */
   find(name: string): MemberView | undefined;
   /** 64 bits over the ids and states of this zone as this agent sees them, hexadecimal. */

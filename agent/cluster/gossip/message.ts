@@ -1,6 +1,6 @@
 import type { ClusterEvent, MemberMetadata, SuspicionReport } from '@/common/fleet/member';
 
-/** Over the canonical bytes of what it stands beside; Ed25519, 64 bytes. */
+/** A 64-byte Ed25519 signature over the canonical encoding. */
 export type Signature = Uint8Array;
 
 /** A key that took the place of the one before it, endorsed by that. */
@@ -48,14 +48,14 @@ export type Broadcast =
     };
 
 /**
- * A datagram (SWIM §3.1, with the nack of Lifeguard §IV-A). `sequence` is of whoever asks, 32 bits;
- * `news` rides along.
+ * A datagram (SWIM §3.1, with Lifeguard's nack, §IV-A). `sequence` is the requester's 32-bit
+ * counter; `news` holds piggybacked broadcasts.
  */
 export type Packet =
   | {
       readonly kind: 'ping';
       readonly sequence: number;
-      /** Who is meant: whoever else sits at the address keeps silent. */
+      /** The intended member. Any other member at the address ignores it. */
       readonly target: string;
       readonly news: readonly Broadcast[];
     }
@@ -70,14 +70,14 @@ export type Packet =
   | { readonly kind: 'nack'; readonly sequence: number; readonly news: readonly Broadcast[] }
   | { readonly kind: 'news'; readonly news: readonly Broadcast[] };
 
-/** How a member stands in somebody's list, short: to find where two lists differ. */
+/** A compact list entry, for comparing member lists. */
 export interface MemberStatus {
   readonly id: string;
   readonly incarnation: number;
   readonly state: 'alive' | 'suspect' | 'dead' | 'left';
 }
 
-/** Why an agent declines to be probed in the name of somebody else. */
+/** The reason for declining a probe meant for another member. */
 export const ANOTHER_MEMBER = 'another member listens here';
 
 /** Opens a stream; one question, one answer, and it is closed. */
@@ -87,7 +87,7 @@ export type StreamRequest =
   /** Push-pull, first step: 32 buckets of the list by id, a 64-bit hash of the standings in each. */
   | {
       readonly kind: 'compare';
-      /** Of whoever asks. */
+      /** The requester's zone. */
       readonly zone: string;
       readonly isJoining: boolean;
       readonly buckets: readonly bigint[];
@@ -112,7 +112,7 @@ export type StreamResponse =
     }
   | { readonly kind: 'exchanged'; readonly news: readonly Broadcast[] }
   /**
-   * Such as another zone, or a version that is not spoken; in words for people. `proof` is the card
-   * that shows it: of the later run of whoever asks, or of one that is in another zone by now.
+   * A readable reason, such as a wrong zone or version. `proof` is the metadata of the requester's
+   * later run, or of a member that has changed zone.
    */
   | { readonly kind: 'declined'; readonly reason: string; readonly proof?: Broadcast };

@@ -11,7 +11,7 @@ const ROLES_MAX = 64;
 const GROUP_BYTES_MAX = 4_096;
 const ROLE_BYTES_MAX = 2_048;
 
-/** @returns the card of this member; groups and roles as far as they fit, in their order */
+/** @returns this member's metadata, with as many groups and roles as fit */
 export function createMetadata(
   facts: MetadataFacts,
   id: string,

@@ -25,7 +25,7 @@ import type { ZoneVisibility } from './zone-visibility';
 
 /** Maximum corrections per response. */
 const CORRECTIONS_MAX = 4;
-/** Whoever is set right is so at most this often, lest two that differ answer one another for ever. */
+/** The minimum interval between corrections, which prevents endless exchanges. */
 const CORRECTION_INTERVAL_MS = 200;
 const CORRECTED_MAX = 1_024;
 
@@ -116,7 +116,7 @@ export class PacketReceiver implements Receiver {
   laterRun(from: Sender): Broadcast | undefined {
     const { own, roster } = this.#parts;
     if (!this.#isOfZone(from)) return undefined;
-    // Whoever wrote a question down can ask it again and again: that is to cost next to nothing.
+    // A recorded request can be replayed, so this must be cheap.
     const start = idStartOf(from.seal);
     const isMeant = (id: string) => id.startsWith(start) && sealOf(id) === from.seal;
     if (isMeant(own.card.id)) return own.news;

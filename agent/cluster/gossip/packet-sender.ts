@@ -129,7 +129,7 @@ export class PacketSender {
     this.wake();
   }
 
-  /** A card that no packet has room for is handed over a stream, one member a round. */
+  /** Sends oversized metadata over TCP, to one member per round. */
   #pushLarge(): void {
     if (this.#queue.largeCount === 0) return;
     const [member] = this.#roster.pick(1, this.#deps.random);

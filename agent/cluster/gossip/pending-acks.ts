@@ -3,7 +3,7 @@ import type { Random } from '@/common/base/random';
 /** Who waits for the answer to a ping. */
 export interface PendingAck {
   ack(): void;
-  /** @param from the address of whoever says so */
+  /** @param from the sender's address */
   nack(from: string): void;
 }
 

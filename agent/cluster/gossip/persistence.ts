@@ -46,7 +46,7 @@ export class Persistence {
     }
   }
 
-  /** @returns null for one that is gone for too long, or whose card is not its own */
+  /** @returns null for an expired member or invalid metadata */
   #recalled({ left, news, sinceMs, state }: RememberedMember): Member | null {
     const { clock, keys } = this.#deps;
     const isGone = state === 'left' || state === 'dead';

@@ -80,8 +80,8 @@ export class Prober {
   }
 
   /**
-   * One that was dead is back by its card, which anybody may have kept. It is probed with the next
-   * interval; of many who return together, as after a cut, the last.
+   * Probes a revived member next, because its metadata may be a replay. If many return together,
+   * the last is probed.
    */
   welcome(member: Member): void {
     this.#returned = member;
@@ -93,7 +93,7 @@ export class Prober {
     this.#ended(member);
   }
 
-  /** A ping to whoever is held for dead, with the reasons: if it lives, it proves itself. */
+  /** Pings a dead member with the evidence, so that it can refute it. */
   nudge(member: Member): void {
     const { clock, config } = this.#deps;
     const startMs = clock.nowMs();
@@ -230,7 +230,7 @@ export class Prober {
     else member.roundTrip.add(roundTripMs, nowMs);
   }
 
-  /** What is usual in this zone stands in for a member that was never probed. */
+  /** Uses the zone's typical round trip for a member that was never probed. */
   #timeoutMs(member: Member): number {
     const { probeTimeoutMsMin, probeTimeoutMsMax } = this.#deps.config;
     const wantedMs = (member.roundTrip ?? this.#usual)?.timeoutMs ?? probeTimeoutMsMax;

@@ -20,13 +20,10 @@ export function relayFacts(
 }
 
 /**
- * The relays of a zone, as every member finds them out of the list that it has: those that are so by
- * configuration, then those that are so already, then whoever comes first by the hash of zone and id,
- * until there are two. A relay that is merely suspected stays one; who comes back from a restart finds
- * its place taken, and leaves it so. Reports of whoever is cut off go through them, so one of them is to
- * reach the server: where none does, the first who does is one as well. Members that see the same elect
- * the same.
- * @param members of one zone, this agent among them
+ * Deterministically elects two relays: configured ones, then current ones, then by the hash of zone
+ * and ID. A suspected relay stays, and a restarted one does not reclaim its place. If no relay
+ * reaches the server, the first member that does is added to forward reports.
+ * @param members of one zone, including this agent
  */
 export function electRelays(
   members: readonly Pick<MemberView, 'card' | 'state'>[],

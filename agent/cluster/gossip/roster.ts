@@ -93,7 +93,7 @@ export class Roster {
     this.members.delete(member.id);
   }
 
-  /** Its card, its state or both; nothing else may change them. */
+  /** The only way to change a member's metadata or state. */
   change(
     member: Member,
     to: { news?: MetadataBroadcast; state?: MemberState; nowMs: number },
@@ -112,7 +112,7 @@ export class Roster {
     this.#sum(card, 'alive', sign);
   }
 
-  /** Round robin in an order that chance makes anew each round (SWIM §4.3). */
+  /** Round robin, reshuffled each round (SWIM §4.3). */
   nextToProbe(random: Random): Member | undefined {
     const list = this.present;
     if (this.#probed >= list.length) this.#probed = 0;

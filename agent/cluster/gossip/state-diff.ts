@@ -6,7 +6,7 @@ import { bucketOf } from './status-hash';
 
 /** Where two lists differ, as one of the two sees it. */
 export interface StateDiff {
-  /** What the other lacks, cards first. */
+  /** What the peer lacks, metadata first. */
   readonly news: readonly Broadcast[];
   /** Held for dead by the other and not here: to be looked at. */
   readonly doubted: readonly Member[];
@@ -56,7 +56,7 @@ export function remoteBroadcast(
   return isPresent(status.state) ? proof : [];
 }
 
-/** By itself the last card of a dead one would bring it back to life for whoever lacked it. */
+/** Without the evidence, a dead member's metadata would revive it at the peer. */
 export function withEvidence(broadcast: Broadcast, roster: Roster): readonly Broadcast[] {
   const member = broadcast.kind === 'alive' ? roster.get(broadcast.card.id) : undefined;
   return member?.state === 'dead'

@@ -17,8 +17,8 @@ export class Suspicion {
   readonly accusations: SuspectBroadcast[] = [];
   readonly sinceMs: number;
   /**
-   * Who has buried a member accuses it no more, so whoever is late would stay alone. Another's list is
-   * signed by nobody: it counts as a second accuser where there is none, and never as a third.
+   * Peers stop suspecting a member once it is dead, so a late observer gets no confirmation. A
+   * peer's unsigned list counts as a second suspicion, but never a third.
    */
   isBuriedElsewhere = false;
   readonly #clock: Clock;

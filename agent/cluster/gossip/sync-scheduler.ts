@@ -5,9 +5,9 @@ import type { LocalMember } from './local-member';
 import type { Member } from './member';
 import type { Roster } from './roster';
 
-/** Asked at once, by whoever is alone. */
+/** Addresses that an isolated member contacts at once. */
 const ASKED_MAX = 5;
-/** Asked at once by whoever is not: some may be gone for good, and one is enough to meet the others. */
+/** Addresses that a connected member contacts at once. One response is enough. */
 const REMOTE_MEMBERS_MAX = 3;
 /** Above so many members, lists are compared less often. */
 const SMALL_ZONE = 128;
@@ -24,8 +24,8 @@ interface RendezvousParts {
 }
 
 /**
- * When lists are compared, and with whom: now and then with one by chance; soon with whoever came back;
- * and with seeds and those of the last run for as long as this member is alone.
+ * Schedules push-pull: periodically with a random member, promptly with a returning one, and with
+ * seeds and remembered members while isolated.
  */
 export class SyncScheduler {
   readonly #deps: GossipDeps;
@@ -74,7 +74,7 @@ export class SyncScheduler {
     const delayMs = random.next() * Math.min(SOON_MS_MAX, zoneMs);
     this.#cancelSoon = clock.after(delayMs, () => {
       this.#parts.exchange.begin(address, this.#isAlone, () => {});
-      // No second one on the heels of the first, however often somebody gives reason for it.
+      // Rate-limited, however often it is triggered.
       this.#cancelSoon = clock.after(SOON_MS_MIN, () => {
         this.#cancelSoon = null;
       });
@@ -102,7 +102,7 @@ export class SyncScheduler {
     });
   }
 
-  /** Whoever is alone asks several at once; else some that nobody here is, lest two zones never meet. */
+  /** Contacts several addresses while isolated, or else some unknown ones to heal partitions. */
   #seek(): void {
     this.#cancelSeeds();
     const { clock, config, random } = this.#deps;

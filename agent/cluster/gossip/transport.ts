@@ -55,8 +55,7 @@ export interface Receiver {
   /** @returns at once: the core never waits */
   request(from: Sender, request: StreamRequest): StreamResponse;
   /**
-   * A run that is over asks: @returns the card of the later one, if it is known, so that a copy of an
-   * agent learns that another goes on
+   * @returns the metadata of a later run than the sender's, so that a clone learns it is superseded
    */
   laterRun?(from: Sender): Broadcast | undefined;
 }

@@ -32,7 +32,9 @@ export class UnlistedMembers {
     this.#parts = parts;
   }
 
-  /** @param cards all that none of its relays has, of those that answer: that zone may be cut in two */
+  /**
+   * @param cards metadata missing from every responding relay, since that zone may be partitioned
+   */
   note(zone: string, cards: readonly MetadataBroadcast[]): void {
     const { clock, config } = this.#deps;
     const { roster, strangers } = this.#parts;
@@ -43,7 +45,7 @@ export class UnlistedMembers {
     const missed = new Map(cards.map((news) => [news, earlier?.get(news) ?? nowMs]));
     this.#missed.set(zone, { notedMs: nowMs, sinceMs: missed });
     for (const [news, sinceMs] of missed) {
-      // Once is no proof: the card may be on its way, or that relay be joining its zone.
+      // One miss is no proof: the metadata may be in transit, or the relay may be joining.
       if (nowMs - sinceMs < config.borderIntervalMs) continue;
       const member = roster.get(news.card.id);
       if (member?.news === news && member.state === 'alive') strangers.giveUp(member);

@@ -33,7 +33,7 @@ export class UnreachableZones {
     this.#parts = parts;
   }
 
-  /** Lists were compared with somebody of that neighbouring zone. */
+  /** Records a push-pull with a neighbouring zone. */
   heard(zone: string): void {
     this.#seenMs.set(zone, this.#deps.clock.nowMs());
     this.#links.set(zone, true);

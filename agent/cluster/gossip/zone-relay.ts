@@ -83,7 +83,7 @@ export class ZoneRelay {
     this.#meetIn(SOON_MS * (0.5 + this.#deps.random.next()));
   }
 
-  /** Compares lists with whoever listens there, by the key of each zone directly below until one opens. */
+  /** Runs push-pull with an address, trying each child zone's key. */
   join(
     address: string,
     done: (isJoined: boolean) => void,
@@ -108,7 +108,7 @@ export class ZoneRelay {
     if (isNew) this.soon();
     const card = this.#cardOf(broadcast);
     const isOfOwnZone = card?.zone === own.card.zone;
-    // Suspicions are for whoever can look for itself; the dead of this zone come by `buried`.
+    // Suspicions stay within the zone; deaths are forwarded by `buried`.
     if (card === undefined || (broadcast.kind === 'accused' && isOfOwnZone)) return;
     const shown = this.#shownAbroad(broadcast);
     if (shown !== null) this.#spread(shown, card);
@@ -200,8 +200,8 @@ export class ZoneRelay {
   }
 
   /**
-   * One after another, until each who is held for up through that zone was in somebody's list.
-   * @param lacked by all who answered so far; null while nobody did
+   * Compares with each relay until every live remote member was listed.
+   * @param lacked missing from all responses so far; null before the first
    */
   #compareWith(
     zone: string,

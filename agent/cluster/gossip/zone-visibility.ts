@@ -48,7 +48,7 @@ export class ZoneVisibility {
     return this.#tree.sees(this.keyZoneOf(neighbour), card);
   }
 
-  /** Whether a zone is that neighbour below, or stands in it. */
+  /** Whether a zone is that child zone or one of its descendants. */
   isWithin(neighbour: string, zone: string): boolean {
     const relation = this.#tree.relation(neighbour, zone);
     return relation === 'same' || relation === 'below';

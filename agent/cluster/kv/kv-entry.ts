@@ -38,8 +38,8 @@ const entryHead = z.object({
   /** When there is no value any more; a deletion is over as it begins. */
   endsMs: moment.nullable(),
   /**
-   * Until then somebody may have something older under this key, which would stand again if this was
-   * forgotten; null where that might be for good. A value that the writer did not know of does not count.
+   * Until this time, forgetting the entry could revive an older value; null for indefinitely. Only
+   * values known to the writer count.
    */
   coversMs: moment.nullable().default(null),
   hash: textHash,

@@ -19,7 +19,7 @@ const SLACK_BYTES = 1_048_576;
 export class KvFile {
   readonly #path: string;
   #bytes = 0;
-  /** When it was written anew. */
+  /** The size after the last compaction. */
   #bytesThen = 0;
 
   constructor(path: string) {
@@ -59,7 +59,10 @@ export class KvFile {
     }
   }
 
-  /** Writes the file anew where most of it counts no more. @param all that counts */
+  /**
+   * Compacts the file if most of it is obsolete.
+   * @param all the live entries
+   */
   tidy(all: () => readonly SignedEntry[]): void {
     if (this.#bytes <= 2 * this.#bytesThen + SLACK_BYTES) return;
     const lines = linesOf(all());

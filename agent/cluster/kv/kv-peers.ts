@@ -94,7 +94,7 @@ export class KvPeers {
     this.#compareMs = clock.nowMs() + (isNew ? 0 : COMPARE_MS);
   }
 
-  /** Gossip opens its wire anew when its zone or its keys change. */
+  /** Gossip reopens its transport when its zone or keys change. */
   #serve(): void {
     const { clock, cluster } = this.#deps;
     const rpc = cluster.wire?.letters;

@@ -215,7 +215,7 @@ export class KvReplica {
     return !isOver;
   }
 
-  /** Only by what its head says: whoever sends that with something else may not keep the true one away. */
+  /** Rejects by header only, so that a forged body cannot block the genuine entry. */
   #refuse(version: string, forMs: number): void {
     this.#refused.put(version, this.#deps.clock.nowMs() + forMs);
   }

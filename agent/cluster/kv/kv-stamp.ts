@@ -7,10 +7,9 @@ const COUNT_MAX = 36 ** COUNT_DIGITS - 1;
 export const KV_STAMP = /^[0-9a-z]{13}$/;
 
 /**
- * When a value was written, by a hybrid logical clock (Kulkarni et al., 2014) for each key: the wall
- * clock, or just behind the value that it takes the place of where that seems to be of later. So
- * whoever has seen a value writes after it, whatever the clocks say.
- * @returns a text that sorts as the writes do
+ * A per-key hybrid logical clock (Kulkarni et al., 2014): the wall clock, or just after the
+ * replaced value's stamp. A write therefore follows every value that its writer saw.
+ * @returns text that sorts in write order
  */
 export function nextStamp(wallMs: number, before: string | undefined): string {
   const now = stampText(Math.floor(wallMs), 0);
@@ -21,7 +20,7 @@ export function nextStamp(wallMs: number, before: string | undefined): string {
     : stampText(stampMs(before) + 1, 0);
 }
 
-/** Milliseconds since the epoch, by the clock of whoever wrote. */
+/** Milliseconds since the epoch, by the writer's clock. */
 export function stampMs(stamp: string): number {
   return Number.parseInt(stamp.slice(0, TIME_DIGITS), 36);
 }

@@ -19,15 +19,15 @@ export interface KvStoreDeps {
 }
 
 export interface WriteOptions {
-  /** How long the value stands; for good without. */
+  /** The value's lifetime; unlimited if absent. */
   readonly ttlMs?: number | undefined;
-  /** It ends when what stands there does; `ttlMs` goes before. */
+  /** Keeps the current expiry, unless `ttlMs` is set. */
   readonly keepTtl?: boolean | undefined;
-  /** Only where this version stands here now; `NO_VERSION` where there is no value. */
+  /** The required current version; `NO_VERSION` for an absent key. */
   readonly version?: string | undefined;
 }
 
-/** What `version` is where nothing stands under a key. */
+/** The version of an absent key. */
 const NO_VERSION = 'none';
 /** So much of a value is shown in a sentence. */
 const SHOWN_LENGTH = 200;

@@ -43,7 +43,7 @@ export class DatagramSocket {
     const socket = createSocket({
       type: isVersion6 ? 'udp6' : 'udp4',
       reuseAddr: isShared,
-      // Addresses are numbers by now: nothing is asked of anybody.
+      // Addresses are already numeric, so no lookup is needed.
       lookup: (name, _options, done) => done(null, name, isVersion6 ? 6 : 4),
     });
     await new Promise<void>((resolve, reject) => {

@@ -8,7 +8,7 @@ export type DiscoveryMessage =
   | { readonly kind: 'detect'; readonly nonce: Uint8Array }
   | ({ readonly kind: 'detected'; readonly nonce: Uint8Array } & Detected);
 
-/** What an agent says of itself to whoever looks for agents. */
+/** An agent's discovery response. */
 export interface Detected {
   readonly name: string;
   readonly zone: string;
@@ -20,7 +20,7 @@ const DETECTED = 0x21;
 export const NONCE_BYTES = 8;
 const NAME_LENGTH_MAX = 64;
 const ZONE_LENGTH_MAX = 64;
-/** No answer is as large, so that nobody gains by having it sent to somebody else. */
+/** Larger than any response, to prevent amplification. */
 export const DETECT_BYTES = 1 + NONCE_BYTES + 2 * (2 + 3 * NAME_LENGTH_MAX) + 1;
 
 export function encodeDiscovery(message: DiscoveryMessage): Uint8Array<ArrayBuffer> {

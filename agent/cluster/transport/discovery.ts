@@ -43,8 +43,8 @@ const ANSWERED_MAX = 16;
 const FOUND_MAX = 256;
 
 /**
- * Finds agents of the network by a sealed question to all of it. Whoever has the key answers, with
- * fewer bytes than it was asked with, each search once a second.
+ * Finds agents by encrypted broadcast. Key holders respond with fewer bytes than the request, at
+ * most once a second per search.
  */
 export class Discovery {
   readonly #options: DiscoveryOptions;

@@ -23,9 +23,8 @@ export interface DecryptedRequest extends Decrypted {
 }
 
 /**
- * Whoever has a zone's key can seal under another member's name, and so use up its counters or show a later run
- * of it. Its own questions then look like old ones that somebody sends again; but only their sender can seal
- * a reply to a frame that is new.
+ * A holder of the zone key can exhaust another member's counters or fake a later run, making its
+ * requests look replayed. Responding to a fresh challenge proves that a request is live.
  */
 export interface Challenge {
   /** What speaks against the question. */

@@ -4,7 +4,7 @@ import type { ZoneKey } from './zone-key';
 /** Datagrams and streams are sealed under keys of their own, each with its own counters. */
 export type Purpose = 'datagram' | 'stream';
 
-/** What stands before the sealed bytes, in clear, and is authenticated with them. */
+/** The authenticated plaintext header. */
 export interface FrameHead {
   readonly keyId: number;
   /** The first 8 bytes of the sender's id, hexadecimal. */
@@ -40,7 +40,7 @@ function writeHead(bytes: Buffer, { keyId, seal, epochMs, counter }: FrameHead):
   return bytes;
 }
 
-/** Reads what stands before sealed bytes, looking at nothing behind it. */
+/** Reads only the header. */
 export function readHead(bytes: Buffer): FrameHead | FrameError {
   const fault = startFault(bytes);
   if (fault !== undefined) return fault;

@@ -20,7 +20,7 @@ export interface GossipSockets {
   close(): void;
 }
 
-/** A port that TCP was given and UDP is refused is rare; this many in a row are somebody's doing. */
+/** Attempts to find a port that is free for both TCP and UDP. */
 const MOVES_MAX = 8;
 
 /**

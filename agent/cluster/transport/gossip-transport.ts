@@ -132,8 +132,8 @@ export class GossipTransport implements Transport {
   }
 
   /**
-   * What a socket received, whoever sent it.
-   * @param isOverdue only an ack counts: to drop that would be to accuse whoever sent it
+   * Handles an untrusted datagram.
+   * @param isOverdue accept only acks, because dropping one would cause a false suspicion
    */
   datagram(bytes: Buffer, from: SocketAddress, isOverdue = false): void {
     const { counters } = this.#options;
@@ -167,7 +167,10 @@ export class GossipTransport implements Transport {
     return opened;
   }
 
-  /** What somebody asked over a stream. @returns what to answer, or nothing for no question */
+  /**
+   * Handles a stream request.
+   * @returns the response, or nothing for an invalid request
+   */
   question({ from, isStale, body }: IncomingRequest): Uint8Array | undefined {
     const request = decodeRequest(body.bytes);
     if (request === undefined) return undefined;
@@ -175,9 +178,9 @@ export class GossipTransport implements Transport {
     return answer === undefined ? undefined : encodeResponse(answer);
   }
 
-  /** By a card, which only that member can sign; the head of a frame anybody with the zone's key can make. */
+  /** Relies on signed metadata, because any key holder can forge a frame header. */
   isOutrun(from: Sender, epochMs: number): boolean {
-    // Under whichever key it asks: the card is looked at here, and shown to its own zone alone.
+    // The metadata is checked under any key, but revealed only to its own zone.
     const later = this.#receiver?.laterRun?.({ ...from, zone: this.#options.zone });
     return later?.kind === 'alive' && later.card.bootEpochMs > epochMs;
   }

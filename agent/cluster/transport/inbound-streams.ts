@@ -3,12 +3,12 @@ import type { Cancel } from '@/common/base/clock';
 import type { RequestReader } from './request-reader';
 import type { StreamLimits } from './stream-limits';
 
-/** Whoever opened a stream. */
+/** An accepted stream. */
 export interface InboundStream {
   readonly host: string;
   readonly reader: RequestReader;
   readonly cancelDeadline: Cancel;
-  /** Few are read at a time; whoever was answered has only to go. */
+  /** Few streams are read at once. An answered one only needs to close. */
   state: 'waits' | 'read' | 'answered';
   readSinceMs: number;
 }

@@ -9,7 +9,7 @@ import { parseZoneKeyText } from './zone-key';
 /** The keys of one zone as its file has them. */
 export interface ZoneKeys {
   readonly entries: readonly KeyEntry[];
-  /** Raw Ed25519 of whoever may say of a member that it left; `undefined` for nobody. */
+  /** The raw Ed25519 key that may evict members, if any. */
   readonly masterKey: Uint8Array | undefined;
 }
 
@@ -38,7 +38,7 @@ export function readKeyFile(dataDirectory: string, zone: string): ZoneKeys {
   return parseKeyFile(readOwn(path), zone, path);
 }
 
-/** For whoever writes the file anew: nothing of one that is missing, damaged or open to others. */
+/** For rewriting the file: ignores one that is missing, damaged or accessible to others. */
 export function readKeyFileIfSound(dataDirectory: string, zone: string): ZoneKeys | undefined {
   try {
     return readKeyFile(dataDirectory, zone);

@@ -3,8 +3,8 @@ import type { KeyEntry } from './keyring';
 import { zoneKeyOf } from './zone-key';
 
 /**
- * The key of a zone is changed while all gossip on, in three steps. Each is taken on every node before
- * the next on any: whoever skips one is deaf to the others. The entries stand in the order of their coming.
+ * A zone key is rotated online in three steps. Each must finish on all nodes before the next
+ * begins, or nodes lose contact. Entries are in order of creation.
  */
 
 /** The first step: what others seal with the next key is taken. @throws {AppError} CONFLICT */

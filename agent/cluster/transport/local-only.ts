@@ -7,7 +7,7 @@ import type { DropCause } from './transport-counters';
 
 /** The table of sockets is read again after this long, */
 const KNOWN_MS = 1_000;
-/** and for somebody new so often at most. */
+/** The minimum refresh interval for an unknown peer. */
 const AGAIN_MS = 20;
 /**
  * The table of TCP takes 10 ms to read, and 100 with 10,000 sockets. Visitors who are turned away get
@@ -77,8 +77,8 @@ export class LocalOnly implements PeerFilter {
   }
 
   /**
-   * A member's socket is bound to its very address, and connected to nobody. Others of root prove
-   * nothing: anybody may have the port of one on `::` for version 4, or of a resolver's a moment later.
+   * A member's socket is unconnected and bound to its exact address. Other root sockets prove
+   * nothing: any user can bind the IPv4 port of a `::` socket, or reuse a resolver's port.
    */
   #trust(sockets: readonly SocketRow[] | undefined, from: SocketAddress): Trust {
     return this.#validate(sockets, ({ local, remote }) => isSame(local, from) && remote.port === 0);

@@ -8,9 +8,9 @@ export interface PeerFilter {
   spansTo(host: string): boolean;
   /** Why nothing that comes from there is opened. */
   againstDatagram(from: SocketAddress): DropCause | undefined;
-  /** @param socket that somebody opened to this member */
+  /** @param socket an inbound connection */
   againstVisitor(socket: Socket): DropCause | undefined;
-  /** @param socket that this member has just opened to somebody */
+  /** @param socket a new outbound connection */
   againstHost(socket: Socket): DropCause | undefined;
 }
 

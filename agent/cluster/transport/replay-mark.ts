@@ -7,7 +7,7 @@ const EPOCH_AT = 13;
 const COUNTER_AT = 19;
 const CHECKSUM_AT = MARK_BYTES - 4;
 
-/** How far one sender's run had come, as it stands in the file; changed in place, with each frame. */
+/** The persisted counter of one sender's run, updated in place for each frame. */
 export class ReplayMark {
   readonly bytes: Buffer;
 

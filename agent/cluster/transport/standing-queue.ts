@@ -2,7 +2,7 @@ import type { Clock } from '@/common/base/clock';
 
 /** libuv reads so many datagrams of a socket in one turn of the event loop; fewer were all that there was. */
 const READ_A_TURN = 32;
-/** What waits behind such a queue comes too late for whoever probes. */
+/** Packets queued for longer miss their probe's timeout. */
 const STANDING_MS_MAX = 1_000;
 
 /**

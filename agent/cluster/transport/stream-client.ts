@@ -31,7 +31,7 @@ export interface OutgoingRequest {
 /** An answer that is authentic, and of the one who was asked with that very question. */
 export interface StreamResult extends Pick<Decrypted, 'seal' | 'zone'> {
   readonly bytes: Uint8Array;
-  /** Still open and paused, with what came behind the answer; closed by whoever does not want it. */
+  /** Open and paused, with any data after the response. The caller closes it. */
   readonly socket: Socket;
 }
 

@@ -7,7 +7,7 @@ export const STREAM_LIMITS = {
   /** With those that wait for their turn: a whole fleet may join at once, behind one address. */
   visitors: 512,
   visitorsEach: 128,
-  /** While others wait, whoever has shown nothing for so long makes room. */
+  /** An idle stream is evicted after this long if others are waiting. */
   silentMs: 500,
   /** From the first byte to the last. */
   totalMs: 10_000,

@@ -16,7 +16,7 @@ export interface StreamServerOptions {
   readonly reach: PeerFilter;
   readonly counters: TransportCounters;
   readonly limits: StreamLimits;
-  /** Whether a run of that member later than this one has shown its signed card. */
+  /** Whether signed metadata of a later run is known. */
   readonly isOutrun: (from: IncomingRequest['from'], epochMs: number) => boolean;
   /**
    * A question that is authentic, but for the word of a run that is over.
@@ -25,7 +25,7 @@ export interface StreamServerOptions {
   readonly asked: (asked: IncomingRequest) => Uint8Array | 'taken' | undefined;
 }
 
-/** A question of somebody who has the key of a zone. */
+/** A request from a holder of a zone key. */
 export interface IncomingRequest {
   readonly from: { readonly seal: string; readonly zone: string; readonly address: string };
   /** A later run of the sender is known, so it receives only a rejection. */
@@ -108,7 +108,7 @@ export class StreamServer {
     this.#readNext();
   }
 
-  /** Whoever waits is read as soon as there is a place for it. */
+  /** Reads waiting streams as slots become free. */
   #readNext(): void {
     for (let next = this.#visitors.next(); next !== undefined; next = this.#visitors.next()) {
       this.#read(...next);
@@ -116,7 +116,7 @@ export class StreamServer {
     if (this.#visitors.isAnyWaiting) this.#hurry();
   }
 
-  /** While others wait, whoever is read and says nothing is soon sent away. */
+  /** Evicts idle streams while others wait. */
   #hurry(): void {
     const { clock, limits } = this.#options;
     this.#cancelHurry ??= clock.after(limits.silentMs, () => {
@@ -154,7 +154,7 @@ export class StreamServer {
     socket.destroy();
   }
 
-  /** Counted whatever comes of it: where its sender meets it, somebody else has sealed under that name. */
+  /** Always counted: a passed challenge means that the sender was impersonated. */
   #challenge(socket: Socket, { cause, frame }: Challenge): void {
     this.#options.counters.drop(cause);
     this.#write(socket, frame);

@@ -14,7 +14,7 @@ export const DROP_CAUSES = [
   'replayed',
   /** Of a run of its sender before the one that is known. */
   'stale',
-  /** Damaged, or sealed by somebody without the key. */
+  /** Damaged, or encrypted without the key. */
   'forged',
   /** Our own, sent back. */
   'own',
@@ -28,7 +28,7 @@ export const DROP_CAUSES = [
   'other-user',
   /** More streams at once than are taken; a datagram of an unknown run, in a flood of forged ones. */
   'too-many',
-  /** A datagram behind a queue that has stood for a second. */
+  /** A datagram behind a one-second standing queue. */
   'overdue',
   /** A stream that did not say all in time. */
   'slow',

@@ -19,8 +19,8 @@ export interface TunnelStreamsOptions extends StreamClientOptions {
 }
 
 /**
- * Tunnels on the port of gossip: the opening is a sealed question, its answer a word or none, and
- * behind a yes the stream is whoever's who opened it, bytes as they are.
+ * Tunnels on the gossip port. An encrypted request opens one; once accepted, the stream carries raw
+ * bytes.
  */
 export class TunnelStreams implements TunnelWire {
   readonly #options: TunnelStreamsOptions;

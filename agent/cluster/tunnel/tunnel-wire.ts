@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 
-/** What stands in the sealed message that opens a tunnel. */
+/** The encrypted request that opens a tunnel. */
 export interface TunnelOpening {
   /** How many relays it has come through already. */
   readonly hops: number;
@@ -14,7 +14,7 @@ export interface TunnelRequester {
   readonly address: string;
 }
 
-/** Whoever lets a tunnel in, or says why not. */
+/** Accepts or rejects tunnels. */
 export interface TunnelGate {
   /** @returns why not, in words for people; nothing where it may pass */
   refusal(from: TunnelRequester, opening: TunnelOpening): string | undefined;

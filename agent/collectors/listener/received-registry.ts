@@ -1,6 +1,6 @@
 import type { Refusal } from './refusal';
 
-/** What stands under a name that somebody sends. */
+/** The state of one received name. */
 export interface RegistryEntry {
   /** How many series it makes. */
   readonly seriesCount: number;

@@ -14,7 +14,7 @@ export interface ProbeTarget {
   values(name: string): readonly string[];
   /** @throws {Error} when it is no duration from `min` to `max` */
   durationMs(name: string, bounds: DurationBounds): number;
-  /** What is wrong with it, where: for whoever wrote the list. */
+  /** An error that includes the target's location. */
   fault(sentence: string): Error;
 }
 

@@ -15,7 +15,7 @@ export interface ProbeRun {
   readonly signal: AbortSignal;
 }
 
-/** A probe that takes longer than this is of no use to anybody who waits for the page. */
+/** The maximum probe timeout. */
 export const PROBE_TIMEOUT_MS_MAX = 8_000;
 export const PROBE_TIMEOUT_MS = 5_000;
 

@@ -7,7 +7,7 @@ import { type SocketTimes, watchSocket } from './socket-times';
 export interface TcpProbe {
   readonly host: string;
   readonly port: number;
-  /** Text that whoever listens has to say by itself, such as `SSH-2.0` or `220`. */
+  /** Text required in the server's banner, such as `SSH-2.0` or `220`. */
   readonly contains?: string | undefined;
 }
 

@@ -15,7 +15,7 @@ export interface TlsProbe {
 
 export interface TlsFinding extends ProbeFinding {
   readonly handshakeMs: number;
-  /** Whether the chain leads to somebody who is trusted; if not, why. */
+  /** Why the chain is untrusted, if it is. */
   readonly distrust: string | undefined;
   /** Why the certificate is not for this name. */
   readonly misnamed: string | undefined;

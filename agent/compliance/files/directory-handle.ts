@@ -6,10 +6,7 @@ import { hasErrno } from '@/common/node/atomic-file';
 
 const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW } = constants;
 
-/**
- * A directory that is held open. What is done to a name in it happens in that very directory, even
- * when somebody renames it meanwhile or puts a link in its place.
- */
+/** An open directory. Operations stay in it even if it is renamed or replaced by a link. */
 export class DirectoryHandle implements AsyncDisposable {
   readonly path: string;
   readonly #handle: FileHandle;

@@ -31,7 +31,7 @@ export class DirectoryHandles {
     return folder && { folder, name, path, [Symbol.asyncDispose]: async () => undefined };
   }
 
-  /** Between two rules: whoever reads just now would lose the directory that it reads in. */
+  /** Call only between rules, because it closes directories that readers use. */
   async release(): Promise<void> {
     const all = [...this.#folders.values()];
     this.#folders.clear();

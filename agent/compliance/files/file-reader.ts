@@ -7,7 +7,7 @@ import { isWindows } from '@/common/node/is-windows';
 import type { FileHash } from '../change';
 import { type HeldName, holdName } from './directory-handle';
 
-/** What stands at a path, the last name of which is not followed either. */
+/** A path's attributes, without following a final link. */
 export interface FileFacts {
   readonly kind: 'file' | 'directory' | 'link' | 'other';
   /** The bits of `chmod`. */
@@ -18,11 +18,14 @@ export interface FileFacts {
 
 /** The files of the machine, for rules; there is nothing in it that writes. */
 export interface FileReader {
-  /** `undefined` when nothing stands there. */
+  /** `undefined` if absent. */
   facts(path: string): Promise<FileFacts | undefined>;
-  /** `undefined` when nothing stands there. @throws {AppError} INVALID for what is no file of text */
+  /**
+   * `undefined` if absent.
+   * @throws {AppError} INVALID unless it is a text file
+   */
   text(path: string): Promise<string | undefined>;
-  /** Of a file of any size and content, in small hexadecimal digits; `undefined` when nothing stands there. */
+  /** The lower-case hexadecimal hash of any file; `undefined` if absent. */
   hash(path: string, algorithm: FileHash['algorithm']): Promise<string | undefined>;
   /** What is in a directory; nothing where it is missing. */
   names(path: string): Promise<readonly string[]>;
@@ -30,7 +33,7 @@ export interface FileReader {
   link(path: string): Promise<string | undefined>;
 }
 
-/** Never waits for the other end of a pipe that somebody put where a file should be. */
+/** Non-blocking, in case the path is a FIFO. */
 const OPEN_FILE = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 const TEXT_BYTES_MAX = 4 * 1_024 * 1_024;
 

@@ -57,8 +57,8 @@ const DIRECTORY_MODE = 0o755;
 const UNFINISHED_MODE = 0o700;
 
 /**
- * Changes files as root, in directories that others may write to as well: each step is on what is
- * held open, no link is followed, and whoever reads meanwhile sees the old or the new.
+ * Changes files safely as root in directories that others can write: through open handles,
+ * atomically and without following links.
  */
 export class FileWriter {
   readonly #deps: FileWriterDeps;
@@ -68,10 +68,9 @@ export class FileWriter {
   }
 
   /**
-   * @param fresh a name that nothing else has, for what is made beside the old
-   * @returns the change as it was made, with the hash of what was fetched
-   * @throws {AppError} CONFLICT when something else stands there than the rule saw; INVALID for
-   * whatever the system refuses
+   * @param fresh a unique temporary name
+   * @returns the applied change, with the hash of any download
+   * @throws {AppError} CONFLICT if the target changed since inspection; INVALID for a system error
    */
   async apply(change: FilesChange, fresh: string): Promise<FilesChange> {
     const { path } = change;
@@ -172,7 +171,7 @@ export class FileWriter {
     return { ...change, hash };
   }
 
-  /** A download takes minutes, in which somebody may have said that nothing is to be changed. */
+  /** Changes may have been paused during a long download. */
   #requireYes(): void {
     const reason = this.#deps.refusal?.();
     if (reason !== undefined) throw new AppError('FORBIDDEN', reason);

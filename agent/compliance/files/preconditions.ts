@@ -6,7 +6,7 @@ import type { HeldName } from './directory-handle';
 import { hashWhole, readWhole } from './file-reader';
 import { changed, pathOfOpen } from './replace-file';
 
-/** A file that has other names besides may be somebody's way to one that is not theirs. */
+/** A hard link may lead to another user's file. */
 export async function requireContent(
   held: HeldName,
   file: FileHandle | undefined,
@@ -45,8 +45,8 @@ export async function requireOneName(file: FileHandle, held: HeldName): Promise<
 }
 
 /**
- * A hard link that is removed once it was opened leaves a file with one name: somebody else's. The kernel
- * knows what became of the name by which a file was opened.
+ * A hard link removed after opening defeats the link count, so ask the kernel whether the opened
+ * name still exists.
  */
 async function requireStillThere(file: FileHandle, { folder, path }: HeldName): Promise<void> {
   // Reading a directory waits for an unlink in it that has lowered the count and not yet taken the name.
@@ -56,7 +56,7 @@ async function requireStillThere(file: FileHandle, { folder, path }: HeldName): 
   if (!isHere || now.endsWith(' (deleted)')) throw changed(path);
 }
 
-/** @throws {AppError} CONFLICT when somebody gave it others since */
+/** @throws {AppError} CONFLICT if the permissions have changed */
 export async function requireRights(
   file: FileHandle,
   path: string,

@@ -29,9 +29,9 @@ export interface Replacement {
 type Run = (words: readonly string[]) => Promise<PluginExit>;
 
 /**
- * Puts a new file in the place of an old one, whose attributes it keeps. It is made in a directory of
- * its own that nobody else may enter: until it has its rights, it has those of the old file.
- * @throws {AppError} CONFLICT when somebody else was faster
+ * Replaces a file and keeps its attributes. It is staged in a private directory, because it has the
+ * old permissions until the new ones are set.
+ * @throws {AppError} CONFLICT after a concurrent change
  */
 export async function replaceFile(held: HeldName, replacement: Replacement, run: Run) {
   const { folder, name, path } = held;
@@ -66,15 +66,15 @@ export async function replaceFile(held: HeldName, replacement: Replacement, run:
 }
 
 /**
- * Whether a directory is still the one that was made, and not one that somebody put in its place. It is
- * held against a file just made in it, since some file systems have owners and modes of their own.
+ * Whether the directory was not substituted. It is compared with a new file inside it, because some
+ * file systems impose their own owners and modes.
  */
 function isPrivate(directory: Stats, file: Stats): boolean {
   const isClosed = ({ mode }: Stats) => (mode & 0o077) === 0;
   return directory.uid === file.uid && (isClosed(directory) || !isClosed(file));
 }
 
-/** That somebody took or filled a directory makes no failure of a change, whose backup would be dropped then. */
+/** A cleanup failure must not fail the change, which would discard its backup. */
 export async function removeIfEmpty({ folder }: HeldName, name: string): Promise<void> {
   await rmdir(folder.at(name)).catch((error: unknown) => {
     if (!hasErrno(error, 'ENOENT', 'ENOTDIR', 'ENOTEMPTY')) throw error;

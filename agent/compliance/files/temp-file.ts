@@ -11,9 +11,8 @@ const SET_USER_ID = 0o4000;
 const SET_GROUP_ID = 0o2000;
 
 /**
- * A program does not run as its new owner or group unless the rule says so by a mode: whoever owned it
- * before would choose what root runs. An owner that stays is not set again, which would cost the file
- * its capabilities.
+ * Changing the owner clears setuid and setgid unless the rule sets a mode, or the old owner could
+ * choose what root runs. An unchanged owner is not set again, which would drop file capabilities.
  */
 export async function giveRights(file: FileHandle, rights: Rights): Promise<void> {
   const before = await file.stat();

@@ -67,7 +67,7 @@ export class SwitchPeers {
     this.#roundsLeft = ROUNDS;
   }
 
-  /** Gossip opens its wire anew when its zone or its keys change. */
+  /** Gossip reopens its transport when its zone or keys change. */
   #serve(): void {
     const rpc = this.#deps.cluster.wire?.letters;
     if (rpc === this.#served) return;
@@ -84,7 +84,7 @@ export class SwitchPeers {
     const others = this.#others();
     if (others.length === 0) return;
     const anyone = () => others[Math.floor(random.next() * others.length)];
-    // Everybody is the next of somebody, while chance alone leaves a few out.
+    // The ring covers every member, while random choice misses a few.
     const chosen = [this.#roundsLeft === ROUNDS ? others[0] : anyone()];
     while (this.#roundsLeft > 0 && chosen.length < this.#fanout) chosen.push(anyone());
     this.#roundsLeft = Math.max(0, this.#roundsLeft - 1);

@@ -59,7 +59,7 @@ export function generatorLanguage(expressions: Language, { members }: KnownNodes
     run({ group, if_none }) {
       const all = members();
       if (all instanceof Missing) return all;
-      // Somebody who was not reached just now is still asked, until it is known to be gone.
+      // Suspected members are included until they are declared dead.
       const found = all.filter(
         ({ state, card }) =>
           (state === 'alive' || state === 'suspect') &&

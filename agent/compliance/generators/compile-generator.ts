@@ -20,9 +20,9 @@ import { type GeneratorDefinition, generatorSchema } from './read-generator';
 const VERSION_LENGTH = 12;
 
 /**
- * A generator as a file with one rule, whose text is written anew at each run.
- * @param expressions the language of conditions
- * @throws {AppError} INVALID with the file, the line and what is wrong there
+ * Compiles a generator into one rule that is rendered on each run.
+ * @param expressions the condition language
+ * @throws {AppError} INVALID with the file, line and cause
  */
 export function compileGenerator(
   file: DefinitionFile,

@@ -37,7 +37,7 @@ export const authorizedKeys = defineRuleType({
     const owned = { owner: String(account.uid), group: String(account.gid) };
     const folder = posix.join(account.home, '.ssh');
     const file = posix.join(folder, 'authorized_keys');
-    // Whoever else could write there could let themselves in, so sshd would pass over the file.
+    // sshd ignores a file that other users can write.
     return joinFindings([
       await directory.inspect({ directory: folder, ...owned, permissions: 0o700 }, machine),
       await textFinding({ file, ...owned, permissions: 0o600 }, machine, (text) =>

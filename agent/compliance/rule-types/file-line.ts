@@ -36,8 +36,8 @@ function meaning(line: string | undefined, match: string | undefined): (line: st
 }
 
 /**
- * The line takes the place of the last one that is meant, where it outranks what stands above, and the
- * others go; without any it comes to the end. A text in which nothing changes stays as it is.
+ * Replaces the last matching line, which has precedence, and removes the others, or appends the
+ * line. Compliant text is unchanged.
  */
 function withLine(
   text: string,

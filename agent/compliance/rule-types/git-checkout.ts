@@ -45,7 +45,7 @@ export const gitCheckout = defineRuleType({
       {
         ...{ ...where, words: git(['checkout', '--quiet', '--detach', commit]) },
         timeoutMs: COMMAND_MS,
-        // It replaces nothing that git does not have, and refuses to where somebody edited a file.
+        // It keeps untracked files and refuses to overwrite local edits.
         ...(head !== undefined && { back: git(backTo(head)) }),
       },
     ];

@@ -10,7 +10,7 @@ export const loginBanner = defineRuleType({
   }),
   async inspect({ text }, machine) {
     const content = `${text.trimEnd()}\n`;
-    // At the machine a backslash stands for what getty fills in, such as the version of its kernel.
+    // getty expands backslash escapes, such as the kernel version.
     const texts = [
       ['/etc/issue', content.replaceAll('\\', '\\\\')],
       ['/etc/issue.net', content],

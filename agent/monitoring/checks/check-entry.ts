@@ -90,7 +90,7 @@ export class CheckEntry {
     this.#heardMs = nowMs;
   }
 
-  /** False while it stands as an earlier run of the agent left it. */
+  /** False while its state is restored from an earlier run. */
   get isSettled(): boolean {
     return this.#isSettled;
   }

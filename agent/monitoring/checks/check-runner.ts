@@ -103,7 +103,7 @@ export class CheckRunner {
     this.#entries = loadChecks(packs, { language, log, at, before, kept: this.#kept });
     const lives = [...this.#kept, ...[...before].map(([id, { life }]) => [id, life] as const)];
     const ended = removedChecks(lives, (id) => this.#entries.has(id), at);
-    // One that goes and comes back begins anew, and not as it was when the agent started.
+    // A check that is removed and added again starts without its restored state.
     this.#kept.clear();
     if (ended.length > 0) {
       this.#remember(ended);
@@ -348,7 +348,7 @@ export class CheckRunner {
   }
 }
 
-/** Changes of state, for whoever reads the log of this machine. */
+/** Logs state changes. */
 function logChanges(log: Log, changes: readonly CheckHistoryEntry[]): void {
   for (const change of changes) {
     if (change.kind !== 'state') continue;
@@ -360,7 +360,7 @@ function logChanges(log: Log, changes: readonly CheckHistoryEntry[]): void {
 
 const REASON = 'its pack or file is no longer active on this node';
 
-/** What happened to the checks of which nothing is left but how they stood. */
+/** Events for checks of which only the saved state remains. */
 function removedChecks(
   lives: Iterable<readonly [id: string, life: CheckLifecycle]>,
   isThere: (id: string) => boolean,

@@ -21,7 +21,7 @@ export interface CheckLoading {
   readonly at: Instant;
   /** Those that were there before, which keep how they stand. */
   readonly before: ReadonlyMap<string, CheckEntry>;
-  /** How those stood that an earlier run of the agent wrote down. */
+  /** The states saved by an earlier run. */
   readonly kept: ReadonlyMap<string, CheckLifecycle>;
 }
 

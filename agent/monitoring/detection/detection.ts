@@ -28,7 +28,7 @@ export interface DetectionDeps {
   /** `undefined` for a collector that is not there. */
   readonly collectorState: (name: string) => CollectorState | undefined;
   readonly groups: NodeGroups;
-  /** A detector stands otherwise than before. */
+  /** Called when a detector's status changes. */
   readonly onChange: () => void;
 }
 

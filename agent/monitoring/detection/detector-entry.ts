@@ -23,7 +23,7 @@ const REASON_LENGTH = 1_024;
  */
 const HOLD_MS = 3_600_000;
 
-/** One detector of the agent: its definition, and how it stands. */
+/** A detector's definition and status. */
 export class DetectorEntry {
   readonly detector: CompiledDetector;
   readonly parameters: RootScope;
@@ -46,7 +46,7 @@ export class DetectorEntry {
     this.settledMs = at.nowMs;
   }
 
-  /** As it stood before its file was read again. */
+  /** Restores the status from before a reload. */
   resume({ state, reason, sinceMs, settledMs }: Status): void {
     Object.assign(this, { state, reason, sinceMs, settledMs });
   }

@@ -10,7 +10,7 @@ export interface AgentEvaluatorsDeps extends Omit<EvaluatorDeps, 'host' | 'colle
   readonly runner: CollectorRunner;
 }
 
-/** Evaluates expressions: those of this machine, and those that somebody sends. */
+/** Evaluators for local and remote expressions. */
 export interface AgentEvaluators {
   readonly own: Evaluator;
   /** Sees what the agent knows, and nothing of the machine itself. */

@@ -29,7 +29,7 @@ export interface EvaluatorDeps {
 
 /** Expressions on the values of this machine. */
 export interface Evaluator {
-  /** For whoever compiles expressions that are evaluated often. */
+  /** For compiling frequently evaluated expressions. */
   readonly language: Language;
   /** From now on expressions may name these functions of packs, and no others of packs. */
   use(added: readonly ExpressionFunction[]): void;

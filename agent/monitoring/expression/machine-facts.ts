@@ -14,7 +14,7 @@ export interface MachineFactsOptions {
   readonly root?: string;
 }
 
-/** Never waits for the other end of a pipe that somebody put where a file should be. */
+/** Non-blocking, in case the path is a FIFO. */
 const OPEN_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 const PIECE_BYTES = 65_536;
 /** Variable names whose values must not appear in check output. */

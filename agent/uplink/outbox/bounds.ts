@@ -8,7 +8,7 @@ import { stripSegment } from './strip';
 export interface BoundsContext {
   readonly limits: OutboxLimits;
   readonly wallMs: number;
-  /** What the disk lacks to the space that is to stay free on it; read anew with each call. */
+  /** The bytes currently needed to reach the minimum free space. */
   readonly missingBytes: () => number;
   readonly isHeld: (segment: Segment, sequence: number) => boolean;
   readonly seal: (segment: Segment) => void;

@@ -17,7 +17,7 @@ export function addLoss(a: Loss | null, b: Loss | null): Loss | null {
   };
 }
 
-/** For the timeline, where the node's name stands before it. */
+/** Timeline text, which follows the node's name. */
 export function describeLoss({ samples, reports, fromMs, toMs }: Loss): string {
   const parts: string[] = [];
   if (samples > 0) parts.push(`${samples} ${samples === 1 ? 'sample' : 'samples'}`);

@@ -36,10 +36,9 @@ export interface OutboxStatus {
 }
 
 /**
- * Every report that the server has not acknowledged, on disk, in segments under a directory for
- * each epoch. Bounded in bytes and age: the oldest samples are given up first, whole reports last,
- * and what was lost is counted. Some of the disk is left free: below that, samples wait in memory. No
- * failure of the disk is thrown at whoever appends.
+ * Stores unacknowledged reports in segments, with a directory per epoch. Size and age limits drop
+ * the oldest samples first and whole reports last, and losses are counted. Below the minimum free
+ * space, samples wait in memory. Appending never throws disk errors.
  */
 export class Outbox {
   readonly #options: OutboxOptions;

@@ -10,7 +10,7 @@ import {
 /** The topic of letters about packs. */
 export const PACKS = 'packs';
 
-/** So many orders an agent remembers that it could not take. */
+/** The number of rejected deployments remembered. */
 export const REFUSED_MAX = 20;
 
 const revision = z.number().int().min(0);
@@ -38,7 +38,7 @@ const bytes = z
 
 const heldOrder = z.object({ text: z.string(), publicKey: bytes, signature: bytes });
 
-/** Orders as a server signed them, null for none that is newer. */
+/** Server-signed deployments; null if there is none newer. */
 export const availablePacks = z.object({ global: heldOrder.nullable(), own: heldOrder.nullable() });
 
 export const availableFiles = packTexts;

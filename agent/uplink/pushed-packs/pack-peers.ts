@@ -27,7 +27,7 @@ export interface PackPeersDeps {
 }
 
 const LOOK_MS = 10_000;
-/** A server that starts anew, or a relay that takes over, is back by then. */
+/** Enough time for a server restart or a relay failover. */
 const ALONE_MS = 30_000;
 
 /**

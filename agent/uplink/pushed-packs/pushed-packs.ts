@@ -104,7 +104,7 @@ export class PushedPacks implements PackFollower {
     return { global: of('global'), own: of('zone') };
   }
 
-  /** Hashes of orders that other nodes need not offer again. */
+  /** Hashes of deployments that peers need not offer again. */
   refused(): readonly string[] {
     return this.#refused.hashes();
   }
@@ -203,7 +203,7 @@ export class PushedPacks implements PackFollower {
       this.#deps.log.warn('server packs rejected', { scope, revision: wanted, reason });
     }
     const revision = folder.running()?.order.revision ?? 0;
-    // What is tried again is no refusal, which would take it back from everybody.
+    // A retry is not a rejection, which would roll back all nodes.
     const refused = isDone && reason !== '' ? Math.max(1, wanted) : 0;
     this.#taken.set(level, { scope, revision, refused, reason });
     return isDone;
@@ -275,7 +275,7 @@ function undoneBy(
   return { scope, revision, sinceMs, packs: [...new Set(packs)] };
 }
 
-/** For whoever reads why it was refused; nobody has checked it. */
+/** The unverified revision number, for the rejection message. */
 function revisionSaid({ text }: SignedPackDeployment): number {
   const [, said = '0'] = /"revision":(\d{1,9})\b/.exec(text) ?? [];
   return Number(said);

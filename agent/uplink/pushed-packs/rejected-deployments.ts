@@ -6,8 +6,8 @@ import { deploymentHash, REFUSED_MAX } from './pack-peer-protocol';
 const KEPT_MS = 3_600_000;
 
 /**
- * Orders of other nodes that could not be taken here, so that nobody sends them again and again. They are
- * known by all of their bytes: a forged one keeps nobody from the true one.
+ * Rejected peer deployments, remembered to avoid repeats. They are identified by all of their
+ * bytes, so that a forgery cannot block the genuine one.
  */
 export class RejectedDeployments {
   readonly #clock: Clock;

@@ -90,7 +90,7 @@ export class RevisionFolder {
     }
   }
 
-  /** The files in force were signed anew. */
+  /** Stores a renewed signature for the active files. */
   renew(signed: SignedPackDeployment): void {
     const { sinceMs } = this.#orderFile();
     writeFileAtomic(join(this.#link, ORDER_FILE), orderText(signed, sinceMs));

@@ -50,7 +50,7 @@ export interface FieldProblem {
 export interface ChannelKind {
   readonly name: ChannelKindName;
   readonly label: string;
-  /** One sentence for whoever sets one up. */
+  /** One sentence of set-up help. */
   readonly help: string;
   /** Those of its URLs; the first is the one that we write. */
   readonly schemes: readonly string[];
@@ -62,7 +62,7 @@ export interface ChannelKind {
    * Other channels get the worst ones and a count.
    */
   readonly hearsAll?: true;
-  /** Incidents can be taken there too, and are when somebody takes them here. */
+  /** The receiver supports acknowledgements, so they are forwarded. */
   readonly hearsAcks?: true;
   /** Those of a message that it sends; of the others a template would change nothing. */
   readonly texts: readonly (keyof TextTemplates)[];

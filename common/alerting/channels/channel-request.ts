@@ -14,7 +14,7 @@ export interface HttpRequest {
   readonly headers: Readonly<Record<string, string>>;
   /** JSON. */
   readonly body: string;
-  /** Signed as Standard Webhooks says, anew for each try. */
+  /** Each attempt is signed according to Standard Webhooks. */
   readonly signing?: { readonly id: string; readonly secret: string };
   /** What the receiver means by an answer that HTTP calls a success. */
   readonly judge?: (answer: Json) => ResponseVerdict;
@@ -119,7 +119,7 @@ export function textIn(answer: Json, ...path: readonly string[]): string | undef
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
 }
 
-/** Where a message leads when somebody taps on it. */
+/** The link that a message opens. */
 export function linkOf({ incidents, source }: AlertMessage): string | undefined {
   const [only, ...others] = incidents;
   return (others.length === 0 ? only?.url : undefined) ?? source.url ?? undefined;

@@ -18,7 +18,7 @@ export interface PendingNotification {
   readonly earliestMs: number;
   /** It must not wait until a channel that has its fill takes more. */
   readonly isUrgent: boolean;
-  /** Somebody had taken it, as the channel knows, and nobody has any more. */
+  /** An acknowledgement that the channel knew about was withdrawn. */
   readonly isReleased?: boolean;
 }
 
@@ -41,7 +41,7 @@ export interface ComparisonContext {
   readonly nowMs: number;
 }
 
-/** Of what somebody has taken people are reminded so rarely, but they are: nothing is silent for ever. */
+/** The reminder interval for acknowledged incidents, so that none is silent forever. */
 const TAKEN_REPEAT_MS = 7 * 86_400_000;
 
 /** What gathers for one channel while the subjects are gone through. */
@@ -130,7 +130,7 @@ class Drafts {
     }
   }
 
-  /** Somebody has taken it, and may have forgotten. */
+  /** Reminds about an acknowledged problem. */
   remember({ condition }: Subject): void {
     for (const { channelId, route } of this.#court.routing.seatsOf(condition, condition.severity)) {
       if (route.repeatMs === 0) continue;

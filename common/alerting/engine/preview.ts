@@ -85,7 +85,7 @@ function askedRoutes(
   });
 }
 
-/** What a silence would do, before anybody makes it. */
+/** The effect of a proposed silence. */
 export interface SilencePreview {
   /** Of those that were asked about, whatever time it is. */
   readonly held: readonly Condition[];

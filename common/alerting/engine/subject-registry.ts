@@ -29,7 +29,7 @@ export class SubjectRegistry {
     return this.#subjects.get(key);
   }
 
-  /** @returns the subject when it stands otherwise than before; undefined when nothing comes of it */
+  /** @returns the subject if its status changed */
   note(condition: Condition, nowMs: number): Subject | undefined {
     if (this.#isOvertaken(condition)) return undefined;
     const subject = this.#subjects.get(condition.key);

@@ -9,7 +9,7 @@ import { findIn } from '../scope';
 import { reprOf, textOf } from '../show';
 import { Dict, itemsOf, kindOf, Missing, type Value } from '../values';
 
-/** What the syntax of templates stands for. */
+/** Functions that implement template syntax. */
 
 const value = { name: 'value', kind: 'any', help: 'Any value.' } as const;
 

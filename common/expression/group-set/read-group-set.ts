@@ -29,7 +29,7 @@ class GroupSetReader {
   #at = 0;
   #depth = 0;
   #terms = 0;
-  /** What stands before the present place, for people. */
+  /** The preceding text, for error messages. */
   #before = '';
 
   constructor(text: string) {

@@ -1,7 +1,7 @@
 import { ExpressionError, type Span } from '../errors';
 import { markEnd } from '../reference-end';
 
-/** A stretch of a template: what is written as it is, or what stands between braces. */
+/** A template segment: literal text or the content of braces. */
 export type Piece =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'output' | 'tag'; readonly inner: Span };

@@ -10,9 +10,9 @@ export interface WordPattern {
 }
 
 /**
- * Reads `web*.cpu.{user,system}`: a star is any text within a word, a question mark any character,
- * `[0-9]` and `[!0-9]` are one of a set, or none of it.
- * @throws {AppError} INVALID for more alternatives than anybody means
+ * Parses a pattern such as `web*.cpu.{user,system}`, with `*`, `?`, `[0-9]` and `[!0-9]` within a
+ * component.
+ * @throws {AppError} INVALID for too many alternatives
  */
 export function parsePattern(pattern: string): WordPattern[] {
   return pattern.split('.').map((word) => {

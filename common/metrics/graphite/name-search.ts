@@ -5,8 +5,7 @@ import { QueryError } from './query-error';
 const PATTERN_LENGTH_MAX = 512;
 
 /**
- * A regular expression over names. RE2 takes time that grows with the name alone, whatever somebody
- * thought up; it has no look-around and no references back within a pattern.
+ * Matches names with RE2 in linear time, without look-around or backreferences.
  * @throws {QueryError}
  */
 export class NameSearch {

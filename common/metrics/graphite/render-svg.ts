@@ -7,7 +7,7 @@ export interface Picture {
 }
 
 interface Scale {
-  /** Where a value stands, in pixels. */
+  /** A value's position in pixels. */
   readonly at: (value: number) => number;
   readonly ticks: readonly number[];
 }

@@ -84,7 +84,7 @@ const SIZE_MIN = 100;
 const SIZE_MAX = 4_000;
 const TITLE_LENGTH_MAX = 200;
 
-/** In pixels; whoever asks for no image gets no fault for it. */
+/** The size in pixels, validated only for image formats. */
 function readSize(given: URLSearchParams, name: string, usual: number): number {
   const size = Number(given.get(name) || usual);
   if (given.get('format') !== 'svg') return usual;

@@ -171,9 +171,8 @@ function perSecond(value: number | undefined, { startMs, endMs }: Window): numbe
 }
 
 /**
- * The change over the whole window, as Prometheus reckons it: what lies between samples and the edges
- * is taken to go on as between samples, where the edge is about as near as the next sample would be;
- * a counter never begins below zero. Counters that fall began anew.
+ * The change over a window as in Prometheus: extrapolated to nearby edges, never below zero for
+ * counters, and corrected for resets.
  */
 function growth(window: Window, isCounter: boolean): number | undefined {
   const { times, values, begin, end, startMs, endMs } = window;
@@ -191,7 +190,7 @@ function growth(window: Window, isCounter: boolean): number | undefined {
   return change * ((sampledMs + aheadMs + within(endMs - (times[last] as number))) / sampledMs);
 }
 
-/** Adds what a counter had reached each time that it began anew. */
+/** Adds a counter's value before each reset. */
 function withResets(change: number, { values, begin, end }: Window): number {
   let whole = change;
   let before = values[begin] as number;

@@ -48,7 +48,10 @@ export function sealed(body: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** What a checksum stands behind. @throws {ChunkError} for bytes that are cut or damaged */
+/**
+ * The payload before the checksum.
+ * @throws {ChunkError} if truncated or damaged
+ */
 export function unsealed(bytes: Uint8Array): Uint8Array {
   if (bytes.length < CHECKSUM_BYTES) throw new ChunkError(`it has only ${bytes.length} bytes`);
   const body = bytes.subarray(0, bytes.length - CHECKSUM_BYTES);

@@ -24,7 +24,7 @@ export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): Chan
   return async ({ settings, threads = {} }, message) => {
     const outcome = await deliver(settings, message, { ...tools, threads });
     if (outcome.is !== 'refused') return outcome;
-    // Somebody may have closed or deleted the conversation: that must not cost a message.
+    // A closed or deleted thread must not lose the message.
     const again =
       Object.keys(threads).length === 0 ? outcome : await deliver(settings, message, tools);
     if (again.is !== 'refused' || OWN_JUDGES.includes(settings.kind)) return again;

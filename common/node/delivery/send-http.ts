@@ -17,7 +17,7 @@ export interface HttpTools {
   readonly fetch: Fetch;
 }
 
-/** Sends one request to the very address that somebody configured, and to no other. */
+/** Sends one request to exactly the configured URL. */
 export async function sendHttp(request: HttpRequest, tools: HttpTools): Promise<DeliveryOutcome> {
   try {
     const response = await tools.fetch(request.url, {

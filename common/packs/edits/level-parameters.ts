@@ -30,7 +30,7 @@ export interface CommentedParameter {
   readonly value: unknown;
 }
 
-/** A file that names every parameter, none of them set until somebody takes its # away. */
+/** A file with every parameter commented out. */
 export function parametersAsComments(
   title: string,
   parameters: readonly CommentedParameter[],

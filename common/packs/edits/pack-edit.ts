@@ -42,7 +42,7 @@ export const packEdit = z.discriminatedUnion('does', [
   z.strictObject({ does: z.literal('copy'), pack, name: pack }),
   /** Takes all of it away from this level. */
   z.strictObject({ does: z.literal('delete'), pack }),
-  /** Takes over what a stronger level has of a pack, which stays there until somebody takes it away. */
+  /** Copies a pack from a higher level, which keeps its own files. */
   z.strictObject({ does: z.literal('promote'), pack, from: z.string().min(1).max(80) }),
   /** Takes over what is new in the shipped files, beside the changes that were made here. */
   z.strictObject({ does: z.literal('update'), pack }),
@@ -58,7 +58,7 @@ export interface PackLevels {
   readonly present: PackTexts;
   /** Those that it is laid over, the weakest first: the shipped ones. */
   readonly below: readonly [shipped: PackTexts, ...others: PackTexts[]];
-  /** Who is promoted from, where somebody is. */
+  /** The source of a promotion. */
   readonly from?: PackTexts;
   /** Of files of the level, the shipped text that they were made from, where it is known. */
   readonly origins: PackTexts;
@@ -70,7 +70,7 @@ export interface EditedFile {
   readonly text: string | null;
 }
 
-/** What an edit comes to, for whoever looks at it before it is in force. */
+/** The result of an edit, for review before deployment. */
 export interface PackEdited {
   readonly changes: readonly EditedFile[];
   /** Files that are up to date with the built-in version. */

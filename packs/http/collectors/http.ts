@@ -11,7 +11,7 @@ import { slowTargets } from '@/agent/collectors/probe/slow-targets';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { readHttpTargets } from '../http-targets';
 
-/** Sends nothing to anybody but the targets, and follows no redirection unless its target says so. */
+/** Contacts only the targets, and follows redirects only if a target enables it. */
 export default defineCollector({
   name: 'http',
   summary: 'HTTP probe results with timing per phase.',

@@ -3,10 +3,7 @@ import { defineCollector, notEligible } from '@/agent/collectors/define-collecto
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge } from '@/agent/collectors/shape';
 
-/**
- * What everybody may read on a usual machine: a hash of a file with secrets would help to guess them. So
- * the list is no parameter.
- */
+/** A fixed list of world-readable files, because hashes of secret files would help guessing. */
 const FILES = [
   '/etc/passwd',
   '/etc/group',

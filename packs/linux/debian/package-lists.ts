@@ -36,8 +36,8 @@ export function findPackageLists(host: Host): { lists: PackageList[]; unreadable
 }
 
 /**
- * @param header of a Release file: what stands before its list of files.
- * @param name of the list, which holds the name of the suite.
+ * @param header the part of a Release file before its file list
+ * @param name the list's name, which includes the suite
  */
 export function parseArchive(header: string, name: string) {
   const [fields = ''] = header.split(/^(?:MD5Sum|SHA\d+):/m, 1);

@@ -30,7 +30,7 @@ export class ProcessOwners {
   #known = new Map<string, Owner>();
   #shown = new Map<string, Owner>();
 
-  /** Forgets whoever was not asked for since the last time this was called. */
+  /** Evicts entries unused since the last call. */
   begin(): void {
     this.#known = this.#shown;
     this.#shown = new Map();

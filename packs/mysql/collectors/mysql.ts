@@ -148,7 +148,7 @@ function sessionOptions(
   return { where, connection: ssl === undefined ? connection : { ...connection, ssl } };
 }
 
-/** The library compares names alone: whoever has a certificate for localhost could be any address. */
+/** The library verifies only names, so a localhost certificate would match any address. */
 function unproven(where: string): MissingConfiguration {
   return missingConfiguration(
     `TLS requires a host name that matches the certificate, but ${where} is not a host name`,

@@ -50,7 +50,7 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
   return {
     ...{ name: called.name, zone: called.zone, nodeId, listen },
     isRunning: () => child.exitCode === null && child.signalCode === null,
-    /** As when somebody pulls the plug. */
+    /** Simulates a power loss. */
     kill: () => void child.kill('SIGKILL'),
     pause: () => void child.kill('SIGSTOP'),
     resume: () => void child.kill('SIGCONT'),

@@ -13,7 +13,7 @@ export const INCIDENT_MS = 60_000;
  * @property {(told: { isPlaying: boolean, happening: Happening[] }) => void} show as it is now
  */
 
-/** Lets incidents happen to agents, one a minute, and whenever somebody asks for one. */
+/** Causes a demo incident every minute and on request. */
 export class DemoPlay {
   #agents;
   #seams;

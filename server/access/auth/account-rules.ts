@@ -140,7 +140,7 @@ async function afterCode(ask: Ask, { journal, limiter, ...deps }: AccountRulesDe
   else await journal.twoFactorOn(actor);
 }
 
-/** Whose second factor it is: of whoever is signed in, or has given the password just before. */
+/** The owner of a second factor: the signed-in user, or the one who just gave a password. */
 async function codeOwner(
   ask: Ask,
   { actorOf }: Pick<AccountRulesDeps, 'actorOf'>,

@@ -14,15 +14,15 @@ import type { OidcConfig } from './oidc';
 import type { PasswordHash } from './password-hash';
 import { SESSION_LIFE_MS_MAX } from './session-store';
 
-/** By clocks that agree: somebody types a password and looks at a phone in less. */
+/** Enough for a password and a second factor, given synchronised clocks. */
 const FRESH_MS_MAX = 5 * 60_000;
 
 const claims = z.object({ auth_time: z.number() });
 
 /**
- * Whether somebody proved to the sign-in service just now who they are. A service with a session of
- * its own would otherwise vouch in silence for whoever holds the browser.
- * @param idToken a JWT whose signature was checked before
+ * Whether the user just authenticated at the provider, whose own session would otherwise admit
+ * anyone with the browser.
+ * @param idToken an already verified JWT.
  * @see https://openid.net/specs/openid-connect-core-1_0.html#IDToken for `auth_time`, in seconds
  */
 function isRecentlyAuthenticated(idToken: string, nowMs: number): boolean {
@@ -139,8 +139,8 @@ interface ProviderTokens {
 }
 
 function databaseHooks({ database, bus, clock, log, oidc }: AuthLibraryDeps) {
-  // A provider's tokens are of no use here once it has said who somebody is, and that just now:
-  // the session that begins with it counts as proven.
+  // Discards the provider's tokens after a fresh authentication. The new session counts as
+  // confirmed.
   const withoutTokens = async ({ accessToken, idToken }: ProviderTokens) => {
     const isOfProvider = (accessToken ?? idToken ?? '') !== '';
     if (isOfProvider && oidc?.askAgain && !isRecentlyAuthenticated(idToken ?? '', clock.wallMs())) {

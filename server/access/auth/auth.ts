@@ -96,7 +96,7 @@ export function createAuth(deps: AuthDeps) {
     actorOf,
     /** As `actorOf`, with how long it holds. */
     recognise,
-    /** Of somebody's password; `undefined` for those who sign in elsewhere. */
+    /** A user's password hash; `undefined` for single sign-on users. */
     passwordHashOf: credentials.hashOf,
 
     async hasSingleSignOn(userId: string): Promise<boolean> {
@@ -104,7 +104,7 @@ export function createAuth(deps: AuthDeps) {
       return (await database.prisma.account.count({ where })) > 0;
     },
 
-    /** Whether it is the code that somebody's app shows; false for those who have no second factor. */
+    /** Verifies a TOTP code; false for users without a second factor. */
     async isCode(userId: string, code: string): Promise<boolean> {
       const kept = await secondFactorOf(database, userId);
       if (kept === undefined) return false;

@@ -65,7 +65,7 @@ export function createLoginLimiter(database: Database) {
       return (await accounts.get(accountKey(email)))?.consumedPoints ?? 0;
     },
 
-    /** Whoever has shown the right password starts anew. */
+    /** Resets the counter after a correct password. */
     async forget(email: string): Promise<void> {
       await accounts.delete(accountKey(email));
       await refusals.delete(accountKey(email));
@@ -78,8 +78,8 @@ export function createLoginLimiter(database: Database) {
     },
 
     /**
-     * Takes a code of somebody's second factor; of those that come at once, one gets it.
-     * @returns false when it was taken before
+     * Atomically consumes a second-factor code.
+     * @returns false if it was already used
      */
     async claimCode(userId: string, code: string): Promise<boolean> {
       try {

@@ -34,7 +34,7 @@ export function openOidc(settings: OidcSettings): OidcConfig | undefined {
   };
 }
 
-/** Whoever can change what the service says can sign in as anybody. */
+/** An attacker who can alter the issuer's responses can sign in as any user. */
 function checkIssuer(issuer: string): void {
   const url = URL.canParse(issuer) ? new URL(issuer) : undefined;
   const isLocal =

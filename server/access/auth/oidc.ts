@@ -11,8 +11,8 @@ export interface OidcConfig {
   /** What its button says. */
   readonly name: string;
   /**
-   * Its own session does not count: whoever signs in here proves it there each time, and it says
-   * when (`auth_time`). Some services cannot; with them whoever holds the browser is believed.
+   * Requires fresh authentication, proven by `auth_time`. Without it, the provider's browser
+   * session is trusted.
    */
   readonly askAgain: boolean;
 }

@@ -87,7 +87,7 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
 
   return {
     open: open as ReadonlySet<OpenConnection>,
-    /** Moves on with every change of anybody's rights. */
+    /** Increases with every permission change. */
     get changes(): number {
       return changes;
     },

@@ -37,8 +37,8 @@ function busy({ code, message, retryAfterMs }: AppError): Response {
 }
 
 /**
- * Where it failed and how, without the values at hand: the words of a database's failure come last,
- * and what stands before them may quote the statement.
+ * The failure's location and kind, without values. A database error's leading text may quote the
+ * statement.
  */
 function traceOf(error: unknown) {
   const name = error instanceof Error ? error.name : typeof error;

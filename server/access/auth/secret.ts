@@ -8,10 +8,10 @@ const LENGTH_MIN = 32;
 const NAME = 'session.secret';
 
 /**
- * What signs the session cookies and encrypts the second factors: made at the first start, in a
- * file that only the server's user can read. Whoever deletes it signs everybody out.
- * @param directory the server's part of the data directory; the file lies in `keys/` below it
- * @throws {AppError} INVALID when the file holds something else
+ * The secret that signs cookies and encrypts second factors, created at first start in a private
+ * file. Deleting it signs all users out.
+ * @param directory the server's data directory, which contains `keys/`
+ * @throws {AppError} INVALID for a malformed file
  */
 export function openSecret(directory: string): string {
   const keys = join(directory, 'keys');

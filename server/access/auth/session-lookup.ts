@@ -5,7 +5,7 @@ import type { Log } from '@/common/base/log';
 import type { Actor } from '@/server/platform/actor';
 import { SEEN_EVERY_MS, SESSION_IDLE_MS_MAX, type SessionStore } from './session-store';
 
-/** Somebody who was recognised, and until when that holds, wall clock. */
+/** An authenticated user and the session's wall-clock expiry. */
 export interface AuthenticatedSession {
   readonly actor: Actor;
   readonly untilMs: number;

@@ -21,8 +21,8 @@ const CODE_LIFE_MS = 60 * 60_000;
 const GUESSES_MAX = 10;
 
 /**
- * The first account. There is no default password and no open registration: whoever reads the
- * one-time code on the console that started the server becomes its first admin.
+ * Creates the first admin with the one-time code from the server's console. There is no default
+ * password or open registration.
  */
 export function createSetUpService(deps: SetUpServiceDeps) {
   const { database, clock, timeline, audit, passwords } = deps;

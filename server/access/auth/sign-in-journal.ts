@@ -16,7 +16,7 @@ export interface SignInJournalDeps {
   readonly log: Log;
 }
 
-/** By what somebody was let in. */
+/** The sign-in method. */
 export type SignInBy = 'password' | 'password-and-code' | 'provider';
 
 export type SignInJournal = ReturnType<typeof createSignInJournal>;
@@ -52,7 +52,7 @@ export function createSignInJournal(deps: SignInJournalDeps) {
         await timeline.record({ kind: 'user-signed-in', nodeId: null, actor: name, text });
       }),
 
-    /** Tries at accounts that do not exist are not kept: anybody can make up any number of them. */
+    /** Attempts on unknown accounts are not recorded, because they are unbounded. */
     refused: (email: string, address: string, what: 'password' | 'code') =>
       attempt('user.sign-in-refused', async () => {
         const refusals = await limiter.refuse(email);

@@ -20,7 +20,7 @@ export interface SecretFileOptions {
   readonly directory: string;
   /** `zones.secret` */
   readonly name: string;
-  /** What cannot be had without it, for whoever lost it: `from which the keys of the zones follow`. */
+  /** What the secret is for, shown if it is lost. */
   readonly purpose: string;
 }
 

@@ -8,13 +8,13 @@ const KEPT_MS = 1_000;
 export interface RecentTokensDeps {
   readonly clock: Clock;
   readonly tokens: TokenLookup;
-  /** Moves on with every change of anybody's rights. */
+  /** Increases with every permission change. */
   readonly connections: { readonly changes: number };
 }
 
 /**
- * Recognises a token once a second, and anew when anybody's rights have changed. For reading metrics alone:
- * the panels of a dashboard ask together and are answered from memory, but each would wait for the database.
+ * Caches a token for one second or until permissions change. It is used only for metric reads,
+ * where concurrent panels would each wait for the database.
  */
 export function createRecentTokens(deps: RecentTokensDeps): TokenLookup {
   const { clock, tokens, connections } = deps;

@@ -69,7 +69,10 @@ export function createTokenService(deps: TokenServiceDeps) {
       return { id: token.id, token: formatToken(parts), expiresMs };
     },
 
-    /** One's own, or anybody's for an admin. @throws {AppError} NOT_FOUND */
+    /**
+     * Revokes the caller's token, or any token for an admin.
+     * @throws {AppError} NOT_FOUND
+     */
     async revoke(by: Actor, tokenId: string): Promise<void> {
       const name = await database.transaction(async (sql) => {
         const found = await tokens.find(sql, tokenId);

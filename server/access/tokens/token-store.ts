@@ -33,7 +33,7 @@ export type TokenStore = ReturnType<typeof createTokenStore>;
 
 export function createTokenStore(database: Database) {
   return {
-    /** @param userId of one person; undefined for everybody's */
+    /** @param userId undefined for all users */
     async list(userId: string | undefined, ownerId: string): Promise<TokenRow[]> {
       const { rows } = await database.query<Row>(
         `SELECT ${COLUMNS} FROM ${OWNED} WHERE $1::text IS NULL OR t."userId" = $1

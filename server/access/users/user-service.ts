@@ -31,7 +31,7 @@ interface Change {
   readonly after?: object;
 }
 
-/** Accounts, as an admin looks after them. Whatever changes somebody's rights closes what is open. */
+/** Account administration. A permission change closes the user's connections. */
 export function createUserService(deps: UserServiceDeps) {
   const desk = createDesk(deps);
   return {
@@ -141,7 +141,7 @@ function accessChanges({ users, sessions, limiter, bus }: UserServiceDeps, { cha
       bus.publish({ kind: 'access', userId });
     },
 
-    /** For somebody who lost the telephone; whatever was open is closed. */
+    /** Resets a lost second factor and closes the user's connections. */
     async resetTwoFactor(by: Actor, userId: string): Promise<void> {
       await change(by, userId, async (sql) => {
         await users.dropTwoFactor(sql, userId);
@@ -151,7 +151,7 @@ function accessChanges({ users, sessions, limiter, bus }: UserServiceDeps, { cha
       bus.publish({ kind: 'access', userId });
     },
 
-    /** Lets somebody try again who was locked out after too many tries. */
+    /** Clears a sign-in lockout. */
     async unlock(by: Actor, userId: string): Promise<void> {
       const { email } = await change(by, userId, async (sql) => {
         await users.unlockTwoFactor(sql, userId);

@@ -83,7 +83,7 @@ export async function backtest(deps: BacktestDeps, request: BacktestRequest): Pr
   };
 }
 
-/** How it stood on its nodes; those with the most problems come first. */
+/** A check's history by node, most problems first. */
 async function findPast(
   { database }: BacktestDeps,
   { check, nodeId, group }: BacktestRequest,

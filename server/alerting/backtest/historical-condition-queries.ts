@@ -18,10 +18,9 @@ interface Turn {
 }
 
 /**
- * How a check really stood on some nodes. What was unknown is passed over: it neither begins a problem
- * of the check's own nor ends one.
+ * A check's recorded conditions. Unknown states neither start nor end a problem.
  * @param rows of one check
- * @param subjectOf undefined for a node that is not there any more
+ * @param subjectOf undefined for a removed node
  */
 export async function findHistoricalConditions(
   sql: Sql,

@@ -17,7 +17,7 @@ const STALE_INTERVALS = 5;
 const STALE_MS_MIN = 60_000;
 /** A run goes on over a result or two that are missing. */
 const GAP_INTERVALS = 3;
-/** Evaluations until somebody else has a turn. */
+/** Evaluations between yields to the event loop. */
 const AT_ONCE = 1_000;
 
 const REGEX = createRegex();
@@ -127,7 +127,7 @@ class PastCollectors implements RootScope {
   }
 }
 
-/** Knows whether anybody asked for the time: then the same values may come to something else. */
+/** Records whether the time was read, in which case equal inputs can give different results. */
 class PastClock implements Clock {
   atMs = 0;
   isRead = false;

@@ -17,7 +17,7 @@ export interface HistoricalSeries extends Samples {
 /** Values of one resolution. */
 export interface HistoricalValues {
   readonly series: readonly HistoricalSeries[];
-  /** For how long each value stands: an hour, or until the next one. */
+  /** How long each value is valid: an hour, or until the next. */
   readonly coversMs: number;
 }
 

@@ -10,7 +10,7 @@ import type { BacktestSubject } from './historical-condition-queries';
 import { findHistoricalRuns } from './historical-runs';
 import { findHistoricalValues, type HistoricalValues } from './historical-values';
 
-/** Without a result for so many of its intervals a bad one begins to count anew. */
+/** A gap of this many intervals resets the attempt count. */
 const GAP_INTERVALS = 3;
 
 export interface Replay {

@@ -45,7 +45,7 @@ const CHANNELS_MAX = 200;
 export function createChannelService(deps: ChannelServiceDeps) {
   const { database, seal } = deps;
   return {
-    /** Addresses and arguments may let in whoever knows them: only who may change them sees those. */
+    /** URLs and arguments can be credentials, so only users who may edit them see them. */
     async list(by: Actor): Promise<readonly ChannelRow[]> {
       const mayChange = mayActAs(by.user, 'admin');
       const [channels, waiting, routes] = await Promise.all([

@@ -31,13 +31,13 @@ export interface ChannelTestDeps {
   readonly source: MessageSource;
 }
 
-/** What somebody may try before he saves a channel. */
+/** Tests for unsaved channels. */
 export function channelTests(deps: ChannelTestDeps) {
   const { database, audit, bus, clock, seal, courier } = deps;
   return {
     /**
-     * Sends a test through what somebody is entering, whether it is saved or not.
-     * @throws {AppError} NOT_FOUND for an unknown channel or alert; INVALID with what is wrong
+     * Sends a test with the form's settings.
+     * @throws {AppError} NOT_FOUND for an unknown channel or alert; INVALID for bad settings
      */
     async test({ incidentId, ...edit }: ChannelTest, by: Actor): Promise<ChannelTrial> {
       const { settings, before } = await editedChannel(database, seal, edit);

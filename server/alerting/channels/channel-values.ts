@@ -35,9 +35,8 @@ function placeOf(id: string): string {
 }
 
 /**
- * What somebody entered, with the secrets that he left out as they were.
- * @throws {AppError} INVALID with what is wrong; also for a secret that would go to another place than
- * the one that it was entered for
+ * The edited settings, keeping omitted secrets.
+ * @throws {AppError} INVALID for bad settings, or a kept secret whose destination changed
  */
 function settingsOf(edit: ChannelEdit, before: ChannelSettings | undefined): ChannelSettings {
   const kept = before?.kind === edit.kind ? keptSecrets(edit.values, before) : {};
@@ -67,7 +66,7 @@ function keptSecrets(values: ChannelValues, before: ChannelSettings): ChannelVal
 export async function editedChannel(sql: Sql, seal: AlertCipher, edit: ChannelEdit) {
   const before = edit.id === undefined ? undefined : await findChannel(sql, edit.id);
   if (edit.id !== undefined && before === undefined) throw missingChannel(edit.id);
-  // What cannot be opened any more can still be entered anew.
+  // Settings that cannot be decrypted can still be replaced.
   const old = before === undefined ? undefined : tryDecryptChannel(seal, before);
   return { before, settings: settingsOf(edit, old) };
 }

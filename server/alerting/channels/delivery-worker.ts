@@ -51,9 +51,8 @@ const PAUSES_MS = [5, 15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds *
 const LOOK_MS = 10_000;
 
 /**
- * Takes messages to their channels, out of the database: those of one channel one after the other, in
- * their order, and nothing of another waits for them. Whoever goes on after a crash sends what was
- * under way again, under the same id.
+ * Delivers queued messages in order per channel, with channels independent. After a crash,
+ * in-flight messages are resent with the same ID.
  */
 export class DeliveryWorker {
   readonly #deps: DeliveryWorkerDeps;

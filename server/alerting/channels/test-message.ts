@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { AlertMessage, MessageSource } from '@/common/alerting/alert-message';
 
-/** What somebody sends to try a channel out: it has all that a real one has. */
+/** A test message with all the fields of a real one. */
 export function testMessage(source: MessageSource, by: string, nowMs: number): AlertMessage {
   return {
     id: randomUUID(),

@@ -35,7 +35,7 @@ type Plan = Omit<FallbackConfig, 'told'>;
 
 interface WrittenOrders {
   readonly orders: FallbackConfig;
-  /** Equal for equal orders. */
+  /** Equal for equal configurations. */
   readonly text: string;
 }
 

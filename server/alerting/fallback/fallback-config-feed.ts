@@ -12,14 +12,14 @@ const GATHER_MS = 2_000;
 
 interface Follower {
   readonly nodeId: string;
-  /** Of the orders that it has; none before its first. */
+  /** Its current configuration; absent before the first. */
   text?: string;
   readonly tell: (orders: FallbackConfig) => void;
 }
 
 /**
- * Hands agents their orders. One listens for all, and wakes those whose orders differ: alerts change
- * all the time, and of thousands of nodes five have anything to do with them.
+ * Pushes fallback configuration. One shared listener wakes only nodes whose configuration changed,
+ * because few nodes are notifiers.
  */
 export class FallbackConfigFeed {
   readonly #deps: FallbackConfigCacheDeps;
@@ -32,7 +32,7 @@ export class FallbackConfigFeed {
     this.#cache = new FallbackConfigCache(deps);
   }
 
-  /** The orders of this node, now and whenever they change, until `signal` ends. */
+  /** Streams a node's configuration until `signal` aborts. */
   async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<FallbackConfig> {
     using mailbox = new Mailbox<FallbackConfig>(signal);
     const follower: Follower = { nodeId, tell: (orders) => mailbox.put('', orders) };
@@ -68,7 +68,7 @@ export class FallbackConfigFeed {
   async #renew(changedMs: number): Promise<boolean> {
     try {
       const ordersOf = await this.#cache.read(changedMs);
-      // Whoever waits for its first orders gets these or later ones.
+      // New subscribers receive this configuration or a later one.
       for (const one of this.#followers) if (one.text !== undefined) hand(one, ordersOf);
       return true;
     } catch (error) {

@@ -49,7 +49,7 @@ export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps):
     return silences.create(edit, node, id);
   }
 
-  /** From the node itself, or from whoever may speak for its zone while it is silent. */
+  /** Accepted from the node, or from its zone's notifier while it is stale. */
   async function take(askedBy: string, { nodeId, id, ...wish }: ForwardedSilence) {
     if (nodeId !== askedBy && !(await maySpeakFor(database, askedBy, nodeId, clock.wallMs()))) {
       throw new AppError('FORBIDDEN', `Only ${nodeId} can create its own silences.`);

@@ -49,10 +49,7 @@ export function trustedEntries(
   };
 }
 
-/**
- * Somebody at a machine may have taken an incident that is about that one alone. No other name counts:
- * what a person decided is for that person to say.
- */
+/** Accepts only a node's acknowledgement of its own incident, never one in a user's name. */
 function ackOf({ ack, subjects }: Incident, known: Incident | undefined, nowMs: number) {
   if (known?.ack) return known.ack;
   const names = [...subjects, ...(known?.subjects ?? [])].map(

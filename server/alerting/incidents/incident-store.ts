@@ -36,8 +36,8 @@ interface StoredNotification {
 }
 
 /**
- * What an engine needs to go on where the last one stood.
- * @param settledIds incidents that are wanted too, though they are settled
+ * The state from which a new engine resumes.
+ * @param settledIds final incidents to include
  */
 export async function readSavedAlerts(
   sql: Sql,

@@ -142,10 +142,7 @@ export async function endSilences(sql: Sql, ids: readonly string[], nowMs: numbe
   );
 }
 
-/**
- * Those that ended because all was well, as somebody says who speaks for these nodes alone: of one that
- * holds back others too, nobody can say so.
- */
+/** Ends silences after a recovery, only if they cover no nodes beyond the reporter's. */
 export async function endSilencesOf(
   sql: Sql,
   ids: readonly string[],

@@ -23,7 +23,7 @@ const SILENCE_MS_MAX = 60_000;
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * One call of a procedure, as anybody could make it with curl.
+ * Calls a procedure over plain HTTP.
  * @throws {OpsbroError}
  */
 export async function httpCall(

@@ -29,7 +29,7 @@ function readCertificates(path: string): string {
   }
 }
 
-/** Trusts one public key, whoever else vouches for whatever. */
+/** Trusts exactly one public key, regardless of CAs. */
 class PinnedAgent extends Agent {
   readonly #pin: Buffer;
 

@@ -4,8 +4,8 @@ import type { Actor } from '@/server/platform/actor';
 const NAME_LENGTH_MAX = 64;
 
 /**
- * Whoever is at the server's own machine, where the database can be read and written anyway.
- * @param name what that end says of itself: nobody vouches for it
+ * A user of the server's console, who can access the database anyway.
+ * @param name self-declared and unverified
  */
 export function consoleActor(name: string): Actor {
   return {

@@ -34,10 +34,9 @@ const CONNECTIONS_MAX = 32;
 const ASK_MS_MAX = 5_000;
 
 /**
- * The router for whoever sits at the server's own machine, on a Unix socket that only the server's
- * user and root can open: they could read its files as well, so they may do everything.
- *
- * @throws {AppError} CONFLICT when another server has this data directory.
+ * Serves the router on a Unix socket for root and the server's user. They have full access, since
+ * they can read its files.
+ * @throws {AppError} CONFLICT if another server uses the data directory
  */
 export async function openConsoleServer(deps: ConsoleServerDeps): Promise<ConsoleServer> {
   const { services, directory, log } = deps;

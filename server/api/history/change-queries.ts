@@ -9,7 +9,7 @@ import {
 import type { Sql } from '@/server/db/database';
 import { CHANGES_JSON, firstMoment } from './snapshot-store';
 
-/** Nodes that are read: after a year each of them has all of its parts anew. */
+/** The maximum nodes read, since all parts of each may have changed. */
 const NODES_MAX = 25;
 /** The maximum entries counted per part when ranking activity. */
 const COUNTED_MAX = 20;

@@ -28,7 +28,7 @@ export interface SnapshotRecorderDeps {
 }
 
 export interface SnapshotRecorder {
-  /** Looks at all nodes once; for tests, and for whoever wants to know now. */
+  /** Snapshots all nodes immediately. */
   look(): Promise<void>;
   stop(): Promise<void>;
 }

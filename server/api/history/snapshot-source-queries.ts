@@ -177,7 +177,7 @@ function parametersOf({ name: pack, parameters }: PackDescriptor): [string, stri
   });
 }
 
-/** Of `nginx 1.22`: the name, and what stands after it. */
+/** Splits entries such as `nginx 1.22` into name and value. */
 function pairsOf(facts: unknown, fact: string): [string, string][] {
   const list = (facts as Record<string, unknown> | null | undefined)?.[fact];
   if (!Array.isArray(list)) return [];

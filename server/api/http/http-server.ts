@@ -39,7 +39,7 @@ export interface Handlers {
 
 export interface HttpServerDeps {
   readonly hosts: HostRule;
-  /** Who asks, behind proxies that are trusted; without it, whoever the socket names. */
+  /** Resolves the client behind trusted proxies. Default: the socket's peer. */
   readonly addressOf?: ClientAddress;
   /** Enables HSTS, for a certificate that browsers trust. */
   readonly isStrict?: boolean;

@@ -9,8 +9,8 @@ import { readBody } from './read-body';
 import { headersOf } from './request-headers';
 
 /**
- * Lets a token in that may do this with metrics, as Bearer or as the password of basic authentication.
- * @throws {AppError} for everybody else
+ * Authorises a metrics token, given as Bearer or as the Basic password.
+ * @throws {AppError} otherwise
  */
 export async function admitTo(
   path: 'metrics.query' | 'metrics.write',

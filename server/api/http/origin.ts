@@ -15,8 +15,8 @@ export interface HostRule {
 }
 
 /**
- * @param names further host names, such as the public one behind a proxy; without a port.
- * @param origin what people type where a proxy stands before the server: `https://ops.example.org`
+ * @param names additional host names, without ports
+ * @param origin the public origin behind a proxy, such as `https://ops.example.org`
  */
 export function createHostRule(names: readonly string[], origin?: string): HostRule {
   const outside = origin === undefined ? undefined : new URL(origin);

@@ -4,15 +4,15 @@ import { isLoopbackHost } from '@/server/platform/loopback';
 export interface PublicUrlsOptions {
   readonly host: string;
   readonly port: number;
-  /** What a person said that the server is reached at, if somebody did. */
+  /** The configured public origin, if any. */
   readonly origin: string | undefined;
   readonly names: readonly string[];
   readonly isEncrypted: boolean;
 }
 
 /**
- * Where people and other machines find the server: as somebody said, else by its first name, else by
- * its address. Links go to people on other machines, so `localhost` is no answer where these come in.
+ * The server's public URLs: the configured origin, its first name or its address. Links are for
+ * other hosts, so a remotely reachable server never uses `localhost`.
  */
 export function publicUrlsOf({ host, port, origin, names, isEncrypted }: PublicUrlsOptions) {
   const at = (name: string) => `${isEncrypted ? 'https' : 'http'}://${bracketed(name)}:${port}`;

@@ -8,10 +8,7 @@ type Encoder = NonNullable<WSSHandlerOptions<AnyRouter>['experimental_encoder']>
 const UNDER_WAY_MAX = 32;
 const METHODS: ReadonlySet<unknown> = new Set(['query', 'mutation', 'subscription']);
 
-/**
- * Answers calls on sockets. Whoever asks faster than he is answered is not read on until he was:
- * the rest waits in his own machine, not in this one's memory and database.
- */
+/** Serves WebSocket calls with backpressure, so that excess requests wait on the client. */
 export function serveCalls<Router extends AnyRouter>(
   options: WSSHandlerOptions<Router>,
   wire: Encoder,

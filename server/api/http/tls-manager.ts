@@ -16,7 +16,7 @@ export interface TlsFiles {
 export interface TlsManagerDeps {
   /** The server's part of the data directory. */
   readonly directory: string;
-  /** What somebody gave; without it the server makes one of its own. */
+  /** The configured certificate. Default: a self-signed one. */
   readonly given: TlsFiles | undefined;
   /** Names by which people know the server, besides those of the machine. */
   readonly names: readonly string[];
@@ -40,9 +40,9 @@ export interface TlsManager {
 const LOOK_INTERVAL_MS = 60_000;
 
 /**
- * A given certificate that is over is shown all the same: whoever knows the server may still reach it
- * and see what is wrong, and agents hold to the key that they know.
- * @throws {AppError} INVALID for a given certificate that cannot be used, saying why
+ * An expired certificate is still served, so that operators can diagnose it and agents can use
+ * their pinned key.
+ * @throws {AppError} INVALID for an unusable certificate
  */
 export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
   const { clock, log } = deps;
@@ -74,7 +74,7 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
       for (const take of takers) take(options);
       log.info('certificate changed', { mode: next.mode, notAfterMs: next.notAfterMs });
     } catch (error) {
-      // The one that is shown is better than none; whoever put the new one there reads the log.
+      // Keep serving the current certificate.
       log.error('certificate rejected, keeping the previous one', { reason: messageOf(error) });
     }
   }
@@ -113,7 +113,7 @@ async function load({ given, directory, names, clock }: TlsManagerDeps): Promise
   return checkCertificate({ mode: 'given', key, cert, ...given });
 }
 
-/** @throws {Error} what OpenSSL finds wrong with the pair, before it is shown to anybody */
+/** @throws {Error} if OpenSSL rejects the pair */
 function optionsOf({ key, cert }: TlsCertificate): SecureContextOptions {
   const options = { key, cert, minVersion: 'TLSv1.2' } as const;
   createSecureContext(options);

@@ -20,10 +20,7 @@ export interface TlsPortDeps {
 const HANDSHAKE = 0x16;
 const HANDSHAKE_MS_MAX = 10_000;
 
-/**
- * What listens where the server is reached from elsewhere: TLS, and for whoever comes in plain text
- * the way there. Which of the two it is shows in the first byte.
- */
+/** The public port: serves TLS and redirects plaintext, distinguished by the first byte. */
 export function createTlsPort({ http, tls, hosts, clock, log }: TlsPortDeps): Server {
   const redirect = createRedirect(hosts);
   const encrypted = createTlsServer(

@@ -15,7 +15,7 @@ import { createPlaintextPolicy, type PlaintextPolicy } from './plaintext-policy'
 
 export interface UpgradeDeps {
   readonly hosts: HostRule;
-  /** Who asks, behind proxies that are trusted; without it, whoever the socket names. */
+  /** Resolves the client behind trusted proxies. Default: the socket's peer. */
   readonly addressOf?: ClientAddress;
   /** Without it, plain text is for this machine alone. */
   readonly isPrivate?: PlaintextPolicy;

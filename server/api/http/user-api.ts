@@ -137,8 +137,7 @@ async function httpContext(
 }
 
 /**
- * A page is known by its cookie. A script has no origin and so no cookie counts: were it otherwise,
- * whatever can open a socket without naming an origin could borrow somebody's session.
+ * Pages authenticate by cookie. Without an origin, cookies are ignored to prevent session riding.
  */
 async function socketContext(
   services: Services,
@@ -158,19 +157,19 @@ async function socketContext(
     isOver: () => socket.readyState !== socket.OPEN,
     close() {
       socket.close(CLOSE_RIGHTS, 'permissions changed');
-      // Whoever does not answer the closing is not waited for.
+      // Do not wait indefinitely for the close handshake.
       services.clock.after(1_000, () => socket.terminate());
     },
     onEnd: (ended) => socket.once('close', ended),
   });
-  // There is nothing on this socket for whoever has not signed in, and it would stay open.
+  // Unauthenticated sockets have no use and would stay open.
   if (actor === undefined) throw new TRPCError({ code: 'UNAUTHORIZED', message: 'Sign in first.' });
   return { actor, address, services, subscriptions: { open: 0 } };
 }
 
 /**
- * Recognises whoever opens something that stays open, and closes it when the rights end. Whoever
- * left meanwhile ends no more, so nothing is kept of him.
+ * Authenticates a long-lived connection and closes it when its permissions end. One that closed
+ * meanwhile is not registered.
  */
 async function keep(
   { connections }: Services,

@@ -82,7 +82,7 @@ async function sendFile(answering: Answering, path: string, download: Download):
   try {
     await pipeline(createReadStream(path), response);
   } catch (error) {
-    // Whoever fetches may go away; what is cut off fails its checksum there.
+    // The client may disconnect. A truncated download fails its checksum.
     if (!hasErrno(error, 'ERR_STREAM_PREMATURE_CLOSE', 'ECONNRESET', 'EPIPE')) throw error;
   }
 }

@@ -9,10 +9,10 @@ export interface InstallEndpoint {
 }
 
 /**
- * Fills the script that installs the agent: what to fetch with which checksum, and how the server is
- * known. Nothing in it is secret, and nothing comes from the request.
- * @param template `install.sh`, where `@name@` stands for a value
- * @throws {Error} for a value that a shell would not take as plain text, or a name without a value
+ * Fills the install script with downloads, checksums and the server's identity. It contains no
+ * secrets or request data.
+ * @param template `install.sh`, with `@name@` placeholders
+ * @throws {Error} for a missing or shell-unsafe value
  */
 export function installScript(
   template: string,

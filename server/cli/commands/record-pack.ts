@@ -19,7 +19,7 @@ interface Options extends LocationOptions, JsonOption {
 
 type Api = ConsoleClient['api'];
 
-/** The last moment stands for so long: what has to last for minutes shows itself. */
+/** The duration of the last step, long enough for slow conditions to fire. */
 const LAST_MS = 600_000;
 
 /** `packs record`: what a pack goes by on a node, as a file that `packs test` replays. */
@@ -65,7 +65,7 @@ async function record(
   );
 }
 
-/** Only what a collector found anew. */
+/** Keeps only new collector results. */
 function momentsOf(heard: readonly RecordedNow[], everyMs: number) {
   return heard.map(({ collected }, at) => {
     const before = heard[at - 1]?.collected ?? {};

@@ -64,7 +64,7 @@ export const controlLine = z.discriminatedUnion('kind', [
 
 export type ControlLine = z.infer<typeof controlLine>;
 
-/** A part of the stream. `end` stands only in files: it is what a cut-off one lacks. */
+/** A part of the stream. `end` appears only in files, to detect truncation. */
 export type Piece = Exclude<ControlLine, { kind: 'end' }> | RowsPiece;
 
 export interface RowsPiece {

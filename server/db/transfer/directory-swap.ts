@@ -15,10 +15,9 @@ export type Swap = z.infer<typeof swap>;
 const plan = z.array(swap).max(8);
 
 /**
- * Puts folders that are complete and on the disk into their places. The plan is written down first,
- * so that a crash in the middle is brought to its end by whoever comes next, see `finishSwap`.
- *
- * @param directory of the database, whose lock the caller holds
+ * Swaps complete, synced directories into place. The plan is saved first, so that `finishSwap` can
+ * complete it after a crash.
+ * @param directory the database directory, locked by the caller
  */
 export function swapFolders(directory: string, swaps: readonly Swap[]): void {
   writeFileAtomic(planPath(directory), JSON.stringify(swaps));

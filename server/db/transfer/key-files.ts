@@ -19,10 +19,9 @@ const DRAFT = 'keys.restoring';
 const SIZE_BYTES_MAX = 64 * 1024;
 
 /**
- * The server's keys as parts of a backup: without them no agent knows the restored server, and
- * everybody is signed out. Whoever has them can pose as the server.
- *
- * @param directory `keys/`; nothing when there is none
+ * The server's keys as backup parts. Agents and sessions need them after a restore, and they allow
+ * impersonating the server.
+ * @param directory `keys/`; may be missing
  */
 export function* keyPieces(directory: string): Generator<Piece> {
   if (!existsSync(directory)) return;

@@ -10,10 +10,8 @@ import { assertNotTruncated } from '../truncation-check';
 import type { TransferSession } from './transfer-session';
 
 /**
- * Opens the embedded database of `directory` in this very thread: for a process that does nothing
- * else and then ends. Whoever calls it holds the directory's lock.
- *
- * @throws {Error} with PostgreSQL's words when it does not start.
+ * Opens the embedded database in this thread, for a single-purpose process that holds its lock.
+ * @throws {Error} with PostgreSQL's message
  */
 export async function openPgliteSession(directory: string): Promise<TransferSession> {
   removeStalePidFile(directory);

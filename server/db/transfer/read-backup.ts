@@ -15,10 +15,9 @@ import {
 const LINE_LENGTH_MAX = 256 * 1024 * 1024;
 
 /**
- * The stream that a backup file holds. Each digest is compared as it comes by: whoever must not act
- * upon a damaged file reads it to its end first, see `checkBackup`.
- *
- * @throws {AppError} INVALID when it is no backup, cut off, damaged, or of a newer format.
+ * Streams a backup and verifies each digest on arrival. To reject a damaged file before acting, use
+ * `checkBackup`.
+ * @throws {AppError} INVALID for a foreign, truncated, damaged or newer file
  */
 export async function* readBackup(path: string): AsyncGenerator<Piece> {
   const state = new BackupState(path);

@@ -12,7 +12,7 @@ export const transferJob = z.discriminatedUnion('kind', [
     file: path,
     /** Null to leave the server's keys out. */
     keysDirectory: path.nullable(),
-    /** Somebody waits for it: at the usual priority. */
+    /** A user is waiting, so it runs at normal priority. */
     isUrgent: z.boolean(),
     ...reading,
   }),

@@ -20,10 +20,9 @@ export interface TransferDone {
 }
 
 /**
- * Does a job in a process of its own, at low priority unless somebody waits: a database more takes some hundred MB, which
- * a server would not give back, and time that it has not. The process ends with this one.
- *
- * @throws {AppError} as the job does; UNREACHABLE when the process ends without an answer.
+ * Runs a job in a child process, at low priority unless urgent. A second database needs hundreds of
+ * MB that the server would not release. The child exits with its parent.
+ * @throws {AppError} the job's error; UNREACHABLE if it exits without a result
  */
 export async function runTransferProcess(
   job: TransferJob,

@@ -20,7 +20,7 @@ export async function detectorsOf(sql: Sql, group: string): Promise<GroupDetecto
   return rows.flatMap(detectorOf);
 }
 
-/** The card without what differs from node to node. */
+/** The definition without per-node fields. */
 const DEFINITION = `json - '{state,reason,gives,sinceMs}'::text[]`;
 
 /** Nodes that are asked which other detectors could give it; most have the same ones. */

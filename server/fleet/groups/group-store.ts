@@ -35,7 +35,7 @@ export function createGroupStore(database: Database) {
       };
     },
 
-    /** Names alone, with how many nodes are in each: what somebody who types one chooses from. */
+    /** Group names and node counts, for completion. */
     async names(): Promise<GroupName[]> {
       const { rows } = await database.query<GroupName>(
         `SELECT member.name, count(*)::int4 AS "nodeCount"

@@ -65,7 +65,7 @@ export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) 
 
     get,
 
-    /** @throws {AppError} FORBIDDEN; CONFLICT when another version stands there, with its value */
+    /** @throws {AppError} FORBIDDEN; CONFLICT with the current value if the version differs */
     async put(nodeId: string, write: KvWrite, by: Actor): Promise<KvRecord | null> {
       const { key, value } = write;
       await record(nodeId, key, { value }, by);

@@ -69,7 +69,7 @@ function statesOf(members: MembersSeen['members']): States {
   return new Map(members.map(({ id, state }) => [id, state]));
 }
 
-/** Whoever did not answer has no opinion. */
+/** Nodes that did not respond have no opinion. */
 function isDisputed(
   states: readonly (MemberState | null)[],
   lists: readonly (States | null)[],

@@ -12,7 +12,7 @@ interface Happened {
 
 interface MemberEntry {
   readonly kind: TimelineKind;
-  /** @param isNode whether the line stands under the member's own name */
+  /** @param isNode whether the entry appears under the member's own name */
   text(nameOf: NameOf, isNode: boolean): string;
 }
 

@@ -164,8 +164,8 @@ async function namesOf(sql: Sql, rows: readonly Recorded[]) {
 const WITNESSES_MAX = 16;
 
 /**
- * Whoever starts sees everybody join, and after a cut everybody return: what is known to be there
- * already is passed over. Of one change several accusers are put together, each once.
+ * Skips joins and returns of known members, which every starting agent reports. Merges the distinct
+ * suspicions of a change.
  */
 const RECORD = `
   INSERT INTO "MemberEvent" AS event ("subjectId", name, zone, change, incarnation, at, detail,

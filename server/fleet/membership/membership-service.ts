@@ -110,7 +110,7 @@ function membershipQuestions({ clock, ask }: MembershipServiceDeps, store: Membe
   };
 }
 
-/** What stands in the database. */
+/** Queries on stored membership. */
 function membershipReads({ database, clock }: MembershipServiceDeps, store: MembershipStore) {
   return {
     async topology(): Promise<Topology> {

@@ -26,8 +26,8 @@ export type OpinionStore = ReturnType<typeof createOpinionStore>;
 export function createOpinionStore(database: Database) {
   return {
     /**
-     * Nodes that have been silent since `silentSince`, that somebody who reports does not hold for
-     * alive, or of which something is noted.
+     * Nodes that are stale since `silentSince`, doubted by a reporting peer, or have a recorded
+     * verdict.
      */
     async doubted(silentSince: Date, staleBefore: Date): Promise<readonly SuspectedNode[]> {
       const { rows } = await database.query<DoubtedRow>(DOUBTED, [staleBefore, silentSince]);

@@ -108,7 +108,7 @@ export class PeerFailureDetector {
   }
 
   #detector(node: SuspectedNode, opinions: readonly Opinion[], nowMs: number): Change {
-    // Whoever moves says goodbye in its former zone, and has not left for that.
+    // A node that changes zone leaves the old one, but is not gone.
     const isOfMove = ({ state, zone }: Opinion) =>
       state === 'left' && node.zone !== '' && zone !== node.zone;
     const held = peerConsensus(
@@ -119,7 +119,7 @@ export class PeerFailureDetector {
     if (held === 'dead' || held === 'left') return { node, ...this.#gone(node, held, nowMs) };
     const mayAnswer = nowMs - node.lastReportMs <= STALE_AFTER_MS;
     if (held === 'suspect' && mayAnswer) this.#presences.askAhead(node);
-    // A suspicion is refuted or ends in a verdict within seconds: until then their last word stands.
+    // A suspicion resolves within seconds; keep the previous state until then.
     const isReached = held === 'alive' || (held === 'suspect' && node.state === 'alive');
     if (isReached && nowMs - node.lastReportMs >= DOUBT_MS)
       return { node, ...unconfirmed('alive') };

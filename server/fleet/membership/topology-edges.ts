@@ -3,8 +3,8 @@ import type { TopologyEdge, TopologyNode } from '@/common/fleet/membership-view'
 const NEAREST = 3;
 
 /**
- * The edges of a map that can be read: of each node those to its nearest, and those between relays.
- * Of two directions the slower one is kept, since it is what somebody may notice.
+ * A readable subset of edges: each node's nearest peers and the links between relays. The slower
+ * direction is kept.
  */
 export function topologyEdges(
   nodes: readonly TopologyNode[],

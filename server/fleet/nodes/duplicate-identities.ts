@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 
 const claimant = z.object({
-  /** Names it for whoever decides: of its first ticket and its machine. */
+  /** Derived from its first ticket and machine ID. */
   id: z.string(),
   /** What it may show, in hex: the holder has the confirmed ticket and perhaps the one after it. */
   tickets: z.array(z.string()),
@@ -12,7 +12,7 @@ const claimant = z.object({
   bootId: z.string(),
   sinceMs: z.number(),
   lastSeenMs: z.number(),
-  /** Somebody chose another: this one has to become a node of its own. */
+  /** Another host was chosen, so this one needs a new identity. */
   isRejected: z.boolean(),
 });
 

@@ -5,7 +5,7 @@ import type { Database, Sql } from '@/server/db/database';
 import { UNLESS_BUSY } from './staleness-store';
 import { statusSql } from './status-sql';
 
-/** How long it is known how nodes stood: a row of about 80 bytes each time that this changed. */
+/** Retention of node status history, about 80 bytes per change. */
 export const NODE_EVENTS_RETENTION_MS = SNAPSHOT_RETENTION_MS;
 
 /** Of one node; a bound for one that comes and goes all the time. */
@@ -45,7 +45,7 @@ export async function lastSeenMs(sql: Sql): Promise<number | undefined> {
 }
 
 /**
- * No server was there from then on: how nodes stood is not known until they are seen again.
+ * Marks node status as unknown from the start of a server outage.
  * @param sql of a transaction
  */
 export async function recordUnwatched(sql: Sql, sinceMs: number): Promise<void> {
@@ -61,7 +61,7 @@ export async function recordUnwatched(sql: Sql, sinceMs: number): Promise<void> 
   );
 }
 
-/** How nodes stood since then, oldest first, with how they stood at that moment. */
+/** Status changes since a time, oldest first, including the status at that time. */
 export async function findStatuses(
   sql: Sql,
   nodeIds: readonly string[],
@@ -83,7 +83,7 @@ export async function findStatuses(
   return found;
 }
 
-/** How all nodes stood at a moment; those of which that is not known are left out. */
+/** The known status of all nodes at a time. */
 export async function findStatusesAt(
   sql: Sql,
   atMs: number,

@@ -67,7 +67,7 @@ export type StoredSigns = Pick<
   'admission' | 'lastReportAt' | 'peerState' | 'peerConfirmedAt'
 >;
 
-/** What stands in other rows. */
+/** Data from related rows. */
 export interface NodeSurroundings {
   /** The note of the token that it was enrolled with. */
   readonly enrolledBy: string;

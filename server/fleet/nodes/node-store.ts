@@ -28,7 +28,7 @@ export interface NewNode {
   readonly id: string;
   readonly publicKey: Uint8Array<ArrayBuffer>;
   readonly hostname: string;
-  /** Empty for the one that everybody is in at first. */
+  /** Empty for the default zone. */
   readonly zone?: string;
 }
 

@@ -87,9 +87,8 @@ export class ZoneKeys {
   }
 
   /**
-   * Takes a change one step further when all who report have confirmed the last one. A key that
-   * somebody depends on stays beyond that.
-   * @param isForced whoever has not is left behind, until it asks the server again
+   * Advances a rotation once all reporting nodes confirm. A key that is still needed is retained.
+   * @param isForced skips unconfirmed nodes until they reconnect
    */
   async advance(
     sql: Sql,

@@ -18,9 +18,8 @@ export interface ZoneProgressDeps {
 const LOOK_MS = 5_000;
 
 /**
- * Takes changes of keys further when all who report have confirmed: looked at with each confirmation,
- * and every five seconds, since whoever falls silent is not waited for. Any server may look: it is
- * one transaction under a lock.
+ * Advances key rotations on each confirmation, and every five seconds to skip stale nodes. Any
+ * server may do so, in one locked transaction.
  */
 export class ZoneProgress {
   readonly #deps: ZoneProgressDeps;

@@ -91,7 +91,7 @@ function treeChanges(deps: ZoneServiceDeps) {
       });
     },
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT for one that somebody is in, or the first of all */
+    /** @throws {AppError} NOT_FOUND; CONFLICT for a non-empty or the default zone */
     async remove(name: string, by: Actor): Promise<void> {
       await changed(deps, async (sql, zones) => {
         const zone = found(zones, name);

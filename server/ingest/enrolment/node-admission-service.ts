@@ -100,7 +100,7 @@ function identityOf(deps: NodeAdmissionDeps) {
         after: { claimant },
         async apply(sql, node) {
           await resolveIdentityConflict(sql, node, claimant);
-          // Whoever is not chosen has the node's keys on its disk.
+          // The rejected hosts still hold the node's keys.
           await changeKeys(sql, deps, node, by);
           await setAdmission(sql, deps, nodeId, { admission: 'active', reason: '' });
         },

@@ -14,7 +14,7 @@ export interface Refusal {
 /** Records rejected enrolments. */
 export interface RejectionLog {
   note(refusal: Refusal): Promise<void>;
-  /** Somebody came with a token that nobody ever made: anyone can make up any number of those. */
+  /** Only counted, because attempts with unknown tokens are unbounded. */
   countUnknownToken(): Promise<void>;
 }
 

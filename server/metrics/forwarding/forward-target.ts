@@ -15,7 +15,7 @@ export type ForwardEnd =
   | { readonly is: 'taken' }
   | { readonly is: 'later' | 'refused'; readonly reason: string };
 
-/** Somebody else's store. */
+/** An external sample store. */
 export interface ForwardTarget {
   /** Host and port: what may be shown and logged of its address. */
   readonly name: string;

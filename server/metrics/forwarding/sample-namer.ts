@@ -8,7 +8,7 @@ import type { ForwardedSample } from './forward-target';
 
 type SeriesName = Pick<ForwardedSample, 'labels' | 'path'>;
 
-/** Names held, some 500 bytes each; beyond it all are read anew, as they are after a node was renamed. */
+/** The name cache limit, at about 500 bytes each. Overflow or a node rename clears it. */
 const HELD_MAX = 200_000;
 const HELD_MS = 600_000;
 

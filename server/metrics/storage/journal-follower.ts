@@ -8,7 +8,7 @@ import { REPLACED_TOPIC, ROW_TOPIC, type SampleJournal } from './sample-journal'
 export interface JournalFollowerDeps {
   readonly database: Database;
   readonly journal: Pick<SampleJournal, 'read' | 'follow'>;
-  /** Makes memory anew from the journal. */
+  /** Rebuilds memory from the journal. */
   readonly rebuild: () => Promise<void>;
   readonly clock: Clock;
   readonly log: Log;

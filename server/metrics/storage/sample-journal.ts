@@ -39,13 +39,10 @@ export interface SampleJournalDeps {
 }
 
 /**
- * Committed samples that are not sealed: the journal's rows, and which of them memory holds.
- *
- * A row may be deleted once every sample in it is sealed or stands in a newer snapshot. Doing either
- * twice changes nothing, since chunks are merged by series and time; so a crash between any two steps
- * costs work, not samples. Rows that are not in `#applied` are not deleted: those that were committed
- * but never applied (the process lost the answer to its COMMIT), and those of other servers that were
- * not read yet. `adopt` takes them up.
+ * Tracks journal rows of committed, unsealed samples. A row can be deleted once its samples are
+ * sealed or in a newer snapshot. Both steps are idempotent, so a crash loses no samples. Rows
+ * outside `#applied`, from a lost COMMIT response or another server, are kept until `adopt` loads
+ * them.
  */
 export class SampleJournal {
   readonly #deps: SampleJournalDeps;
@@ -106,7 +103,7 @@ export class SampleJournal {
     await this.#readAll(FRAMES);
   }
 
-  /** Takes up rows that memory does not hold, whoever wrote them. */
+  /** Loads all rows that are not in memory. */
   async adopt(): Promise<void> {
     const { database } = this.#deps;
     this.#forgetLostCommits();
@@ -174,7 +171,7 @@ export class SampleJournal {
     return [...this.#applied.keys()];
   }
 
-  /** The snapshot comes, then the rows that it stands for go. */
+  /** Writes the snapshot, then deletes the rows that it replaces. */
   replace(ids: readonly number[], snapshot: SnapshotRows, signal?: AbortSignal): Promise<void> {
     return this.#deps.database.channel.isShared
       ? this.#replaceAtOnce(ids, snapshot, signal)

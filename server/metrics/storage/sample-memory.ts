@@ -6,14 +6,11 @@ import { SealedCache } from './sealed-cache';
 /** Memory for sealed chunks that were read: a day of some thousand series. */
 const SEALED_BYTES_MAX = 64_000_000;
 
-/**
- * The samples that are not sealed yet, which can be made anew from the journal while they are read, and
- * sealed chunks that were asked for.
- */
+/** Unsealed samples, which stay readable during a rebuild, and cached sealed chunks. */
 export class SampleMemory {
   readonly sealed = new SealedCache(SEALED_BYTES_MAX);
   readonly open: OpenSamples;
-  /** While they are made anew: what they will be. */
+  /** The replacement during a rebuild. */
   #fresh: OpenSamples | undefined;
 
   /** @param onFirst called when a series without open samples gets one */

@@ -115,10 +115,7 @@ export interface SampleStore {
   /** The same for several nodes or sources, each of which is in it once: what is new is written together. */
   resolveAll(sql: Sql, wanted: readonly WantedSeries[], seriesMax?: number): Promise<number[][]>;
 
-  /**
-   * Ids by whatever a sender calls its series: whoever resolves the same ones again and again keeps them here,
-   * for they are gone as soon as the ids may be others.
-   */
+  /** A cache of IDs by sender-defined key, cleared when IDs may change. */
   signs(nodeId: string): Map<string, number>;
 
   /** The same for a sender that calls them by bytes. */

@@ -53,12 +53,10 @@ interface Written {
 }
 
 /**
- * Writes the open chunks of hours before `hour` as sealed chunks and hourly roll-ups, then lets go
- * of them. What is sealed of the same series and hour already is merged in, the open samples winning,
- * and the roll-up is computed anew: sealing the same samples twice changes nothing, so it needs no
- * transaction together with the journal.
- *
- * @returns how many chunks were let go of
+ * Seals open chunks before `hour`, writes their roll-ups and releases them. It merges with sealed
+ * data, preferring open samples, so it is idempotent and needs no shared transaction with the
+ * journal.
+ * @returns the number of released chunks
  */
 export async function sealBefore(hour: number, deps: SealDeps): Promise<number> {
   const due = dueChunks(deps.open, hour);

@@ -28,7 +28,7 @@ interface GroupRow {
 
 const WRITE_LOCK = 7_140_231;
 
-/** Whoever writes what is sealed waits for the other: each writes back what it has read. */
+/** Serialises read-modify-write access to sealed data. */
 export async function lockSealed(sql: Sql): Promise<void> {
   await sql.query('SELECT pg_advisory_xact_lock($1)', [WRITE_LOCK]);
 }

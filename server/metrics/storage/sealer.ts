@@ -38,9 +38,8 @@ export interface Sealer {
 }
 
 /**
- * Seals every minute, and now and then shortens the journal and deletes what is too old. A round
- * begins a minute after the one before it ended; what fails is logged and tried again in the next.
- * When the clock was set, nothing is deleted for a day: somebody may have to set it back.
+ * Seals a minute after each round, and periodically checkpoints and applies retention. Failures are
+ * logged and retried. After a clock change, nothing is deleted for a day in case it was a mistake.
  */
 export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
   let cancel: Cancel = () => {};

@@ -60,10 +60,7 @@ function historyRow({ id, at, kind, from, to, ...row }: Row): CheckHistoryRow {
   };
 }
 
-/**
- * How checks stood since a moment, in the order of the rows that are given; of one that changed too often
- * the newest alone.
- */
+/** Check history since a time, in row order. Busy checks keep only their newest changes. */
 export async function findSpans(
   sql: Sql,
   status: readonly Pick<CheckRow, 'nodeId' | 'check' | 'state' | 'sinceMs'>[],

@@ -14,7 +14,7 @@ export interface CheckRequestDeps {
   readonly ask: AskNode;
 }
 
-/** What somebody else found out about a check. */
+/** A passive check result. */
 export interface SubmittedCheck {
   readonly state: ResultState;
   readonly output: string;
@@ -63,11 +63,11 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
       done(nodeId, { ask: 'run-check', check }),
 
     /**
-     * Hands a result to a passive check. Its agent takes it, since how a check stands is its own: of
-     * a node that is away a result is refused, and not kept.
-     * @returns how it stands then, which a first bad result need not change
-     * @throws {AppError} NOT_FOUND; CONFLICT for a check that is not passive, or not for that node;
-     * or whatever keeps the node from answering
+     * Submits a passive result to the agent, which owns the check's state. Results for offline
+     * nodes are rejected.
+     * @returns the new status, which a first failure may not change
+     * @throws {AppError} NOT_FOUND; CONFLICT for an active or inapplicable check; or the request's
+     *   failure
      */
     tell: (nodeId: string, check: string, result: SubmittedCheck): Promise<Reported> =>
       done(nodeId, { ask: 'tell-check', check, ...result }),

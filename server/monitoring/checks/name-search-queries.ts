@@ -9,8 +9,8 @@ export interface Named {
 const NOTHING: Named = { nodeIds: [], checks: [] };
 
 /**
- * Looks for a text, in any case, where each name stands once: in the nodes, and from check to check
- * along an index. What asks for checks by it several times looks once.
+ * Searches distinct node and check names case-insensitively, using an index. Callers can reuse the
+ * result.
  */
 export async function findNamed(sql: Sql, text: string): Promise<Named> {
   if (text === '') return NOTHING;

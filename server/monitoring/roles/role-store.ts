@@ -87,7 +87,7 @@ const LIST = `
   FROM (${SAID}) said GROUP BY key
   ORDER BY count(*) FILTER (WHERE NOT "isOld" AND health = 'failing') = 0, key LIMIT $2`;
 
-/** The card without what differs from node to node. */
+/** The definition without per-node fields. */
 const DEFINITION = `json - '{health,reason,sinceMs,checks}'::text[]`;
 
 const definitionForm = roleDescriptor.omit({

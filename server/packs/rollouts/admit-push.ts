@@ -13,10 +13,10 @@ interface Wanted extends Pick<PackPush, 'scope' | 'rollout'> {
 }
 
 /**
- * Whether another revision may be pushed now. What all nodes ran once comes back at any time, and by
- * one person: that is how a fault is undone.
- * @returns in which state its roll-out begins
- * @throws {AppError} CONFLICT with what stands in the way, and what to do
+ * Checks whether a revision may be pushed. One user can restore a fully deployed revision at any
+ * time.
+ * @returns the rollout's initial state
+ * @throws {AppError} CONFLICT with the cause and the fix
  */
 export async function admit(
   sql: Sql,

@@ -20,7 +20,7 @@ import { rollBack } from './roll-back';
 import { lockPolicy, readPolicy, type StoredRollout, savePolicy } from './rollout-store';
 import { viewRollouts } from './rollout-view-queries';
 
-/** What somebody looked at before agreeing to it. */
+/** What the approver reviewed. */
 export interface SeenRollout {
   readonly revision: number;
   /** Where the waves were shown. */
@@ -53,7 +53,7 @@ export function createRolloutService(deps: ChangeTools) {
         return { state: 'running', reason: '' };
       }),
 
-    /** Takes it back from whoever has it. */
+    /** Rolls back the nodes that have it. */
     abort: (scope: string, reason: string, by: Actor) =>
       change(scope, 'abort', by, async (rollout, sql) => {
         const why = `aborted by ${by.user.name}: ${reason}`;
@@ -62,8 +62,8 @@ export function createRolloutService(deps: ChangeTools) {
       }),
 
     /**
-     * @param seen what was looked at: the revision, and the waves where they were shown
-     * @throws {AppError} FORBIDDEN for whoever pushed it; CONFLICT where another one took its place
+     * @param seen the reviewed revision and waves
+     * @throws {AppError} FORBIDDEN for its author; CONFLICT if it was replaced
      */
     approve: (scope: string, { revision, plan }: SeenRollout, by: Actor) =>
       change(scope, 'approve', by, async (rollout, sql) => {

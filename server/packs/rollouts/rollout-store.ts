@@ -39,7 +39,7 @@ export async function addRollout(sql: Sql, rollout: NewRollout): Promise<void> {
   );
 }
 
-/** Scopes with a roll-out that somebody has to look at. */
+/** Scopes with a rollout that needs evaluation. */
 export async function movingScopes(sql: Sql): Promise<readonly string[]> {
   const { rows } = await sql.query<{ scope: string }>(
     `SELECT scope FROM "PackRollout" WHERE state IN ('running', 'paused') ORDER BY scope`,

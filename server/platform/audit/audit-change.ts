@@ -19,7 +19,7 @@ export interface AuditChange {
 
 export type AuditAuthor = Actor | 'server' | `agent:${string}` | UnauthenticatedClient;
 
-/** Whoever has not signed in: a refused password, an account made with a code. */
+/** A client that is not signed in, as in a failed login or account set-up. */
 export interface UnauthenticatedClient {
   /** The name that was claimed. */
   readonly name: string;

@@ -51,7 +51,7 @@ export async function followChain(
   }
 }
 
-/** Whoever tampers may give a row any number: one below the first must be found too. */
+/** A tampered row can have any number, including one below the first. */
 const SEQ_MIN = -(2n ** 63n);
 
 function headFault(head: AuditLink | undefined, last: AuditLink): Fault {

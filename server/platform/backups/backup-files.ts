@@ -6,7 +6,7 @@ import { writeFileAtomic } from '@/common/node/atomic-file';
 
 export type BackupFiles = ReturnType<typeof createBackupFiles>;
 
-/** `opsbro-20261122T163324Z-rolling.backup`; what was found out about it stands beside it. */
+/** For example, `opsbro-20261122T163324Z-rolling.backup`. Its metadata is in a sibling file. */
 const NAME = /^opsbro-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-(rolling|manual)\.backup$/;
 
 const verdict = z.strictObject({ atMs: z.number(), ok: z.boolean(), reason: z.string() });

@@ -17,7 +17,7 @@ export interface TakeBackupDeps {
 export interface TakeBackupOptions {
   readonly file: string;
   readonly withKeys: boolean;
-  /** Somebody waits for it. */
+  /** A user is waiting for it. */
   readonly isUrgent: boolean;
   readonly madeAtMs: number;
   readonly onStep: (step: string) => void;
@@ -34,11 +34,9 @@ const FREE_BYTES_FLOOR = 512 * 1024 * 1024;
 const COPY = 'pg.copy-';
 
 /**
- * Writes a backup of the database that the server works on. PostgreSQL is read beside everybody else,
- * as of one moment; the embedded database has one connection only, so its files are copied, which
- * takes a moment, and the copy is read.
- *
- * @throws {AppError} BUSY when there is not enough space.
+ * Backs up the live database. PostgreSQL is read from a snapshot. The embedded database has one
+ * connection, so its files are copied and the copy is read.
+ * @throws {AppError} BUSY without enough space
  */
 export async function takeBackup(
   deps: TakeBackupDeps,

@@ -30,7 +30,7 @@ export type LiveEvent =
   | { readonly kind: 'groups'; readonly nodeId: string }
   /** A node's cluster report: members, events or round-trip times. */
   | { readonly kind: 'members'; readonly nodeId: string }
-  /** Somebody's rights ended or changed: of a person, of one session, or of one token. */
+  /** The permissions of a user, session or token changed. */
   | {
       readonly kind: 'access';
       readonly userId?: string;
@@ -109,11 +109,10 @@ export function createBus() {
     },
 
     /**
-     * Events of one kind, or of some, in batches, from this call on (not from the first `next`), until `signal`
-     * ends or the reader does. A reader that is slow gets the newest event of each node only.
-     * Whoever does something else before the first `next` takes it with `using`, lest a failure
-     * there leave a listener behind.
-     * @param isWanted asked as an event is published: what is for one of 5,000 readers need not wake them all
+     * Streams event batches from this call until `signal` or the reader ends. A slow reader gets
+     * only the newest event per node. Use `using` if work precedes the first `next`, to avoid
+     * leaking the listener.
+     * @param isWanted filters at publication, to avoid waking every reader
      */
     follow<Kind extends LiveEvent['kind']>(
       kinds: Kind | readonly Kind[],

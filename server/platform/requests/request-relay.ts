@@ -123,7 +123,7 @@ export class RequestRelay {
     }
   }
 
-  /** For another server, whose question stands in the database. */
+  /** Handles another server's request from the database. */
   async #answer({ nodeId, id }: LiveEventOf<'question'>): Promise<void> {
     const { store, desk, bus } = this.#deps;
     try {
@@ -143,7 +143,7 @@ export class RequestRelay {
   }
 }
 
-/** Whoever asked gives up before. */
+/** Longer than the requester's timeout. */
 const ANSWER_MS = 60_000;
 
 function refusalOf(error: unknown): AgentResult {

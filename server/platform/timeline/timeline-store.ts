@@ -52,7 +52,7 @@ export function createTimelineStore(database: Database) {
 }
 
 const entryWrites = {
-  /** Writes within the caller's transaction, so that an entry stands or falls with its cause. */
+  /** Writes in the caller's transaction, atomically with the cause. */
   async add(sql: Sql, entries: readonly NewEntry[]): Promise<readonly TimelineEntry[]> {
     if (entries.length === 0) return [];
     const { rows } = await sql.query<Row>(

@@ -121,7 +121,7 @@ export function readBroadcast(from: ByteReader): Broadcast {
   const whole = from.since(start);
   const name = Buffer.from(signature.buffer).toString('latin1');
   const known = recent.get(name);
-  // Whoever copies a signature under other words gets no further with it.
+  // A signature copied onto other content must not hit the cache.
   if (known !== undefined && Buffer.compare(broadcastBytes(known), whole) === 0) return known;
   const read = readClaim(kind, claim);
   const hasLineage = read.kind === 'alive' || read.kind === 'event';

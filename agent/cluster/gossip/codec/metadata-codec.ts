@@ -9,7 +9,7 @@ const CAN_RELAY = 2;
 const NOTIFIER = 4;
 const REACHES_SERVER = 16;
 
-/** What a card says, in the order of its fields: what is signed. */
+/** Writes the signed metadata fields in order. */
 export function writeMetadata(out: ByteWriter, card: MemberMetadata): void {
   out.id(card.id);
   out.varint(card.incarnation);
@@ -28,10 +28,7 @@ export function writeMetadata(out: ByteWriter, card: MemberMetadata): void {
   out.byte(card.protocol[1]);
 }
 
-/**
- * Reads what is known of a card; what a later agent wrote behind that is left standing, as part of
- * what it signed.
- */
+/** Reads the known fields. Trailing fields of newer agents remain part of the signed bytes. */
 export function readMetadata(from: ByteReader): MemberMetadata {
   const card = {
     id: from.id(),

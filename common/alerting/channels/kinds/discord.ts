@@ -69,7 +69,7 @@ function requests({ message, values, texts }: Delivery) {
   };
   const body = {
     embeds: [embed],
-    // Nothing that a machine says calls anybody.
+    // Host data must not trigger mentions.
     allowed_mentions: { parse: [] },
   };
   return [postJson(`${webhook}${queryText({ wait: 'true', thread_id: thread })}`, body)];

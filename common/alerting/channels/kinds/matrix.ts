@@ -68,7 +68,7 @@ function requests(delivery: Delivery) {
     body: texts.long(inBytes(20_000)),
     format: 'org.matrix.custom.html',
     formatted_body: texts.long(HTML),
-    // Nothing that a machine says calls anybody.
+    // Host data must not trigger mentions.
     'm.mentions': {},
     // What is in a thread is seen by those who open it.
     ...(root === undefined ? {} : { 'm.relates_to': isForAll(message) ? reply : thread }),

@@ -58,7 +58,7 @@ export const ntfy: ChannelKind = {
     const { at, ...query } = serverParts(server);
     return `ntfy://${loginText(user, password)}${at}/${topic}${queryText(query)}`;
   },
-  // Without a password, whoever knows the topic reads along.
+  // Without a password, the topic is the secret.
   target: ({ server = '', topic = '', password = '' }) =>
     `${serverParts(server).at}/${password === '' ? `${topic.slice(0, 3)}…` : topic}`,
   requests,

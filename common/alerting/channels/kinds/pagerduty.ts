@@ -58,7 +58,7 @@ const SEVERITIES = {
 /** Each incident is one there too: it is opened, taken, given back and resolved as here. */
 function requests({ message, values }: Delivery) {
   const { key = '', host } = values;
-  // All are sent again when one is not taken: what calls people anew comes last.
+  // One failure resends all events, so those that page come last.
   const incidents = message.incidents.toSorted(
     (one, other) => Number(one.isReleased === true) - Number(other.isReleased === true),
   );
@@ -78,7 +78,7 @@ function actionsOf(
   { kind }: AlertMessage,
   { severity, ackedBy, isReleased, changes, leftOut }: MessageIncident,
 ): readonly string[] {
-  // A test must not ring until somebody resolves it.
+  // A test resolves itself.
   if (kind === 'test') return ['trigger', 'resolve'];
   if (severity === 'ok') return ['resolve'];
   // There is no event that gives one back, and nobody is called again for one that is taken.

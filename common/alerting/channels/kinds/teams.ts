@@ -32,7 +32,7 @@ export const teams: ChannelKind = {
     const whole = parameterOf(url, 'host');
     if (whole !== '') return { webhook: whole };
     const [workflow, signature] = url.path;
-    // `workflows://host/workflow/signature`; all else stands for the address itself.
+    // `workflows://host/workflow/signature`; any other form is the URL itself.
     if (url.scheme === 'teams' || url.scheme === 'https') return { webhook: `https:${url.rest}` };
     if (/^(yes|true|1|on)$/i.test(parameterOf(url, 'pa', 'powerautomate'))) {
       throw new AppError(

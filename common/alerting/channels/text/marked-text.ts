@@ -79,7 +79,7 @@ export function isPlain(line: Line): boolean {
   return line.every(({ isBold, url }) => !isBold && url === '');
 }
 
-/** Without any look; where a line leads stands behind it. */
+/** Unformatted text, with each link after its line. */
 function plainText(lines: readonly Line[]): string {
   return lines
     .map((line) => {

@@ -21,7 +21,7 @@ interface CounterLimits {
   readonly minValue: number | null;
 }
 
-/** How much a counter grew: what falls began anew, at `minValue` once it had passed `maxValue`. */
+/** A counter's increase. A decrease is a wrap from `maxValue` to `minValue`. */
 function growth(series: TimeSeries, { maxValue, minValue }: CounterLimits): Value[] {
   const within = (value: Value) =>
     value === null ||

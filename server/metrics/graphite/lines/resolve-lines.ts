@@ -11,7 +11,7 @@ export interface ResolveLinesDeps {
   readonly store: Pick<SampleStore, 'resolveAll' | 'signs'>;
 }
 
-/** First words of names, each of which stands beside the nodes. */
+/** The maximum distinct first name components, each listed like a node. */
 const SOURCES_MAX = 10_000;
 const SERIES_PER_SOURCE_MAX = 100_000;
 

@@ -48,7 +48,7 @@ export default defineCommand({
   },
 });
 
-/** With the flags of this command and the environment of whoever calls it. */
+/** Uses this command's flags and environment. */
 function settingsOfNextStart(given: CommandTools & { readonly options: CommonOptions }) {
   const { environment, currentDirectory, packsDirectory } = given;
   const flags = agentFlags(given);
