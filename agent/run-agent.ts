@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics } from 'node:v8';
 import type { Cancel } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { createChannelSender } from '@/common/node/delivery/channel-sender';
@@ -112,6 +112,9 @@ async function live(
     log: log.part('packs'),
     places: packLocations(config),
     judges: packValidators,
+    isCoreBundled: sources.settings.some(
+      ({ parameter, source }) => parameter === 'packs' && source === 'default',
+    ),
   });
   const identity = openIdentity(config.dataDirectory);
   const { dataDirectory } = config;
@@ -172,7 +175,11 @@ async function live(
 function startTrimming(): Cancel {
   return trimHeap({
     clock: systemClock,
-    heapBytes: () => getHeapStatistics().total_heap_size,
+    // The young generation regrows after every collection, which would trigger the next one.
+    heapBytes: () =>
+      getHeapSpaceStatistics()
+        .filter(({ space_name }) => !space_name.startsWith('new_'))
+        .reduce((sum, { space_size }) => sum + space_size, 0),
     cpuMs: processMeter().cpuMs,
     collect: () => globalThis.gc?.(),
   });

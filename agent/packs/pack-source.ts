@@ -84,6 +84,8 @@ function builtIn(name: string, { texts, ...code }: BuiltInPack): PackDirectory {
 
 function directoriesIn(directory: string, isNeeded: boolean): string[] {
   try {
+    // Most levels have no directory, and an exception on every scan is expensive.
+    if (!isNeeded && statSync(directory, { throwIfNoEntry: false }) === undefined) return [];
     return readdirSync(directory, { withFileTypes: true })
       .filter((entry) => !entry.name.startsWith('.') && isPackDirectory(directory, entry))
       .map(({ name }) => name)

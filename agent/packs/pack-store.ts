@@ -27,6 +27,8 @@ export interface PackStoreDeps {
   /** The weakest first. */
   readonly places: readonly PackLocation[];
   readonly judges: MakeValidators;
+  /** The core packs are part of the installation, so they rarely change and are scanned less often. */
+  readonly isCoreBundled?: boolean;
 }
 
 /** The packs in force. */
@@ -46,6 +48,8 @@ export interface Draft {
 
 /** How soon a changed file is in force, without anybody saying so. */
 const LOOK_EVERY_MS = 5_000;
+/** Scanning the hundreds of bundled files costs more than a round of all collectors. */
+const BUNDLED_SCAN_INTERVAL_MS = 300_000;
 
 /** Holds the packs in force, and notices what changes. */
 export class PackStore {
@@ -53,7 +57,9 @@ export class PackStore {
   readonly #memory = new LastGoodCache();
   readonly #faultsTold = new Set<string>();
   #packs: Packs | undefined;
-  #fingerprint = '';
+  /** Of each location, at the last load. */
+  #fingerprints: readonly string[] = [];
+  #coreScanDueMs = 0;
   #loading: Promise<Packs> | undefined;
   #listener: (packs: Packs) => void = () => undefined;
   #cancel: Cancel | undefined;
@@ -153,7 +159,7 @@ export class PackStore {
 
   async #loadOnce(): Promise<Packs> {
     const { places, judges } = this.#deps;
-    this.#fingerprint = fingerprintOf(places);
+    this.#fingerprints = places.map(fingerprintOf);
     const { functions, faults } = await loadFunctions(places, this.#packs?.functions);
     const language = createLanguage(functions.map((each) => each.function));
     const read = loadPackTree({ places, memory: this.#memory, judges: judges(language) });
@@ -187,17 +193,27 @@ export class PackStore {
   }
 
   async #look(): Promise<void> {
-    if (fingerprintOf(this.#deps.places) !== this.#fingerprint) {
+    if (this.#hasChanged()) {
       this.#deps.log.info('packs have changed', {});
       await this.reload();
     }
     this.#lookLater();
   }
+
+  #hasChanged(): boolean {
+    const { clock, places, isCoreBundled } = this.#deps;
+    const isCoreDue = !isCoreBundled || clock.nowMs() >= this.#coreScanDueMs;
+    if (isCoreDue) this.#coreScanDueMs = clock.nowMs() + BUNDLED_SCAN_INTERVAL_MS;
+    return places.some(
+      (place, index) =>
+        (isCoreDue || place.level !== 'core') && fingerprintOf(place) !== this.#fingerprints[index],
+    );
+  }
 }
 
 /** Differs when any file does. */
-function fingerprintOf(places: readonly PackLocation[]): string {
-  return places.flatMap(({ path }) => filesAt(path)).join('\n');
+function fingerprintOf({ path }: PackLocation): string {
+  return filesAt(path).join('\n');
 }
 
 function filesAt(path: string): string[] {

@@ -86,8 +86,8 @@ export class RunSchedule {
     for (const entry of this.#byCollector.get(name) ?? []) {
       const isTime = nowMs - entry.lastMs >= entry.paceMs * (1 - EARLY_SHARE);
       if (isTime) entry.dueMs = Math.min(entry.dueMs, nowMs + GATHER_MS);
+      if (entry.dueMs < this.#armedMs) this.#arm();
     }
-    this.#arm();
   }
 
   /**

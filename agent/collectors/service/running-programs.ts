@@ -10,13 +10,14 @@ const READ_AGAIN_LOOKS = 12;
 /** The names of the programs that run, for whoever wants to know whether there is any point in asking. */
 class RunningPrograms {
   #names = new Map<string, { readonly name: string; readonly isNew: boolean }>();
+  #pidsByName = new Map<string, string[]>();
   #lookedMs: number | undefined;
   #looks = 0;
 
-  /** Names as the kernel keeps them, cut at fifteen characters; processes by their numbers. */
-  look(host: Host): ReadonlyMap<string, { readonly name: string }> {
+  /** Process IDs by name. The kernel truncates names to fifteen characters. */
+  look(host: Host): ReadonlyMap<string, readonly string[]> {
     const nowMs = host.nowMs();
-    if (this.#lookedMs !== undefined && nowMs - this.#lookedMs < LOOK_MS) return this.#names;
+    if (this.#lookedMs !== undefined && nowMs - this.#lookedMs < LOOK_MS) return this.#pidsByName;
     this.#lookedMs = nowMs;
     this.#looks += 1;
     const pids = host.list('/proc').filter((name) => /^\d+$/.test(name));
@@ -30,7 +31,17 @@ class RunningPrograms {
       const name = isRead ? host.tryText(`/proc/${pid}/comm`)?.trimEnd() : known?.name;
       if (name !== undefined) this.#names.set(pid, { name, isNew: known === undefined });
     }
-    return this.#names;
+    this.#index();
+    return this.#pidsByName;
+  }
+
+  #index(): void {
+    this.#pidsByName = new Map();
+    for (const [pid, { name }] of this.#names) {
+      const pids = this.#pidsByName.get(name);
+      if (pids === undefined) this.#pidsByName.set(name, [pid]);
+      else pids.push(pid);
+    }
   }
 
   /** A process that has just begun still bears the name of the one that started it. */
@@ -51,5 +62,6 @@ export function processesOf(host: Host, names: readonly string[]): string[] {
     table = new RunningPrograms();
     tables.set(host, table);
   }
-  return [...table.look(host)].flatMap(([pid, { name }]) => (names.includes(name) ? [pid] : []));
+  const byName = table.look(host);
+  return names.flatMap((name) => byName.get(name) ?? []).sort();
 }

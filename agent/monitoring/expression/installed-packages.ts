@@ -73,7 +73,9 @@ function listReader(
     const found = await stat(path).catch(() => undefined);
     if (found === undefined) return undefined;
     const version = `${found.mtimeMs} ${found.size}`;
-    if (known?.version !== version) known = { version, versions: await read(path) };
+    // V8 substrings retain their parent. The clone releases the megabytes of the database text.
+    if (known?.version !== version)
+      known = { version, versions: structuredClone(await read(path)) };
     return known.versions;
   };
 }

@@ -21,10 +21,16 @@ const collector = (summary: string) => `export default {
   async collect({ parameters }) { return { kind: 'data', data: parameters.whole('port') }; },
 };`;
 
-function store() {
+function store(isCoreBundled = false) {
   const clock = new FakeClock();
   const log = new QuietLog();
-  const packs = new PackStore({ clock, log, places: bench.places, judges: () => ({}) });
+  const packs = new PackStore({
+    clock,
+    log,
+    places: bench.places,
+    judges: () => ({}),
+    isCoreBundled,
+  });
   let tell: (packs: Packs) => void = () => undefined;
   packs.watch((present) => tell(present));
   /** What comes into force at the next look at the files. */
@@ -65,6 +71,20 @@ test('a changed collector is loaded anew; a broken one leaves the version before
   expect(broken.collector.summary).toBe('The second.');
   expect(broken.fault).toContain('redis.mjs: ');
   expect(lines.filter(({ message }) => message === 'invalid pack')).toHaveLength(1);
+});
+
+test('bundled packs are scanned every five minutes, and the other levels every five seconds', async () => {
+  const { packs, clock, lines, next } = store(true);
+  await packs.open();
+  await clock.advance(LOOK_MS);
+  bench.write('core/redis/collectors/redis.mjs', collector('The second.'));
+  await clock.advance(59 * LOOK_MS);
+  expect(lines).toEqual([]);
+  expect(ready(await next()).collector.summary).toBe('The second.');
+
+  await expect.poll(() => clock.pendingTimers).toBe(1);
+  bench.write('local/redis/parameters.yaml', 'port: 6380\n');
+  expect(ready(await next()).parameters.whole('port')).toBe(6380);
 });
 
 test('nothing is read again while nothing changes', async () => {
