@@ -1,6 +1,8 @@
 /** The host's main metrics with the names, labels and units of node_exporter. Source: proc(5). */
 import type { Host } from '@/agent/collectors/host';
 import type { ExposedSample, Exposition } from './exposition';
+import { addNetwork } from './node-network';
+import { type Add, rowsOf } from './node-rows';
 
 const TICKS_PER_SECOND = 100;
 const SECTOR_BYTES = 512;
@@ -21,14 +23,15 @@ const DISK_COLUMNS =
   io_now io_time_seconds_total io_time_weighted_seconds_total discards_completed_total
   discards_merged_total discarded_sectors_total discard_time_seconds_total flush_requests_total
   flush_requests_time_seconds_total`.split(/\s+/);
-const NETWORK_COLUMNS = [
-  ...'bytes packets errs drop fifo frame compressed multicast'
-    .split(' ')
-    .map((name) => `receive_${name}`),
-  ...'bytes packets errs drop fifo colls carrier compressed'
-    .split(' ')
-    .map((name) => `transmit_${name}`),
-];
+/** Metric name, file under `/proc/sys` and column. */
+const KERNEL_VALUES = [
+  ['filefd_allocated', 'fs/file-nr', 0],
+  ['filefd_maximum', 'fs/file-nr', 2],
+  ['entropy_available_bits', 'kernel/random/entropy_avail', 0],
+  ['entropy_pool_size_bits', 'kernel/random/poolsize', 0],
+  ['nf_conntrack_entries', 'net/netfilter/nf_conntrack_count', 0],
+  ['nf_conntrack_entries_limit', 'net/netfilter/nf_conntrack_max', 0],
+] as const;
 
 /** The default exclusions of node_exporter. */
 const IGNORED_DISKS = /^(?:z?ram|loop|fd|(?:h|s|v|xv)d[a-z]|nvme\d+n\d+p)\d+$/;
@@ -36,12 +39,6 @@ const IGNORED_MOUNTS =
   /^\/(?:dev|proc|sys|run\/credentials\/.+|var\/lib\/(?:docker|containers\/storage)\/.+)(?:$|\/)/;
 const IGNORED_TYPES =
   /^(?:autofs|binfmt_misc|bpf|cgroup2?|configfs|debugfs|devpts|devtmpfs|erofs|fusectl|hugetlbfs|iso9660|mqueue|nsfs|overlay|proc|procfs|pstore|rpc_pipefs|securityfs|selinuxfs|squashfs|sysfs|tracefs)$/;
-
-type Add = (
-  name: string,
-  value: number | string | undefined,
-  labels?: Record<string, string>,
-) => void;
 
 export async function readNodeMetrics(host: Host): Promise<Exposition> {
   const samples: ExposedSample[] = [];
@@ -57,14 +54,10 @@ export async function readNodeMetrics(host: Host): Promise<Exposition> {
   add('time_seconds', host.wallMs() / 1_000);
   const identity = { nodename: host.hostname, release: host.release, machine: host.arch };
   add('uname_info', 1, { sysname: 'Linux', ...identity });
-  for (const read of [addCpu, addLoad, addMemory, addDisks, addNetwork]) read(host, add);
+  // Where the series limit is reached, later samples are dropped first.
   await addFileSystems(host, add);
+  for (const read of [addLoad, addMemory, addCpu, addDisks, addNetwork, addKernel]) read(host, add);
   return { samples, families, malformed: [], malformedCount: 0 };
-}
-
-function rowsOf(host: Host, path: string, separator = /\s+/): string[][] {
-  const lines = (host.tryText(path) ?? '').split('\n').filter(Boolean);
-  return lines.map((line) => line.trim().split(separator));
 }
 
 function addCpu(host: Host, add: Add): void {
@@ -113,14 +106,15 @@ function addDisks(host: Host, add: Add): void {
   }
 }
 
-function addNetwork(host: Host, add: Add): void {
-  for (const [device = '', ...values] of rowsOf(host, '/proc/net/dev', /[\s:]+/).slice(2)) {
-    for (const [index, name] of NETWORK_COLUMNS.entries())
-      add(`network_${name}_total`, values[index], { device });
-    const read = (file: string) => host.tryText(`/sys/class/net/${device}/${file}`)?.trim();
-    add('network_up', Number(read('operstate') === 'up'), { device });
-    add('network_mtu_bytes', read('mtu'), { device });
-    add('network_carrier', read('carrier'), { device });
+function addKernel(host: Host, add: Add): void {
+  for (const [name, file, column] of KERNEL_VALUES)
+    add(name, rowsOf(host, `/proc/sys/${file}`)[0]?.[column]);
+  for (const [key = '', ...values] of rowsOf(host, '/proc/schedstat')) {
+    const cpu = /^cpu(\d+)$/.exec(key)?.[1];
+    if (cpu === undefined) continue;
+    add('schedstat_running_seconds_total', Number(values[6]) / 1e9, { cpu });
+    add('schedstat_waiting_seconds_total', Number(values[7]) / 1e9, { cpu });
+    add('schedstat_timeslices_total', values[8], { cpu });
   }
 }
 

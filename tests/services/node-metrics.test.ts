@@ -6,7 +6,8 @@ import { FakeClock } from '../support/fake-clock';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';
 
 const EXPORTER = '/usr/bin/prometheus-node-exporter';
-const COLLECTORS = 'cpu stat loadavg meminfo vmstat diskstats netdev netclass pressure filesystem';
+const COLLECTORS =
+  'cpu stat loadavg meminfo vmstat diskstats netdev netclass pressure filesystem netstat sockstat softnet schedstat filefd entropy conntrack';
 
 /** Other tests add and remove interfaces and mounts, so only `lo` and `/` are compared. */
 function valuesOf({ samples }: Exposition): Map<string, number> {
@@ -25,7 +26,7 @@ test.runIf(hasPrograms(EXPORTER))(
     const address = `127.0.0.1:${await freePort()}`;
     const flags = COLLECTORS.split(' ').map((name) => `--collector.${name}`);
     // Debian's build excludes `lo` by default.
-    flags.push('--collector.netdev.device-exclude=^$');
+    flags.push('--collector.netdev.device-exclude=^$', '--collector.netstat.fields=.*');
     await using _ = await startService({
       user: 'nobody',
       prepare: () => undefined,
@@ -46,7 +47,7 @@ test.runIf(hasPrograms(EXPORTER))(
     expect([...ours.keys()].filter((key) => !after.has(key))).toEqual([]);
     // Counters and constants lie between the two scrapes. The kernel's iowait can decrease.
     const comparable = [...ours].filter(([key]) =>
-      /_total(?!.*iowait)|MemTotal|_size_bytes|mtu/.test(key),
+      /_total(?!.*iowait)|MemTotal|_size_bytes|mtu|netstat_Tcp_InSegs/.test(key),
     );
     const outside = comparable.filter(
       ([key, value]) =>
