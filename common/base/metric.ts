@@ -47,8 +47,9 @@ export type SeriesDescription = z.infer<typeof seriesDescription>;
 
 /** Two descriptions with the same key on one node are the same series. */
 export function seriesKey(series: { readonly metric: string; readonly labels: Labels }): string {
-  const names = Object.keys(series.labels).sort();
-  return JSON.stringify([series.metric, ...names.flatMap((name) => [name, series.labels[name]])]);
+  const parts: (string | undefined)[] = [series.metric];
+  for (const name of Object.keys(series.labels).sort()) parts.push(name, series.labels[name]);
+  return JSON.stringify(parts);
 }
 
 /** An index of PostgreSQL takes 2,704 bytes of a row, with the id of the node. */

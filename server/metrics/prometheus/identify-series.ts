@@ -85,13 +85,14 @@ function describeStrangers(batch: SeriesBatch, ids: readonly number[]) {
 function describe(labels: SentLabels): SeriesDescription | undefined {
   const own = labels.filter(([label]) => label !== '__name__');
   const name = labels.find(([label]) => label === '__name__')?.[1] ?? '';
-  const shown = labels
-    .map((pair) => pair.join('='))
-    .join(', ')
-    .slice(0, 200);
-  if (name === '') throw new AppError('INVALID', `A series has no __name__: {${shown}}.`);
+  const shown = () =>
+    labels
+      .map((pair) => pair.join('='))
+      .join(', ')
+      .slice(0, 200);
+  if (name === '') throw new AppError('INVALID', `A series has no __name__: {${shown()}}.`);
   if (new Set(labels.map(([label]) => label)).size < labels.length) {
-    throw new AppError('INVALID', `A series has a duplicate label: {${shown}}.`);
+    throw new AppError('INVALID', `A series has a duplicate label: {${shown()}}.`);
   }
   return describeSeries({ name, labels: own });
 }

@@ -1,9 +1,9 @@
 import { PbfReader } from 'pbf';
-import { uncompress } from 'snappyjs';
 import { AppError, messageOf } from '@/common/base/errors';
 import { STALE_MARKER, STALE_NAN_BITS } from '@/common/metrics/series/stale-marker';
 import type { Span } from '../storage/byte-map';
 import type { SentLabels, SeriesBatch } from './series-batch';
+import { decompressSnappy } from './snappy';
 
 const MIB = 1_048_576;
 /** Prometheus sends some hundred kilobytes; its samples shrink to a fifth. */
@@ -107,10 +107,7 @@ class WriteRequest implements SeriesBatch {
 
 function unpacked(body: Uint8Array): Uint8Array {
   try {
-    const length = snappyLength(body);
-    if (length === undefined) throw new Error('it is truncated');
-    if (length > MIB_MAX * MIB) throw new Error(`the decompressed size is ${length} bytes`);
-    return uncompress(body, MIB_MAX * MIB);
+    return decompressSnappy(body, MIB_MAX * MIB);
   } catch (error) {
     throw new AppError('INVALID', `The body is not compressed with snappy: ${messageOf(error)}.`);
   }
@@ -144,39 +141,4 @@ function tooMany(): AppError {
 
 function notOne(reason: string): AppError {
   return new AppError('INVALID', `Invalid remote write 1.0 WriteRequest: ${reason}.`);
-}
-
-/** Literals of 60 bytes and more have their length in one to four bytes of their own. */
-const SHORT_LITERAL_MAX = 60;
-/** Bytes behind the tag of a copy, by the tag's lowest two bits. */
-const COPY_BYTES = [0, 1, 2, 4] as const;
-
-/**
- * How many bytes a snappy block unpacks to, by its elements; undefined when it is none. `snappyjs`
- * trusts their lengths: it goes round for ever on a literal of 2 GiB, and works on beyond the length
- * that the block declares.
- * Source: https://github.com/google/snappy/blob/main/format_description.txt
- */
-function snappyLength(block: Uint8Array): number | undefined {
-  let at = block.findIndex((byte) => byte < 0x80) + 1;
-  let length = 0;
-  while (at > 0 && at < block.length) {
-    const [elementBytes, unpackedBytes] = elementAt(block, at);
-    at += elementBytes;
-    length += unpackedBytes;
-  }
-  return at === block.length ? length : undefined;
-}
-
-/** @returns how many bytes it has, and how many it stands for */
-function elementAt(block: Uint8Array, at: number): readonly [number, number] {
-  const tag = block[at] ?? 0;
-  const kind = tag & 3;
-  if (kind === 1) return [2, ((tag >>> 2) & 7) + 4];
-  if (kind !== 0) return [1 + (COPY_BYTES[kind] ?? 0), (tag >>> 2) + 1];
-  const short = tag >>> 2;
-  if (short < SHORT_LITERAL_MAX) return [short + 2, short + 1];
-  const bytes = block.subarray(at + 1, at + 2 + short - SHORT_LITERAL_MAX);
-  const literal = bytes.reduceRight((sum, byte) => sum * 256 + byte, 0) + 1;
-  return [1 + bytes.length + literal, literal];
 }

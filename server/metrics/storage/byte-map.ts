@@ -26,6 +26,8 @@ export class ByteMap {
   #entries = new DataView(new ArrayBuffer(256));
   #end = EMPTY + 1;
   #size = 0;
+  /** The entry after the last hit. Senders repeat their order, so trying it first saves most hashing. */
+  #next = EMPTY + 1;
 
   /** Of keys and values together. */
   get sizeBytes(): number {
@@ -33,8 +35,11 @@ export class ByteMap {
   }
 
   get(key: Span): number | undefined {
-    const entry = this.#slots[this.#slotOf(key)] ?? EMPTY;
-    return entry === EMPTY ? undefined : this.#entries.getUint32(entry, true);
+    const isNext = this.#next < this.#end && isSame(key, this.#keyAt(this.#next));
+    const entry = isNext ? this.#next : (this.#slots[this.#slotOf(key)] ?? EMPTY);
+    if (entry === EMPTY) return undefined;
+    this.#next = entry + HEAD_BYTES + key.end - key.start;
+    return this.#entries.getUint32(entry, true);
   }
 
   set(key: Span, value: number): void {

@@ -33,9 +33,9 @@ export async function writeSeries(
   for (let start = 0; start < series.length; start += AT_ONCE) {
     const some = series.slice(start, start + AT_ONCE);
     const byName = new Map(some.map((one) => [nameOf(one), one]));
-    for (const { id, ...row } of await upsert(sql, some, day)) {
+    for (const row of await upsert(sql, some, day)) {
       const written = byName.get(nameOf(row));
-      if (written !== undefined) onWritten(written, id);
+      if (written !== undefined) onWritten(written, row.id);
     }
   }
 }
@@ -51,8 +51,9 @@ async function upsert(
 ): Promise<readonly WrittenRow[]> {
   const column = (read: (series: SeriesDescription) => string) =>
     series.map(({ description }) => read(description));
-  const { rows } = await sql.query<WrittenRow>(
-    `INSERT INTO "Series" ("nodeId", key, metric, labels, path, unit, kind, help, "liveDay")
+  // One JSON value is cheaper to transfer than thousands of rows.
+  const { rows } = await sql.query<{ written: WrittenRow[] | null }>(
+    `WITH written AS (INSERT INTO "Series" ("nodeId", key, metric, labels, path, unit, kind, help, "liveDay")
      SELECT n.id, s.key, s.metric, s.labels::jsonb, s.path, s.unit, s.kind, s.help, $9
      FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[])
        WITH ORDINALITY AS s("nodeId", key, metric, labels, path, unit, kind, help, place)
@@ -62,7 +63,8 @@ async function upsert(
      ON CONFLICT ("nodeId", key) DO UPDATE
        SET path = excluded.path, unit = excluded.unit, kind = excluded.kind, help = excluded.help,
            "liveDay" = greatest("Series"."liveDay", excluded."liveDay")
-     RETURNING id, "nodeId", key`,
+     RETURNING id, "nodeId", key)
+     SELECT json_agg(written) AS written FROM written`,
     [
       series.map(({ nodeId }) => nodeId),
       series.map(({ key }) => key),
@@ -77,7 +79,7 @@ async function upsert(
       [...new Set(series.map(({ nodeId }) => nodeId))],
     ],
   );
-  return rows;
+  return rows[0]?.written ?? [];
 }
 
 /** Neither part can have a NUL in it. */
@@ -89,7 +91,7 @@ function nameOf({ nodeId, key }: Pick<WrittenSeries, 'nodeId' | 'key'>): string 
 const UNSTORABLE = /\0|\p{Surrogate}/u;
 
 export function isStorable({ metric, labels, path, help }: SeriesDescription): boolean {
-  const texts = [metric, path, help, ...Object.entries(labels).flat()];
+  const texts = [metric, path, help, ...Object.keys(labels), ...Object.values(labels)];
   return !texts.some((text) => UNSTORABLE.test(text));
 }
 
