@@ -12,6 +12,8 @@ const config: NextConfig = {
   turbopack: { root: fileURLToPath(new URL('.', import.meta.url)) },
   // Images are drawn as SVG or not at all: no optimizer, no route of it.
   images: { unoptimized: true },
+  // A page is loaded on its first request, so unused pages take no memory.
+  experimental: { preloadEntriesOnStart: false },
 };
 
 export default config;

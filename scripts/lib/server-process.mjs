@@ -25,24 +25,20 @@ const STDERR_LENGTH_MAX = 4_000;
  */
 export function startServerProcess({ port, host, data }, onStep) {
   const flags = JSON.parse(readFileSync(join(root, 'server/v8-flags.json'), 'utf8'));
-  const child = spawn(
-    process.execPath,
-    [...flags, '--enable-source-maps', 'dist/server/main.mjs'],
-    {
-      cwd: root,
-      env: {
-        ...process.env,
-        NODE_ENV: 'production',
-        NEXT_TELEMETRY_DISABLED: '1',
-        OPSBRO_PORT: port,
-        OPSBRO_HOST: host,
-        OPSBRO_DATA: data,
-      },
-      // A group of its own, so that Ctrl-C reaches the launcher alone and it stops things in order.
-      detached: true,
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  const child = spawn(process.execPath, [...flags, 'dist/server/main.mjs'], {
+    cwd: root,
+    env: {
+      ...process.env,
+      NODE_ENV: 'production',
+      NEXT_TELEMETRY_DISABLED: '1',
+      OPSBRO_PORT: port,
+      OPSBRO_HOST: host,
+      OPSBRO_DATA: data,
     },
-  );
+    // A group of its own, so that Ctrl-C reaches the launcher alone and it stops things in order.
+    detached: true,
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  });
   let stderr = '';
   child.stderr?.setEncoding('utf8').on('data', (text) => {
     stderr = (stderr + text).slice(-STDERR_LENGTH_MAX);

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import type { Services } from '../services';
 import type { HealthService } from './health-service';
@@ -130,7 +131,7 @@ const REFUSED: readonly Refused[] = [
 export function createExposition(services: ExposedServices) {
   const { health } = services;
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  let processMetrics: Promise<void> | undefined;
   let now = health.server();
   for (const { name, help, value } of EXPOSED) {
     const registers = [registry];
@@ -168,9 +169,20 @@ export function createExposition(services: ExposedServices) {
 
   return {
     contentType: registry.contentType,
-    text(): Promise<string> {
+    async text(): Promise<string> {
+      processMetrics ??= startProcessMetrics(registry);
+      await processMetrics;
       now = health.server();
       return registry.metrics();
     },
   };
+}
+
+const LOOP_TICK_MS = 10;
+
+/** Starts on the first scrape, because the event loop monitor wakes the process at every tick. */
+async function startProcessMetrics(register: Registry): Promise<void> {
+  collectDefaultMetrics({ register, eventLoopMonitoringPrecision: LOOP_TICK_MS });
+  // An empty histogram would report a minimum lag of 2^63 ns.
+  for (let tick = 0; tick < 3; tick++) await sleep(LOOP_TICK_MS);
 }

@@ -7,7 +7,7 @@ import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
 import type { NewEntry, TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { lastSeenMs, recordStatuses, recordUnwatched } from './node-event-store';
-import { markReturned, markStale } from './staleness-store';
+import { hasStatusChanges, markReturned, markStale } from './staleness-store';
 
 export interface StalenessWatchDeps {
   readonly database: Database;
@@ -59,8 +59,7 @@ export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
       // Whoever holds it was there meanwhile, and knows of an absence before.
       absence = Promise.resolve(undefined);
     } else if (nowMs - listeningMs >= RETURN_MS_MAX) {
-      await tellChanges(deps);
-      await record(deps, await absence);
+      await update(deps, await absence);
       absence = Promise.resolve(undefined);
     }
     // Its beginning: what it waited for, reports waited for too.
@@ -96,6 +95,14 @@ async function absenceBefore({ database, clock, log }: StalenessWatchDeps) {
     log.warn('failed to determine server downtime', { reason: messageOf(error) });
     return undefined;
   }
+}
+
+/** Most rounds find nothing, and one read is cheaper than two empty transactions. */
+async function update(deps: StalenessWatchDeps, unwatchedMs: number | undefined): Promise<void> {
+  const before = new Date(deps.clock.wallMs() - STALE_AFTER_MS);
+  if (unwatchedMs === undefined && !(await hasStatusChanges(deps.database, before))) return;
+  await tellChanges(deps);
+  await record(deps, unwatchedMs);
 }
 
 async function record(
