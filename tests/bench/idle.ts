@@ -13,6 +13,8 @@ import { type Subject, startOpsbro, startPeers } from './subjects';
 
 const MINUTE_MS = 60_000;
 const MIB = 1024 * 1024;
+/** Memory is read after each part of the run, to show a trend. */
+const PARTS = 8;
 
 async function main(): Promise<void> {
   const [warmUp = '5', measured = '10', ...checkouts] = process.argv.slice(2);
@@ -32,20 +34,30 @@ async function main(): Promise<void> {
 }
 
 async function measure(subjects: readonly Subject[], minutes: number): Promise<void> {
-  const read = (pid: number) => ({ cpu: cpuSeconds(pid), rss: memoryBytes(pid).rss });
-  const runs = subjects.map((subject) => ({ ...subject, before: read(subject.pid) }));
-  await sleep(minutes * MINUTE_MS);
-  const rows = runs.map(({ name, pid, before }) => {
-    const after = read(pid);
+  const runs = subjects.map((subject) => ({
+    ...subject,
+    cpuBefore: cpuSeconds(subject.pid),
+    rssMb: [rssMbOf(subject)],
+  }));
+  for (let part = 0; part < PARTS; part++) {
+    await sleep((minutes * MINUTE_MS) / PARTS);
+    for (const run of runs) run.rssMb.push(rssMbOf(run));
+  }
+  const rows = runs.map(({ name, pid, cpuBefore, rssMb }) => {
     const row = {
-      'CPU s/min': Number(((after.cpu - before.cpu) / minutes).toFixed(3)),
-      'RSS MB, start': Math.round(before.rss / MIB),
-      'RSS MB, end': Math.round(after.rss / MIB),
+      'CPU s/min': Number(((cpuSeconds(pid) - cpuBefore) / minutes).toFixed(3)),
+      'RSS MB, start to end': rssMb.join(' '),
     };
     return [name, row];
   });
   console.table(Object.fromEntries(rows));
   console.info(`load ${loadavg()[1]?.toFixed(1)}`);
+}
+
+function rssMbOf({ name, pid }: Subject): number {
+  const { rss } = memoryBytes(pid);
+  if (rss === 0) throw new Error(`${name} exited during the benchmark.`);
+  return Math.round(rss / MIB);
 }
 
 await main();

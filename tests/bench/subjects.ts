@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { startBenchServer } from './bench-server';
+import { pathToFileURL } from 'node:url';
+import { agentPublicKey } from '@/scripts/lib/agent-process.mjs';
 
 /** A running program whose idle cost is measured. */
 export interface Subject {
@@ -16,19 +17,27 @@ const SCRAPE_INTERVAL_MS = 10_000;
 /** The server and its agent in the default configuration, started as by `npm start`. */
 export async function startOpsbro(checkout: string, directory: string): Promise<Subject[]> {
   const label = checkout === '.' ? '' : ` (${basename(resolve(checkout))})`;
-  const server = await startBenchServer(directory, { checkout });
+  // The checkout's own launcher supplies its flags and environment.
+  const launcher = await import(
+    pathToFileURL(join(checkout, 'scripts/lib/server-process.mjs')).href
+  );
+  const server = launcher.startServerProcess(
+    { port: '0', host: '127.0.0.1', data: directory },
+    () => undefined,
+  );
+  const { agentUrl, serverKey } = await server.ready;
   const data = join(directory, 'agent');
-  await server.enrol(data);
+  await server.enrol(await agentPublicKey(data), 'bench');
   const flags: string[] = JSON.parse(readFileSync(join(checkout, 'agent/v8-flags.json'), 'utf8'));
   const start = ['dist/agent/opsbro.mjs', 'agent', 'start', '--data', data];
-  const uplink = ['--server', server.url.replace('http', 'ws'), '--server-key', server.serverKey];
+  const uplink = ['--server', agentUrl, '--server-key', serverKey];
   const agent = spawn(process.execPath, [...flags, ...start, ...uplink], {
     cwd: checkout,
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   return [
     subjectOf(`OpsBro agent${label}`, agent),
-    { name: `OpsBro server${label}`, pid: server.pid, stop: server.stop },
+    subjectOf(`OpsBro server${label}`, server.child),
   ];
 }
 
