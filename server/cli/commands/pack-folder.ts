@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { lstatSync, readdirSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { AppError } from '@/common/base/errors';
+import { decodeTextFile } from '@/common/node/decode-text-file';
 import { RECORDINGS } from '@/common/packs/pack-recording';
 import { type PackDraft, type PackFileText, packFilePath } from '@/common/packs/pack-revision';
 import type { ConsoleClient } from '@/server/api/console/console-client';
@@ -20,8 +21,10 @@ export async function draftOf(
   const paths = pathsIn(folder);
   const wanted = paths
     .filter((path) => isPushed(folder, path))
-    .map((path): PackFileText => ({ path, text: readFileSync(join(folder, path), 'utf8') }));
-  const left = paths.filter((path) => !wanted.some((file) => file.path === path));
+    .map((path): PackFileText => ({ path, text: decodeTextFile(join(folder, path)) }));
+  const left = paths
+    .filter((path) => !wanted.some((file) => file.path === path))
+    .map((path) => (isLink(folder, path) ? `${path} (symbolic link)` : path));
   if (left.length > 0) {
     out?.line(
       `Skipped, because only definitions and text files can be pushed: ${left.join(', ')}.`,
@@ -60,7 +63,7 @@ export async function editedSince(
 function pathsIn(folder: string): readonly string[] {
   return (
     readdirSync(folder, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile())
+      .filter((entry) => entry.isFile() || entry.isSymbolicLink())
       .map((entry) => relative(folder, join(entry.parentPath, entry.name)).split(sep).join('/'))
       .filter((path) => path.includes('/') && !/(?:^|\/)\./.test(path))
       // Recordings are for tests of the packs, and no node needs them.
@@ -71,10 +74,16 @@ function pathsIn(folder: string): readonly string[] {
 
 /** @throws {AppError} INVALID for a definition whose name no node would take */
 function isPushed(folder: string, path: string): boolean {
+  // A link could publish any file of this host to the fleet.
+  if (isLink(folder, path)) return false;
   const { error } = packFilePath.safeParse(path);
   if (error === undefined) return true;
   const isCode = /^[^/]+\/(?:collectors|functions|handlers)\//.test(path);
   const isMeant = /\.(?:ya?ml|tpl|md)$|^[^/]+\/(?:generators|templates)\//.test(path);
   if (isCode || !isMeant) return false;
   throw new AppError('INVALID', `${join(folder, path)}: ${error.issues[0]?.message}.`);
+}
+
+function isLink(folder: string, path: string): boolean {
+  return lstatSync(join(folder, path)).isSymbolicLink();
 }

@@ -1,5 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -162,6 +170,30 @@ test('what was edited on the server is not put back by the next push of its fold
     `${source}, with changes`,
     [{ path: 'linux/notes.md', text: 'two' }],
   ]);
+});
+
+test('rule files in Windows encodings are decoded, and a skipped link is reported', async () => {
+  const folder = join(data, 'encoded');
+  const rules = join(folder, 'prometheus/rules');
+  const text = 'groups: [{ name: café }]';
+  mkdirSync(rules, { recursive: true });
+  writeFileSync(join(rules, 'wide.yaml'), `\ufeff${text}`, 'utf16le');
+  writeFileSync(join(rules, 'legacy.yaml'), text, 'latin1');
+  symlinkSync('wide.yaml', join(rules, 'link.yaml'));
+  const { said, complaints } = await run(
+    'packs',
+    'push',
+    folder,
+    '--reason',
+    'Rules',
+    '--data',
+    data,
+  );
+  expect(complaints).toEqual([]);
+  expect(said[0]).toContain('prometheus/rules/link.yaml (symbolic link)');
+  const { packs } = server.as(admin);
+  const { files } = await packs.files({ scope: 'global' });
+  expect(files.map((file) => file.text)).toEqual([text, text]);
 });
 
 test('of a repository what cannot be pushed is left out, and named', async () => {
