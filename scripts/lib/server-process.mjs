@@ -25,9 +25,11 @@ const STDERR_LENGTH_MAX = 4_000;
  */
 export function startServerProcess({ port, host, data }, onStep) {
   const flags = JSON.parse(readFileSync(join(root, 'server/v8-flags.json'), 'utf8'));
+  const malloc = JSON.parse(readFileSync(join(root, 'server/malloc-settings.json'), 'utf8'));
   const child = spawn(process.execPath, [...flags, 'dist/server/main.mjs'], {
     cwd: root,
     env: {
+      ...malloc,
       ...process.env,
       NODE_ENV: 'production',
       NEXT_TELEMETRY_DISABLED: '1',

@@ -7,7 +7,13 @@ import { isRuntimeFile, runtimePackages } from './runtime-packages.mjs';
 const target = join(root, 'dist/package');
 
 const BUILT = ['dist/agent', 'dist/server', '.next'];
-const ASSETS = ['prisma', 'public', 'agent/v8-flags.json', 'server/v8-flags.json'];
+const ASSETS = [
+  'prisma',
+  'public',
+  'agent/v8-flags.json',
+  'server/v8-flags.json',
+  'server/malloc-settings.json',
+];
 const EXCLUDED = [
   /^\.next\/(build|cache|dev|diagnostics|trace|trace-build|turbopack|types)$/,
   /^\.next\/.*\.(map|nft\.json)$/,

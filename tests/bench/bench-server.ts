@@ -2,6 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { on, once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import mallocSettings from '@/server/malloc-settings.json' with { type: 'json' };
 
 export interface BenchServer {
   readonly url: string;
@@ -53,7 +54,7 @@ export async function startBenchServer(
     const own = { NODE_ENV: 'production' as const, OPSBRO_PORT: port, OPSBRO_DATA: directory };
     return spawn(process.execPath, [...flags, ...moreFlags, 'dist/server/main.mjs'], {
       cwd: checkout,
-      env: { ...process.env, ...own, ...environment },
+      env: { ...mallocSettings, ...process.env, ...own, ...environment },
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
   }

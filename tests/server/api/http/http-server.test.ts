@@ -74,6 +74,7 @@ describe('probes', () => {
     expect(body).toContain('# TYPE opsbro_reports_total counter\nopsbro_reports_total 0\n');
     expect(body).toContain('# TYPE opsbro_server_ready gauge\nopsbro_server_ready 1\n');
     expect(body).toContain('process_resident_memory_bytes');
+    expect(body).toMatch(/^nodejs_eventloop_lag_mean_seconds \d/m);
   });
 });
 
