@@ -24,8 +24,9 @@ export interface PackageManager {
   readonly sign: string;
   /** None of them asks anything, and all keep the configuration that people changed. */
   readonly install: readonly string[];
-  readonly upgrade: readonly string[];
-  readonly remove: readonly string[];
+  /** Absent, like `remove`, if the change cannot be applied to the running system. */
+  readonly upgrade?: readonly string[];
+  readonly remove?: readonly string[];
   /** Reads what there is to install by now. */
   readonly refresh: readonly string[];
   /** Informational exit codes. */
@@ -109,6 +110,14 @@ const MANAGERS: readonly PackageManager[] = [
     remove: [...APT, 'remove', '--'],
     refresh: ['apt-get', '--quiet', 'update'],
     sources: aptFiles,
+  },
+  // CoreOS also ships dnf, which cannot write to its read-only /usr.
+  {
+    name: 'rpm-ostree',
+    sign: '/run/ostree-booted',
+    install: ['rpm-ostree', 'install', '--apply-live', '--assumeyes', '--idempotent'],
+    refresh: ['rpm-ostree', 'refresh-md'],
+    sources: rpmFiles('/etc/yum.repos.d', redHatKey),
   },
   dnfLike('dnf'),
   dnfLike('yum'),

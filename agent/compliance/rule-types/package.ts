@@ -16,7 +16,7 @@ const packageName = z
 export const packageInstalled = defineRuleType({
   name: 'package',
   originalName: 'package-install',
-  summary: 'Installs or removes packages with apt, dnf, yum, zypper, apk or pacman.',
+  summary: 'Installs or removes packages with apt, dnf, yum, zypper, apk, pacman or rpm-ostree.',
   parameters: z.strictObject({
     packages: z.array(packageName).min(1).max(256).describe('Package names.'),
     installed: yesOrNo.default(true).describe('Set to false to remove the packages.'),
@@ -46,9 +46,17 @@ export const packageInstalled = defineRuleType({
     if (manager === undefined) {
       return { differences, changes: [], remark: 'no supported package manager' };
     }
-    const changes = wrong.map(([name, need]) =>
-      commandOf(`package ${name}`, [...manager[need], name], manager.okCodes),
-    );
+    const changes: CommandChange[] = [];
+    for (const [name, need] of wrong) {
+      const words = manager[need];
+      if (words === undefined)
+        return {
+          differences,
+          changes: [],
+          remark: `${need} ${name} with ${manager.name} and reboot`,
+        };
+      changes.push(commandOf(`package ${name}`, [...words, name], manager.okCodes));
+    }
     // A list that is older than the package, or was never fetched, would not have it.
     const isFetched = wrong.some(([, need]) => need !== 'remove');
     // One unreachable repository fails the refresh, but the package may come from another.

@@ -61,6 +61,7 @@ export default defineCollector({
 });
 
 async function queryManager(host: Host, signal: AbortSignal): Promise<Outcome<Data>> {
+  if (host.exists('/run/ostree-booted')) return notEligible('this system is updated as an image');
   const query = queryOn(host, signal);
   const apk = host.tryText(APK_DATABASE);
   if (apk !== undefined) {

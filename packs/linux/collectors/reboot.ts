@@ -5,9 +5,9 @@ import { compareDebVersions } from '../debian/deb-version';
 import { detectContainer } from '../virtualisation/container';
 
 const MODULES = '/lib/modules';
-const FLAGS = ['/run/reboot-required', '/run/reboot-needed'];
+const FLAGS = ['/run/reboot-required', '/run/reboot-needed', '/run/ostree/staged-deployment'];
 
-/** Sources: the flag files of Debian and SUSE, and the installed kernels. */
+/** Sources: the flag files of Debian, SUSE and CoreOS, and the installed kernels. */
 export default defineCollector({
   name: 'reboot',
   summary: 'Updates that require a reboot.',

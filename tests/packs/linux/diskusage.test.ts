@@ -159,3 +159,9 @@ describe('diskusage', () => {
     expect(data['/net']).toEqual({ device: 'files:/export', type: 'nfs4', unreachable: true });
   });
 });
+
+test('the always-full root image of CoreOS is not a disk', () => {
+  const mounts =
+    '70 1 0:34 / / ro - overlay composefs ro\n71 70 252:4 /var /var rw - xfs /dev/vda4 rw';
+  expect(pointsOf(mounts)).toEqual(['/var']);
+});

@@ -107,3 +107,26 @@ test('apk suffixes sort around the release', async () => {
     (await machine.inspect(packageInstalled, { packages: ['nginx'], at_least: '1.2' })).differences,
   ).toHaveLength(1);
 });
+
+test('CoreOS installs with rpm-ostree although it has dnf', async () => {
+  machine.put('/run/ostree-booted', '');
+  expect((await installCommands('dnf')).map(({ words }) => words.join(' '))).toEqual([
+    'rpm-ostree refresh-md',
+    'rpm-ostree install --apply-live --assumeyes --idempotent nginx',
+  ]);
+});
+
+test.each([
+  ['remove', { installed: false }],
+  ['upgrade', { at_least: '2' }],
+])('on CoreOS, a package to %s is drift that needs manual remediation', async (verb, wanted) => {
+  machine.put('/run/ostree-booted', '');
+  machine.put('/lib/apk/db/installed', 'P:nginx\nV:1\n');
+  expect(await machine.inspect(packageInstalled, { packages: ['nginx'], ...wanted })).toMatchObject(
+    {
+      differences: [{ what: 'package nginx' }],
+      changes: [],
+      remark: `${verb} nginx with rpm-ostree and reboot`,
+    },
+  );
+});
