@@ -64,12 +64,17 @@ const UNUSED_TABLES = [
  */
 const ACCELERATORS = /^(?:bufferutil|utf-8-validate|msgpackr-extract)$/;
 
+/** Optional modules of the MongoDB driver, which it would otherwise look for on the host. */
+const MONGODB_EXTRAS =
+  /^(?:kerberos|snappy|socks|gcp-metadata|mongodb-client-encryption|@mongodb-js\/zstd|@aws-sdk\/credential-providers)$/;
+
 function withoutAccelerators() {
   return {
     name: 'without-accelerators',
     /** @param {import('esbuild').PluginBuild} build */
     setup({ onResolve, onLoad }) {
-      onResolve({ filter: ACCELERATORS }, ({ path }) => ({ path, namespace: 'absent' }));
+      for (const filter of [ACCELERATORS, MONGODB_EXTRAS])
+        onResolve({ filter }, ({ path }) => ({ path, namespace: 'absent' }));
       onLoad({ filter: /./, namespace: 'absent' }, ({ path }) => ({
         contents: `throw new Error('${path} is not part of this program')`,
       }));

@@ -1,7 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
+import type { Host } from '@/agent/collectors/host';
 import { type CollectorReport, CollectorRunner } from '@/agent/collectors/runner';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { standaloneClusterFacts } from '@/agent/monitoring/expression/cluster-facts';
@@ -32,6 +33,30 @@ export interface PackOnMachine extends Disposable {
   everything(): string;
 }
 
+/** Replaces hardware that the test machine does not have. */
+interface Simulation {
+  /** The only paths that exist, for collectors and detectors. */
+  readonly paths?: readonly string[];
+  readonly run?: (
+    words: readonly string[],
+    real: (words: readonly string[]) => ReturnType<Host['run']>,
+  ) => ReturnType<Host['run']>;
+  readonly groups?: readonly string[];
+}
+
+function simulatedHost({ paths, run }: Simulation, root: string): Host {
+  const host = createSystemHost(systemClock);
+  for (const path of paths ?? []) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), '');
+  }
+  return {
+    ...host,
+    ...(paths && { exists: (path) => paths.includes(path) }),
+    ...(run && { run: (words, limits) => run(words, (real) => host.run(real, limits)) }),
+  };
+}
+
 /**
  * A pack of this project as an agent of this machine has it, through the real runner, with these
  * parameters at the level local.
@@ -39,6 +64,7 @@ export interface PackOnMachine extends Disposable {
 export async function packOnMachine(
   name: string,
   parameters: Readonly<Record<string, unknown>>,
+  simulation: Simulation = {},
 ): Promise<PackOnMachine> {
   const local = mkdtempSync(join(tmpdir(), 'opsbro-packs-'));
   mkdirSync(join(local, name));
@@ -57,13 +83,15 @@ export async function packOnMachine(
   const collectors = (await loadCollectors({ ...tree, packs: [pack] })).filter(
     (each) => each.pack === name,
   );
+  const root = join(local, 'root');
   const log = new QuietLog();
   const told: unknown[] = [];
   const tell = (...words: unknown[]) => void told.push(words);
   const runner = new CollectorRunner({
     clock: systemClock,
     random: seededRandom(1),
-    host: createSystemHost(systemClock),
+    host: simulatedHost(simulation, root),
+    groups: () => new Set(simulation.groups),
     sink: { samples: tell, status: tell, facts: tell, event: tell },
     log,
     collectors,
@@ -76,6 +104,7 @@ export async function packOnMachine(
     host: createMachineFacts({
       cluster: standaloneClusterFacts(NO_GROUPS, () => false),
       environment: {},
+      ...(simulation.paths && { root }),
     }),
     collectors: {
       names: () => runner.names(),

@@ -1,0 +1,5 @@
+name: mongodb
+version: 1.0.0
+summary: MongoDB connections, operations, database sizes and replication.
+topics: [automatic detection, monitoring, metrology]
+keywords: [mongodb, database, replica set]

@@ -1,0 +1,8 @@
+summary: Postfix processing of new mail
+if_group: postfix
+if: "{{collector.postfix.waiting_seconds}} >= 0"
+interval: 60s
+critical_if: "{{collector.postfix.waiting_seconds}} >= {{parameters.waiting_critical}}"
+ok_output: "no new message is overdue"
+critical_output: "a new message has waited {{collector.postfix.waiting_seconds}} s; check pickup and qmgr in the mail log"
+attempts: 2

@@ -1,0 +1,5 @@
+name: postfix
+version: 1.0.0
+summary: Postfix status and mail queues.
+topics: [automatic detection, monitoring, metrology]
+keywords: [postfix, smtp, mail, queue]

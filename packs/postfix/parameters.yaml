@@ -1,0 +1,22 @@
+queue_directory:
+  type: string
+  default: /var/spool/postfix
+  help: Queue directory, as shown by postconf queue_directory.
+queue_warning:
+  type: int
+  default: 50
+  min: 1
+  max: 100000
+  help: Warning threshold for queued messages, excluding those on hold.
+queue_critical:
+  type: int
+  default: 500
+  min: 1
+  max: 100000
+  help: Critical threshold for queued messages.
+waiting_critical:
+  type: int
+  default: 900
+  min: 1
+  unit: seconds
+  help: Critical threshold for the time that a new message waits for the queue manager.

@@ -1,0 +1,6 @@
+title: ZFS
+if_group: zfs
+panels:
+  - title: Usage by pool
+    series:
+      - metric: zfs.pools.used_percent
