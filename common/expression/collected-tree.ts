@@ -79,7 +79,10 @@ function merged(branch: Branch, facts: Value): Value {
  * have some of its own: `diskusage./mnt/a.b.pct_used` with the label `/mnt/a.b`.
  */
 export function segmentsOf({ path, labels }: Pick<SeriesDescription, 'path' | 'labels'>): string[] {
-  const dotted = Object.values(labels).filter((label) => label.includes('.'));
+  // Collector paths are lower-case, while labels keep their case.
+  const dotted = Object.values(labels)
+    .filter((label) => label.includes('.'))
+    .flatMap((label) => [label, label.toLowerCase()]);
   const segments: string[] = [];
   let rest = path;
   while (rest !== '') {

@@ -121,6 +121,7 @@ test('after five intervals without good data the last ones say nothing any more'
 
 test.each([
   ['diskusage./mnt/a.b.pct_used', { mount: '/mnt/a.b' }, ['diskusage', '/mnt/a.b', 'pct_used']],
+  ['diskusage./mnt/a.b.pct_used', { mount: '/mnt/A.b' }, ['diskusage', '/mnt/a.b', 'pct_used']],
   ['net.eth0.100.rx', { interface: 'eth0.100' }, ['net', 'eth0.100', 'rx']],
   ['net.eth0.rx', { interface: 'eth0' }, ['net', 'eth0', 'rx']],
   ['memory.phys_used', {}, ['memory', 'phys_used']],
