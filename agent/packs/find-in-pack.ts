@@ -8,6 +8,11 @@ export function findPack({ packs, lost }: PackTree, name: string): Pack {
   if (pack !== undefined) return pack;
   const broken = lost.find((each) => each.name === name);
   if (broken !== undefined) throw new AppError('INVALID', broken.reason);
+  if (name === 'nagios' || name === 'shinken')
+    throw new AppError(
+      'NOT_FOUND',
+      `Pack ${name} not found. The Nagios and Shinken export is in the nagios section of agent.yaml: run "opsbro agent parameters set nagios.enabled true".`,
+    );
   const names = packs.map((each) => each.name);
   throw new AppError('NOT_FOUND', `Pack ${name} not found; ${didYouMean(name, names)}.`);
 }

@@ -2,6 +2,7 @@ import { originalNode } from '@/agent/cluster/original-node';
 import type { CollectorDetail } from '@/agent/collectors/collector-detail';
 import { threadUsage } from '@/agent/platform/threads';
 import { formatLogLine } from '@/common/node/log-line';
+import { treeOfCollected } from '../replay/collected-tree-json';
 import type { LocalApi } from './local-api';
 import type { Route } from './local-routes';
 
@@ -98,7 +99,7 @@ function originalCollector({ collector, state, reason, data }: CollectorDetail):
     log: reason,
     active: state === 'ok',
     last_check: Math.floor((data?.atMs ?? 0) / 1_000),
-    results: data?.facts ?? null,
+    results: data && treeOfCollected(data),
     metrics: data?.samples.map(({ series, value }) => [series.path, value]) ?? [],
   };
 }

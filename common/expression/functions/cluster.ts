@@ -143,7 +143,7 @@ export const CLUSTER_FUNCTIONS = [
     name: 'compliance_get_state_of_rule',
     group: 'gossip',
     summary: 'The status of a compliance rule on this node.',
-    parameters: [{ name: 'rule_name', kind: 'text', help: 'The package name.' }],
+    parameters: [{ name: 'rule_name', kind: 'text', help: 'The rule name.' }],
     returns: 'a string such as COMPLIANT',
     examples: [["compliance_get_state_of_rule('passwd is root/644')", "'COMPLIANT'"]],
     needs: 'host',

@@ -100,7 +100,9 @@ describe('routes', () => {
     ['GET /metric/find/?query=*', /node-1/],
     ['GET /render/?target=node-1.loadaverage.load1&from=-5min', /datapoints/],
     ['POST /render/', /datapoints/, 'target=node-1.loadaverage.load1&from=-5min'],
-    ['GET /collectors/memory', /"state":"OK".*memory\.phys_used/],
+    ['GET /collectors/memory', /"state":"OK".*"results":\{.*"phys_used":\d.*memory\.phys_used/],
+    ['GET /configuration/', /"name":"node-1"/],
+    ['PUT /configuration/update', /"updated":\["groups"\]/, '{"groups":["mysql"]}'],
     ['GET /docker/', /^true$/],
     ['GET /docker/containers/', /"name":"looping"/],
     ['GET /docker/containers/web', /^\{"name":"web".*"memory_bytes":\d/],
@@ -115,6 +117,19 @@ describe('routes', () => {
     const response = await built.call(method, path, body);
     expect(JSON.stringify(response.body)).toMatch(expected);
     expect(response.status).toBe(200);
+  });
+
+  // exec-command.slow.test.ts and pack-sync.slow.test.ts run these with the modules enabled.
+  test.each([
+    ['/agent/propagate/libexec', 'packSync.enabled'],
+    ['/agent/propagate/configuration', 'packSync.enabled'],
+    [`/exec/linux?cmd=${btoa('true')}`, 'exec.allow'],
+    ['/exec-get/1', 'exec.allow'],
+  ])('GET %s is refused until %s is set', async (path, setting) => {
+    expect(await built.call('GET', path)).toMatchObject({
+      status: 409,
+      body: { error: { message: expect.stringContaining(setting) } },
+    });
   });
 
   test('/api documents every call with a plain path', async () => {
@@ -141,6 +156,7 @@ describe('commands', () => {
     ['agent parameters get name', /^node-1\n$/],
     ['agent parameters set display_name node-2', /is set/],
     ['agent parameters get display_name', /^node-2\n$/],
+    ['agent parameters set nagios.enabled false', /is set/],
     ['members', /node-1/],
     ['keygen', /^\S{44}\n$/],
     ['version', /^\d+\.\d+/],
@@ -175,6 +191,21 @@ describe('commands', () => {
     ['packs delete local.legacy', /packs\/local\/legacy/],
   ])('%s', async (line, expected) => {
     expect(await run(line)).toEqual({ code: 0, output: expect.stringMatching(expected) });
+  });
+
+  test.each([
+    'packs overload global.shinken --to-local',
+    'packs parameters get local.nagios.enable',
+    'packs parameters set local.nagios.socket_path /a',
+  ])('%s names the setting that replaces the pack', async (line) => {
+    expect(await run(line)).toEqual({ code: 1, output: expect.stringContaining('nagios.enabled') });
+  });
+
+  test('opsbro alone lists the commands', async () => {
+    expect(await runHere([], packs)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('collectors'),
+    });
   });
 
   test('state', async () => {
