@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { PluginExit } from '@/agent/platform/plugin-process';
+import { isWindows } from '@/common/node/is-windows';
 
 type RunProgram = (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
 
@@ -36,6 +37,8 @@ const SCOPE = ['systemd-run', '--scope', '--quiet', '--collect', '--'];
  * manager causes damage. All output is returned as `stderr`.
  */
 export function detachedPrograms({ run, directory, isService }: DetachedProgramDeps): RunProgram {
+  // Windows has no sh, and its rules only make short calls to the helper.
+  if (isWindows) return run;
   const running = new Map<string, Promise<PluginExit>>();
   return async (words, timeoutMs) => {
     await mkdir(directory, { recursive: true, mode: 0o700 });

@@ -2,6 +2,7 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { CHUNK_SAMPLES_MAX, encodeChunk } from '@/common/metrics/series/chunk-codec';
 import type { Samples } from '@/common/metrics/series/samples';
+import { syncDirectory } from '@/common/node/atomic-file';
 import { type ChunkEntry, ChunkFile, endOf } from './chunk-file';
 
 /** Writes a file of chunks beside its place and moves it there when it is whole and on the disk. */
@@ -58,14 +59,5 @@ function* chunksOf({ times, values }: Samples): Generator<Uint8Array> {
   for (let start = 0; start < times.length; start += CHUNK_SAMPLES_MAX) {
     const end = start + CHUNK_SAMPLES_MAX;
     yield encodeChunk({ times: times.subarray(start, end), values: values.subarray(start, end) });
-  }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path);
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }

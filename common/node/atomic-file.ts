@@ -9,6 +9,7 @@ import {
   unlinkSync,
   writeSync,
 } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isWindows } from './is-windows';
 
@@ -48,6 +49,17 @@ export function fsyncDirectory(path: string): void {
     fsyncSync(fd);
   } finally {
     closeSync(fd);
+  }
+}
+
+/** The asynchronous form of `fsyncDirectory`. */
+export async function syncDirectory(path: string): Promise<void> {
+  if (isWindows) return;
+  const directory = await open(path);
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
   }
 }
 

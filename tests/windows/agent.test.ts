@@ -73,7 +73,8 @@ afterAll(async () => {
 
 test('the MSI installs and starts the service, with its data in ProgramData', async () => {
   expect(await wine.run(['msiexec', '/i', msi, '/qn'])).toMatchObject({ code: 0 });
-  await expect.poll(() => output('agent info')).toContain('C:\\ProgramData\\OpsBro\\data');
+  await expect.poll(() => opsbro('agent info')).toMatchObject({ code: 0 });
+  expect(await output('agent info')).toContain('C:\\ProgramData\\OpsBro\\data');
   expect((await wine.run(['cmd', '/c', `${PROGRAM}\\opsbro.cmd`, 'version'])).output).toMatch(
     /^\d+\.\d+/,
   );
@@ -103,7 +104,7 @@ test('collectors and checks report Windows data, and nothing from Linux', async 
   for (const value of [
     /cpu_all.%idle = \d/,
     /phys_used = \d/,
-    /diskusage\.\W?C:\W?\.pct_used = \d/,
+    /diskusage\.c:\.pct_used = \d/,
     /running_names = .*opsbro-agent/,
   ]) {
     expect(data).toMatch(value);

@@ -1,11 +1,10 @@
 import { close, constants, fdatasync, openSync } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import { truncateAppended, writeWhole } from '@/common/node/atomic-file';
+import { syncDirectory, truncateAppended, writeWhole } from '@/common/node/atomic-file';
 
 /** With the sync itself, less than a second. */
 const SYNC_DELAY_MS = 750;
@@ -114,14 +113,5 @@ export class DurableFile {
       this.#log.warn('failed to sync the outbox', { path: this.#path, reason: messageOf(error) });
       return false;
     }
-  }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path);
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }
