@@ -143,16 +143,39 @@ test('it enrols, gossips with a Linux agent and is live on the dashboard', async
 });
 
 test('deployed packs replace each other', async () => {
-  for (const [name, state] of [
-    ['NoSuchService', 'critical'],
-    ['OPSBRO-AGENT', 'ok'],
-  ]) {
-    write(join(work, 'packs/windows/parameters.yaml'), `required_services: [${name}]\n`);
-    server('packs', 'push', join(work, 'packs'), '--reason', name, '--waves', 'all');
+  write(join(work, 'packs/shop/pack.yaml'), 'name: shop\nversion: 1.0.0\nsummary: Test.\n');
+  for (const name of ['first', 'second']) {
+    write(
+      join(work, 'packs/shop/checks/revision.yaml'),
+      `summary: Revision\ncritical_if: "False"\nok_output: ${name} revision\n`,
+    );
+    // A push is refused until the previous rollout has finished.
     await expect
-      .poll(() => output('collectors run windows_services'))
-      .toContain(`required_not_running = ${state === 'ok' ? '[]' : `["${name}"]`}`);
+      .poll(
+        () =>
+          server(
+            'packs',
+            'push',
+            join(work, 'packs'),
+            '--reason',
+            name,
+            '--waves',
+            'all',
+            '--hold',
+            '10s',
+          ),
+        { interval: 5_000 },
+      )
+      .toMatch(/revision/i);
+    await expect.poll(() => output('monitoring state')).toContain(`${name} revision`);
   }
+});
+
+test('a required service that is not running is reported', async () => {
+  configure('packs/windows/parameters.yaml', 'required_services: [OPSBRO-AGENT, NoSuchService]\n');
+  await expect
+    .poll(() => output('collectors run windows_services'))
+    .toContain('required_not_running = ["NoSuchService"]');
 });
 
 test('rules audit until the allowlist permits them, then remediate', async () => {
@@ -176,7 +199,7 @@ rules:
 
   configure('ceiling.yaml', 'enforce: [auto-logout, registry, service]\n');
   await expect
-    .poll(() => output('compliance launch site.policy'), { timeout: 240_000 })
+    .poll(() => output('compliance launch site.policy'), { interval: 5_000 })
     .toMatch(/^● compliant/);
   const policy = 'HKLM\\SOFTWARE\\Microsoft\\Windows\\CurrentVersion\\Policies\\System';
   expect((await wine.run(['reg', 'query', policy])).output).toMatch(
@@ -188,16 +211,26 @@ rules:
 
 test('the service restarts a killed agent', async () => {
   const { pid } = JSON.parse(await output('agent info --json'));
-  await wine.run(['taskkill', '/f', '/pid', String(pid)]);
+  // Wine's taskkill sets exit code 0, which means a requested stop.
+  await wine.run([`${PROGRAM}\\node.exe`, '-e', `process.kill(${pid})`]);
   await expect
     .poll(() => output('agent info'))
     .toMatch(new RegExp(`pid (?!${pid},).*● connected`, 's'));
+});
+
+test('no file operation failed', () => {
+  const logs = wine.path('ProgramData/OpsBro/data/log');
+  for (const name of readdirSync(logs))
+    expect(readFileSync(join(logs, name), 'utf8')).not.toMatch(/EPERM|ENOENT|EBUSY/);
 });
 
 test('the service can be removed and installed again, and uninstalling keeps the data', async () => {
   expect(await output('agent service-remove')).toContain('Removed the service');
   expect(await output('agent info')).toContain('No agent is running');
   expect((await opsbro('agent service-install --wait 90s')).output).toContain('Connected to');
+  // Wine's installer does not wait for the service to stop before it deletes files.
+  await opsbro('agent stop');
+  await expect.poll(async () => (await wine.run(['net', 'start'])).output).not.toContain('OpsBro');
   expect(await wine.run(['msiexec', '/x', msi, '/qn'])).toMatchObject({ code: 0 });
   expect(existsSync(wine.path('Program Files/OpsBro/node.exe'))).toBe(false);
   expect(existsSync(wine.path('ProgramData/OpsBro/data/identity/agent.key'))).toBe(true);

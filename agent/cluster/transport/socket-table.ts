@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { endianness } from 'node:os';
+import { isWindows } from '@/common/node/is-windows';
 import type { SocketAddress } from './socket-address';
 
 /** A socket of this machine. */
@@ -22,6 +23,8 @@ const STATES: Readonly<Record<string, SocketRow['state']>> = {
  * related files; see proc_pid_net(5).
  */
 export function readSockets(protocol: 'udp' | 'tcp'): readonly SocketRow[] | undefined {
+  // Any Windows user can create C:\proc.
+  if (isWindows) return undefined;
   const texts = [`/proc/net/${protocol}`, `/proc/net/${protocol}6`].flatMap(textOf);
   return texts.length === 0 ? undefined : texts.flatMap(socketsIn);
 }
