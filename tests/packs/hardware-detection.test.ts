@@ -31,7 +31,8 @@ test.each([
   ]) {
     run.mockResolvedValue(exit);
     expect(await pack.run()).toMatchObject({ state: 'error' });
-    expect(await pack.verdicts.groups()).toEqual([name]);
+    // The SMART check does not depend on its group.
+    expect(await pack.verdicts.groups()).toEqual(name === 'smart' ? [] : [name]);
     expect(await pack.verdicts.check(check)).toMatch(/^unknown/);
   }
 });
