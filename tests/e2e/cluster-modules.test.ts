@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { AgentZone } from '../agent/cli/agent-zone';
 import { openBrowser } from './support/browser';
 import { ada, makeFirstAccount } from './support/dashboard';
@@ -158,6 +158,7 @@ test('a failing check links to the logs of its node, which are searched and show
 test('the Cluster tab shows each module, and why one fails', async () => {
   await link('web-1').click();
   await link('Cluster').click();
+  await shows('Raft', /No leader/);
   for (const name of ['DNS', 'WebSocket events', 'Pack sync']) {
     await page.getByRole('row', { name: new RegExp(`^${name}.*Running`) }).waitFor();
   }
@@ -189,7 +190,6 @@ test('the topology page shows the Raft leader, and the loss of a voter', async (
   await link('Topology').click();
   await open(page.getByText('Raft', { exact: true }), page.getByLabel('Reported by'));
   await page.getByLabel('Reported by').selectOption({ label: 'web-1 (default)' });
-  await shows('Raft', /No leader/);
   await until(
     () => zone.run('web-1', 'raft', 'bootstrap', ...NODES),
     ({ code, stderr }) => code === 0 || stderr.includes('already has'),
@@ -197,5 +197,6 @@ test('the topology page shows the Raft leader, and the loss of a voter', async (
   await shows('Raft', /has been the leader.*tolerates 1 more voter failure/);
   await expectAccessible(page);
   await zone.kill('web-3');
+  onTestFailed(() => zone.start('web-3'));
   await shows('Raft', /Degraded.*tolerates 0 more.*web-3\s+Not responding/s);
 });

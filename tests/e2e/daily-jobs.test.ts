@@ -275,7 +275,7 @@ test('a pack form rejects a foreign option, and a failing URL is deployed at onc
 
   await page.goto(`${launched.url}/packs/http`);
   await open(button('Set parameters'), dialog());
-  await targets.fill(`http://127.0.0.1:${port}/pack`);
+  await targets.fill(`http://127.0.0.1:${port}/pack/${Date.now()}`);
   await button('Continue').click();
   expect(await dialog().getByLabel('Waves').inputValue()).toBe('');
   await button('Deploy').click();

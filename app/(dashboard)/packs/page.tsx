@@ -32,11 +32,11 @@ export default async function PacksPage() {
         title="Packs"
         note="a pack’s checks and dashboards apply only where its service is detected"
       >
-        <Table caption="Packs" className="[&_tbody_tr:last-child>*]:border-b-0">
+        <Table caption="Packs" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
           <thead>
             <tr>
               <Th>Pack</Th>
-              <Th className="max-sm:hidden">Version</Th>
+              <Th>Version</Th>
               <Th>Levels</Th>
               <Th numeric>Installed on</Th>
             </tr>
@@ -54,11 +54,13 @@ export default async function PacksPage() {
                   </Link>
                   <span className="block text-small text-ink-3">{pack.summary}</span>
                 </RowTh>
-                <Td className="max-sm:hidden">{pack.version || '–'}</Td>
-                <Td>
+                <Td label="Version">{pack.version || '–'}</Td>
+                <Td label="Levels">
                   <Levels pack={pack} />
                 </Td>
-                <Td numeric>{formatCount(pack.nodes)}</Td>
+                <Td numeric label="Installed on">
+                  {formatCount(pack.nodes)}
+                </Td>
               </tr>
             ))}
           </tbody>

@@ -8,6 +8,7 @@ interface ScoreLineProps {
 
 /** The last ninety days; one on which nothing was written down is a gap. */
 export function ScoreLine({ days, label }: ScoreLineProps) {
+  if (days.length < 2) return <p className="text-small text-ink-3">No trend yet</p>;
   const last = days.at(-1)?.day ?? 0;
   const byDay = new Map(days.map((score) => [score.day, scorePercent(score)]));
   const values = Array.from(
@@ -16,6 +17,5 @@ export function ScoreLine({ days, label }: ScoreLineProps) {
   );
   const first = values.find((value) => value !== null);
   const now = values.at(-1);
-  const said = days.length === 0 ? 'no data yet' : `from ${first} to ${now} %`;
-  return <Sparkline values={values} valueMax={100} label={`${label}: ${said}`} />;
+  return <Sparkline values={values} valueMax={100} label={`${label}: from ${first} to ${now} %`} />;
 }

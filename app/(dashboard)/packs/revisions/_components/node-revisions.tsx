@@ -23,7 +23,7 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
           {nodes.length === 0 ? 'No nodes in this scope.' : 'All nodes run the deployed revision.'}
         </p>
       ) : (
-        <Table caption="Nodes on another revision">
+        <Table caption="Nodes on another revision" className="cards-on-phones">
           <TableHead columns={['Node', 'Running', 'Reason']} />
           <tbody>
             {others.map((node) => (
@@ -33,7 +33,9 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
                     {node.name}
                   </Link>
                 </RowTh>
-                <Td>{node.revision === 0 ? 'none' : `revision ${node.revision}`}</Td>
+                <Td label="Running">
+                  {node.revision === 0 ? 'none' : `revision ${node.revision}`}
+                </Td>
                 <Td className="[overflow-wrap:anywhere]">{reasonOf(node)}</Td>
               </tr>
             ))}
