@@ -303,7 +303,7 @@ export class Agent {
       operations: this.#createOperations('reserved'),
       host: this.#deps.host,
     });
-    const log = this.#deps.log.part('questions');
+    const log = this.#deps.log.part('requests');
     return new RequestDispatcher({
       ...{ clock, log, answers: config.answers },
       answerers: {

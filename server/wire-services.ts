@@ -174,7 +174,7 @@ function startNodeWatches({
   ...shared
 }: Omit<StalenessWatchDeps, 'claim'> & { readonly claims: Claims }) {
   const silence = { claim: claims.claim('silence'), log: log.part('nodes') };
-  const past = { claim: claims.claim('past'), log: log.part('past') };
+  const past = { claim: claims.claim('past'), log: log.part('history') };
   return [
     startStalenessWatch({ ...shared, ...silence }),
     startSnapshotRecorder({ ...shared, ...past }),
@@ -207,7 +207,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...shared,
     log: log.part('enrolment'),
   });
-  const questionPart = openRequestModule({ ...shared, log: log.part('questions') });
+  const questionPart = openRequestModule({ ...shared, log: log.part('requests') });
   const { door, questions } = questionPart;
   const { identity } = enrolmentPart;
   const told = await openPushedTopics({

@@ -31,7 +31,7 @@ export function createReporter(deps: CreateReporterDeps): Reporter {
   const { checks, compliance, detection, generators, roles } = deps.monitoring;
   return new Reporter({
     clock,
-    log: log.part('telling'),
+    log: log.part('reporting'),
     sink,
     bus: deps.bus,
     checks: {
