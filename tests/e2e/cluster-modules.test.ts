@@ -112,7 +112,7 @@ async function runCommand(command: string, batchSize: number): Promise<void> {
   }, Boolean);
   await groups.fill('shop');
   await page.getByLabel('Command', { exact: true }).fill(command);
-  await page.getByText(NODES.join(', ')).waitFor();
+  await page.getByText(NODES.join(', '), { exact: true }).waitFor();
   await page.getByLabel('Nodes per batch').fill(String(batchSize));
   await page.getByLabel('Timeout per node').fill('300');
   await button('Review').click();
