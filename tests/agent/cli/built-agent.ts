@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { socketPath } from '@/agent/api/local/socket-path';
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -121,6 +122,12 @@ export class BuiltAgent {
       ['agent', 'start', '--data', data, '--packs', this.packs, ...words],
       {},
     );
+    // Polling with the command alone would use as much CPU as the starting agent.
+    for (let attempt = 0; attempt < 600 && this.#running.has(child); attempt++) {
+      const response = await this.callAt(data, 'GET', '/v1/agent').catch(() => undefined);
+      if (response?.status === 200) break;
+      await sleep(50);
+    }
     for (let attempt = 0; attempt < 100; attempt++) {
       const { code } = await this.run(['agent', 'info', '--data', data]);
       if (code === 0) return child;

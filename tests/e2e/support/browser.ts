@@ -1,6 +1,16 @@
 import { createRequire } from 'node:module';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 
+const DISABLED_FEATURES = [
+  // Every new window would render these hidden pages, which triples its CPU cost.
+  'WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,PreloadTopChromeWebUI',
+  // The flag replaces Playwright's own list, which prevents background requests and races.
+  'AimEnabled,LensOverlay,MediaRouter,NetworkTimeServiceQuerying,OptimizationHints',
+  'PreconnectToSearch,HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,PaintHolding',
+  'AvoidUnnecessaryBeforeUnloadCheckSync,AvoidCorsURLLoaderRestartOnRedirect',
+  'DestroyProfileOnBrowserClose,ThirdPartyStoragePartitioning',
+];
+
 /** Debian's Chromium, kept from calling home. */
 export function openBrowser(): Promise<Browser> {
   return chromium.launch({
@@ -13,6 +23,7 @@ export function openBrowser(): Promise<Browser> {
       '--disable-background-networking',
       '--disable-component-update',
       '--disable-sync',
+      `--disable-features=${DISABLED_FEATURES.join(',')}`,
     ],
   });
 }
