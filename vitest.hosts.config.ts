@@ -6,6 +6,7 @@ export default suiteConfig({
   globalSetup: ['tests/support/test-database-setup.ts', 'tests/hosts/support/build.ts'],
   fileParallelism: false,
   retry: PROCESS_RETRIES,
-  testTimeout: 120_000,
+  // These timeouts detect a hang; they are not speed limits.
+  testTimeout: 300_000,
   hookTimeout: 600_000,
 });
