@@ -45,7 +45,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     expect(pack.value('maxclients')).toBe(Number(infoOf(port, 'maxclients')));
     expect(pack.value('used_memory')).toBeGreaterThan(500_000);
 
-    for (let count = 0; count < 50; count += 1) redisCli(port, 'get', count % 2 ? 'a' : 'none');
+    for (const key of ['a', 'none']) redisCli(port, '-r', '500', 'get', key);
     await pack.run();
     expect(pack.value('total_commands_processed/s')).toBeGreaterThan(10);
     expect(pack.value('hit_percent')).toBeCloseTo(50, 0);
