@@ -18,6 +18,7 @@ defaults
   timeout client 5s
   timeout server 5s
   timeout connect 1s
+  timeout check 5s
 frontend shop-in
   bind 127.0.0.1:${ports.front}
   default_backend shop
