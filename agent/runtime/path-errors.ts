@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { templateErrors } from '@/agent/compliance/generators/template-errors';
+import { overrideErrors } from '@/agent/monitoring/checks/override-errors';
 import { CHECKS_ROOT } from '@/agent/monitoring/roles/compiled-role';
 import type { Pack, PackTree } from '@/agent/packs/pack-tree';
 import { didYouMean } from '@/agent/packs/schema-error';
@@ -39,7 +40,13 @@ export function pathErrors(
         .filter(({ enabled }) => enabled)
         .flatMap((file) => validators[kind]?.(file) ?? []),
     );
-    return [...new Set([...inFiles, ...templateErrors({ packs: [pack] }, strict)])];
+    return [
+      ...new Set([
+        ...inFiles,
+        ...overrideErrors(pack),
+        ...templateErrors({ packs: [pack] }, strict),
+      ]),
+    ];
   });
 }
 

@@ -17,12 +17,9 @@ const MOUNT_COLLECTOR = 'diskusage';
 
 /**
  * The overrides of a pack's checks. Values that the host's owner has set are not overridden.
- * @param onError receives malformed entries, which are skipped
+ * Malformed entries are skipped; `overrideErrors` reports them.
  */
-export function readOverrides(
-  { parameters }: Pick<Pack, 'parameters'>,
-  onError: (line: string, error: unknown) => void,
-): CheckOverride[] {
+export function readOverrides({ parameters }: Pick<Pack, 'parameters'>): CheckOverride[] {
   const local = new Set(
     parameters.filter(({ level }) => level === 'local').map(({ name }) => name),
   );
@@ -34,8 +31,7 @@ export function readOverrides(
           ([name]) => !local.has(name) || local.has(list),
         );
         return [{ ...override, values: Object.fromEntries(values) }];
-      } catch (error) {
-        onError(line, error);
+      } catch {
         return [];
       }
     }),

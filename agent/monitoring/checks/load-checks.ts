@@ -1,6 +1,6 @@
 import type { Pack } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
-import { AppError, messageOf } from '@/common/base/errors';
+import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Language } from '@/common/expression/parser';
 import {
@@ -11,6 +11,7 @@ import {
 import { CheckEntry } from './check-entry';
 import { readOverrides } from './check-variants';
 import { compileCheck } from './compiled-check';
+import { overrideErrors } from './override-errors';
 
 /** What a pack gives to checks. */
 export type CheckPack = Pick<Pack, 'name' | 'parameters' | 'files'>;
@@ -31,11 +32,11 @@ export function loadChecks(
   { language, log, at, before, kept }: CheckLoading,
 ): ReadonlyMap<string, CheckEntry> {
   const entries = new Map<string, CheckEntry>();
+  for (const reason of packs.flatMap(overrideErrors))
+    log.error('invalid check override', { reason });
   for (const pack of packs) {
     const parameters = parameterScope(pack);
-    const overrides = readOverrides(pack, (entry, error) =>
-      log.error('invalid check override', { pack: pack.name, entry, reason: messageOf(error) }),
-    );
+    const overrides = readOverrides(pack);
     for (const file of pack.files.checks.filter(({ enabled }) => enabled)) {
       try {
         const check = compileCheck(file, language);

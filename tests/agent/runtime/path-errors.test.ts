@@ -109,3 +109,15 @@ test('no expression of a shipped pack names what can never be', async () => {
   expect(tree.packs.length).toBeGreaterThan(20);
   expect(pathErrors(tree, await loadCollectors(tree), createLanguage())).toEqual([]);
 });
+
+test('reports unknown names and malformed entries in check overrides', () => {
+  bench.write('core/shop/checks/disks.yaml', 'summary: A\ncritical_if: "1 > 2"\n');
+  const entries = ['disks full=1', 'disk full=1', 'disks ful=1', 'disks full=high'];
+  const list = { type: 'strings', help: 'Overrides.', default: entries };
+  bench.write('global/shop/parameters.yaml', JSON.stringify({ check_overrides: list }));
+  expect(faults().map((error) => error.replace(/^global.*parameters.yaml:1:\d+: /, ''))).toEqual([
+    'check_overrides, entry 2: check disk not found; did you mean disks.',
+    'check_overrides, entry 3: parameter ful not found; did you mean full.',
+    'check_overrides, entry 4: full: expected a number, found high.',
+  ]);
+});
