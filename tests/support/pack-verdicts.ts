@@ -30,8 +30,9 @@ export function packVerdicts(pack: Pack, surroundings: SurroundingsWith) {
       if (file === undefined) throw new Error(`the pack ${pack.name} has no check ${name}`);
       const check = compileCheck(file, language);
       const groups = new Set(check.definition.group === null ? [] : [check.definition.group]);
-      const { applies } = await applicability(check, surroundings({ parameters }), groups);
-      if (!applies) return 'not for this machine';
+      const selection = await applicability(check, surroundings({ parameters }), groups);
+      if (!selection.applies) return 'not for this machine';
+      if (selection.failure !== undefined) return `unknown: ${selection.failure}`;
       const { state, output } = await resolveCheck(check, (variables) =>
         surroundings({ parameters, variables }),
       );

@@ -84,10 +84,10 @@ async function evaluated(defined: Defined | undefined, deps: CheckPreviewDeps): 
       });
     return { ...made, host };
   };
-  const { applies } = await applicability(check, around(), groups);
+  const selection = await applicability(check, around(), groups);
   if (isRefused) return { ...ABSENT, doubt: LOOKS };
-  if (!applies) return ABSENT;
-  const doubt = doubtOf(check);
+  if (!selection.applies) return ABSENT;
+  const doubt = selection.failure ?? doubtOf(check);
   if (doubt !== '') return { ...ABSENT, doubt };
   const found = await resolveCheck(check, around);
   return isRefused ? { ...ABSENT, doubt: LOOKS } : { ...found, doubt };

@@ -2,11 +2,16 @@ import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { isGroupName } from '@/common/expression/group-set/group-set';
 import { isTrue, Missing } from '@/common/expression/values';
+import { CollectorFailure } from '../expression/collector-scope';
 import type { CompiledCheck } from './compiled-check';
 
 /** Why a check does not run here, or nothing when it does. */
 export type Applicability =
-  | { readonly applies: true }
+  | {
+      readonly applies: true;
+      /** Set if the condition reads a failing collector. The check is then unknown and does not run. */
+      readonly failure?: string;
+    }
   | { readonly applies: false; readonly reason: string };
 
 /** Whether a check is for this machine. */
@@ -20,7 +25,12 @@ export async function applicability(
   if (condition === null) return { applies: true };
   try {
     const value = await condition.resolve(around);
-    if (value instanceof Missing) return { applies: false, reason: value.reason };
+    if (value instanceof Missing) {
+      const { reason } = value;
+      return value instanceof CollectorFailure
+        ? { applies: true, failure: reason }
+        : { applies: false, reason };
+    }
     if (isTrue(value)) return { applies: true };
     return { applies: false, reason: `${condition.text} is not true here` };
   } catch (error) {

@@ -239,7 +239,16 @@ export class CheckRunner {
 
   /** @returns `undefined` for a check that is not for this machine */
   async #found(entry: CheckEntry): Promise<CheckResult | undefined> {
-    if (!(await this.#look(entry))) return undefined;
+    const selection = await this.#look(entry);
+    if (!selection.applies) return undefined;
+    if (selection.failure !== undefined)
+      return {
+        state: 'unknown',
+        output: selection.failure,
+        perfdata: [],
+        holds: false,
+        durationMs: 0,
+      };
     if (entry.overrides.length === 0)
       return this.#runCheck(entry.check, (variables) => this.#surroundings(entry, variables));
     let worst: CheckResult | undefined;
@@ -267,7 +276,7 @@ export class CheckRunner {
   }
 
   /** @returns whether it is for this machine */
-  async #look(entry: CheckEntry): Promise<boolean> {
+  async #look(entry: CheckEntry): Promise<Applicability> {
     const { check } = entry;
     // A former definition may have had conditions.
     const isForAll = check.condition === null && check.isFor === null;
@@ -278,14 +287,14 @@ export class CheckRunner {
       found = await applicability(check, this.#surroundings(entry), this.#deps.groups());
     const events = entry.applyIf(found, this.#at());
     if (events.length > 0 && this.#isInForce(entry)) this.#happened(entry, events);
-    return found.applies;
+    return found;
   }
 
   /** One that is for this machine now runs at once. */
   async #lookAgain(entry: CheckEntry): Promise<void> {
     if (this.#warmUp.lacksData(entry)) return;
     const did = entry.applies;
-    const does = await this.#look(entry);
+    const does = (await this.#look(entry)).applies;
     if (!this.#isInForce(entry)) return;
     if (did !== does) {
       this.#stateWriter.remember(true);

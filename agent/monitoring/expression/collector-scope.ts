@@ -9,6 +9,9 @@ import { Missing } from '@/common/expression/values';
 
 type CollectorCondition = Pick<CollectorReport, 'state' | 'reason' | 'intervalMs' | 'pack'>;
 
+/** Data that is missing because its collector fails, as opposed to a collector that does not apply. */
+export class CollectorFailure extends Missing {}
+
 /** The collectors as expressions see them. */
 export interface CollectorValues {
   readonly names: () => readonly string[];
@@ -31,14 +34,13 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
     const data = collectors.data(name);
     const report = collectors.report(name);
     if (report === undefined) return unknown(name, collectors.names());
-    if (data === undefined)
-      return new Missing(`collector ${name}: ${report.state}, ${report.reason}`);
+    const missing = (reason: string): Missing =>
+      report.state === 'error' ? new CollectorFailure(reason) : new Missing(reason);
+    if (data === undefined) return missing(`collector ${name}: ${report.state}, ${report.reason}`);
     const ageMs = clock.wallMs() - data.atMs;
     if (ageMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * report.intervalMs)) {
       // An age would change the reason on every run, so the text uses a fixed value.
-      return new Missing(
-        `collector ${name} has had no data since ${formatExact(data.atMs, 'UTC')}`,
-      );
+      return missing(`collector ${name} has had no data since ${formatExact(data.atMs, 'UTC')}`);
     }
     return data;
   };

@@ -1,5 +1,5 @@
 summary: Clock synchronization
-if: "not is_missing({{collector.clock_sync.synchronized}})"
+if: "{{collector.clock_sync.synchronized}} in [True, False]"
 interval: 60s
 warning_if: "not {{collector.clock_sync.synchronized}}"
 ok_output: "the clock is synchronized"

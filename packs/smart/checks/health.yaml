@@ -1,6 +1,5 @@
 summary: SMART disk health
-# Also applies if smartctl fails, so that the check is unknown instead of absent.
-if: "file_exists('/usr/sbin/smartctl') and (is_missing({{collector.smart.count}}) or {{collector.smart.count}} > 0)"
+if: "{{collector.smart.count}} > 0"
 interval: 60s
 variables:
   problems: "string_join({{collector.smart.failures}} + {{collector.smart.warnings}}, '; ')"
