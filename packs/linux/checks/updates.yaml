@@ -5,8 +5,9 @@ interval: 5m
 variables:
   # Where security updates are not identified, every update counts.
   due: "{{collector.package_updates.pending}} if is_missing({{collector.package_updates.security}}) else {{collector.package_updates.security}}"
-warning_if: "{{variables.due}} > 0"
+  note: "'' if is_missing({{collector.package_updates.incomplete}}) else '; some package lists are unreadable, run apt-get update'"
+warning_if: "{{variables.due}} > 0 or {{variables.note}} != ''"
 ok_output: "no security updates in the cached package lists"
-warning_output: "{{variables.due}} of {{collector.package_updates.pending}} pending updates may affect security"
+warning_output: "{{variables.due}} of {{collector.package_updates.pending}} pending updates may affect security{{variables.note}}"
 # Allow time for automatic updates.
 for: 24h

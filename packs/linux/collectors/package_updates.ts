@@ -31,6 +31,7 @@ const SHAPE = {
   reboot_required: optional(fact<boolean>('True if a reboot is required.')),
   reboot_packages: optional(fact<string[]>('Packages that require a reboot.')),
   updates: optional(fact<Update[]>('First 50 pending updates, security updates first.')),
+  incomplete: optional(fact<boolean>('True if the counts exclude unreadable package lists.')),
   left_out: optional(fact<string[]>('Package lists that were skipped.')),
 };
 
@@ -107,6 +108,7 @@ function debian(host: Host, found: PendingUpdates) {
     pending: found.updates.length,
     security: security.length,
     held: found.held,
+    ...(found.readableLists < found.lists && { incomplete: true }),
     list_age_seconds: listAgeSeconds(host),
     ...reboot,
     updates: mostUrgent(found.updates),

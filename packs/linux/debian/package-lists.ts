@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Host } from '@/agent/collectors/host';
+import { APT_HELPER, decompressWithApt } from './apt-helper';
 import { unpackLz4 } from './lz4-frame';
 
 export const LISTS_FOLDER = '/var/lib/apt/lists';
@@ -52,7 +53,12 @@ export function parseArchive(header: string, name: string) {
  * The list's text in pieces, each good until the next one is asked for.
  * @throws {Error} while iterating, when it is unreadable or damaged.
  */
-export function openPackageList(host: Host, { path }: PackageList): AsyncIterable<Uint8Array> {
+export function openPackageList(
+  host: Host,
+  { path }: PackageList,
+  signal: AbortSignal,
+): AsyncIterable<Uint8Array> {
+  if (path.endsWith('.lz4') && host.exists(APT_HELPER)) return decompressWithApt(path, signal);
   const pieces = host.stream(path);
   if (path.endsWith('.lz4')) return unpackLz4(pieces);
   if (path.endsWith('.gz')) return unpackGzip(pieces);

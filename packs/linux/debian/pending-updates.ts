@@ -41,6 +41,7 @@ export async function findPendingUpdates(host: Host, signal: AbortSignal): Promi
     ...pinFiles(host).map((path) => `${path}: its pins are not applied`),
   ];
   let bytesLeft = LIST_BYTES_MAX;
+  let readableLists = 0;
   for (const list of lists) {
     signal.throwIfAborted();
     if (bytesLeft <= 0) {
@@ -51,6 +52,7 @@ export async function findPendingUpdates(host: Host, signal: AbortSignal): Promi
     }
     try {
       bytesLeft -= await readList(host, list, candidates, signal);
+      readableLists += 1;
     } catch (error) {
       leftOut.push(`${list.path}: ${error instanceof Error ? error.message : String(error)}`);
     }
@@ -63,7 +65,7 @@ export async function findPendingUpdates(host: Host, signal: AbortSignal): Promi
     held: pending.filter(({ held }) => held).length,
     leftOut,
     lists: lists.length + unreadable.length,
-    readableLists: lists.length,
+    readableLists,
   };
 }
 
@@ -82,7 +84,7 @@ async function readList(
 ): Promise<number> {
   let bytes = 0;
   async function* bounded(): AsyncGenerator<Uint8Array> {
-    for await (const piece of openPackageList(host, list)) {
+    for await (const piece of openPackageList(host, list, signal)) {
       signal.throwIfAborted();
       bytes += piece.length;
       if (bytes > LIST_BYTES_MAX) throw new Error('the list is too large');

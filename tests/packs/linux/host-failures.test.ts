@@ -234,6 +234,7 @@ test.each([
   [{ pending: 3, security: 0 }, /^ok/],
   [{ pending: 3, security: 1 }, /^warning: 1 of 3/],
   [{ pending: 3 }, /^warning: 3 of 3/],
+  [{ pending: 3, security: 0, incomplete: true }, /^warning: .*lists are unreadable/],
   [{}, /^not for/],
 ])('updates of %j are %s', async (package_updates, expected) => {
   expect(await check('updates', { package_updates, reboot: { reasons: [] } })).toMatch(expected);
