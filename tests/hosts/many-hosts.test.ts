@@ -31,10 +31,10 @@ describe.skipIf(!canRunHosts)('several machines on a network of their own', () =
 
   test('they reach the server and nothing else', async () => {
     const { output } = await last().sh(
-      'ip route; curl -sS --max-time 3 https://93.184.216.34/; cat /etc/resolv.conf 2>/dev/null',
+      'ip route; ip route get 192.0.2.1 2>&1; cat /etc/resolv.conf 2>/dev/null',
     );
     expect(output).not.toContain('default');
-    expect(output).toContain('Failed to connect');
+    expect(output).toContain('Network is unreachable');
   });
 
   test('a server with another key than the pinned one installs nothing', async () => {
