@@ -35,15 +35,15 @@ import { Monitoring } from './runtime/monitoring';
 import { ClusterUplink } from './uplink/cluster-uplink';
 import { readServerFile } from './uplink/server-file';
 
-/** The agent of one machine: runs the collectors, reports what they find, does as it is asked. */
+/** The agent of one host: runs collectors, reports their results and serves requests. */
 export class Agent {
   readonly #deps: AgentDeps;
   readonly #bus: AgentEvents = new EventEmitter();
-  /** With the permissions of a local caller. */
+  /** Operations with the permissions of a local caller. */
   readonly operations: Operations;
-  /** The groups that this machine is in. */
+  /** This node's groups. */
   readonly groups: NodeGroups;
-  /** Of this agent and others. */
+  /** The gossip cluster that this agent belongs to. */
   readonly cluster: Cluster;
   /** The key-value store of its zone. */
   readonly keyValues: KeyValues;
@@ -111,7 +111,7 @@ export class Agent {
     });
   }
 
-  /** Those in force. */
+  /** The active packs. */
   get packs(): Packs {
     return this.#packs;
   }
@@ -142,7 +142,7 @@ export class Agent {
     log.info('agent started', { version, node: uplink.nodeId, pid: this.#deps.process.pid });
   }
 
-  /** @param why such as `SIGTERM`; ends up in the timeline */
+  /** @param why the reason recorded in the timeline, such as `SIGTERM` */
   async stop(why: string): Promise<void> {
     const { uplink, clock, log } = this.#deps;
     this.modules.stop();
@@ -162,7 +162,7 @@ export class Agent {
     log.info('agent stopped', { why });
   }
 
-  /** Goes on with these packs; what has not changed keeps its state. */
+  /** Switches to these packs. Unchanged components keep their state. */
   usePacks(packs: Packs): void {
     this.#packs = packs;
     this.#takeFunctions(packs);
@@ -176,7 +176,7 @@ export class Agent {
     });
   }
 
-  /** As people call it: on the page, in its configuration; else the host name. */
+  /** The display name set in the UI or the configuration, otherwise the host name. */
   get name(): string {
     const { config, host } = this.#deps;
     return this.#desired.displayName || config.name || host.hostname;

@@ -36,14 +36,14 @@ export interface AgentInfo {
   /** Raw Ed25519, base64. */
   readonly publicKey: string;
   readonly hostname: string;
-  /** As people named it, on the page or in its configuration; else the host name. */
+  /** The display name set in the UI or the configuration, otherwise the host name. */
   readonly name: string;
   readonly groups: readonly string[];
   readonly pid: number;
   readonly startedMs: number;
   readonly dataDirectory: string;
   readonly uplink: UplinkStatus;
-  /** The samples that it keeps itself; null when it keeps none. */
+  /** The local sample store; null if there is none. */
   readonly store: SampleStoreStatus | null;
   /** The key-value store of its zone. */
   readonly kv: KvStatus;

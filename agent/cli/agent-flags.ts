@@ -6,8 +6,8 @@ import { defaultAgentDirectories } from './default-agents';
 import type { CommandTools, CommonOptions } from './define-command';
 
 /**
- * The options of a command about the agent that is here already, as its configuration takes them:
- * what is named as its folder may be the one that `npm start` was given, with the agent's below it.
+ * Converts command options to configuration flags for an existing agent. The given directory may be
+ * that of `npm start`, with the agent's directory inside it.
  */
 export function agentFlags<Options extends CommonOptions>({
   environment,

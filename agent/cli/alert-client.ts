@@ -11,7 +11,7 @@ import { nodeAlertRequest } from '@/common/protocol/node-alerts';
 import type { CommandTools } from './define-command';
 import type { SilenceTimes } from './silence-times';
 
-/** A silence as the command line says it. */
+/** A silence as specified on the command line. */
 export interface SilenceRequest {
   readonly kind: 'silence' | 'maintenance';
   readonly reason: string;
@@ -22,21 +22,21 @@ export interface SilenceRequest {
   /** A group set such as `web & !db`; empty for every node. */
   readonly group: string;
   readonly checks: readonly string[];
-  /** From now on, once, by default. */
+  /** Default: once, starting now. */
   readonly times?: SilenceTimes;
 }
 
-/** Nobody reads more of them in a terminal. */
+/** More rows are not useful in a terminal. */
 const ROWS_MAX = 2_000;
 
 const NOW: SilenceTimes = { startsMs: undefined, recurrence: null };
 
-/** The first of them, and how many there are. */
+/** The first incidents and the total count. */
 export type Incidents = Pick<IncidentPage, 'rows' | 'total'>;
 
 /** Alert operations, limited to the caller's permissions. */
 export interface AlertClient {
-  /** Nothing but this node is seen through it. */
+  /** The client is restricted to this node. */
   readonly isOfNode: boolean;
   incidents(): Promise<Incidents>;
   history(): Promise<Incidents>;
@@ -44,17 +44,17 @@ export interface AlertClient {
   /** @param node its name, or `.` for this one */
   maintenance(node: string): Promise<NodeMaintenance | null>;
   silence(wish: SilenceRequest): Promise<{ readonly id: string }>;
-  /** @returns how many were ended */
+  /** @returns the number of silences ended */
   unsilence(id: string | undefined): Promise<number>;
-  /** Who answers in its place while the server is away, in a sentence; empty when it is not. */
+  /** A sentence naming who responds while the server is offline; empty if it is online. */
   serverAway(): Promise<string>;
-  /** Without a token it takes what `ASKS` has, and else throws {AppError} FORBIDDEN. */
+  /** Without a token, calls other than those in `ASKS` throw {AppError} FORBIDDEN. */
   server(): CallServer;
 }
 
 /**
- * With a token the server is asked, with the rights of that; without one the agent of this machine
- * is, and through it the server, with the rights that a node has about itself.
+ * With a token, calls the server with the token's permissions. Otherwise calls it through the local
+ * agent, with a node's permissions on itself.
  */
 export function openAlertClient(tools: Pick<CommandTools, 'environment' | 'agent'>): AlertClient {
   const call = serverByToken(tools.environment);
@@ -117,7 +117,7 @@ function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
   };
 }
 
-/** What a node may have done of itself while its server is away. */
+/** Actions that a node may perform on its own alerts while its server is offline. */
 const ASKS: Readonly<Record<string, 'acknowledge' | 'unacknowledge'>> = {
   'alerts.acknowledge': 'acknowledge',
   'alerts.unacknowledge': 'unacknowledge',
@@ -175,10 +175,10 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
 }
 
 /**
- * With the token of `OPSBRO_TOKEN` at the address of `OPSBRO_URL`; both are read from the environment
- * alone, since every user of a machine may read command lines.
- * @returns nothing where there is no token
- * @throws {AppError} INVALID for a token without an address, or with one where others may read it
+ * Uses `OPSBRO_TOKEN` and `OPSBRO_URL`. Both are read only from the environment, because command
+ * lines are visible to all local users.
+ * @returns undefined without a token
+ * @throws {AppError} INVALID if the URL is missing or would expose the token
  */
 function serverByToken({ opsbro }: Environment): CallServer | undefined {
   const { TOKEN: token, URL: url } = opsbro;

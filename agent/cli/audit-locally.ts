@@ -19,7 +19,7 @@ import { auditPacks } from './audit-packs';
 import type { CommandTools, CommonOptions } from './define-command';
 
 export interface AuditLocally extends ComplianceExport {
-  /** What is wrong with the packs, each with its place. */
+  /** Pack errors, each with its location. */
   readonly faults: readonly string[];
 }
 
@@ -29,9 +29,8 @@ const MANIFESTS = ['pack.yaml', 'pack.yml', 'package.yml', 'package.yaml'];
 const NOT_COPIED = new Set(['node_modules', '.git']);
 
 /**
- * Looks whether this machine keeps the rules of a directory; no agent is needed, and nothing is
- * changed.
- * @param directory a pack, whatever it is called, or a directory of packs
+ * Audits this host against the rules in a directory. Needs no agent and changes nothing.
+ * @param directory a pack directory with any name, or a directory of packs
  * @throws {AppError} INVALID for a directory without rules
  */
 export async function auditLocally(directory: string, given: Given): Promise<AuditLocally> {
@@ -81,15 +80,15 @@ function configuredGroups(given: Given): readonly string[] {
 }
 
 interface Place {
-  /** Of packs. */
+  /** A directory of packs. */
   readonly directory: string;
-  /** Below which everything was asked for. */
+  /** The path that contains all requested files. */
   readonly path: string;
   /** Its name in messages. */
   readonly shown: string;
 }
 
-/** The loader wants packs in a directory of packs, each called as its manifest says. */
+/** The loader expects a directory of packs, each named as in its manifest. */
 function placeOf(asked: string, work: string): Place {
   const manifest = MANIFESTS.find((name) => existsSync(join(asked, name)));
   if (manifest === undefined) return { directory: asked, path: asked, shown: asked };

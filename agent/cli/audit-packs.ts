@@ -24,18 +24,18 @@ export interface AuditPacks {
   readonly tree: PackTree;
   /** Functions that packs add to expressions. */
   readonly added: readonly ExpressionFunction[];
-  /** Whether the rules of a file are asked for. */
+  /** Whether a file's rules were requested. */
   readonly own: (path: string) => boolean;
-  /** A directory for what an agent would keep. */
+  /** A directory for agent state. */
   readonly work: string;
   /** Groups assigned to this host in its agent configuration. */
   readonly configuredGroups: readonly string[];
 }
 
-/** Where programs are, for a process that was started without a word about it. */
+/** Used if the process has no `PATH`. */
 const DEFAULT_PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** An agent's rules with what they read from, each run once, in a process that ends after it. */
+/** Runs the rules and their data sources once, in a short-lived process. */
 export async function auditPacks(audit: AuditPacks): Promise<readonly ComplianceReport[]> {
   const { tree, added, own, work } = audit;
   const common = { clock: systemClock, random: systemRandom(), log: NO_LOG };

@@ -3,7 +3,9 @@ import type { KeyEntry } from '@/agent/cluster/transport/keyring';
 import { type InstalledKey, type ZoneGiven, zoneKeyLocation } from './install-zone-key';
 import type { Output } from './output';
 
-/** Takes the keys of a zone one step further on this node, and has the agent that runs read them. */
+/**
+ * Performs one step of zone key rotation on this node and makes the running agent reload its keys.
+ */
 export async function changeZoneKey(
   given: ZoneGiven,
   change: (entries: readonly KeyEntry[], zone: string) => readonly KeyEntry[],
@@ -15,7 +17,7 @@ export async function changeZoneKey(
   return { zone, file, applied: client !== undefined };
 }
 
-/** @param next what follows once every node of the zone is as far */
+/** @param next the step to run once every node of the zone has completed this one */
 export function printStep(out: Output, { file, zone, applied }: InstalledKey, next: string): void {
   out.line(`Wrote ${file}.`);
   out.line(

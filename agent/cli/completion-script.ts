@@ -7,14 +7,16 @@ interface CompletedCommand {
   readonly options: readonly { readonly flag: string; readonly help: string }[];
 }
 
-/** These take the name of a collector, which the running agent knows. */
+/** Commands that take a collector name, completed from the running agent. */
 const TAKES_COLLECTOR = ['collectors show', 'collectors run', 'collectors wait-ok'];
-/** These take the name of a pack first, which the files know. */
+/** Commands whose first argument is a pack name, completed from the pack files. */
 const TAKES_PACK = ['packs show', 'packs overload'];
 const PACK_NAMES = 'opsbro packs list --names 2>/dev/null';
 const COLLECTOR_NAMES = 'opsbro collectors list --names 2>/dev/null';
 
-/** A script that a shell reads to complete `opsbro`; made from the commands, so never out of date. */
+/**
+ * Generates the shell completion script for `opsbro` from the commands, so it is never out of date.
+ */
 export function completionScript(shell: Shell, commands: readonly CompletedCommand[]): string {
   const write = { bash: bashScript, zsh: zshScript, fish: fishScript }[shell];
   return write(commands);
@@ -106,7 +108,7 @@ function verbs(commands: readonly CompletedCommand[], topic: string): string[] {
   return [...new Set(all)];
 }
 
-/** The words before the last of paths of three words, with all of the last. */
+/** The two-word prefixes of three-word commands, each with its possible last words. */
 function deepPaths(commands: readonly CompletedCommand[]): [string, string[]][] {
   const found = new Map<string, string[]>();
   for (const { path } of commands) {
@@ -116,7 +118,7 @@ function deepPaths(commands: readonly CompletedCommand[]): [string, string[]][] 
   return [...found];
 }
 
-/** A path, up to its second word. */
+/** The first two words of a command path. */
 function startOf(path: string): string {
   return path.split(' ', 2).join(' ');
 }

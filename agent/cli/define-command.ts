@@ -8,34 +8,33 @@ export type OptionShape = Readonly<Record<string, z.ZodType>>;
 
 type Values<S extends OptionShape> = z.output<z.ZodObject<S>>;
 
-/** What every command may use; it never prints or exits by itself. */
+/** The dependencies of every command. A command never prints or exits directly. */
 export interface CommandTools {
   readonly out: Output;
   readonly environment: Environment;
   readonly currentDirectory: string;
-  /** The directory of packs that came with the program. */
+  /** The directory of built-in packs. */
   readonly packsDirectory: string;
-  /** All of them, for what lists them. */
+  /** All commands, for listings. */
   commands(): Promise<readonly Command[]>;
   /**
-   * The agent that answers on this machine.
-   * @throws {AppError} UNREACHABLE with how to start one.
+   * Connects to the local agent.
+   * @throws {AppError} UNREACHABLE with instructions to start one
    */
   agent(): Promise<LocalClient>;
 }
 
 /**
- * What a command comes to when nothing is thrown; nothing returned is 0. Commands about the cluster and
- * about alerts end with 2 when the answer is no, as those of the original do, and with 1 when nobody
- * answers.
+ * The exit code of a command that does not throw; 0 by default. Cluster and alert commands exit
+ * with 2 for a negative result, as in the original OpsBro, and with 1 if there is no response.
  */
 export type ExitCode = 0 | 1 | 2;
 
 export interface CommandDefinition<Options extends OptionShape, Arguments extends OptionShape> {
-  /** `collectors show`; also where the file lies below `commands/`. */
+  /** Such as `collectors show`; also the file's path under `commands/`. */
   readonly path: string;
   readonly summary: string;
-  /** camelCase here, `--kebab-case` on the command line; `CommonOptions` are there besides. */
+  /** camelCase here, `--kebab-case` on the command line. `CommonOptions` are added. */
   readonly options: Options;
   /** In the order of the command line. */
   readonly arguments: Arguments;
@@ -66,7 +65,7 @@ export interface Command {
   ): Promise<ExitCode | undefined>;
 }
 
-/** Checks a command where it is written: `run` is given exactly what it declares. */
+/** Type-checks a command definition: `run` receives exactly the declared options and arguments. */
 export function defineCommand<
   const Options extends OptionShape,
   const Arguments extends OptionShape,

@@ -21,8 +21,8 @@ export interface ListEdit {
 }
 
 /**
- * Adds a word to a list in the configuration of the agent, or takes it away: in the file, and as far
- * as that is possible at once in the agent that runs.
+ * Adds or removes an item of a list setting in the configuration file and, where possible, in the
+ * running agent.
  */
 export async function editList(
   given: CommandTools & { readonly options: CommonOptions },

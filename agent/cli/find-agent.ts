@@ -16,10 +16,10 @@ export interface AgentSearch {
 }
 
 /**
- * The agent of `--data`, of `OPSBRO_DATA`, of `./var/agent` or of the system: the first that
- * answers; only the named one when one is named. What is named may also be the folder that `npm
- * start` was given, which holds the server's data beside the agent's.
- * @throws {AppError} UNREACHABLE with how to start one; FORBIDDEN when it is another user's.
+ * Returns the first agent that responds at `--data`, `OPSBRO_DATA`, `./var/agent` or the system
+ * directory. If a directory is specified, only that one is tried. It may also be the directory of
+ * `npm start`, which holds both server and agent data.
+ * @throws {AppError} UNREACHABLE with instructions to start one; FORBIDDEN if another user owns it
  */
 export async function findAgent(search: AgentSearch): Promise<LocalClient> {
   const directories = candidates(search);
@@ -45,12 +45,15 @@ export async function findAgent(search: AgentSearch): Promise<LocalClient> {
   );
 }
 
-/** One that runs may have been started with another directory. */
+/** A running agent may use another directory. */
 function elsewhere(search: AgentSearch): string {
   return namedDirectory(search) === undefined ? ', or specify its data directory with --data' : '';
 }
 
-/** What starts the agent that was looked for: in a checkout `npm start` does, with a server for it. */
+/**
+ * The command that starts the missing agent. In a checkout it is `npm start`, which also starts a
+ * server.
+ */
 export function startCommand(search: AgentSearch): string {
   const [first = ''] = candidates(search);
   const isNamed = namedDirectory(search) !== undefined;
@@ -66,7 +69,7 @@ function namedDirectory({ data, environment }: AgentSearch): string | undefined 
 function candidates(search: AgentSearch): string[] {
   const named = namedDirectory(search);
   if (named !== undefined) return [named, join(named, 'agent')];
-  // Every machine has a `/var`, and nothing of ours is in it.
+  // The system's `/var` is not a checkout's `var` directory.
   const own = join(search.currentDirectory, 'var', 'agent');
   return isSourceCheckout(search.currentDirectory) || existsSync(own)
     ? [own, SYSTEM_DATA_DIRECTORY]

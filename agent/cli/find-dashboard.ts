@@ -5,7 +5,7 @@ import { compileGroupSet } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import type { DashboardDescriptor } from '@/common/metrics/dashboard';
 
-/** Those of all packs that are switched on, by id. */
+/** The dashboards of all enabled packs, by ID. */
 export function dashboardsOf({ packs }: PackTree): readonly DashboardDescriptor[] {
   return packs
     .flatMap((pack) => pack.files.dashboards)
@@ -15,7 +15,7 @@ export function dashboardsOf({ packs }: PackTree): readonly DashboardDescriptor[
 }
 
 /**
- * @param name `redis.redis`, or `redis` where one pack alone has such a one
+ * @param name `redis.redis`, or `redis` if unambiguous
  * @throws {AppError} NOT_FOUND
  */
 export function findDashboard(
@@ -30,7 +30,7 @@ export function findDashboard(
   throw new AppError('NOT_FOUND', `Dashboard ${name} not found; see opsbro dashboards list.`);
 }
 
-/** Whether a machine in these groups is one that a dashboard is for. */
+/** Whether a dashboard applies to a node in these groups. */
 export function isFor({ group }: DashboardDescriptor, groups: ReadonlySet<string>): boolean {
   return group.trim() === '' || compileGroupSet(readGroupSet(group))(groups);
 }

@@ -20,7 +20,7 @@ export class AlertConfigStore implements AlertFollower {
   #orders: FallbackConfig | undefined;
   /** Unknown fields in the last configuration. */
   #unknown = '';
-  /** Undefined when the server knows it all. */
+  /** Undefined when the server is up to date. */
   #unreported: SavedAlerts | undefined;
 
   constructor(dataDirectory: string, log: Log) {

@@ -17,7 +17,7 @@ import { NotificationLog } from './notification-log';
 
 /** The configured notification settings of this agent. */
 export interface DispatcherSettings extends AlertSettings {
-  /** Where channels lead, by id. */
+  /** Channel destinations by ID. */
   readonly places: Readonly<Record<string, ChannelSettings>>;
 }
 
@@ -26,20 +26,22 @@ export interface AlertDispatcherDeps {
   readonly random: Random;
   readonly log: Log;
   readonly courier: ChannelSender;
-  /** What the reader of any message should know of its sender. */
+  /** Notes about the sender, added to every message. */
   readonly notes: () => readonly string[];
-  /** People know something else than before. */
+  /** Called when the notification log changes. */
   readonly onNotified: (notified: SavedAlerts) => void;
 }
 
-/** What a moment has shown. */
+/** The input of one evaluation. */
 export interface ObservedConditions {
   readonly conditions: readonly Condition[];
-  /** Keys of what nobody watches any more. */
+  /** Keys of conditions that are no longer monitored. */
   readonly gone: readonly string[];
 }
 
-/** Alerting, while this agent does it: the engine of the server, and messages that go out at once. */
+/**
+ * Runs the server's alert engine while this agent is the notifier, and sends messages immediately.
+ */
 export class AlertDispatcher {
   readonly #deps: AlertDispatcherDeps;
   readonly #store: NotificationLog;
@@ -50,7 +52,7 @@ export class AlertDispatcher {
   /** Incident threads by channel, kept while this agent is the notifier. */
   readonly #threads = new Map<string, Threads>();
 
-  /** By incident, what its engine does not know yet. */
+  /** Acknowledgements not yet passed to the engine, by incident. */
   readonly #taken = new Map<string, Acknowledgement | null>();
 
   constructor(deps: AlertDispatcherDeps, settings: DispatcherSettings, saved: SavedAlerts) {
@@ -61,7 +63,7 @@ export class AlertDispatcher {
     this.#engine = this.#newEngine();
   }
 
-  /** What people know by now. */
+  /** Notifications delivered so far. */
   get told(): SavedAlerts {
     return this.#store.known();
   }
@@ -71,7 +73,7 @@ export class AlertDispatcher {
     return this.#engine.problems(this.#deps.clock.wallMs()).map(({ condition }) => condition);
   }
 
-  /** Nothing is looked at while messages are on their way. */
+  /** Skips evaluation while deliveries are in progress. */
   look(settings: DispatcherSettings, { conditions, gone }: ObservedConditions): void {
     if (this.#sending !== undefined) return;
     const nowMs = this.#deps.clock.wallMs();
@@ -111,7 +113,7 @@ export class AlertDispatcher {
     this.#taken.set(incidentId, ack);
   }
 
-  /** Waits for what is on its way. */
+  /** Waits for deliveries in progress. */
   async stop(): Promise<void> {
     await this.#sending;
   }
@@ -132,13 +134,13 @@ export class AlertDispatcher {
     return new AlertEngine({ settings: this.#settings, saved, newId });
   }
 
-  /** Those of one channel, until one of them has to be tried again. */
+  /** Sends one channel's messages, stopping at the first that needs a retry. */
   async #sendAll(messages: readonly OutgoingMessage[]): Promise<void> {
     for (const one of messages) if (!(await this.#send(one))) return;
     for (const { channelId } of messages) this.#store.reached(channelId);
   }
 
-  /** @returns false when it has to be tried again */
+  /** @returns false if the message needs a retry */
   async #send({ channelId, message }: OutgoingMessage): Promise<boolean> {
     const { clock, log, notes } = this.#deps;
     const notified = { ...message, notes: [...notes(), ...message.notes] };
@@ -155,7 +157,7 @@ export class AlertDispatcher {
     return is !== 'failed';
   }
 
-  /** Those of incidents of which more may come. */
+  /** The threads of incidents that may get further messages. */
   #current(threads: Threads): Threads {
     const ids = new Set(this.#store.known().incidents.map(({ id }) => id));
     return Object.fromEntries(Object.entries(threads).filter(([id]) => ids.has(id)));

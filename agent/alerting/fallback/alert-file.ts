@@ -5,7 +5,7 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 
-/** A file below `alerts/` of the data directory, for the agent alone. Neither reading nor writing throws. */
+/** A private file under `alerts/` in the data directory. Reads and writes never throw. */
 export class AlertFile<Content> {
   readonly #directory: string;
   readonly #name: string;

@@ -7,13 +7,13 @@ import { machineText } from '@/common/base/text';
 import { savedAlerts } from '@/common/protocol/saved-alerts';
 import { LOCAL_SILENCES_MAX, localSilence } from './local-silence';
 
-/** The topic of letters about alerts. */
+/** The peer request topic for alerts. */
 export const ALERTS = 'alerts';
 
 export const PROBLEMS_MAX = 500;
 export const PROBLEM_TEXT_MAX = 512;
 
-/** A check that is wrong, as its own agent says it. */
+/** A failing check, as reported by its agent. */
 const problem = z.object({
   check: machineText(255, 1),
   severity: z.enum([...SEVERITIES, 'ok']),
@@ -24,11 +24,11 @@ const problem = z.object({
 
 export type Problem = z.infer<typeof problem>;
 
-/** What agents say to one another of alerts while their server is away. */
+/** Alert requests between agents while their server is offline. */
 export const alertPeerRequest = z.discriminatedUnion('kind', [
   /** All problems of the sender, for the notifier. */
   z.object({ kind: z.literal('problems'), problems: z.array(problem).max(PROBLEMS_MAX) }),
-  /** What people know by now: for those who may have to go on. */
+  /** The current notification log, for members that may take over. */
   z.object({ kind: z.literal('told'), told: savedAlerts }),
   /** The sender's local silences that its server lacks, for the notifier and its standbys. */
   z.object({

@@ -4,7 +4,7 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { ALERTS, type AlertPeerRequest } from './alert-peer-protocol';
 
-/** Gossip and its wire, while there are some. */
+/** Membership and peer RPC, available while gossip is running. */
 export interface PeerRequestLink {
   readonly membership: Pick<Membership, 'self' | 'find'>;
   readonly letters: PeerRpc;
@@ -14,12 +14,12 @@ export interface SentRequest {
   readonly letter: AlertPeerRequest;
   /** Changes whenever the request does. */
   readonly mark: unknown;
-  /** It goes out though the same was taken before. */
+  /** Send even if the same request was already accepted. */
   readonly isRepeated?: boolean;
   readonly onTaken?: () => void;
 }
 
-/** Writes to other agents of alerts: to each the newest of a kind, until it was taken. */
+/** Sends each peer the latest alert request of each kind until it is accepted. */
 export class AlertPeerSender {
   readonly #log: Log;
   /** By receiver and kind. */
@@ -30,7 +30,7 @@ export class AlertPeerSender {
     this.#log = log;
   }
 
-  /** Calls again until it was taken; nothing goes out while the one before is under way. */
+  /** Call repeatedly until accepted. Sends nothing while the previous request is in flight. */
   send(
     live: PeerRequestLink,
     to: string,
@@ -52,14 +52,14 @@ export class AlertPeerSender {
     this.#taken.clear();
   }
 
-  /** @returns whether it was taken */
+  /** @returns whether the request was accepted */
   async deliver(live: PeerRequestLink, to: string, request: AlertPeerRequest): Promise<boolean> {
     const answer = await this.ask(live, to, request);
     // Older agents never accept silences, so a retry is pointless.
     return answer === true || (request.kind === 'silences' && answer !== undefined);
   }
 
-  /** @returns undefined when nobody answers */
+  /** @returns undefined if there is no response */
   async ask({ membership, letters }: PeerRequestLink, to: string, request: AlertPeerRequest) {
     const receiver = membership.find(to)?.card;
     if (receiver === undefined) return undefined;

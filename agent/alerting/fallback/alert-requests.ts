@@ -27,7 +27,7 @@ export interface AlertRequestsDeps {
     known(): Promise<KnownAlerts>;
     /** Sends this node's current silences to them immediately. */
     saySilences(): Promise<void>;
-    /** @throws {AppError} saying why nobody takes it */
+    /** @throws {AppError} with the reason why the acknowledgement failed */
     take(incidentId: string, ack: Acknowledgement | null): Promise<void>;
   };
 }
@@ -40,7 +40,10 @@ export class AlertRequests {
     this.#deps = deps;
   }
 
-  /** @returns what `nodeAlertRequest` says @throws {AppError} */
+  /**
+   * @returns the response documented in `nodeAlertRequest`
+   * @throws {AppError}
+   */
   async ask(request: NodeAlertRequest): Promise<unknown> {
     const { uplink } = this.#deps;
     if (uplink.status().state !== 'connected') return this.#answer(request);

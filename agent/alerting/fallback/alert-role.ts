@@ -6,17 +6,17 @@ export type AlertRole =
   | { readonly is: 'rest' }
   /** Reports its node's problems to the notifier. */
   | { readonly is: 'say'; readonly to: string }
-  /** @property isWhole of all members, not only of itself */
+  /** @property isWhole notifies for all members, not only for itself */
   | { readonly is: 'tell'; readonly isWhole: boolean };
 
 export interface RoleInputs {
-  /** No server has answered for long enough, or there is none. */
+  /** The server has been unreachable for long enough, or none is configured. */
   readonly isAlone: boolean;
   readonly hasServer: boolean;
-  /** It has channels. */
+  /** This agent has notification channels. */
   readonly canNotify: boolean;
   readonly selfId: string;
-  /** Of its zone; none for an agent that does not gossip. */
+  /** The members of its zone; empty without gossip. */
   readonly members: readonly Pick<MemberView, 'card' | 'state'>[];
 }
 
@@ -37,7 +37,7 @@ export function alertRole(signs: RoleInputs): AlertRole {
 /** Members besides the notifier that hold a copy of the notification log. */
 export const STANDBY_COUNT = 2;
 
-/** Who goes on when this agent is gone. */
+/** The members that take over if this agent fails. */
 export function standbysOf({ ids }: NotifierRanking, selfId: string): readonly string[] {
   return ids.filter((id) => id !== selfId).slice(0, STANDBY_COUNT);
 }

@@ -7,7 +7,7 @@ import type { NotifiedIncident } from '@/common/alerting/engine/notified';
  */
 const REMEMBERED_MS = 3_600_000;
 
-/** What was saved, after what came of a moment. */
+/** Applies the effects of one evaluation to the saved state. */
 export function applyEffects(
   saved: SavedAlerts,
   effects: Pick<AlertEffects, 'incidents' | 'told' | 'channels' | 'endedSilenceIds'>,

@@ -42,7 +42,7 @@ export function createFallbackAlerting(deps: AgentDeps, sources: AlertSources): 
   return alerts;
 }
 
-/** As a member that gossips with nobody. */
+/** This agent's member view when gossip is off. */
 function lonely(
   { uplink, host, version }: AgentDeps,
   { name, groups, cluster }: AlertSources,

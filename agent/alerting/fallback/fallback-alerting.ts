@@ -37,23 +37,23 @@ export interface FallbackAlertingDeps extends Pick<ServerWatchDeps, 'clock' | 'a
   readonly checks: () => readonly CheckReport[];
   /** This agent as a member, whether it gossips or not. */
   readonly self: () => MemberView;
-  /** What this machine's own configuration says, for an agent without a server. */
+  /** Routing from the local configuration, for a standalone agent. */
   readonly ownPlan: () => AlertPlan;
 }
 
 /** Who currently sends notifications for this node. */
 export interface AlertStatus {
   readonly by: 'server' | 'self' | 'member' | 'nobody';
-  /** Its name. */
+  /** The notifier's name. */
   readonly member: string;
-  /** That this agent may use. */
+  /** The number of channels available to this agent. */
   readonly channels: number;
 }
 
 const LOOK_EVERY_MS = 2_000;
 /** Delay before a new notifier starts, to let others transfer their state. */
 const SETTLE_MS = 10_000;
-/** What is wrong is said again, lest a lost word leaves it so for ever. */
+/** Problems are resent so that a lost message cannot leave stale state indefinitely. */
 const REPEAT_MS = 60_000;
 
 /**
@@ -174,14 +174,14 @@ export class FallbackAlerting {
     return orders ?? this.#deps.ownPlan();
   }
 
-  /** With what these members silenced of themselves since their server is away. */
+  /** Includes the local silences that these members created while the server was offline. */
   #planOf(members: readonly MemberView[]): AlertPlan {
     const plan = this.#plan();
     const own = this.#silences.all(members.map(({ card }) => card));
     return own.length === 0 ? plan : { ...plan, silences: [...plan.silences, ...own] };
   }
 
-  /** Of this agent's zone; none while it does not gossip. */
+  /** The members of this agent's zone; empty without gossip. */
   #members(): readonly MemberView[] {
     const { membership } = this.#deps.cluster;
     const zone = membership?.self.card.zone;
@@ -228,7 +228,7 @@ export class FallbackAlerting {
     this.#post.send(live, to, { letter: { kind: 'told', told }, mark: told, onTaken });
   }
 
-  /** What people know is known to those who may have to go on. */
+  /** Replicates the notification log to the standbys. */
   #spread(members: readonly MemberView[]): void {
     const live = this.#live();
     const told = this.book.unreported;
@@ -238,7 +238,7 @@ export class FallbackAlerting {
     }
   }
 
-  /** @returns whether it was taken; of a question, the answer */
+  /** @returns whether the request was accepted, or the response to a query */
   #hear({ id }: RpcSender, body: unknown): unknown {
     const parsed = alertPeerRequest.safeParse(body);
     if (!parsed.success) return false;
@@ -269,7 +269,7 @@ export class FallbackAlerting {
     this.book.keep(mergeSaved(this.book.told, notified));
   }
 
-  /** What readers should know of a message that no server sends. */
+  /** Notes added to fallback notifications. */
   #notes(): readonly string[] {
     const { self } = this.#deps;
     const away = this.#server.hasServer

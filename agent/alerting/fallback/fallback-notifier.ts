@@ -13,7 +13,7 @@ import type { ProblemRegistry } from './problem-registry';
 
 export interface FallbackNotifierDeps extends AlertDispatcherDeps {
   readonly problems: ProblemRegistry;
-  /** What people know already. */
+  /** Notifications already sent. */
   readonly told: () => SavedAlerts;
 }
 

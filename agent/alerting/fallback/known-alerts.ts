@@ -14,11 +14,11 @@ import type { NodeMaintenance } from '@/common/fleet/node';
 import { pushedSilence } from '@/common/protocol/fallback-config';
 import { savedAlerts } from '@/common/protocol/saved-alerts';
 
-/** What agents know of the alerts of a node while its server is away. */
+/** The agents' view of a node's alerts while its server is offline. */
 export const knownAlerts = z.object({
   /** Sent and pending notifications. */
   told: savedAlerts,
-  /** Those that may hold something of it back. */
+  /** Silences that may suppress the node's alerts. */
   silences: z.array(pushedSilence),
 });
 
@@ -27,7 +27,7 @@ export type KnownAlerts = z.infer<typeof knownAlerts>;
 /** The node that an alert request refers to. */
 export interface RequestedNode {
   readonly card: Pick<MemberView['card'], 'id' | 'name' | 'groups' | 'roles'>;
-  /** What is wrong on it, by its own checks. */
+  /** The node's failing checks. */
   readonly wrong: readonly Condition[];
   readonly nowMs: number;
 }
@@ -44,7 +44,7 @@ export function openRows(known: KnownAlerts, node: RequestedNode): readonly Inci
   return [...rows, ...alone].sort((one, other) => byWorst(one.severity, other.severity));
 }
 
-/** The last that ended first. */
+/** Most recently resolved first. */
 export function closedRows(known: KnownAlerts, node: RequestedNode): readonly IncidentRow[] {
   return known.told.incidents
     .filter(({ closedMs }) => closedMs !== null)
@@ -52,7 +52,7 @@ export function closedRows(known: KnownAlerts, node: RequestedNode): readonly In
     .sort((one, other) => (other.closedMs ?? 0) - (one.closedMs ?? 0));
 }
 
-/** Those of this node alone, that hold or will. */
+/** Active and scheduled silences that target only this node. */
 export function silenceRows(known: KnownAlerts, node: RequestedNode): readonly SilenceRow[] {
   const { card, wrong, nowMs } = node;
   return known.silences.filter(isOf(card.id)).flatMap((silence): readonly SilenceRow[] => {

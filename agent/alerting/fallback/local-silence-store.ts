@@ -42,12 +42,12 @@ export class LocalSilenceStore {
     this.#silences = new Map(Object.entries(this.#file.read() ?? {}));
   }
 
-  /** Who silenced something. */
+  /** The nodes that have silences. */
   get nodeIds(): readonly string[] {
     return [...this.#silences.keys()];
   }
 
-  /** Those that are not over. */
+  /** The node's unexpired silences. */
   of(nodeId: string): readonly LocalSilence[] {
     const nowMs = this.#clock.wallMs();
     return (this.#silences.get(nodeId) ?? []).filter((one) => endMsOf(one) > nowMs);
@@ -58,7 +58,7 @@ export class LocalSilenceStore {
     return nodes.flatMap((node) => this.of(node.id).map((one) => silenceOf(one, node)));
   }
 
-  /** @throws {AppError} CONFLICT for one too many */
+  /** @throws {AppError} CONFLICT if the limit is reached */
   add(nodeId: string, wish: Pick<LocalSilence, 'kind' | 'reason' | 'durationMs'>): LocalSilence {
     const before = this.of(nodeId);
     if (before.length >= LOCAL_SILENCES_MAX) {
@@ -72,7 +72,7 @@ export class LocalSilenceStore {
     return added;
   }
 
-  /** @returns how many were ended: one, or all of the node */
+  /** @returns the number of silences ended: one, or all of the node's */
   end(nodeId: string, id?: string): number {
     const before = this.of(nodeId);
     const left = before.filter((one) => id !== undefined && one.id !== id);
@@ -85,7 +85,7 @@ export class LocalSilenceStore {
     for (const id of [...this.#silences.keys()]) if (id !== nodeId) this.replace(id, []);
   }
 
-  /** These are all that the node has. */
+  /** Replaces all of the node's silences. */
   replace(nodeId: string, silences: readonly LocalSilence[]): void {
     if (JSON.stringify(silences) === JSON.stringify(this.#silences.get(nodeId) ?? [])) return;
     if (silences.length === 0) this.#silences.delete(nodeId);

@@ -19,7 +19,7 @@ export interface MemberAlertsDeps {
   readonly post: AlertPeerSender;
   readonly telling: FallbackNotifier;
   readonly self: () => MemberView;
-  /** Of its zone. */
+  /** The members of this agent's zone. */
   readonly members: () => readonly MemberView[];
   readonly role: () => AlertRole;
   /** Undefined while this agent does not gossip. */
@@ -27,7 +27,7 @@ export interface MemberAlertsDeps {
   readonly plan: () => Pick<FallbackConfig, 'silences'>;
 }
 
-/** What members ask one another about the alerts of a node, and have done, while their server is away. */
+/** Alert queries and actions between members while their server is offline. */
 export class MemberAlerts {
   readonly #deps: MemberAlertsDeps;
 
@@ -74,7 +74,7 @@ export class MemberAlerts {
     return silencePost.say(self().card.id, live(), this.#receivers());
   }
 
-  /** @throws {AppError} saying why nobody takes it */
+  /** @throws {AppError} with the reason why the acknowledgement failed */
   async take(incidentId: string, ack: Acknowledgement | null): Promise<void> {
     const { live, post, role, self, telling } = this.#deps;
     const [present, now] = [live(), role()];
@@ -89,7 +89,7 @@ export class MemberAlerts {
     throw new AppError('CONFLICT', why);
   }
 
-  /** @returns true, or why not */
+  /** @returns true, or the reason for the rejection */
   letTake(nodeId: string, { incidentId, ack }: Extract<AlertPeerRequest, { kind: 'take' }>) {
     try {
       this.#deps.telling.take(incidentId, ack, nodeId);

@@ -32,7 +32,7 @@ export function nodeConditions(
   });
 }
 
-/** What a condition says of the node that it is about. */
+/** The node fields of a condition. */
 export function placeOf({ card }: Pick<MemberView, 'card'>) {
   const { id: nodeId, name: nodeName, zone, groups, roles } = card;
   return { nodeId, nodeName, zone, groups, roles };

@@ -3,9 +3,9 @@ import type { NotifiedIncident } from '@/common/alerting/engine/notified';
 import { applyEffects } from './apply-effects';
 
 interface Unreached {
-  /** What the channel knows: nothing has reached it after that. */
+  /** The state last delivered to the channel. */
   readonly told: readonly NotifiedIncident[];
-  /** Null while a message is on its way. */
+  /** Null while a delivery is in progress. */
   readonly retryMs: number | null;
 }
 
@@ -18,14 +18,14 @@ const PAUSES_MS = [15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds * 1_
 export class NotificationLog {
   #saved: SavedAlerts;
   readonly #unreached = new Map<string, Unreached>();
-  /** In a row. */
+  /** Consecutive failures. */
   readonly #failures = new Map<string, number>();
 
   constructor(saved: SavedAlerts) {
     this.#saved = saved;
   }
 
-  /** @returns the messages that are to be sent; their channels must be `reached` or `missed` */
+  /** @returns the messages to send; call `reached` or `missed` for each of their channels */
   take(effects: AlertEffects, nowMs: number): AlertEffects['messages'] {
     const before = this.#saved.told;
     this.#saved = applyEffects(this.#saved, effects, nowMs);
@@ -37,7 +37,7 @@ export class NotificationLog {
     return messages;
   }
 
-  /** One of several messages to this channel was delivered: it is about these incidents. */
+  /** Records the delivery of one of a channel's messages, which covers these incidents. */
   reachedPart(channelId: string, incidentIds: readonly string[]): void {
     const unreached = this.#unreached.get(channelId);
     if (unreached === undefined) return;
@@ -52,7 +52,7 @@ export class NotificationLog {
     this.#failures.delete(channelId);
   }
 
-  /** @param waitMs as long as its receiver wants to be left alone */
+  /** @param waitMs the retry delay requested by the receiver */
   missed(channelId: string, nowMs: number, waitMs = 0): void {
     const failures = this.#failures.get(channelId) ?? 0;
     this.#failures.set(channelId, failures + 1);

@@ -5,14 +5,14 @@ import type { MemberView } from '@/common/fleet/member';
 export interface NotifierRanking {
   /** A member reaches a server, so only that server notifies. */
   readonly isServed: boolean;
-  /** Those that can, the first of them does: the next one takes over when it is gone. */
+  /** Eligible members in failover order. The first is the notifier. */
   readonly ids: readonly string[];
 }
 
 /**
- * Every member finds the same order out of the list that it has, by a hash of zone and id. A suspect
- * keeps its place until it is dead.
- * @param members of one zone
+ * Ranks by a hash of zone and ID, so every member derives the same order from its own list. A
+ * suspect keeps its rank until it is dead.
+ * @param members the members of one zone
  */
 export function notifierRanking(
   members: readonly Pick<MemberView, 'card' | 'state'>[],

@@ -5,18 +5,18 @@ import type { CheckReport } from '@/common/monitoring/check-report';
 import { PROBLEM_TEXT_MAX, PROBLEMS_MAX, type Problem } from './alert-peer-protocol';
 import { placeOf } from './node-conditions';
 
-/** What is wrong on members, as they said it themselves. */
+/** The problems that members have reported. */
 export class ProblemRegistry {
   readonly #said = new Map<string, readonly Problem[]>();
 
-  /** All that is wrong there; nothing else is. */
+  /** Replaces all of the node's problems. */
   note(nodeId: string, problems: readonly Problem[]): void {
     this.#said.set(nodeId, problems);
   }
 
   /**
-   * How checks stand, with those that were wrong before.
-   * @param before what was held to be wrong
+   * Check conditions, including checks that were failing before.
+   * @param before the previously known problems
    */
   conditions(
     members: readonly Pick<MemberView, 'card'>[],
@@ -46,7 +46,7 @@ export function conditionOf(
   return { key, kind: 'check', ...placeOf(member), check, ...problem };
 }
 
-/** What is wrong on this machine, by its own checks. */
+/** This node's failing checks. */
 export function problemsOf(reports: readonly CheckReport[]): readonly Problem[] {
   return reports
     .filter(({ applies }) => applies)

@@ -5,11 +5,11 @@ import type { NotifierState } from '@/common/fleet/member';
 export interface ServerWatchDeps {
   readonly clock: Clock;
   readonly uplink: { status(): Pick<UplinkStatus, 'serverUrl' | 'state'> };
-  /** How long a server may be silent until it is taken for gone. */
+  /** Time without a response before the server is considered offline. */
   readonly afterMs: number;
 }
 
-/** Whether this agent's server is there, on any way. */
+/** Tracks whether the server is reachable by any route. */
 export class ServerWatch {
   readonly #deps: ServerWatchDeps;
   readonly #startedMs: number;
@@ -29,7 +29,7 @@ export class ServerWatch {
     return this.#deps.uplink.status().serverUrl !== null;
   }
 
-  /** No server has answered for long enough, or there is none. */
+  /** The server has been unreachable for long enough, or none is configured. */
   get isAlone(): boolean {
     const { clock, afterMs } = this.#deps;
     return !this.hasServer || clock.nowMs() - (this.#servedMs ?? this.#startedMs) >= afterMs;

@@ -19,9 +19,9 @@ export interface SilenceForwarderDeps {
   readonly post: AlertPeerSender;
 }
 
-/** A server takes nothing shorter. */
+/** The shortest silence that the server accepts. */
 const REST_MS_MIN = 60_000;
-/** Why a server will never take it; whatever is not about this silence passes. */
+/** Permanent rejections. Errors unrelated to the silence are transient. */
 const REFUSALS: readonly string[] = ['INVALID', 'CONFLICT', 'FORBIDDEN'];
 
 export interface Receivers {
@@ -37,7 +37,7 @@ export class SilenceForwarder {
   /** Peers may still hold a silence that was ended here. */
   #hasEnded = false;
   #isHanding = false;
-  /** Of others, that this server has by now. */
+  /** Other nodes' silences already forwarded to this server. */
   readonly #handed = new Set<string>();
   #connectedMs: number | undefined;
 
@@ -63,7 +63,10 @@ export class SilenceForwarder {
       post.send(live, id, { letter: { kind: 'silences', silences }, mark });
   }
 
-  /** At once, and until all have it that can be reached: the machine may be about to go down. */
+  /**
+   * Sends immediately and waits for all reachable receivers, because the host may be about to shut
+   * down.
+   */
   async say(selfId: string, live: PeerRequestLink | undefined, { ids }: Receivers) {
     const { book, post } = this.#deps;
     const silences = [...book.of(selfId)];
@@ -98,8 +101,8 @@ export class SilenceForwarder {
   }
 
   /**
-   * @returns `last` for the last word of the server on it; `early` for a node that is up to the server, which
-   * went down a moment ago
+   * @returns `last` if the server's response is final; `early` if the node has just gone down and
+   *   the server still considers it up
    */
   async #hand(
     nodeId: string,

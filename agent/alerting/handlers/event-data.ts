@@ -2,8 +2,8 @@ import type { HandlerContext, HandlerEvent } from '@/agent/packs/define-handler'
 import type { Json } from '@/common/base/json';
 
 /**
- * What templates know of a happening, by name: `node` and `time` of all of them, and `check`, `group`
- * with `group_modification`, `compliance`, or `member`. Moments are seconds since 1970, as `now()` is.
+ * Template variables for an event: always `node` and `time`, plus `check`, `group` with
+ * `group_modification`, `compliance`, or `member`. Times are Unix seconds, as in `now()`.
  */
 export function eventData(
   happening: HandlerEvent,

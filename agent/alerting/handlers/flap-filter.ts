@@ -7,7 +7,7 @@ import type { CheckHistoryEntry, CheckReport } from '@/common/monitoring/check-r
 export class FlapFilter {
   readonly #known = new Map<string, CheckState>();
 
-  /** @returns the state that a check was in before, as far as handlers know */
+  /** @returns the check's previous state as seen by handlers */
   before({ id, state }: CheckReport, events: readonly CheckHistoryEntry[]): CheckState {
     const changed = events.find((event) => event.kind === 'state');
     const before = changed?.kind === 'state' ? changed.from : state;
@@ -15,7 +15,7 @@ export class FlapFilter {
     if (!events.some(({ kind }) => kind === 'flapping-ended')) return before;
     const known = this.#known.get(id);
     this.#known.delete(id);
-    // It flapped already when this agent was started.
+    // The check was already flapping when the agent started.
     return known ?? 'unknown';
   }
 }

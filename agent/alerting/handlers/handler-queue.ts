@@ -11,7 +11,7 @@ export interface HandlerTools {
   readonly log: Log;
   readonly node: () => HandlerContext['node'];
   readonly variables: HandlerContext['variables'];
-  /** Has it on the timeline that a handler ran. */
+  /** Records a handler run in the timeline. */
   readonly ran: (text: string) => void;
 }
 
@@ -21,25 +21,25 @@ export interface HandlerReport {
   readonly id: string;
   readonly summary: string;
   readonly on: readonly string[];
-  /** `idle`: nothing concerned it yet; `broken`: its file cannot be used. */
+  /** `idle`: no matching event yet; `broken`: its file is invalid. */
   readonly state: 'idle' | 'ok' | 'error' | 'broken';
-  /** What it did last, or what went wrong. */
+  /** The last result or error. */
   readonly text: string;
   readonly lastMs: number | null;
-  /** Since the start of the agent. */
+  /** Events handled since the agent started. */
   readonly handled: number;
   readonly failed: number;
-  /** Given up, since more happened than it could take. */
+  /** Events dropped because the queue was full. */
   readonly dropped: number;
 }
 
 const TIMEOUT_MS = 30_000;
 const WAITING_MAX = 100;
-/** A handler of checks may run every second; nobody reads that on a timeline. */
+/** A check handler may run every second, which would flood the timeline. */
 const REPORT_INTERVAL_MS = 60_000;
 const REPORTED_LENGTH = 300;
 
-/** One handler with what waits for it. Whatever it does wrong stays here. */
+/** A handler and its pending events. Handler failures do not propagate. */
 export class HandlerQueue {
   readonly #tools: HandlerTools;
   readonly #waiting: HandlerEvent[] = [];
@@ -61,7 +61,7 @@ export class HandlerQueue {
     this.#packed = packed;
   }
 
-  /** Its file, or a parameter of its pack, is another now. */
+  /** Applies a change to the handler's file or pack parameters. */
   use(packed: PackedHandler): void {
     this.#packed = packed;
   }
@@ -162,7 +162,7 @@ export class HandlerQueue {
     const { clock, log } = this.#tools;
     const text = messageOf(error);
     this.#failed += 1;
-    // The same once, however often it happens.
+    // Log a repeated error only once.
     if (this.#last.state !== 'error' || this.#last.text !== text) {
       log.warn('a handler failed', { handler: this.#packed.id, reason: text });
     }

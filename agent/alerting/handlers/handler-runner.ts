@@ -11,7 +11,7 @@ export class HandlerRunner {
     this.#tools = tools;
   }
 
-  /** These and no others; one that was there before goes on with what waits for it. */
+  /** Replaces the set of handlers. Existing handlers keep their pending events. */
   use(handlers: readonly PackedHandler[]): void {
     const before = this.#lanes;
     this.#lanes = new Map(

@@ -1,7 +1,7 @@
 import type { HandlerEvent } from '@/agent/packs/define-handler';
 import type { ComplianceState } from '@/common/compliance/compliance';
 
-/** What happens to members and concerns people; the rest is how agents find out. */
+/** Member events worth a notification. The others are failure detection details. */
 const OF_MEMBERS: readonly string[] = ['joined', 'died', 'returned', 'left'];
 /** Rule states that cause a notification when they begin and end. */
 const WRONG: readonly ComplianceState[] = ['error', 'drifted'];

@@ -7,8 +7,8 @@ import { variableScope } from '@/common/expression/jinja/variables';
 import { fromJson } from '@/common/expression/json';
 
 /**
- * Writes a template in Jinja's syntax with these values in it, without space around.
- * @throws {ExpressionError} with line and column of what is wrong
+ * Renders a Jinja template with these values and trims the result.
+ * @throws {ExpressionError} with the line and column of the error
  */
 export function renderTemplate(
   source: string,

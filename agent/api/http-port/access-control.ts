@@ -5,16 +5,16 @@ import { parseSocketAddress } from '@/agent/config/socket-address';
 import { AppError } from '@/common/base/errors';
 
 export interface AccessControl {
-  /** Besides addresses and `localhost`, in lower case. */
+  /** Allowed host names besides IP addresses and `localhost`, in lower case. */
   readonly names: readonly string[];
   /** Undefined if the port needs no authentication. */
   readonly token: string | undefined;
 }
 
 /**
- * A page of another site can have its name resolve to this machine (DNS rebinding), but cannot change
- * the `Host` that the browser sends. That is looked at first: no such page gets to ask for the token.
- * @throws {AppError} FORBIDDEN for a foreign name; UNAUTHENTICATED without the token
+ * Another site can make its name resolve to this host (DNS rebinding), but cannot change the `Host`
+ * header. `Host` is checked first, so such a page cannot trigger a token prompt.
+ * @throws {AppError} FORBIDDEN for an unknown host name; UNAUTHENTICATED without the token
  */
 export function admit({ names, token }: AccessControl, headers: IncomingHttpHeaders): void {
   const name = parseSocketAddress(headers.host ?? '')?.host.toLowerCase() ?? '';

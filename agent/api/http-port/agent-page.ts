@@ -18,13 +18,13 @@ const COMMANDS = [
   ['opsbro dashboards list', 'More charts'],
 ] as const;
 
-/** What the address says: `?range=day&paused`. */
+/** The query parameters: `?range=day&paused`. */
 interface View {
   readonly range: Range;
   readonly isPaused: boolean;
 }
 
-/** One document, without a script and without anything from elsewhere. */
+/** A single document without scripts or external resources. */
 export function pageRoute(clock: Clock): Route {
   const drawn = new Map<Range, { readonly atMs: number; readonly figures: Markup }>();
   return {
@@ -69,7 +69,7 @@ ${serverLine(uplink, nowMs)}
 </main></html>\n`;
 }
 
-/** Relative, so that it holds below any path of a proxy. */
+/** Relative, so that it works under any proxy path. */
 function linkTo({ range, isPaused }: View): string {
   return `?range=${range.name}${isPaused ? '&paused' : ''}`;
 }

@@ -16,10 +16,10 @@ import { pageRoute } from './agent-page';
 import { PAGE_STYLE } from './page-style';
 import { type PortSecrets, readPortSecrets } from './port-secrets';
 
-/** Left alone, Node looks for callers that are late every half minute. */
+/** By default, Node checks for timed-out connections only every 30 seconds. */
 const LIMITS = { ...CALL_LIMITS, connectionsCheckingInterval: 2_000 };
 const CONNECTIONS_MAX = 64;
-/** Without a byte in either direction, as of a caller that does not read its answer. */
+/** Idle timeout in both directions, such as for a client that does not read its response. */
 const SILENCE_MS_MAX = 30_000;
 
 const STYLE_HASH = createHash('sha256').update(PAGE_STYLE).digest('base64');
@@ -41,8 +41,9 @@ export interface HttpPortDeps {
 }
 
 /**
- * The agent's page and its metrics on TCP, for reading alone.
- * @returns undefined where it cannot or may not listen: the log says why, and the agent goes on
+ * Serves the agent's page and metrics read-only over TCP.
+ * @returns undefined if listening fails or is not allowed; the reason is logged and the agent
+ *   continues
  */
 export async function openHttpPort(deps: HttpPortDeps): Promise<{ close(): void } | undefined> {
   const { choice, log } = deps;
@@ -74,7 +75,8 @@ async function boundedServer(tls: PortSecrets['tls'], listen: RequestListener): 
 }
 
 function listener({ api, clock, log }: HttpPortDeps, gate: AccessControl): RequestListener {
-  // All that can be reached. The method says nothing: the original leaves its cluster on a GET.
+  // An explicit allowlist. GET does not imply read-only: the original OpsBro leaves its cluster on
+  // a GET.
   const routes: readonly Route[] = [pageRoute(clock), ...READING_METRIC_ROUTES, HTTP_SD_ROUTE];
   let turn: Promise<unknown> = Promise.resolve();
 

@@ -1,13 +1,13 @@
 import { escapeHtml } from '@/common/expression/jinja/filters/text-filters';
 
-/** What may stand in a page as it is. */
+/** HTML that is safe to insert unescaped. */
 export interface Markup {
   readonly html: string;
 }
 
 type Part = string | number | Markup | readonly Markup[];
 
-/** Every text that is put in is escaped, so that none can be forgotten. */
+/** Escapes every interpolated string automatically. */
 export function html(fixed: TemplateStringsArray, ...parts: readonly Part[]): Markup {
   return { html: String.raw({ raw: fixed }, ...parts.map(written)) };
 }

@@ -17,7 +17,7 @@ export type Range = (typeof RANGES)[number];
 interface Panel {
   readonly title: string;
   readonly unit: Unit;
-  /** Graphite's targets by the names of their lines; the first word is this node. */
+  /** Graphite targets by line name. The first path segment is this node. */
   readonly lines: Readonly<Record<string, string>>;
 }
 
@@ -64,7 +64,7 @@ const PANELS: readonly Panel[] = [
   },
 ];
 
-/** Of the drawing, which the page stretches; words stand beside it, and keep their size. */
+/** The drawing is stretched by the page. Labels are outside it and keep their size. */
 const WIDTH = 360;
 const HEIGHT = 100;
 const POINTS_MAX = 180;
@@ -81,7 +81,7 @@ interface Span {
   readonly fromSeconds: number;
 }
 
-/** From the agent's own store; where it has none, why. */
+/** Charts from the local sample store, or the reason why there is none. */
 export async function charts(api: LocalApi, range: Range, nowMs: number): Promise<Markup> {
   const span = { range, fromSeconds: Math.floor(nowMs / 1_000) - range.seconds };
   try {
@@ -129,14 +129,14 @@ function valuesOf({ datapoints }: Line): number[] {
   return datapoints.flatMap(([value]) => value ?? []);
 }
 
-/** The next round number: of bytes a power of two. */
+/** Rounds up to a round number, or to a power of two for bytes. */
 function topOf(greatest: number, unit: Unit): number {
   if (unit === 'bytes/s') return 2 ** Math.ceil(Math.log2(Math.max(greatest, 1_024)));
   const power = 10 ** Math.floor(Math.log10(Math.max(greatest, 1)));
   return power * ([1, 2, 5].find((each) => each * power >= greatest) ?? 10);
 }
 
-/** Gaps are gaps, and a value alone between two is a dot. */
+/** Gaps break the line, and an isolated value is drawn as a dot. */
 function pathOf(points: readonly Point[], top: number, { range, fromSeconds }: Span): string {
   const parts = points.map(([value, seconds], at) => {
     if (value === null) return '';

@@ -4,7 +4,7 @@ import type { MemberState } from '@/common/fleet/member';
 import type { LocalApi } from '../local/local-api';
 import { html, type Markup } from './markup';
 
-/** A cluster may have thousands of members; those that matter stand first. */
+/** A cluster may have thousands of members. The most relevant are listed first. */
 const ROWS_MAX = 100;
 const DETAIL_LENGTH_MAX = 300;
 

@@ -1,4 +1,7 @@
-/** The colours are the dashboard's (app/globals.css). The content policy names this text by its hash. */
+/**
+ * The colours match the dashboard (app/globals.css). The Content Security Policy allows this text
+ * by its hash.
+ */
 export const PAGE_STYLE = `
 :root {
   color-scheme: light dark;

@@ -3,7 +3,7 @@ import { isLoopback } from '@/agent/cluster/transport/socket-address';
 import type { HttpChoice } from '@/agent/config/http-settings';
 import { AppError, messageOf } from '@/common/base/errors';
 
-/** Tries are not counted, so it has to be beyond guessing. */
+/** Attempts are not rate-limited, so the token must be unguessable. */
 const TOKEN = /^[!-~]{20,512}$/;
 
 type PortSettings = Pick<HttpChoice, 'address' | 'tokenFile' | 'certificateFile' | 'keyFile'>;
@@ -13,7 +13,10 @@ export interface PortSecrets {
   readonly tls: { readonly cert: string; readonly key: string } | undefined;
 }
 
-/** @throws {AppError} INVALID for a file that is of no use, and for too little beyond loopback */
+/**
+ * @throws {AppError} INVALID for an unusable file, or insufficient protection on a non-loopback
+ *   address
+ */
 export function readPortSecrets(choice: PortSettings, section = 'http'): PortSecrets {
   const token = read(choice, section, 'tokenFile')?.trim();
   const cert = read(choice, section, 'certificateFile');

@@ -14,8 +14,8 @@ const told = z.strictObject({
 const heartbeat = told.pick({ output: true });
 
 /**
- * Checks, in this project's form below `/v1` and with the paths and names of the original; what its
- * specification has below `/agent` is below `/monitoring` in its code, and both are answered.
+ * Check routes: native under `/v1`, and compatible with the original OpsBro. Its specification uses
+ * `/agent` where its code uses `/monitoring`, so both are served.
  */
 export const CHECK_ROUTES: readonly Route[] = [
   { method: 'GET', path: /^\/v1\/checks$/, answer: (api) => api.checks() },
@@ -99,7 +99,7 @@ function originalState(api: LocalApi) {
   return { checks: originalChecks(api.checks()), services: originalServices(api) };
 }
 
-/** The original reads those of other nodes from the store that they share; the server has them here. */
+/** The original reads other nodes' checks from the shared store; here the server holds them. */
 function stateOf(api: LocalApi, asked: string) {
   const { nodeId, name, hostname, uplink } = api.info();
   if ([nodeId, name, hostname].includes(asked)) return originalState(api);
@@ -116,7 +116,7 @@ function stateOf(api: LocalApi, asked: string) {
   );
 }
 
-/** The original has no number for what it does not know. */
+/** The original has no ID for states that it lacks. */
 const STATE_IDS: Record<CheckState, number> = {
   ok: 0,
   warning: 1,
@@ -144,7 +144,7 @@ function originalCheck(report: CheckReport) {
   };
 }
 
-/** Changes of state by second, oldest first. */
+/** State changes grouped by second, oldest first. */
 function originalHistory(entries: readonly CheckHistoryEntry[]) {
   const bySecond = new Map<number, object[]>();
   for (const entry of entries) {

@@ -9,7 +9,7 @@ import type {
 import type { ClusterEvent, MemberChange, MemberView } from '@/common/fleet/member';
 import type { CallAgent } from './local-client';
 
-/** The cluster of the agent that answers on a socket. Every call throws {AppError}. */
+/** Cluster operations over the agent's socket. Every call may throw {AppError}. */
 export interface ClusterClient {
   cluster(): Promise<ClusterStatus>;
   members(): Promise<readonly MemberView[]>;

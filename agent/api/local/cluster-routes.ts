@@ -11,7 +11,7 @@ const telling = z.strictObject({ type: z.string(), payload: z.string().default('
 const detecting = z.strictObject({ timeoutMs: z.number().min(100).max(60_000).default(5_000) });
 const zoning = z.strictObject({ zone: z.string().max(200) });
 
-/** The cluster, in this project's form. */
+/** Native cluster routes. */
 export const CLUSTER_ROUTES: readonly Route[] = [
   { method: 'GET', path: /^\/v1\/cluster$/, answer: (api) => api.cluster() },
   { method: 'GET', path: /^\/v1\/members$/, answer: (api) => api.members() },

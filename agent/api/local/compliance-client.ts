@@ -1,7 +1,7 @@
 import type { ComplianceReport, PlannedRule } from '@/common/compliance/compliance';
 import type { CallAgent, Remote } from './local-client';
 
-/** The rules of the agent that answers on a socket. Every call throws {AppError}. */
+/** Compliance operations over the agent's socket. Every call may throw {AppError}. */
 export interface ComplianceClient
   extends Remote<'compliance' | 'complianceHistory' | 'generators' | 'generatorHistory'>,
     Remote<'planRules' | 'appliedChange' | 'undoChange' | 'pauseChanges'> {
@@ -9,7 +9,7 @@ export interface ComplianceClient
   runRules(name: string, timeoutMs?: number): Promise<ComplianceReport>;
 }
 
-/** Package managers take their time. */
+/** Package managers can be slow. */
 const RUN_MS_MAX = 900_000;
 
 export function createComplianceClient(call: CallAgent): ComplianceClient {

@@ -11,7 +11,7 @@ import {
 import { findReport } from '@/common/compliance/find-report';
 import type { Route } from './local-routes';
 
-/** Rules, in this project's form below `/v1` and with the paths and names of the original. */
+/** Compliance routes: native under `/v1`, and compatible with the original OpsBro. */
 export const COMPLIANCE_ROUTES: readonly Route[] = [
   { method: 'GET', path: /^\/v1\/compliance$/, answer: (api) => api.compliance() },
   { method: 'GET', path: /^\/v1\/history\/compliance$/, answer: (api) => api.complianceHistory() },
@@ -131,7 +131,7 @@ function originalRule({ name, type, state, differences, reason }: RuleResult, of
   };
 }
 
-/** Changes by second, oldest first. */
+/** Changes grouped by second, oldest first. */
 function originalHistory(events: readonly RuleEvent[]) {
   const bySecond = new Map<number, object[]>();
   for (const { rules, rule, atMs, from, to, text } of events) {

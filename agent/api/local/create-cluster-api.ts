@@ -23,7 +23,7 @@ export interface ClusterApiParts {
   readonly resolve: Resolve;
 }
 
-/** What the agent answers of its cluster on its socket. */
+/** The cluster operations of the local API. */
 export function createClusterApi({ cluster, nodeId, keys, resolve }: ClusterApiParts): ClusterApi {
   const gossip = () => cluster.demand().gossip;
   return {
@@ -143,7 +143,7 @@ function pingAnswer({ card, state, roundTripMs }: MemberView, answer: Pinged): P
   return { id, name, state, answered, roundTripMs, reason: answer.reason };
 }
 
-/** The first ping delivers the order. A member that responds to a later one has ignored it. */
+/** The first ping delivers the eviction. A member that responds to a later one has ignored it. */
 async function confirmEviction(gossip: Gossip, { id, name }: MemberView['card']): Promise<void> {
   const responds = () => new Promise<boolean>((done) => gossip.pingEvicted(id, done));
   await responds();

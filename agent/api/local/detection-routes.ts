@@ -5,7 +5,7 @@ import type { Route } from './local-routes';
 
 const run = (api: LocalApi, name: string) => api.runDetectors(name === '' ? undefined : name);
 
-/** Detectors and groups, in this project's form below `/v1` and with the paths of the original. */
+/** Detector and group routes: native under `/v1`, and compatible with the original OpsBro. */
 export const DETECTION_ROUTES: readonly Route[] = [
   { method: 'GET', path: /^\/v1\/detectors$/, answer: (api) => api.detectors() },
   { method: 'POST', path: /^\/v1\/detectors\/run$/, answer: run },
@@ -84,7 +84,7 @@ function originalRuns(runs: readonly DetectorRun[]) {
   );
 }
 
-/** Changes by second, oldest first. */
+/** Changes grouped by second, oldest first. */
 function originalHistory(changes: readonly GroupChange[], api: LocalApi) {
   const { nodeId: uuid, hostname, name } = api.info();
   const bySecond = new Map<number, object[]>();

@@ -33,7 +33,7 @@ export interface DockerStatus {
   readonly containers: readonly Container[];
   /** Null if the Docker API does not allow listing them. */
   readonly images: Facts['image_list'] | null;
-  /** What exceeds the pack's limits. */
+  /** Items omitted because of the pack's limits. */
   readonly omitted: readonly string[];
 }
 

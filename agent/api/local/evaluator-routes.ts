@@ -10,7 +10,7 @@ const asked = z.strictObject({
   pack: z.string().max(64).optional(),
 });
 
-/** @throws {AppError} INVALID for another body, or a text that is no expression */
+/** @throws {AppError} INVALID for a malformed body or expression */
 export function evaluateRequest(api: LocalApi, body: string): Promise<Explanation> {
   const form = asked.safeParse(parsed(body));
   if (form.success) return api.evaluate(form.data.expression, form.data.pack);
@@ -20,13 +20,13 @@ export function evaluateRequest(api: LocalApi, body: string): Promise<Explanatio
   );
 }
 
-/** The original's way: a form with `expr` in base64, answered by the value alone. */
+/** The original's format: a form with a base64 `expr`. The response is the bare value. */
 export async function evaluateForm(api: LocalApi, body: string): Promise<Json> {
   const encoded = new URLSearchParams(body).get('expr');
   if (encoded === null || !/^[A-Za-z0-9+/_ -]*={0,2}$/.test(encoded)) {
     throw new AppError('INVALID', 'Expected a form with expr, the expression in base64.');
   }
-  // A + that nobody escaped arrives as a space.
+  // An unescaped + is decoded as a space.
   const text = Buffer.from(encoded.replaceAll(' ', '+'), 'base64').toString('utf8');
   const { outcome } = await api.evaluate(text);
   if (outcome.is === 'value') return outcome.value;
@@ -34,7 +34,7 @@ export async function evaluateForm(api: LocalApi, body: string): Promise<Json> {
   throw new AppError('INVALID', outcome.is === 'missing' ? `missing: ${outcome.reason}` : reason);
 }
 
-/** The functions in the form of the original. */
+/** The function list in the original's format. */
 export function originalList(api: LocalApi) {
   return api.functions().map(({ name, summary, group, parameters }) => ({
     name,

@@ -29,7 +29,7 @@ export async function readCall(request: IncomingMessage): Promise<LocalCall> {
   return { method: request.method ?? 'GET', pathname, query: new URLSearchParams(query), body };
 }
 
-/** Read to its end, within bounds, whether the call wants one or not. */
+/** Always drains the body, up to the limit, even if the route ignores it. */
 async function readBody(request: IncomingMessage): Promise<string> {
   const pieces: Buffer[] = [];
   let sizeBytes = 0;
@@ -64,10 +64,10 @@ export function refuse(response: ServerResponse, error: unknown, log: Log): void
   });
 }
 
-/** How an error is answered. */
+/** An error response. */
 export interface LocalError {
   readonly error: { readonly code: string; readonly message: string };
 }
 
-/** Whatever the caller sends is read up to here and no further. */
+/** Maximum request body size. */
 const BODY_BYTES_MAX = 65_536;

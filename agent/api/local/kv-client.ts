@@ -2,7 +2,7 @@ import type { WriteOptions } from '@/agent/cluster/kv/kv-store';
 import type { KvRecord } from '@/common/fleet/kv';
 import type { CallAgent } from './local-client';
 
-/** The key-value store of the zone, as commands see it. Every call throws {AppError}. */
+/** The CLI's client for the zone's key-value store. Every call may throw {AppError}. */
 export interface KvClient {
   get(key: string): Promise<KvRecord>;
   list(prefix: string): Promise<readonly KvRecord[]>;

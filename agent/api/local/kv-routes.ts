@@ -5,7 +5,7 @@ import type { Route } from './local-routes';
 
 const TTL_SECONDS_MAX = 10 * 365 * 86_400;
 
-/** The key-value store, below `/v1` in this project's form and with the paths of the original. */
+/** Key-value routes: native under `/v1`, and compatible with the original OpsBro. */
 export const KV_ROUTES: readonly Route[] = [
   {
     method: 'GET',

@@ -30,13 +30,13 @@ export interface LocalApiParts {
   };
   readonly packs: PackStore;
   readonly places: readonly PackLocation[];
-  /** As the agent was started with. */
+  /** The settings at startup. */
   readonly settings: readonly EffectiveSetting[];
   readonly gossip: Pick<GossipSeams, 'keys' | 'resolve'>;
   readonly logTap: LogTap;
   readonly stop: () => void;
   readonly configPath: string;
-  /** Asks the server, with the rights of this node. */
+  /** Queries the server with this node's permissions. */
   readonly askAlerts: (request: NodeAlertRequest) => Promise<unknown>;
   readonly metrics: () => Promise<MetricApi>;
 }
@@ -99,7 +99,7 @@ export function createLocalApi(parts: LocalApiParts) {
   };
 }
 
-/** Groups may be changed while the agent runs, and nothing else. */
+/** Groups are the only setting that can change at runtime. */
 function withCurrentGroups(setting: EffectiveSetting, groups: NodeGroups): EffectiveSetting {
   if (setting.parameter !== 'groups') return setting;
   const configured = groups.configured();

@@ -20,7 +20,7 @@ export type Remote<Names extends keyof LocalApi> = {
   ) => Promise<Awaited<ReturnType<LocalApi[Name]>>>;
 };
 
-/** The agent that answers on a socket, as commands see it. Every call throws {AppError}. */
+/** The CLI's client for the agent's socket. Every call may throw {AppError}. */
 export interface LocalClient
   extends ClusterClient,
     ComplianceClient,
@@ -35,14 +35,17 @@ export interface LocalClient
   kv: KvClient;
   modules: ModuleClient;
   askAlerts<Answer>(request: NodeAlertRequest): Promise<Answer>;
-  /** Who listens: `the agent with pid 12`. `undefined` when nobody does. Never throws. */
+  /**
+   * Describes the listener, such as `the agent with pid 12`; `undefined` if there is none. Never
+   * throws.
+   */
   holder(): Promise<string | undefined>;
 }
 
 const ANSWER_MS_MAX = 5_000;
-/** A collector may take its own time-out, which a pack sets. */
+/** A collector may run until the timeout set by its pack. */
 const RUN_MS_MAX = 120_000;
-/** Questions to the machine have thirty seconds together. */
+/** An expression's host queries share a 30-second timeout. */
 const EVALUATE_MS_MAX = 40_000;
 const ANSWER_BYTES_MAX = 16_000_000;
 
@@ -115,7 +118,7 @@ export function createLocalClient(socketPath: string): LocalClient {
   };
 }
 
-/** One question to the agent of a socket. */
+/** Sends one request to the agent's socket. */
 export type CallAgent = <Answer>(given: Omit<Call, 'socketPath'>) => Promise<Answer>;
 
 interface Call {
@@ -183,7 +186,7 @@ function unreachable({ socketPath }: Pick<Call, 'socketPath'>, error: NodeJS.Err
   });
 }
 
-/** There is no socket, or the process that made it is gone. */
+/** The socket is missing, or its process has exited. */
 export function isNotRunning(error: unknown): boolean {
   const cause = AppError.is(error) ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
   return cause?.code === 'ENOENT' || cause?.code === 'ENOTDIR' || cause?.code === 'ECONNREFUSED';

@@ -20,7 +20,7 @@ import { routeIndex } from './route-index';
 export interface Route {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   readonly path: RegExp;
-  /** @param name what the path names, decoded */
+  /** @param name the decoded path parameter */
   readonly answer: (api: LocalApi, name: string, body: string, query: URLSearchParams) => unknown;
 }
 
@@ -102,7 +102,7 @@ export interface LocalCall {
   readonly body: string;
 }
 
-/** @throws {AppError} NOT_FOUND for a path or a method that does not exist; and what the API throws. */
+/** @throws {AppError} NOT_FOUND for an unknown path or method, or any API error */
 export async function respond(api: LocalApi, call: LocalCall): Promise<unknown> {
   const { method, pathname } = call;
   const samePath = ROUTES.filter((route) => route.path.test(pathname));
@@ -122,7 +122,7 @@ export async function respond(api: LocalApi, call: LocalCall): Promise<unknown> 
   return respondBy(route, api, call);
 }
 
-/** @throws {AppError} INVALID for a name that is not well encoded; and what the API throws. */
+/** @throws {AppError} INVALID for a badly encoded name, or any API error */
 export function respondBy(route: Route, api: LocalApi, { pathname, query, body }: LocalCall) {
   const [, name = ''] = route.path.exec(pathname) ?? [];
   return route.answer(api, decode(name), body, query);

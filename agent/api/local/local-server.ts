@@ -13,7 +13,7 @@ import { claimPipe, type PipeClaim } from './windows-pipe';
 export interface LocalServer {
   /** Starts serving. Until then, requests get a response that the agent is starting. */
   serve(api: LocalApi): void;
-  /** Ends what is going on and removes the socket. */
+  /** Closes open connections and removes the socket. */
   close(): Promise<void>;
 }
 

@@ -7,22 +7,22 @@ export interface RenderedSeries {
   readonly datapoints: readonly (readonly [value: number | null, atSeconds: number])[];
 }
 
-/** Times in Graphite's words, such as `-1h`. */
+/** Times in Graphite syntax, such as `-1h`. */
 export interface TimeRange {
   readonly from: string;
   readonly until: string;
 }
 
-/** The samples that an agent keeps, as commands see them. Every call throws {AppError}. */
+/** The CLI's client for the agent's stored samples. Every call may throw {AppError}. */
 export interface MetricClient {
   list(start: string): Promise<readonly LocalMetric[]>;
   dump(name: string, range: TimeRange): Promise<MetricDump>;
-  /** @returns its name among the metrics of the node */
+  /** @returns the metric's name on the node */
   put(name: string, value: number, atMs: number | undefined): Promise<string>;
   render(targets: readonly string[], range: TimeRange, points: number): Promise<RenderedSeries[]>;
 }
 
-/** A year of many series takes a while to be read. */
+/** Reading a year of many series is slow. */
 const READ_MS_MAX = 30_000;
 
 export function createMetricClient(call: CallAgent): MetricClient {

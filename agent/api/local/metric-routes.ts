@@ -36,7 +36,7 @@ export const READING_METRIC_ROUTES: readonly Route[] = [
   ]),
 ];
 
-/** The samples of this node: for other programs, and below `/v1` in this project's form. */
+/** Metric routes: third-party formats, and native under `/v1`. */
 export const METRIC_ROUTES: readonly Route[] = [
   ...READING_METRIC_ROUTES,
   {
@@ -57,7 +57,7 @@ export const METRIC_ROUTES: readonly Route[] = [
   },
 ];
 
-/** What each collector gave last. */
+/** The latest result of each collector. */
 function newest(api: LocalApi) {
   return api.collectors().flatMap(({ collector }) => api.collector(collector).data?.samples ?? []);
 }
@@ -84,7 +84,7 @@ async function prometheus(api: LocalApi, path: string, body: string, query: URLS
   }
 }
 
-/** Grafana sends what does not fit into an address as a form. */
+/** Grafana sends queries that are too long for a URL as a form. */
 function withForm(query: URLSearchParams, body: string): URLSearchParams {
   return new URLSearchParams([...query, ...new URLSearchParams(body)]);
 }

@@ -5,7 +5,7 @@ import { type ClusterEvent, type MemberChange, zoneName } from '@/common/fleet/m
 import type { LocalApi } from './local-api';
 import type { Route } from './local-routes';
 
-/** The cluster with the paths, names and shapes of the original. */
+/** Cluster routes compatible with the original OpsBro. */
 export const ORIGINAL_CLUSTER_ROUTES: readonly Route[] = [
   { method: 'GET', path: /^\/agent\/members$/, answer: originalNodes },
   {
@@ -79,7 +79,7 @@ function originalNodes(api: LocalApi) {
   return Object.fromEntries(api.members().map((member) => [member.card.id, originalNode(member)]));
 }
 
-/** What is pushed is signed by nobody and is not read: lists are merged on the gossip port alone. */
+/** The pushed list is unsigned and ignored. Member lists are merged only on the gossip port. */
 function pull(api: LocalApi) {
   const events = api.clusterEvents().map((event) => [event.id, originalEvent(event)]);
   return {
@@ -90,7 +90,7 @@ function pull(api: LocalApi) {
   };
 }
 
-/** Another than itself takes the zone's master key, which is never sent to an agent. */
+/** Evicting another member requires the zone's master key, which is never sent to an agent. */
 async function leave(api: LocalApi, name: string): Promise<null> {
   const { id } = api.member(name).card;
   if (id !== api.cluster().id) {
@@ -133,7 +133,7 @@ function secondsOf(text: string | null): number {
   throw new AppError('INVALID', `timeout: expected seconds up to ${SECONDS_MAX}.`);
 }
 
-/** What a change made of what; those that changed no state are not in it. */
+/** The state transition of each change. Changes without one are omitted. */
 const STATES_OF: Partial<Record<MemberChange['change'], readonly [string, string]>> = {
   joined: ['unknown', 'alive'],
   suspected: ['alive', 'suspect'],
@@ -143,7 +143,7 @@ const STATES_OF: Partial<Record<MemberChange['change'], readonly [string, string
   left: ['alive', 'leave'],
 };
 
-/** Changes by second, oldest first. */
+/** Changes grouped by second, oldest first. */
 function originalHistory(changes: readonly MemberChange[]) {
   const bySecond = new Map<number, object[]>();
   for (const each of changes) {

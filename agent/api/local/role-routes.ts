@@ -3,7 +3,7 @@ import type { RoleDescriptor } from '@/common/monitoring/role';
 import type { LocalApi } from './local-api';
 import type { Route } from './local-routes';
 
-/** Roles, in this project's form below `/v1` and as services with the paths of the original. */
+/** Role routes: native under `/v1`, and as services of the original OpsBro. */
 export const ROLE_ROUTES: readonly Route[] = [
   { method: 'GET', path: /^\/v1\/roles$/, answer: (api) => api.roles() },
   { method: 'GET', path: /^\/v1\/roles\/([^/]+)$/, answer: (api, name) => api.role(name) },
@@ -58,16 +58,16 @@ function parsed(body: string): unknown {
   }
 }
 
-/** All of them by name. */
+/** All services by name. */
 export function originalServices(api: LocalApi) {
   const { name } = api.info();
   return Object.fromEntries(api.roles().map((card) => [card.id, originalService(card, name)]));
 }
 
-/** The numbers that the original's services share with its checks. */
+/** The original uses the same state IDs for services and checks. */
 const STATE_IDS = { passing: 0, failing: 2, unknown: 3 } as const;
 
-/** This agent knows of no member but itself. */
+/** Lists only this agent as a member. */
 function originalService(
   { id, pack, level, summary, group, health, reason }: RoleDescriptor,
   node: string,

@@ -2,12 +2,15 @@ import { join } from 'node:path';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 
-/** `sun_path` of unix(7) without its final zero; other systems have less room than Linux. */
+/**
+ * The size of `sun_path` in unix(7), excluding the NUL. It is smaller on other systems than on
+ * Linux.
+ */
 const PATH_BYTES_MAX = process.platform === 'linux' ? 107 : 103;
 
 /**
- * Where the agent of a data directory answers.
- * @throws {AppError} INVALID when the path is longer than a socket's may be.
+ * The agent's socket path for a data directory.
+ * @throws {AppError} INVALID if the path is too long for a socket
  */
 export function socketPath(dataDirectory: string): string {
   // This file names the pipe; see windows-pipe.ts.

@@ -11,7 +11,7 @@ import { contextOfCheck } from '@/common/monitoring/evaluate-check';
 import type { PackFileChange } from '@/common/packs/pack-revision';
 
 export interface ExplainDraftDeps {
-  /** Sees what the agent knows, and nothing of the machine itself. */
+  /** Can read the agent's data, but not the host. */
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
   readonly checks: () => readonly CheckReport[];
 }
@@ -39,7 +39,7 @@ export async function explainDraft(
   const fault = faults.find((sentence) => sentence.startsWith(`${path}:`));
   if (fault !== undefined) throw new AppError('INVALID', fault);
   const { surroundings, language: plain } = evaluator;
-  // Roles look at checks; whether this is one is said by the fault, if it is not.
+  // Roles may reference checks. Validation reports such a reference in any other file.
   const language = { ...plain, roots: new Set([...plain.roots, CHECKS_ROOT]) };
   const written = expressionsIn(readYaml(path, text ?? '').value).map(
     ({ keys, text: expression }): Written => ({

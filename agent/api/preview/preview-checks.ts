@@ -9,7 +9,7 @@ import { resolveCheck } from '@/common/monitoring/evaluate-check';
 import type { PackPreview, PreviewedCheck } from '@/common/packs/pack-preview';
 
 export interface CheckPreviewDeps {
-  /** Sees what the agent knows, and nothing of the machine itself. */
+  /** Can read the agent's data, but not the host. */
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
   readonly groups: ReadonlySet<string>;
 }
@@ -24,7 +24,7 @@ interface Known {
 const ABSENT: Known = { state: 'absent', output: '', doubt: '' };
 const OUTPUT_LENGTH = 500;
 
-/** Checks of which the definition or a parameter changes, each evaluated as it is and as it would be. */
+/** Evaluates the current and draft versions of each check whose definition or parameters change. */
 export async function previewChecks(
   before: readonly Pack[],
   after: readonly Pack[],
@@ -51,7 +51,7 @@ export async function previewChecks(
 interface Defined {
   readonly pack: Pack;
   readonly file: Pack['files']['checks'][number];
-  /** All that decides what it says, but the data. */
+  /** Everything that determines the result, except the data. */
   readonly text: string;
 }
 

@@ -11,7 +11,7 @@ export interface PreviewDeps extends CheckPreviewDeps, RulePreviewDeps {
 
 const ITEMS_MAX = 500;
 
-/** What a draft would change here, on the data of this moment; nothing of it is applied. */
+/** Previews a draft's effects on current data without applying it. */
 export async function previewPacks(
   changes: readonly PackFileChange[],
   { tree, faults }: Draft,

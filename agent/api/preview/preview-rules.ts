@@ -19,7 +19,7 @@ export interface RulePreviewDeps extends Pick<PlanRulesDeps, 'machine' | 'enforc
 const DIFF_LENGTH = 8_000;
 const TEXT_LENGTH = 1_000;
 
-/** Rules and generated files that would stand otherwise, or change something else than now. */
+/** Rules and generated files whose status or planned changes would differ. */
 export async function previewRules(
   before: readonly Pack[],
   after: readonly Pack[],

@@ -5,7 +5,7 @@ import { segmentsOf } from '@/common/expression/collected-tree';
 
 type Branch = Map<string, Branch | Json>;
 
-/** What a collector found as one tree, as expressions see it: numbers and facts beside one another. */
+/** A collector's numbers and facts as one tree, as expressions see them. */
 export function treeOfCollected({
   samples,
   facts,
@@ -43,15 +43,15 @@ function isTree(value: Branch | Json | undefined): value is { readonly [key: str
 }
 
 /**
- * A recorded tree as if a collector had just found it. Each number is a sample too, since the path of a
- * series is found as it is written, whatever dots its mounts have.
+ * Converts a recorded tree to a fresh collector result. Each number is also a sample, because
+ * series paths are matched literally, even if a mount point contains dots.
  */
 export function collectedOfTree(name: string, tree: Json, atMs: number): CollectedData {
   const samples = [...numbersIn(tree, [name])].map(sampleAt);
   return { atMs, samples, facts: tree, factsJson: '' };
 }
 
-/** The places of all leaves, and of branches without any. */
+/** The paths of all leaves and empty branches. */
 export function* leavesIn(tree: Json, place: readonly string[] = []): Generator<readonly string[]> {
   if (!isTree(tree) || Object.keys(tree).length === 0) yield place;
   else for (const [key, child] of Object.entries(tree)) yield* leavesIn(child, [...place, key]);

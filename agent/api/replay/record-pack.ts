@@ -16,7 +16,7 @@ export interface RecordPackDeps {
   readonly memberships: readonly GroupMembership[];
 }
 
-/** All that a pack has to go by here at this moment, so that it can be replayed elsewhere. */
+/** Records a pack's current inputs so that they can be replayed elsewhere. */
 export function recordPack(pack: Pack, deps: RecordPackDeps): RecordedNow {
   const { collectors, memberships } = deps;
   const others = memberships.filter(({ detector }) => !detector.startsWith(`${pack.name}.`));
@@ -37,7 +37,7 @@ export function recordPack(pack: Pack, deps: RecordPackDeps): RecordedNow {
   };
 }
 
-/** Its own collectors, and all that its definitions read from. */
+/** The pack's own collectors and those that its definitions read. */
 function readBy(pack: Pack, language: Language): readonly string[] {
   const isOn = ({ enabled }: PackFile) => enabled;
   const { detectors, checks, compliance } = pack.files;

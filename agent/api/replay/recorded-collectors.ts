@@ -4,7 +4,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Json } from '@/common/base/json';
 import { collectedOfTree } from './collected-tree-json';
 
-/** How often each of them finds again what was recorded. */
+/** The interval at which the recorded data is collected again. */
 export const COLLECT_MS = 10_000;
 
 /** Collectors that return recorded data on each run. */
@@ -17,7 +17,7 @@ export class RecordedCollectors implements CollectorValues {
     this.#clock = clock;
   }
 
-  /** From now on they find this; null is nothing, and who is not named finds what it did before. */
+  /** Sets the data to return. Null means no data; unlisted collectors keep their previous data. */
   record(collected: Readonly<Record<string, Json>>): void {
     for (const [name, tree] of Object.entries(collected)) {
       this.#trees.set(name, tree);
@@ -25,7 +25,7 @@ export class RecordedCollectors implements CollectorValues {
     }
   }
 
-  /** @returns who ran */
+  /** @returns the collectors that ran */
   run(): readonly string[] {
     for (const [name, tree] of this.#trees) {
       if (tree !== null) this.#data.set(name, collectedOfTree(name, tree, this.#clock.wallMs()));
@@ -37,7 +37,7 @@ export class RecordedCollectors implements CollectorValues {
     return [...this.#trees.keys()];
   }
 
-  /** Every collector is there: this node had no data of those that were not recorded. */
+  /** Every collector exists. Those missing from the recording had no data on the node. */
   report(name: string) {
     const state = this.#data.has(name) ? ('ok' as const) : ('not-eligible' as const);
     return {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ClusterFacts, HostFacts } from '@/common/expression/host-facts';
 import { Missing } from '@/common/expression/values';
 
-/** A machine as a recording says it: its files and nothing else. */
+/** A simulated host that has only the recorded files. */
 export function recordedMachine(
   {
     platform,

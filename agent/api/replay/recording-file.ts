@@ -12,7 +12,7 @@ import {
   type ReplayedMoment,
 } from '@/common/packs/pack-recording';
 
-/** What was recorded for a pack, as its file says it. */
+/** A parsed recording file of a pack. */
 export interface RecordingFile {
   readonly path: string;
   readonly recording: PackRecording;
@@ -20,7 +20,7 @@ export interface RecordingFile {
   at(keys: readonly PropertyKey[]): string;
 }
 
-/** The recordings of a pack, of every level that has some. */
+/** A pack's recording files at all levels. */
 export function recordingPaths({ directories }: Pick<Pack, 'directories'>): readonly string[] {
   return directories.flatMap(({ path }) => {
     const folder = join(path, RECORDINGS);
@@ -40,7 +40,7 @@ function namesIn(folder: string): readonly string[] {
   }
 }
 
-/** @throws {Error} whose message begins with the place, for what is no recording */
+/** @throws {Error} for an invalid recording; the message starts with the location */
 export function readRecording(path: string): RecordingFile {
   const { value, at } = readYaml(path, readFileSync(path, 'utf8'));
   const fault = schemaError(packRecording, value, at);
@@ -48,7 +48,10 @@ export function readRecording(path: string): RecordingFile {
   return { path, recording: packRecording.parse(value), at };
 }
 
-/** Writes what came out as what has to; all else of the file stays, comments too. */
+/**
+ * Saves the actual results as the expected ones. The rest of the file, including comments, is
+ * preserved.
+ */
 export function acceptReplay(path: string, found: readonly ReplayedMoment[]): void {
   const document = parseDocument(readFileSync(path, 'utf8'));
   for (const [at, moment] of found.entries()) {

@@ -31,7 +31,7 @@ export class ReplayAlerts {
     this.#node = node;
   }
 
-  /** How its checks stand now. */
+  /** Evaluates the node's current check results. */
   look(reports: readonly CheckReport[], groups: readonly string[], wallMs: number): void {
     const node = { nodeId: this.#node, nodeName: this.#node, zone: '', groups };
     const conditions = reports.map(({ id, state, applies, sinceMs, output: text, isFlapping }) => {

@@ -21,11 +21,11 @@ import { recordedMachine } from './recorded-machine';
 import { ReplayAlerts } from './replay-alerts';
 
 export interface ReplayDeps {
-  /** With the values of parameters that the recording wants. */
+  /** With the recording's parameter values. */
   readonly pack: Pack;
   /** Functions that packs add to expressions. */
   readonly added: readonly ExpressionFunction[];
-  /** An empty directory, for what an agent keeps and for the files of the machine. */
+  /** An empty directory for agent state and the recorded host files. */
   readonly work: string;
 }
 
@@ -103,7 +103,7 @@ function openParts(
     ...{ ...common, evaluator, sink: NOWHERE },
     groups: () => groups.names(),
     store: new CheckStore(join(work, 'checks.json'), NO_LOG),
-    // What a plugin would say was not recorded, and programs of this machine know nothing of it.
+    // Plugin output is not recorded, and this host's programs cannot reproduce it.
     searchPath: '',
     onChange: () => roles.look(),
   });
@@ -120,7 +120,7 @@ function openParts(
   });
   const { compliance } = openCompliance({
     ...{ ...common, evaluator, dataDirectory: work, auditOnly: true, searchPath: '' },
-    // Rules read files, which takes real time: they run when they are asked to.
+    // Rules read files, which takes real time, so they run only on demand.
     clock: { ...timeOf(clock), after: () => () => undefined },
     root: layFiles(recording.files, join(work, 'machine')),
     onRun: onChange,
@@ -136,7 +136,7 @@ function timeOf(clock: Clock): Pick<Clock, 'nowMs' | 'wallMs'> {
   return { nowMs: () => clock.nowMs(), wallMs: () => clock.wallMs() };
 }
 
-/** Checks that run a program are not replayed: their results are no data of collectors. */
+/** Checks that run a program are not replayed, because their results are not collector data. */
 function withoutPrograms(pack: Pack): Pack {
   const checks = pack.files.checks.filter(({ document }) => !namesProgram(document));
   return { ...pack, files: { ...pack.files, checks } };

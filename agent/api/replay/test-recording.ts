@@ -20,13 +20,13 @@ export interface RecordingTools {
 }
 
 export interface TestedRecording {
-  /** What is otherwise than the recording wants it, each with its place. */
+  /** Mismatches with the recording's expectations, each with its location. */
   readonly faults: readonly string[];
   /** The status after each step; empty for an invalid recording. */
   readonly found: readonly ReplayedMoment[];
 }
 
-/** Whether a pack still makes of recorded data what it has to. */
+/** Tests whether a pack still produces the expected results from recorded data. */
 export async function testRecording(
   file: RecordingFile,
   pack: Pack,
@@ -61,7 +61,7 @@ function parameterFaults({ recording, at }: RecordingFile, { name: pack, paramet
   });
 }
 
-/** Data that no collector gives any more would keep a pack well that is not. */
+/** Recorded data that no collector still produces would let a broken pack pass. */
 function dataFaults({ recording, at }: RecordingFile, collectors: readonly PackedCollector[]) {
   const shapes = new Map(
     collectors.flatMap((each) =>

@@ -29,7 +29,7 @@ interface Reported {
 }
 
 interface Why {
-  /** Of which problem. */
+  /** Identifies the reported problem. */
   readonly problem: string;
   json: string;
 }
@@ -68,8 +68,9 @@ export class CheckReporter {
   }
 
   /**
-   * A check has run, or was found silent, or not to be for this machine.
-   * @param report as of now @param events what happened to it by that, without attempts
+   * Called when a check has run, become stale or is not applicable to this node.
+   * @param report the current status
+   * @param events the resulting events, excluding attempts
    */
   changed(report: CheckReport, events: readonly CheckHistoryEntry[]): void {
     const { id } = report;

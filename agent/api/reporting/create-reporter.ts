@@ -65,7 +65,7 @@ function rulesOf(compliance: Monitoring['compliance']) {
   });
 }
 
-/** Those in force: the loader has left out what is wrong. */
+/** The active dashboards. The loader has already dropped invalid ones. */
 function dashboardsOf({ packs }: PackTree) {
   const files = packs.flatMap((pack) => pack.files.dashboards);
   return files.filter(({ enabled }) => enabled).map(dashboardDescriptorOf);

@@ -12,7 +12,7 @@ import {
 
 type Listed = Exclude<DocumentKind, SingleKind>;
 
-/** What there is of each kind, asked for whenever it may have changed. */
+/** The source of each document kind, called whenever it may have changed. */
 export type DocumentSources = {
   readonly [Kind in Listed]: () => readonly DocumentOf<Kind>[];
 } & {
@@ -25,9 +25,9 @@ export interface DocumentReporterDeps {
   readonly log: Log;
 }
 
-/** Texts are cut to this, one after the other, until a document is short enough. */
+/** Text length limits, tried in turn until the document fits. */
 const TEXT_LENGTHS = [4_000, 1_000, 250, 60];
-/** Never cut: waivers and links find things by them. */
+/** Never truncated, because waivers and links refer to them. */
 const NAMES = ['id', 'name'];
 
 /** Reports each configuration document when it changes. */
@@ -44,7 +44,7 @@ export class DocumentReporter {
     this.#reported.clear();
   }
 
-  /** Something of this kind may have changed. */
+  /** Reports any changes to documents of this kind. */
   tell(kind: DocumentKind): void {
     if (isSingle(kind)) {
       this.#reportOne(kind, '', this.#deps.sources[kind]());

@@ -1,16 +1,16 @@
 import type { ExplainedNode, Outcome } from '@/common/expression/explain';
 import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 
-/** As `CheckStanding.explanationJson` bounds it. */
+/** The limit of `ReportedCheckStatus.explanationJson`. */
 const LENGTH_MAX = 16_384;
 
 /** Depths to try in turn until an explanation fits. */
 const DEPTHS = [Number.POSITIVE_INFINITY, 4, 2, 1, 0];
 
 /**
- * The parts of an explanation as JSON that fits. What is too long loses its values first, as they
- * are shown cut beside; then what lies deepest; it is never cut within.
- * @returns `''` when nothing of it fits, or when there are none
+ * Serialises an explanation within the size limit. Values are dropped first, since their truncated
+ * text is also included, then the deepest levels. The JSON itself is never truncated.
+ * @returns `''` if nothing fits or there are no parts
  */
 export function explanationJson(parts: readonly CheckExplanationPart[]): string {
   if (parts.length === 0) return '';

@@ -14,7 +14,7 @@ import {
 import { RESPONSE_LENGTH_MAX } from '@/common/protocol/agent-request';
 import { DOCUMENT_LENGTH_MAX } from '@/common/protocol/node-document';
 
-/** Characters, with room for the rest of the document or the answer. */
+/** In characters. Leaves room for the rest of the document or response. */
 const GONE_LENGTH_MAX = DOCUMENT_LENGTH_MAX / 2;
 const SUSPICIONS_MAX = 4;
 const REPORTED_HELPERS_MAX = 4;
@@ -45,7 +45,7 @@ export function membershipDocument(membership: Membership | undefined): Reported
   };
 }
 
-/** Whom this agent reached itself since then, the last first. */
+/** The members that this agent reached directly since the given time, most recent first. */
 export function roundTripsDocument(
   membership: Membership | undefined,
   sinceWallMs: number,
@@ -59,7 +59,7 @@ export function roundTripsDocument(
   return { ms: Object.fromEntries(reported.slice(0, ROUND_TRIPS_REPORTED_MAX)) };
 }
 
-/** Its list, for who asks: where it is too long, those that are alive are left out first. */
+/** The member list for a request. If it is too long, live members are omitted first. */
 export function membersSeenBy(membership: Membership): MembersSeen {
   const members = membership.members();
   const isAlive = ({ state }: MemberView) => Number(state === 'alive');
@@ -72,7 +72,7 @@ export function membersSeenBy(membership: Membership): MembersSeen {
   };
 }
 
-/** The first of them, as many as fit as JSON. */
+/** The longest prefix that fits as JSON. */
 function fitting<Item>(items: readonly Item[], lengthMax: number): Item[] {
   let length = 0;
   const end = items.findIndex((item) => {

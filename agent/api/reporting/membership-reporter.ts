@@ -14,7 +14,7 @@ export interface MembershipReporterDeps {
     readonly membership: Pick<Membership, 'find'> | undefined;
   };
   readonly sink: SectionSink<'memberChanges'>;
-  /** A document may be another now. */
+  /** Signals that a document may have changed. */
   readonly changed: (kind: SingleKind) => void;
 }
 
@@ -26,7 +26,10 @@ const ARRIVALS: readonly MemberChange['change'][] = ['joined', 'returned', 'refu
 /** Reports cluster changes immediately and round-trip times every minute. */
 export class MembershipReporter {
   readonly #deps: MembershipReporterDeps;
-  /** Who came within the last minute and was not reached yet: by id, when by the wall clock. */
+  /**
+   * Wall-clock arrival time, by ID, of members that joined in the last minute and have not been
+   * reached.
+   */
   readonly #arrivedMs = new Map<string, number>();
   #cancels: Cancel[] = [];
 

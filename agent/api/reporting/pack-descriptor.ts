@@ -3,7 +3,7 @@ import { PACK_FILE_KINDS } from '@/common/base/pack';
 import type { PackDescriptor, ReportedPackErrors } from '@/common/base/pack-descriptor';
 import { redactValue } from '@/common/base/redact';
 
-/** As the schemas of `common/base/pack-descriptor.ts` bound them. */
+/** The limits of the schemas in `common/base/pack-descriptor.ts`. */
 const LIMITS = {
   directories: 16,
   parameters: 200,
@@ -60,7 +60,7 @@ function reportedParameter({ name, definition, value, level, place, hides }: Pac
   };
 }
 
-/** A text as it is; the rest as JSON, which YAML understands. */
+/** Strings are unchanged; other values become JSON, which is valid YAML. */
 function yamlText(value: unknown): string {
   return typeof value === 'string' && value !== '' ? value : JSON.stringify(value);
 }
@@ -81,7 +81,7 @@ function filesOf(pack: Pack): PackDescriptor['files'] {
   ].map((file) => ({ ...file, name: cut(file.name, 200), path: cut(file.path, 4_096) }));
 }
 
-/** What is cut says so. */
+/** Marks the text if it is truncated. */
 function cut(text: string, lengthMax: number): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
 }

@@ -19,7 +19,7 @@ export interface ReporterDeps {
 /** Minimum interval between full reports, in case the server keeps rejecting them. */
 const ALL_EVERY_MS = 60_000;
 const SOON_MS = 200;
-/** Where one change follows another, documents are written no more often than this. */
+/** Minimum interval between document updates during a burst of changes. */
 const APART_MS = 2_000;
 
 /** Reports checks, groups and packs to the server: a full snapshot, then changes. */
@@ -69,7 +69,7 @@ export class Reporter {
     this.#cancelSoon = clock.after(Math.max(SOON_MS, restMs), () => this.#reportDirty());
   }
 
-  /** Other packs are in force, and with them other checks. */
+  /** Called when the active packs, and thus the checks, have changed. */
   packsChanged(): void {
     for (const kind of DOCUMENT_KINDS) this.#documents.tell(kind);
     this.#checks.look();

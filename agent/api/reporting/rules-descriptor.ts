@@ -31,7 +31,7 @@ export function rulesDescriptorOf(
   });
 }
 
-/** Of a file that is too large for a document each `why` goes, then evidence. */
+/** If the descriptor is too large for a document, drops each `why`, then the evidence. */
 function fitting(card: RulesDescriptor): RulesDescriptor {
   let reported = card;
   for (const count of [REPORTED_DIFFERENCES_MAX, 1, 0]) {
@@ -43,7 +43,7 @@ function fitting(card: RulesDescriptor): RulesDescriptor {
 
 function shortened({ title, ...rule }: ReportedRule, count: number): ReportedRule {
   const differences = rule.differences.slice(0, count);
-  // Without any evidence it would read as one that is kept.
+  // Without any evidence, the rule would look compliant.
   const isBare = count === 0 && rule.differences.length > 0 && rule.reason === '';
   return {
     ...rule,

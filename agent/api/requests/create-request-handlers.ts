@@ -31,7 +31,7 @@ export interface CreateRequestHandlersDeps {
   readonly host?: ProbeHost;
   /** With the restricted evaluator. */
   readonly operations: Operations;
-  /** Only where packs come from a server. */
+  /** Set only if packs come from a server. */
   readonly withDraft?: WithDraft | undefined;
   /** `undefined` while it does not gossip. */
   readonly membership?: (() => Membership | undefined) | undefined;

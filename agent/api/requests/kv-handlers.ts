@@ -2,7 +2,7 @@ import { KV_LIMITS, type KvList } from '@/common/fleet/kv';
 import type { Operations } from '../operations';
 import type { RequestHandlers } from './request-dispatcher';
 
-/** The key-value store of this agent's zone, for people at the server. */
+/** Gives server users access to the key-value store of this agent's zone. */
 export function kvHandlers(kv: Operations['kv'], zone: () => string) {
   return {
     'kv-list': ({ prefix }): KvList => {

@@ -22,7 +22,7 @@ export type RequestHandlers = {
 
 export interface RequestDispatcherDeps {
   readonly answerers: RequestHandlers;
-  /** What the owner of this machine lets the server ask. */
+  /** The requests that the host's owner allows from the server. */
   readonly answers: RemoteAccess;
   readonly clock: Clock;
   readonly log: Log;
@@ -34,7 +34,7 @@ const PARALLEL_MAX = 4;
 const WAITING_MAX = 32;
 /** Of a question that waits for others: the server does not ask more than 16 things at a time. */
 const LIMIT_MS = 5_000;
-/** A plugin takes its time, and what installs a package more. */
+/** Plugins can be slow, and package installations slower. */
 const LIMITS_MS: { readonly [One in Ask]?: number } = {
   'run-check': 15_000,
   'run-collector': 15_000,
@@ -51,7 +51,7 @@ const FREE: readonly Ask[] = [
   ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
   ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),
 ];
-/** What does more than read, for the log of this machine. */
+/** Requests with side effects, which are logged locally. */
 const DOES: readonly Ask[] = [
   'run-check',
   'run-collector',
@@ -63,7 +63,7 @@ const DOES: readonly Ask[] = [
 
 const onlyId = z.object({ id: requestEnvelope.shape.id });
 
-/** Answers what the server asks on behalf of people: a few things at a time, none for long. */
+/** Handles the server's requests on behalf of users, with concurrency and time limits. */
 export class RequestDispatcher {
   readonly #deps: RequestDispatcherDeps;
   readonly #slots = new RunSlots(PARALLEL_MAX);
@@ -73,7 +73,10 @@ export class RequestDispatcher {
     this.#deps = deps;
   }
 
-  /** @param said as it came @returns nothing for what cannot even be refused */
+  /**
+   * @param said the unvalidated request
+   * @returns undefined if the request is too malformed for an error response
+   */
   async answer(said: unknown): Promise<AgentResponse | undefined> {
     const { log } = this.#deps;
     const asked = requestEnvelope.safeParse(said).data;

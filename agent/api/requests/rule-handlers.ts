@@ -28,7 +28,7 @@ export function ruleHandlers(operations: RuleOperations) {
   } satisfies RequestHandlers;
 }
 
-/** A change as it leaves the machine: more people read it there, so private texts stay behind. */
+/** Omits private text from a reported change, because more users can read it on the server. */
 function reportedChange({ text, diff, isPrivate }: AppliedChange): ReportedChange {
   return { text: cut(text), isPrivate, diff: isPrivate ? '' : cut(diff, REPORTED_DIFF_LENGTH) };
 }

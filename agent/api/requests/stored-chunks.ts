@@ -5,7 +5,10 @@ import type { SeriesSelector } from '@/common/metrics/range';
 import { CHUNK_SAMPLES_MAX, encodeChunk } from '@/common/metrics/series/chunk-codec';
 import type { ReportedChunks, StoredQuery } from '@/common/metrics/stored-samples';
 
-/** What this node keeps of some series itself. @throws {AppError} CONFLICT, INVALID */
+/**
+ * The locally stored chunks of the given series.
+ * @throws {AppError} CONFLICT, INVALID
+ */
 export async function storedChunks(
   store: SampleStore | undefined,
   { select, fromMs, toMs }: StoredQuery,

@@ -6,7 +6,7 @@ import { systemClock } from '@/common/node/system-clock';
 
 const SHOWN_MAX = 30;
 
-/** Everything that is open, the worst first. */
+/** All open alerts, most severe first. */
 export async function openAlerts(call: CallServer): Promise<string> {
   const { rows, total } = await call<{ rows: readonly IncidentRow[]; total: number }>(
     'query',
@@ -21,7 +21,10 @@ export async function openAlerts(call: CallServer): Promise<string> {
   return lines.join('\n') || 'No open incidents.';
 }
 
-/** @param words `42 making room` @param user who said so, by id in Slack */
+/**
+ * @param words such as `42 making room`
+ * @param user the sender's Slack ID
+ */
 export async function acknowledgeAlert(
   words: string,
   user: string,
@@ -34,7 +37,10 @@ export async function acknowledgeAlert(
   return `Acknowledged #${id}. Reminders are sent at most weekly.`;
 }
 
-/** @param words `web-1 30m kernel upgrade` @param user who said so, by id in Slack */
+/**
+ * @param words such as `web-1 30m kernel upgrade`
+ * @param user the sender's Slack ID
+ */
 export async function silenceNode(words: string, user: string, call: CallServer): Promise<string> {
   const [node = '', span = '', ...reason] = words.split(/\s+/);
   const durationMs = parseDuration(span);

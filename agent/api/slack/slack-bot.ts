@@ -15,8 +15,9 @@ const TIMEOUT_MS = 15_000;
 const answerForm = z.looseObject({ ok: z.boolean(), url: z.string().optional() });
 
 /**
- * Calls a method of Slack's API.
- * @throws {Error} when it is not reached, or says no: in words for people, without the token
+ * Calls a Slack API method.
+ * @throws {Error} if Slack is unreachable or rejects the call; the message is user-readable and
+ *   omits the token
  */
 async function callSlack(
   { api, token }: { readonly api: string; readonly token: string },
@@ -51,12 +52,12 @@ const PAUSES_MS = [1, 5, 15, 60, 300].map((seconds) => seconds * 1_000);
 const REMEMBERED = 200;
 
 /**
- * Answers people in Slack who mention it or write to it alone. It dials out, so that no port is open;
- * what it may do is in this machine's own configuration, and nobody else can widen it.
+ * Responds to Slack mentions and direct messages. It connects outbound, so no port is open. Its
+ * permissions come only from the local configuration and cannot be extended remotely.
  */
 export class SlackBot {
   readonly #deps: SlackBotDeps;
-  /** Events that Slack may say again. */
+  /** Deduplicates events that Slack redelivers. */
   readonly #seen = new Set<string>();
   #link: SlackLink | undefined;
   #isStopped = false;
@@ -89,7 +90,7 @@ export class SlackBot {
     this.#cancel = clock.after(pauseMs, () => void this.#live());
   }
 
-  /** @returns why it ended */
+  /** @returns the reason why the connection closed */
   async #connect(): Promise<string> {
     const { choice, clock } = this.#deps;
     const { api, appToken: token } = choice;
@@ -113,7 +114,7 @@ export class SlackBot {
     void this.#answer(written);
   }
 
-  /** With the rights of the token that this machine's owner gave it. */
+  /** Uses the permissions of the token configured by the host's owner. */
   #server(): CallServer | undefined {
     const { serverToken } = this.#deps.choice;
     if (serverToken === undefined) return undefined;

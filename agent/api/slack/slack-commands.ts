@@ -5,13 +5,13 @@ import type { LocalApi } from '../local/local-api';
 import { acknowledgeAlert, openAlerts, silenceNode } from './alert-commands';
 import { membersNamed } from './name-lookup';
 
-/** What the bot needs of its agent. */
+/** The agent operations that the bot uses. */
 export type SlackSource = Pick<
   LocalApi,
   'info' | 'members' | 'checks' | 'check' | 'runCheck' | 'askAlerts'
 >;
 
-/** Who wrote, and what that person may have done. */
+/** The sender and their permissions. */
 export interface SlackPerson {
   readonly id: string;
   readonly mayOrder: boolean;
@@ -20,7 +20,7 @@ export interface SlackPerson {
 interface Asked {
   readonly agent: SlackSource;
   readonly by: SlackPerson;
-  /** Nothing without a token of the server. */
+  /** Undefined without a server API token. */
   readonly server: CallServer | undefined;
 }
 

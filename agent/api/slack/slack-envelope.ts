@@ -11,9 +11,9 @@ const envelope = z.looseObject({
 
 const writtenEvent = z.looseObject({
   type: z.enum(['app_mention', 'message']),
-  /** `im` for a message to the bot alone. */
+  /** `im` for a direct message. */
   channel_type: word.optional(),
-  /** Of what was changed, deleted, joined. */
+  /** Set for edits, deletions and joins. */
   subtype: word.optional(),
   bot_id: word.optional(),
   user: word,
@@ -25,24 +25,24 @@ const writtenEvent = z.looseObject({
 
 export interface SlackEnvelope {
   readonly type: string;
-  /** To be said back at once; what has none wants no answer. */
+  /** Must be acknowledged immediately. An envelope without an ID needs no acknowledgement. */
   readonly id: string | undefined;
   readonly written: WrittenToBot | undefined;
 }
 
 /** A message to the bot. */
 export interface WrittenToBot {
-  /** The same when Slack says it again. */
+  /** Unchanged on redelivery. */
   readonly eventId: string;
   readonly user: string;
   readonly channel: string;
-  /** Where the answer belongs; undefined in a conversation of two. */
+  /** The thread to reply in; undefined for a direct message. */
   readonly thread: string | undefined;
-  /** As the person wrote it, without the mention. */
+  /** The user's text without the mention. */
   readonly text: string;
 }
 
-/** @returns undefined for what is no envelope */
+/** @returns undefined for an invalid envelope */
 export function readEnvelope(text: string): SlackEnvelope | undefined {
   const parsed = envelope.safeParse(jsonOf(text));
   if (!parsed.success) return undefined;
@@ -54,7 +54,7 @@ export function readEnvelope(text: string): SlackEnvelope | undefined {
 function writtenOf(event: z.infer<typeof writtenEvent>, eventId: string): WrittenToBot | undefined {
   const isAlone = event.channel_type === 'im';
   const isForBot = event.type === 'app_mention' || isAlone;
-  // What bots say, this one too, is no question.
+  // Ignore messages from bots, including this one.
   if (!isForBot || event.bot_id !== undefined || event.subtype !== undefined) return undefined;
   const thread = event.thread_ts ?? (isAlone ? undefined : event.ts);
   return { eventId, user: event.user, channel: event.channel, thread, text: plain(event.text) };

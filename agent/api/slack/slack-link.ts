@@ -8,9 +8,9 @@ const HANDSHAKE_MS = 15_000;
 const SILENCE_MS = 90_000;
 const BYTES_MAX = 1_048_576;
 
-/** One connection in Socket Mode, until it ends; nothing brings it back. */
+/** One Socket Mode connection. It does not reconnect. */
 export class SlackLink {
-  /** Resolves with why. */
+  /** Resolves with the close reason. */
   readonly ended: Promise<string>;
   readonly #socket: WebSocket;
   readonly #clock: Clock;

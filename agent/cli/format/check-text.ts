@@ -2,7 +2,7 @@ import type { CheckState } from '@/common/base/check-state';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import type { Output, Paint } from '../output';
 
-/** A shape and a word for each state: colour is never the only sign. */
+/** A symbol and label for each state, so that colour is never the only indicator. */
 const MARKS: Record<CheckState, { readonly shape: string; readonly paint: Paint }> = {
   critical: { shape: '▲', paint: 'red' },
   warning: { shape: '◆', paint: 'yellow' },
@@ -12,7 +12,7 @@ const MARKS: Record<CheckState, { readonly shape: string; readonly paint: Paint 
   ok: { shape: '●', paint: 'green' },
 };
 
-/** What needs a person comes first. */
+/** Most urgent first. */
 const ORDER = Object.keys(MARKS);
 
 export function checkStateText(state: CheckState, out: Output): string {
@@ -32,14 +32,14 @@ export function checkCountsText(checks: readonly CheckReport[], out: Output): st
   return parts.length === 0 ? 'no checks' : parts.join('  ');
 }
 
-/** Worst first, then by name; what is not for this machine last. */
+/** Most severe first, then by name. Inapplicable checks come last. */
 export function byUrgency(left: CheckReport, right: CheckReport): number {
   if (left.applies !== right.applies) return left.applies ? -1 : 1;
   const order = ORDER.indexOf(left.state) - ORDER.indexOf(right.state);
   return order === 0 ? left.id.localeCompare(right.id) : order;
 }
 
-/** The first line of the output, with what is known besides. */
+/** The first line of the output, with status details. */
 export function checkNote({
   applies,
   reason,

@@ -3,7 +3,7 @@ import type { FactValue } from '@/common/base/fact';
 import type { CollectorState, CollectorStatus } from '@/common/fleet/collector';
 import type { Output, Paint } from '../output';
 
-/** A shape and a word for each state: colour is never the only sign. */
+/** A symbol and label for each state, so that colour is never the only indicator. */
 const MARKS: Record<CollectorState, { readonly shape: string; readonly paint: Paint }> = {
   ok: { shape: '●', paint: 'green' },
   error: { shape: '▲', paint: 'red' },
@@ -12,7 +12,7 @@ const MARKS: Record<CollectorState, { readonly shape: string; readonly paint: Pa
   pending: { shape: '◌', paint: 'cyan' },
 };
 
-/** What needs a person comes first. */
+/** Most urgent first. */
 export const STATE_ORDER: readonly CollectorState[] = [
   'error',
   'missing-configuration',
@@ -73,7 +73,7 @@ function* factLines(path: string, facts: FactValue): Generator<Line> {
   }
 }
 
-/** Never an exponent and never more digits than mean something: `0.0312`, `41.3`, `17179869184`. */
+/** No exponent and only significant digits: `0.0312`, `41.3`, `17179869184`. */
 function numberText(value: number): string {
   const digits = Math.abs(value) < 1 ? 4 : 3;
   return Number.isInteger(value) ? value.toFixed(0) : String(Number(value.toFixed(digits)));

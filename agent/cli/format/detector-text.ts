@@ -1,7 +1,7 @@
 import type { DetectorState, GroupMembership } from '@/common/monitoring/detection';
 import type { Output, Paint } from '../output';
 
-/** A shape and a word for each state: colour is never the only sign. */
+/** A symbol and label for each state, so that colour is never the only indicator. */
 const MARKS: Record<DetectorState, { readonly shape: string; readonly paint: Paint }> = {
   matched: { shape: '●', paint: 'green' },
   error: { shape: '▲', paint: 'red' },

@@ -2,7 +2,7 @@ import type { Explanation } from '@/common/expression/explain';
 import { explanationText } from '@/common/expression/explain-text';
 import type { Output } from '../output';
 
-/** An explanation in the colours of a terminal. */
+/** Formats an explanation with terminal colours. */
 export function explanationLines(explanation: Explanation, out: Output): string[] {
   return explanationText(explanation, {
     value: (text) => out.paint('green', text),

@@ -5,7 +5,7 @@ import { timestampText } from './timestamp-text';
 
 const MEMBERS_SHOWN = 20;
 
-/** All that people ask of an incident, in the order in which they do. */
+/** Incident details, most relevant first. */
 export function incidentLines(
   incident: IncidentDetail,
   out: Pick<Output, 'paint'>,

@@ -16,7 +16,7 @@ const WORDS: Record<MemberChange['change'], readonly [Paint | null, string]> = {
   twice: ['red', '▲ duplicate identity'],
 };
 
-/** What happened to a member, with a shape: colour is never the only sign. */
+/** Formats a member change with a symbol, so that colour is never the only indicator. */
 export function changeText(change: MemberChange['change'], out: Output): string {
   const [paint, words] = WORDS[change];
   return paint === null ? words : out.paint(paint, words);

@@ -4,7 +4,10 @@ import type { MemberTableOptions } from './member-table';
 import { memberStateText, namesOf, roundTripText, suspicionText } from './member-text';
 import { timestampText } from './timestamp-text';
 
-/** A block of lines a member. @param known all, for the names of accusers */
+/**
+ * One block of lines per member.
+ * @param known all members, to name those that raised a suspicion
+ */
 export function memberDetails(
   members: readonly MemberView[],
   known: readonly MemberView[],

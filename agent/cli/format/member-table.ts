@@ -20,15 +20,19 @@ export interface MemberTableOptions {
 
 interface MemberColumn extends TableColumn {
   readonly cell: (member: MemberView) => string;
-  /** When the terminal is too narrow, the lowest go first; those without stay. */
+  /** In a narrow terminal, the lowest ranks are dropped first. Unranked columns always stay. */
   readonly rank?: number;
-  /** Of a flexible one: others go before it is cut to less, where it has as much to say. */
+  /**
+   * For a flexible column: other columns are dropped before its content is truncated below this
+   * width.
+   */
   readonly wantedWidth?: number;
 }
 
 /**
- * A row a member: what nobody has is left out, and what matters least where the terminal is narrow.
- * @param members those that are shown @param known all, for the names of accusers
+ * One row per member. Omits empty columns, and the least important ones in a narrow terminal.
+ * @param members the members to show
+ * @param known all members, to name those that raised a suspicion
  */
 export function memberTable(
   members: readonly MemberView[],
@@ -105,7 +109,7 @@ function leastWidth(column: MemberColumn, members: readonly MemberView[]): numbe
   return flexible === true ? Math.min(natural, wantedWidth) : natural;
 }
 
-/** The last round trip of one that is gone says nothing any more. */
+/** The last round-trip time of a dead or departed member is meaningless. */
 function isThere(state: MemberView['state']): boolean {
   return state === 'alive' || state === 'suspect';
 }

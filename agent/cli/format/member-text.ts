@@ -3,7 +3,9 @@ import type { MemberState, MemberView, SuspicionReport } from '@/common/fleet/me
 import type { Output, Paint } from '../output';
 import { timestampText } from './timestamp-text';
 
-/** A shape and a word for each state: colour is never the only sign. What needs a person comes first. */
+/**
+ * A symbol and label for each state, so that colour is never the only indicator. Most urgent first.
+ */
 const MARKS: Record<MemberState, { readonly shape: string; readonly paint: Paint }> = {
   dead: { shape: '▲', paint: 'red' },
   suspect: { shape: '◆', paint: 'yellow' },
@@ -18,7 +20,7 @@ export function memberStateText(state: MemberState, out: Output): string {
   return out.paint(paint, `${shape} ${state}`);
 }
 
-/** `▲ 1 dead  ● 24 alive`, without the states that nobody is in */
+/** `▲ 1 dead  ● 24 alive`, omitting zero counts. */
 export function memberCountsText(
   counts: Readonly<Record<MemberState, number>>,
   out: Output,
@@ -30,7 +32,7 @@ export function memberCountsText(
   return parts.length === 0 ? 'no members' : parts.join('  ');
 }
 
-/** By zone; in it those first that need a person, then by name. */
+/** Sorts by zone, then urgency, then name. */
 export function byZoneAndUrgency({ card: left, ...one }: MemberView, other: MemberView): number {
   const right = other.card;
   return (
@@ -41,7 +43,7 @@ export function byZoneAndUrgency({ card: left, ...one }: MemberView, other: Memb
   );
 }
 
-/** What people call a member by its id; the id's beginning for one that is not known. */
+/** A member's display name, or an ID prefix for an unknown member. */
 export type NameOf = (id: string) => string;
 
 export function namesOf(members: readonly MemberView[]): NameOf {
@@ -51,12 +53,12 @@ export function namesOf(members: readonly MemberView[]): NameOf {
 
 const NAMED_MAX = 3;
 
-/** `web-1, web-3 did not reach it, asked db-1`; empty without accusations */
+/** `web-1, web-3 did not reach it, asked db-1`; empty without suspicions. */
 export function evidenceText(
   { accusations, state }: Pick<MemberView, 'accusations'> & { readonly state?: MemberState },
   nameOf: NameOf,
 ): string {
-  // Who left needs no witnesses.
+  // A graceful leave needs no evidence.
   if (accusations.length === 0 || state === 'left') return '';
   const accusers = unique(accusations.map(({ accuser }) => nameOf(accuser)));
   const isRefused = accusations.some(({ failure }) => failure === 'refused');

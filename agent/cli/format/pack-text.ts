@@ -1,6 +1,6 @@
 import type { Pack, PackParameter } from '@/agent/packs/pack-tree';
 
-/** A pack for people and scripts: without functions, and without what is secret. */
+/** A pack for display and JSON output, without functions or secrets. */
 export function packView({ collectors, files, parameters, ...pack }: Pack) {
   const filesOf = (kind: keyof Pack['files']) =>
     files[kind].map(({ at: _, ...file }) => ({ ...file, place: file.path }));
@@ -17,14 +17,14 @@ export function packView({ collectors, files, parameters, ...pack }: Pack) {
   };
 }
 
-/** A parameter with its lineage; of a secret, who set it and not to what. */
+/** A parameter with its override chain. Secrets show their source but not their value. */
 export function parameterView({ name, definition, value, level, place, hides }: PackParameter) {
   if (definition.secret !== true) return { name, ...definition, value, level, place, hides };
   const hidden = hides.map((each) => ({ ...each, value: null }));
   return { name, ...definition, default: null, value: null, level, place, hides: hidden };
 }
 
-/** As YAML would have it, in one line. */
+/** Formats a value as single-line YAML. */
 export function valueText({
   definition,
   value,

@@ -1,7 +1,7 @@
 import type { PlannedChange, PlannedRule } from '@/common/compliance/compliance';
 import type { Output } from '../output';
 
-/** What would be changed, each with its diff. */
+/** Prints the planned changes with their diffs. */
 export function printPlan(plan: readonly PlannedRule[], out: Output): void {
   const open = plan.filter(({ planned, state }) => planned.length > 0 || state === 'drifted');
   for (const rule of open) print(rule, out);

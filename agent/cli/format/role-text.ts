@@ -1,7 +1,9 @@
 import type { RoleHealth } from '@/common/monitoring/role';
 import type { Output, Paint } from '../output';
 
-/** A shape and a word for each health: colour is never the only sign. What needs a person is first. */
+/**
+ * A symbol and label for each state, so that colour is never the only indicator. Most urgent first.
+ */
 const MARKS: Record<RoleHealth, { readonly shape: string; readonly paint: Paint }> = {
   failing: { shape: '▲', paint: 'red' },
   unknown: { shape: '?', paint: 'yellow' },

@@ -3,7 +3,7 @@ import type { Output } from '../output';
 import { ruleStateText } from './rule-text';
 import { timestampText } from './timestamp-text';
 
-/** What happened to rules, a line each. */
+/** Prints one line per rule event. */
 export async function printRuleEvents(events: readonly RuleEvent[], out: Output): Promise<void> {
   if (events.length === 0) {
     out.line('no events yet');

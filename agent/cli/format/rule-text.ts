@@ -7,7 +7,7 @@ import {
 } from '@/common/compliance/compliance';
 import type { Output, Paint } from '../output';
 
-/** A shape and a word for each state: colour is never the only sign. */
+/** A symbol and label for each state, so that colour is never the only indicator. */
 const MARKS: Record<ComplianceState, { readonly shape: string; readonly paint: Paint }> = {
   error: { shape: '▲', paint: 'red' },
   drifted: { shape: '◆', paint: 'red' },
@@ -31,8 +31,8 @@ export function isOpen({ state }: Pick<RuleResult, 'state'>): boolean {
 }
 
 /**
- * Files of rules, each with its rules below it.
- * @param all also the rules about which there is nothing to say
+ * Prints rules grouped by file.
+ * @param all include rules that need no attention
  */
 export function printRules(reports: readonly ComplianceReport[], out: Output, all: boolean): void {
   const order = (state: ComplianceState) => COMPLIANCE_STATES.indexOf(state);

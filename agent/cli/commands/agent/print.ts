@@ -8,7 +8,7 @@ import { version } from '@/agent/platform/version';
 import { agentFlags } from '../../agent-flags';
 import { defineCommand } from '../../define-command';
 
-/** What can be printed, from the configuration alone: no agent has to run. */
+/** Values available from the configuration, without a running agent. */
 const THINGS = {
   id: async ({ dataDirectory }) => (await identity(dataDirectory)).nodeId,
   'public-key': async ({ dataDirectory }) =>
@@ -59,7 +59,7 @@ export default defineCommand({
   },
 });
 
-/** Makes the node's key when there is none yet, so that it can be enrolled before its first start. */
+/** Creates the node's key if needed, so that it can be enrolled before its first start. */
 async function identity(dataDirectory: string) {
   const { openIdentity } = await import('@/agent/cluster/identity');
   return openIdentity(dataDirectory);

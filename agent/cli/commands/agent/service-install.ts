@@ -52,7 +52,7 @@ export default defineCommand({
     const manager = detectServiceManager(systemMachine());
     const startedMs = systemClock.nowMs();
 
-    // A service that may write to nothing else does not start without it.
+    // The service can write only to this directory and does not start without it.
     mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
     const ofRules = confinementOf(ceilingInForce(out));
     const [unconfinedBy = ''] = [
@@ -76,7 +76,7 @@ export default defineCommand({
   },
 });
 
-/** One that does not count allows nothing, and is no reason to leave a machine without its agent. */
+/** An invalid allowlist allows nothing, but does not prevent installation. */
 function ceilingInForce(out: Output): Allowlist {
   try {
     return readAllowlist(CEILING);
@@ -98,7 +98,7 @@ function whatRulesMay(confinement: Confinement): string {
   }
 }
 
-/** @throws {AppError} FORBIDDEN with the server's words */
+/** @throws {AppError} FORBIDDEN with the server's message */
 function howItStands({ uplink, nodeId }: AgentInfo): string {
   const { state, serverUrl, reason } = uplink;
   switch (state) {

@@ -14,7 +14,7 @@ export default defineCommand({
   },
 });
 
-/** One may run without a line in the list of users, as containers do. */
+/** The user may have no passwd entry, as in containers. */
 function nameOfUser(): string {
   try {
     return userInfo().username;

@@ -19,7 +19,7 @@ export default defineCommand({
       title: card.title,
       group: card.group,
       panels: card.panels.length,
-      /** Not known while no agent runs. */
+      /** Unknown without a running agent. */
       isForThis: groups === undefined ? null : isFor(card, groups),
     }));
     if (options.json) {

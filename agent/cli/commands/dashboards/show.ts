@@ -13,7 +13,7 @@ import type { Output } from '../../output';
 import { rangeOptions } from '../../range-options';
 import { packsOption, readPacks } from '../../read-packs';
 
-/** What fits beside a name and four numbers. */
+/** The width left beside a name and four numbers. */
 const POINTS = 48;
 const BAR = 24;
 

@@ -26,7 +26,7 @@ export default defineCommand({
   },
 });
 
-/** A text as it is, for scripts; all else as `repr` writes it. */
+/** Prints strings unquoted, for scripts, and other values as `repr` does. */
 function printOutcome(outcome: Outcome, out: Output): void {
   if (outcome.is === 'missing') out.error(`missing: ${outcome.reason}`);
   else if (outcome.is === 'failed') out.error(outcome.sentence);

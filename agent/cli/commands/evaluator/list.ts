@@ -27,7 +27,7 @@ export default defineCommand({
   },
 });
 
-/** @throws {AppError} NOT_FOUND with the group that was probably meant */
+/** @throws {AppError} NOT_FOUND with a suggested group */
 function chosen(functions: readonly FunctionDoc[], group: string | undefined) {
   if (group === undefined) return functions;
   const found = functions.filter((each) => each.group === group);

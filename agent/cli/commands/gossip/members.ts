@@ -56,7 +56,7 @@ function summaryText(
   return `\n${filtered}${memberCountsText(countsOf(known), out)}  ${out.paint('dim', zone)}`;
 }
 
-/** Of the list that is shown: the agent's own count may be a moment younger. */
+/** Counts the displayed list, because the agent's own counts may be slightly newer. */
 function countsOf(members: readonly MemberView[]): Record<MemberState, number> {
   const counts = { alive: 0, suspect: 0, dead: 0, left: 0 };
   for (const { state } of members) counts[state] += 1;

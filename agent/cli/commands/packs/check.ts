@@ -13,7 +13,7 @@ export default defineCommand({
     const { options, out } = given;
     const { tree, language } = await readPacks(given);
     const collectors = await loadCollectors(tree);
-    // Of a pack that cannot be read each collector says the same as the pack.
+    // Each collector of an unreadable pack repeats the pack's error.
     const reasons = collectors.flatMap((each) => (each.kind === 'broken' ? [each.reason] : []));
     const paths = pathErrors(tree, collectors, language);
     const faults = [

@@ -54,7 +54,7 @@ export default defineCommand({
 
 function counts({ directories, collectors, files, parameters }: Pack) {
   return {
-    /** The strongest first. */
+    /** Highest precedence first. */
     levels: [...new Set(directories.map(({ level }) => level))],
     collectors: collectors.length,
     detectors: files.detectors.length,

@@ -5,7 +5,7 @@ import { sparkText } from '../../format/spark-text';
 import { jsonOption } from '../../json-option';
 import { rangeOptions } from '../../range-options';
 
-/** What fits beside a name and four numbers. */
+/** The width left beside a name and four numbers. */
 const POINTS = 48;
 
 export default defineCommand({
@@ -56,7 +56,7 @@ function rowOf({ target, datapoints }: RenderedSeries): string[] {
   return [target, sparkText(values), ...numbers.map(numberText)];
 }
 
-/** Enough to compare; all digits are in the JSON. */
+/** Rounded for comparison. The JSON output has full precision. */
 function numberText(value: number): string {
   return String(Number(value.toPrecision(5)));
 }

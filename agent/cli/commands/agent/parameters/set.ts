@@ -29,7 +29,7 @@ export default defineCommand({
   },
 });
 
-/** All others may be written as text. */
+/** All other values can be written as strings. */
 function flagOf(text: string): string | boolean {
   return text === 'true' || text === 'false' ? text === 'true' : text;
 }

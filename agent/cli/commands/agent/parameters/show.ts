@@ -55,7 +55,7 @@ function settingsOfNextStart(given: CommandTools & { readonly options: CommonOpt
   return effectiveSettings({ environment, flags, currentDirectory, packsDirectory });
 }
 
-/** What the file says by now that the agent has not read yet; of its flags nobody here knows. */
+/** Settings changed in the file since the agent read it. The agent's flags are not known here. */
 function changedSince(running: readonly EffectiveSetting[], next: readonly EffectiveSetting[]) {
   const known = new Map(running.map((setting) => [setting.parameter, setting]));
   return next.filter(({ parameter, source, value }) => {

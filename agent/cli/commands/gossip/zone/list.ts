@@ -60,7 +60,7 @@ interface Leaf {
   readonly depth: number;
 }
 
-/** Each below that which it is a part of. */
+/** Lists each zone under its parent. */
 function inTree(zones: readonly ZoneView[]): Leaf[] {
   const byName = new Map(zones.map((zone) => [zone.name, zone]));
   const parts = new Set(zones.flatMap(({ subZones }) => subZones));

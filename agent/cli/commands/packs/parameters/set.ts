@@ -46,7 +46,9 @@ export default defineCommand({
   },
 });
 
-/** A value below what defines the parameter would be a fault of its file, and never in force. */
+/**
+ * A value at a level below the parameter's definition would be a file error and never take effect.
+ */
 function refuseBelowDefinition({ name, level, hides }: PackParameter, written: PackLevel): void {
   const definedAt = hides.at(-1)?.level ?? level;
   if (!outranks(definedAt, written)) return;
