@@ -14,16 +14,16 @@ import type { CommandTools, CommonOptions } from './define-command';
 import { runningAgent } from './running-agent';
 
 export interface NewKey {
-  /** A key in base64, or what a whole key file holds. */
+  /** A base64 key, or the content of a key file. */
   readonly text: string;
-  /** The public half of the zone's master key; undefined for what the text says, else for what it was. */
+  /** The zone's public master key. Defaults to the one in `text`, then to the existing one. */
   readonly masterKey: Uint8Array | undefined;
 }
 
 export interface InstalledKey {
   readonly zone: string;
   readonly file: string;
-  /** An agent runs and has read it. */
+  /** A running agent has loaded the key. */
   readonly applied: boolean;
 }
 
@@ -35,7 +35,7 @@ interface Given extends ZoneGiven {
   readonly options: ZoneGiven['options'] & { readonly erase: boolean };
 }
 
-/** Where the keys of the zone lie that is meant, and the agent that reads them, if one runs. */
+/** The location of the selected zone's keys, and the running agent, if any. */
 export async function zoneKeyLocation(given: ZoneGiven) {
   const { dataDirectory, zone: configured } = loadConfig({ ...given, flags: agentFlags(given) });
   const client = await runningAgent(given);
@@ -44,9 +44,9 @@ export async function zoneKeyLocation(given: ZoneGiven) {
 }
 
 /**
- * Writes the key of a zone into its file, and has the agent that runs read it.
- * @param make is asked once it is clear that nothing is in the way
- * @throws {AppError} CONFLICT for a key that is there already, INVALID for what is none
+ * Writes a zone key file and makes the running agent reload it.
+ * @param make called once all preconditions hold
+ * @throws {AppError} CONFLICT if a key already exists, INVALID for an invalid key
  */
 export async function installZoneKey(given: Given, make: () => NewKey): Promise<InstalledKey> {
   const { client, dataDirectory, file, zone } = await zoneKeyLocation(given);
@@ -55,7 +55,7 @@ export async function installZoneKey(given: Given, make: () => NewKey): Promise<
   }
   const { text, masterKey } = make();
   const keys = parseKeyFile(text, zone, 'The input');
-  // Who may send members away does not change with the key that they seal with.
+  // Replacing the encryption key keeps the master key.
   const before = readKeyFileIfSound(dataDirectory, zone)?.masterKey;
   const master = masterKey ?? keys.masterKey ?? before;
   writeKeyFile(dataDirectory, zone, { ...keys, masterKey: master });

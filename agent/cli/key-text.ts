@@ -4,8 +4,7 @@ import { AppError, messageOf } from '@/common/base/errors';
 const LENGTH_MAX = 65_536;
 
 /**
- * The text of a key from a file, or from standard input: to its end, or of its first line where a
- * person types it.
+ * Reads a key from a file or standard input. Interactive input ends at the first line.
  * @throws {AppError} INVALID
  */
 export async function readKeyText(file: string | undefined): Promise<string> {

@@ -2,7 +2,7 @@ import { AppError } from '@/common/base/errors';
 import type { ExitCode } from './define-command';
 import type { Output } from './output';
 
-/** What the agent refuses is a no, not a failure to reach it. */
+/** Treats a rejection by the agent as a negative result, not as a connection failure. */
 export async function negativeResult(
   out: Pick<Output, 'error'>,
   run: () => Promise<ExitCode>,

@@ -3,7 +3,7 @@ import { configFilePath } from '@/agent/config/load-config';
 import { agentFlags } from './agent-flags';
 import type { CommandTools, CommonOptions } from './define-command';
 
-/** The configuration file of the agent of this machine, whether or not it runs. */
+/** Opens the local agent's configuration file, whether or not the agent is running. */
 export function openConfig(given: CommandTools & { readonly options: CommonOptions }): ConfigFile {
   const { environment, currentDirectory, packsDirectory } = given;
   const flags = agentFlags(given);

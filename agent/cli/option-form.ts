@@ -1,15 +1,15 @@
 import { z } from 'zod';
 
 export interface OptionForm {
-  /** `flag`: there or not; `list`: may be given several times. */
+  /** `flag`: takes no value; `list`: repeatable. */
   readonly kind: 'flag' | 'value' | 'list';
   readonly isOptional: boolean;
   readonly help: string;
-  /** The words it may be; empty when it may be others. */
+  /** The allowed values; empty if unrestricted. */
   readonly choices: readonly string[];
 }
 
-/** How an option's schema shows on the command line. */
+/** Derives an option's command-line form from its schema. */
 export function describeOption(schema: z.ZodType): OptionForm {
   let inner = schema;
   let isOptional = false;

@@ -2,24 +2,24 @@ import { terminalJson, terminalText } from '@/common/base/terminal-text';
 import type { TableData } from './format/table';
 import { cutText } from './format/text-width';
 
-/** Where a command's words go. Colours only for people who want them; width of their terminal. */
+/** Command output, respecting the user's colour preference and terminal width. */
 export interface Output {
   readonly colors: boolean;
-  /** Columns of the terminal; endless for a file or a pipe. */
+  /** The terminal width in columns; unlimited for a file or pipe. */
   readonly width: number;
-  /** A person reads it, not a file or another program. */
+  /** False for a file or pipe. */
   readonly isTerminal: boolean;
-  /** What a terminal would obey in it is shown instead; so in all but `write`. */
+  /** Escapes terminal control characters, as do all methods except `write`. */
   line(text?: string): void;
   /** Writes the text unchanged. */
   write(text: string): void;
   json(value: unknown): void;
   table(table: TableData): Promise<void>;
-  /** What is being waited for, in one line that the next takes the place of; for people alone. */
+  /** Shows a progress line that the next one overwrites. Terminals only. */
   progress(text: string): void;
-  /** To standard error: what went wrong, in a sentence. */
+  /** Writes a one-sentence error to standard error. */
   error(sentence: string): void;
-  /** Colours `text` when colours are wanted. */
+  /** Colours `text` if colours are enabled. */
   paint(paint: Paint, text: string): string;
 }
 
@@ -27,7 +27,7 @@ export type Paint = keyof typeof CODES;
 
 const CODES = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33, cyan: 36 } as const;
 
-/** Where it goes in the end: the process itself, or who runs a command within another program. */
+/** The streams of the process, or of a program that embeds the command. */
 export type OutputStreams = Pick<NodeJS.Process, 'stdout' | 'stderr'>;
 
 export function createOutput(
@@ -64,7 +64,7 @@ export function createOutput(
   return output;
 }
 
-/** Written over by what comes next, so that nothing of it stays. */
+/** A temporary line that the next output overwrites. */
 function progressLine(stream: NodeJS.WriteStream) {
   let isShown = false;
   return {
@@ -80,7 +80,7 @@ function progressLine(stream: NodeJS.WriteStream) {
   };
 }
 
-/** `opsbro … | head` closes the pipe early; that is no failure. */
+/** `opsbro … | head` closes the pipe early, which is not an error. */
 function endQuietlyWithReader(stdout: NodeJS.WriteStream): void {
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;

@@ -18,9 +18,9 @@ export interface ParsedCommand {
 }
 
 /**
- * @param words what follows the command's path
- * @returns the help text instead when it was asked for
- * @throws {UsageError} for what the command does not know, with what was probably meant.
+ * @param words the words after the command path
+ * @returns the help text instead, if requested
+ * @throws {UsageError} for unknown input, with a suggestion
  */
 export function parseCommand(command: Command, words: readonly string[]): ParsedCommand | string {
   const parser = createParser(command);
@@ -74,7 +74,7 @@ export function createParser({ path, summary, options, arguments: given }: Comma
   return parser.helpOption('-h, --help', 'Show this help.');
 }
 
-/** The last argument may be all words that are left: a reason needs no quotes. */
+/** The last argument may be variadic, so that a reason needs no quotes. */
 function isList(schema: z.ZodType): boolean {
   return describeOption(schema).kind === 'list';
 }
@@ -104,13 +104,13 @@ function check(
   throw new UsageError(`${place}: ${faultOf(issue)}. See "opsbro ${command.path} --help".`);
 }
 
-/** zod says `Invalid option: expected one of "alive"|"dead"`. */
+/** Rewords zod's `Invalid option: expected one of "alive"|"dead"`. */
 function faultOf(issue: z.core.$ZodIssue | undefined): string {
   if (issue?.code !== 'invalid_value') return issue?.message ?? 'invalid value';
   return `expected ${issue.values.length > 1 ? 'one of ' : ''}${issue.values.join(', ')}`;
 }
 
-/** commander says `error: missing required argument 'what'`, and not what it may be. */
+/** Adds the allowed values to commander's `error: missing required argument 'what'`. */
 function withChoices(message: string, command: Command): string {
   const [, name = ''] = /^error: missing required argument '(.+)'$/.exec(message) ?? [];
   const schema = command.arguments[name];
@@ -118,7 +118,7 @@ function withChoices(message: string, command: Command): string {
   return choices.length === 0 ? message : `${message}: expected one of ${choices.join(', ')}`;
 }
 
-/** commander says `error: unknown option '--x'\n(Did you mean --y?)`. */
+/** Rewords commander's `error: unknown option '--x'\n(Did you mean --y?)`. */
 function sentence(message: string): string {
   const plain = message
     .replace(/^error: /, '')

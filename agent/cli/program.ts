@@ -12,9 +12,9 @@ import { UsageError } from './usage-error';
 
 export interface ProgramPaths {
   readonly currentDirectory: string;
-  /** The directory of packs that came with the program. */
+  /** The directory of built-in packs. */
   readonly packsDirectory: string;
-  /** What `opsbro server` is passed on to; `undefined` where there is no server. */
+  /** The program that handles `opsbro server`; `undefined` if no server is installed. */
   readonly serverProgram?: string | undefined;
 }
 
@@ -22,9 +22,9 @@ const EXIT_FAILED = 1;
 const EXIT_MISUSE = 2;
 
 /**
- * Finds the command, runs it, and says in a sentence what went wrong.
+ * Finds and runs the command, and prints any error as one sentence.
  * @param words the command line without the program
- * @returns the exit code: 0 done, 1 failed, 2 misuse, 78 wrong configuration
+ * @returns the exit code: 0 success, 1 failure, 2 usage error, 78 configuration error
  */
 export async function runProgram(
   words: readonly string[],
@@ -76,7 +76,7 @@ const SERVER_PACKS = [
   'rollout',
 ];
 
-/** What of a command line is for the server's own program; nothing for all that the agent does. */
+/** The arguments for the server program; undefined for agent commands. */
 function wordsForServer([first = '', ...rest]: readonly string[]): readonly string[] | undefined {
   if (first === 'server') return rest;
   const isScoped = rest.some((word) => word === '--scope' || word.startsWith('--scope='));

@@ -38,7 +38,7 @@ export interface LocalPacks {
   readonly places: readonly PackLocation[];
   /** Functions that packs add to expressions. */
   readonly added: readonly ExpressionFunction[];
-  /** With the functions of the packs themselves. */
+  /** Includes the functions that packs define. */
   readonly language: Language;
 }
 
@@ -69,7 +69,7 @@ export async function readPacks(
   return { tree: { ...tree, faults: [...faults, ...tree.faults] }, places, added, language };
 }
 
-/** @throws {AppError} INVALID for what is no directory */
+/** @throws {AppError} INVALID if it is not a directory */
 function placesWith(folder: string, config: Parameters<typeof packLocations>[0]): PackLocation[] {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
     throw new AppError('INVALID', `Directory ${folder} not found.`);

@@ -15,8 +15,8 @@ import { readPacks } from './read-packs';
 const BETWEEN_RUNS_MS = 1_000;
 
 /**
- * Runs one collector in this process, with the machine's configuration and no agent.
- * @throws {AppError} NOT_FOUND with the name that was probably meant.
+ * Runs one collector in this process with the local configuration, without an agent.
+ * @throws {AppError} NOT_FOUND with a suggested name
  */
 export async function runCollectorLocally(
   name: string,

@@ -4,10 +4,9 @@ import { constants } from 'node:os';
 import { AppError } from '@/common/base/errors';
 
 /**
- * Runs `opsbro server …`, which is the server's own program, and comes to what that comes to.
- *
- * @param program its file; `undefined` where only the agent is installed
- * @throws {AppError} UNREACHABLE when there is none
+ * Runs the server program for `opsbro server …` and returns its exit code.
+ * @param program its path; `undefined` if only the agent is installed
+ * @throws {AppError} UNREACHABLE if it is not installed
  */
 export async function runServerCommand(
   program: string | undefined,
@@ -20,7 +19,7 @@ export async function runServerCommand(
     );
   }
   const child = spawn(process.execPath, [program, ...words], { stdio: 'inherit' });
-  // A terminal's Ctrl-C reaches both: the other one decides when it ends.
+  // Ctrl-C reaches both processes. The child decides when to exit.
   const ignore = () => undefined;
   process.on('SIGINT', ignore);
   const [code, signal] = await once(child, 'close');

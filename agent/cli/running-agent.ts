@@ -2,7 +2,7 @@ import type { LocalClient } from '@/agent/api/local/local-client';
 import { AppError } from '@/common/base/errors';
 import type { CommandTools } from './define-command';
 
-/** The agent of this machine, for what can do without; `undefined` when none answers. */
+/** The local agent, for commands that also work without it; `undefined` if none responds. */
 export async function runningAgent(given: CommandTools): Promise<LocalClient | undefined> {
   try {
     return await given.agent();

@@ -4,7 +4,7 @@ import type { SilenceEdit } from '@/common/alerting/silence';
 import { UsageError } from './usage-error';
 
 export interface SilenceTimes {
-  /** Undefined for now. */
+  /** Undefined to start immediately. */
   readonly startsMs: number | undefined;
   readonly recurrence: SilenceEdit['recurrence'];
 }
@@ -14,7 +14,7 @@ interface SaidTimes {
   readonly from: string | undefined;
   /** `weekly`, or a rule of RFC 5545. */
   readonly repeat: string | undefined;
-  /** The clocks that both go by. */
+  /** The time zone of `from` and `repeat`. */
   readonly timeZone: string;
 }
 

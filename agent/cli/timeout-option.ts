@@ -3,7 +3,9 @@ import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 
 const TIMEOUT_MS_MAX = 86_400_000;
 
-/** `--timeout 5` means seconds, as in the original; `5s` and `2m` are said as elsewhere. In milliseconds. */
+/**
+ * Parses to milliseconds. `--timeout 5` means seconds, as in the original; `5s` and `2m` also work.
+ */
 export function timeoutOption(defaultMs: number) {
   return z
     .string()

@@ -1,4 +1,4 @@
-/** The command line itself is wrong: one sentence, exit code 2. */
+/** An invalid command line. Printed as one sentence, with exit code 2. */
 export class UsageError extends Error {
   constructor(message: string) {
     super(message);

@@ -14,7 +14,10 @@ interface Kept {
   readonly ask: () => Promise<readonly ComplianceReport[]>;
 }
 
-/** Waits until a file of rules, or a generator, is kept. @returns the exit code: 1 when it is not by then */
+/**
+ * Waits until a rule file or generator is compliant.
+ * @returns the exit code: 1 on timeout
+ */
 export async function waitUntilCompliant({
   noun,
   name,

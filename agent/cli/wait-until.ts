@@ -10,11 +10,14 @@ export interface Waiting<Answer> {
   readonly out: Pick<Output, 'progress'>;
   ask(): Promise<Answer>;
   isDone(answer: Answer): boolean;
-  /** What is still waited for, in words. */
+  /** Describes the pending condition. */
   describe(answer: Answer): string;
 }
 
-/** Asks again and again, and says on the terminal what is waited for. @returns the last answer */
+/**
+ * Polls and shows progress on the terminal.
+ * @returns the last response
+ */
 export async function waitUntil<Answer>(waiting: Waiting<Answer>): Promise<Answer> {
   const startMs = systemClock.nowMs();
   for (;;) {

@@ -11,8 +11,8 @@ import { agentFlags } from './agent-flags';
 import type { ZoneGiven } from './install-zone-key';
 
 /**
- * The zones as the next agent will find them, without members.
- * @throws {AppError} INVALID for a file that cannot be read
+ * The zones that the agent will load at its next start, without members.
+ * @throws {AppError} INVALID for an unreadable file
  */
 export function zonesOnDisk(given: ZoneGiven): readonly ZoneView[] {
   const { dataDirectory, zone } = loadConfig({ ...given, flags: agentFlags(given) });

@@ -15,7 +15,7 @@ import type { RpcHandler } from './peer-rpc';
 import type { Resolve } from './resolve-seeds';
 import type { KeyFiles, OpenWire, Wire } from './wire';
 
-/** How a cluster reaches the network and the disk. */
+/** The cluster's network and disk dependencies. */
 export interface GossipSeams {
   readonly openWire: OpenWire;
   readonly keys: KeyFiles;
@@ -28,14 +28,14 @@ export interface ClusterDeps extends GossipSeams {
   readonly random: Random;
   readonly log: Log;
   readonly choice: GossipChoice;
-  /** The zone that the configuration of this agent says; empty for none. */
+  /** The locally configured zone; empty for none. */
   readonly zone: string;
-  /** `<data>/gossip`; made when it is needed. */
+  /** `<data>/gossip`, created on demand. */
   readonly directory: string;
   readonly own: () => LocalMetadata;
 }
 
-/** What could not be opened is tried again: a port may be free by then, a key may be there. */
+/** Retry interval after a failed open: the port may become free, or a key may appear. */
 const AGAIN_MS = 30_000;
 
 const COMES_BACK = 'run "opsbro gossip join" or restart it to rejoin.';
@@ -52,7 +52,7 @@ export class Cluster {
   readonly #eventListeners = new Set<(event: ClusterEvent) => void>();
   readonly #rpcHandlers = new Map<string, RpcHandler>();
   #zone: string;
-  /** Said on this machine, which outranks the server; empty where nothing was. */
+  /** The locally set zone, which overrides the server's; empty if unset. */
   #ownZone: string;
   #serverZone = DEFAULT_ZONE;
   #isLeaving = false;
@@ -61,7 +61,7 @@ export class Cluster {
   #places: () => readonly ZonePlace[] = () => [];
   #status: Status = { state: 'off', reason: 'Gossip has not started yet.' };
   #live: LiveMembership | undefined;
-  /** One after another: what is opened by one is closed by the next. */
+  /** Serialises operations, because each closes what the previous one opened. */
   #work: Promise<unknown> = Promise.resolve();
   #cancelAgain: Cancel | undefined;
 
@@ -75,7 +75,7 @@ export class Cluster {
     return this.#zone;
   }
 
-  /** Where the server has this node, as it said last; it may gossip in another. */
+  /** The zone last assigned by the server. The node may gossip in another. */
   get serverZone(): string {
     return this.#serverZone;
   }
@@ -89,7 +89,7 @@ export class Cluster {
     return this.#live?.wire;
   }
 
-  /** A key of its zone seals what it sends. */
+  /** Whether traffic is encrypted with a zone key. */
   get isSealed(): boolean {
     return this.#live?.wire.isSealed ?? false;
   }
@@ -98,13 +98,13 @@ export class Cluster {
     return this.#status;
   }
 
-  /** @throws {AppError} CONFLICT with why this agent does not gossip */
+  /** @throws {AppError} CONFLICT with the reason why gossip is off */
   demand(): LiveMembership {
     if (this.#live !== undefined) return this.#live;
     throw new AppError('CONFLICT', this.#status.reason);
   }
 
-  /** Of whatever zone and run of gossip, from now on. */
+  /** Subscribes to member changes, across zone changes and gossip restarts. */
   onChange(listener: (change: MemberChange) => void): Cancel {
     this.#changeListeners.add(listener);
     return () => this.#changeListeners.delete(listener);
@@ -126,7 +126,7 @@ export class Cluster {
     return this.#then(() => this.#open());
   }
 
-  /** Silent from now on, which others find out: a stop is no leave. */
+  /** Stops without broadcasting a leave, so peers detect a failure. */
   stop(): Promise<void> {
     this.#isStarted = false;
     return this.#then(() => this.#close({ state: 'off', reason: 'The agent is stopping.' }));
@@ -139,7 +139,7 @@ export class Cluster {
     await this.#then(() => this.#close({ state: 'left', reason }));
   }
 
-  /** The zone of the server's choice; what was said on this machine outranks it. */
+  /** Sets the server-assigned zone. A locally set zone overrides it. */
   setServerZone(zone: string): void {
     this.#serverZone = zone === '' ? DEFAULT_ZONE : zone;
     if (this.#ownZone === '') void this.#moveTo(this.#serverZone);
@@ -154,7 +154,7 @@ export class Cluster {
     return this.#moveTo(zone);
   }
 
-  /** Members that the server knows, besides those of the configuration and of the last run. */
+  /** Sets seeds from the server, in addition to configured and remembered ones. */
   setServerSeeds(seeds: readonly string[]): void {
     this.#serverSeeds = seeds;
     this.#live?.seed(this.#seeds());
@@ -188,17 +188,17 @@ export class Cluster {
     void this.#then(() => this.#reopen());
   }
 
-  /** This agent has another key of its own, with which it speaks from now on. */
+  /** Call when this node's key has changed, to start using it. */
   identityChanged(): void {
     void this.#then(() => this.#reopen());
   }
 
-  /** What this agent says of itself may be otherwise. */
+  /** Call when this agent's metadata may have changed. */
   factsChanged(): void {
     this.#live?.factsChanged();
   }
 
-  /** After a leave, a join is the way back. */
+  /** Reopens gossip for a join after a leave. */
   async ready(): Promise<LiveMembership> {
     if (this.#status.state === 'left') await this.start();
     return this.demand();
@@ -276,7 +276,7 @@ export class Cluster {
     this.#live.start(this.#seeds());
   }
 
-  /** Gossip is silent by then. */
+  /** Closes the transport after an eviction. Gossip has already stopped sending. */
   #seeWhetherSentAway(): void {
     if (this.#isLeaving || this.#live?.gossip.self.state !== 'left') return;
     const reason = `This agent was removed with the zone master key; ${COMES_BACK}`;

@@ -30,11 +30,11 @@ export interface MetadataSources {
   checks(): readonly CheckReport[];
   roles(): readonly RoleDescriptor[];
   teller(): NotifierState;
-  /** By itself, not through others. */
+  /** Directly, not through a relay. */
   reachesServer(): boolean;
 }
 
-/** The files of gossip below the agent's data. */
+/** The gossip directory within the agent's data directory. */
 export function gossipDirectory(dataDirectory: string): string {
   return join(dataDirectory, 'gossip');
 }
@@ -66,7 +66,7 @@ export function createCluster(deps: CreateClusterDeps, sources: MetadataSources)
   return cluster;
 }
 
-/** Of those that are for this machine. */
+/** Counts only the checks that apply to this node. */
 function countsOf(checks: readonly CheckReport[]): CheckCounts {
   const counts = Object.fromEntries(CHECK_STATES.map((state) => [state, 0]));
   for (const { applies, state } of checks) if (applies) counts[state] = (counts[state] ?? 0) + 1;

@@ -32,7 +32,9 @@ type Answer = AgentResponse['answer'];
 
 const PARALLEL_MAX = 4;
 const WAITING_MAX = 32;
-/** Of a question that waits for others: the server does not ask more than 16 things at a time. */
+/**
+ * The default handler timeout. Other requests may be queued: the server sends at most 16 at a time.
+ */
 const LIMIT_MS = 5_000;
 /** Plugins can be slow, and package installations slower. */
 const LIMITS_MS: { readonly [One in Ask]?: number } = {

@@ -1,6 +1,6 @@
 const BARS = '▁▂▃▄▅▆▇█';
 
-/** A line of bars from the least to the greatest value; a gap is a gap. */
+/** A sparkline scaled from the minimum to the maximum. Missing values leave a gap. */
 export function sparkText(values: readonly (number | null)[]): string {
   const known = values.filter((value) => value !== null);
   const least = Math.min(...known);

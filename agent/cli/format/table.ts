@@ -10,18 +10,18 @@ export interface TableData {
 
 export interface TableColumn {
   readonly title: string;
-  /** Numbers stand right. */
+  /** Numbers are right-aligned. */
   readonly align?: 'left' | 'right';
-  /** Gives way when the terminal is too narrow; the least important text. */
+  /** Shrinks in a narrow terminal. Use it for the least important text. */
   readonly flexible?: true;
 }
 
-/** Columns of a terminal between two of the table. */
+/** Spaces between columns. */
 export const GAP = 2;
-/** A flexible column gives way down to this. */
+/** The minimum width of a flexible column. */
 export const FLEXIBLE_WIDTH_MIN = 12;
 
-/** Columns without lines around them: a title, then a row each, as wide as the terminal at most. */
+/** Renders a borderless table with a header row, no wider than the terminal. */
 export function renderTable({ columns, rows: raw }: TableData, output: Output): string {
   const rows = raw.map((row) => row.map(terminalCell));
   const widths = squeeze(columns, naturalWidths(columns, rows), output.width);
@@ -45,7 +45,7 @@ function naturalWidths(
   );
 }
 
-/** Takes what is missing from the flexible columns, the widest first. */
+/** Shrinks the flexible columns to fit, widest first. */
 function squeeze(columns: readonly TableColumn[], natural: number[], widthMax: number): number[] {
   const widths = [...natural];
   const total = () => widths.reduce((sum, width) => sum + width + GAP, -GAP);

@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from 'node:util';
 
-/** Columns that a text takes on a terminal, without its colours. */
+/** The display width in terminal columns, ignoring colour codes. */
 export function textWidth(text: string): number {
   return [...stripVTControlCharacters(text)].length;
 }
 
-/** At most `widthMax` columns of a text; `…` stands for the rest. Colours end where the text does. */
+/** Truncates to `widthMax` columns with `…`. Colours are reset at the end. */
 export function cutText(text: string, widthMax: number): string {
   if (textWidth(text) <= widthMax) return text;
   const plain = [...stripVTControlCharacters(text)];

@@ -21,8 +21,8 @@ const VALUES: Readonly<Record<ParameterType, string>> = {
 };
 
 /**
- * A module of TypeScript with the types of all that packs have: `Collected` by collector, `Parameters`
- * by pack, `RuleParameters` by type of rules.
+ * Generates a TypeScript module of pack types: `Collected` by collector, `Parameters` by pack and
+ * `RuleParameters` by rule type.
  */
 export function packTypes(packs: readonly Pack[], collectors: readonly PackedCollector[]): string {
   const collected = collectors.flatMap((each): MemberText[] => {
@@ -62,7 +62,7 @@ function byName(left: MemberText, right: MemberText): number {
   return left.name < right.name ? -1 : 1;
 }
 
-/** What expressions find of a collector, as a type of TypeScript: keys are lower-case there. */
+/** The TypeScript type of a collector's data as expressions see it, with lower-case keys. */
 export function typeOfShape({ node }: Spec): string {
   switch (node.is) {
     case 'metric':

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { commented, type MemberText, objectType } from './type-text';
 
-/** What JSON Schema says of a value, as far as the parameters of rules go. */
+/** The subset of JSON Schema that rule parameters use. */
 interface Schema {
   readonly type?: string | readonly string[];
   readonly description?: string;

@@ -19,7 +19,7 @@ export function objectType(members: readonly MemberText[]): string {
   return `{\n${inner.map((line) => `  ${line}`).join('\n')}\n}`;
 }
 
-/** A comment that nothing in the text can end. */
+/** Formats a comment that the text cannot terminate early. */
 export function commented(text: string): string {
   return text === '' ? '' : `/** ${text.replaceAll('*/', '* /').replace(/\s+/g, ' ')} */`;
 }

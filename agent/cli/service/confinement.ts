@@ -1,26 +1,26 @@
 import { posix } from 'node:path';
 import type { Allowlist } from '@/agent/compliance/allowlist';
 
-/** What the service lets the agent do to its machine, whatever runs in it. */
+/** The service's sandbox level, which applies to all code in the agent. */
 export type Confinement =
-  /** It writes its own directory. */
+  /** Can write only its own directory. */
   | { readonly is: 'looks' }
-  /** It writes below these directories, too, and starts nothing that changes the machine. */
+  /** Can also write under these directories, but starts no programs that modify the host. */
   | { readonly is: 'writes'; readonly folders: readonly string[] }
-  /** Programs of the machine work as they do for root: packages, services, users, mounts. */
+  /** Programs have full root access: packages, services, users, mounts. */
   | { readonly is: 'free' };
 
-/** Types of rules that write files and run no program for it; a test holds them to it. */
+/** Rule types that write files without running a program. A test enforces this. */
 export const FILE_TYPES: readonly string[] = [
   ...['authorized-keys', 'auto-logout', 'directory', 'file-block', 'file-content', 'file-line'],
   ...['file-rights', 'generator', 'get-url', 'hosts-entry', 'login-banner', 'motd', 'resolver'],
   'symlink',
 ];
 
-/** As narrow as what the machine's owner allows can do with. */
+/** The strictest confinement that supports the allowlist. */
 export function confinementOf({ enforce, files, exec }: Allowlist): Confinement {
   if (enforce.length === 0) return { is: 'looks' };
-  // A file is replaced by one beside it, which takes its directory.
+  // Atomic replacement creates a sibling file, which needs write access to the directory.
   const folders = files.map((path) => (path.endsWith('/') ? path : posix.dirname(path)));
   const isFilesAlone = exec.length === 0 && enforce.every((type) => FILE_TYPES.includes(type));
   const isWide = folders.some((folder) => /^\/(?:$|proc\/?|sys\/?)/.test(folder));

@@ -9,9 +9,9 @@ import { systemd } from './systemd';
 import { windowsService } from './windows-service';
 
 /**
- * What runs services here. Which of them is installed says little: Debian has scripts for System V
- * under systemd, and OpenRC may lie beside another init. So each is known by what it made at boot.
- * @throws {AppError} NOT_FOUND with how to start the agent otherwise
+ * Detects the service manager by the state that it creates at boot. Installed files are unreliable:
+ * Debian has System V scripts under systemd, and OpenRC may coexist with another init.
+ * @throws {AppError} NOT_FOUND with another way to start the agent
  */
 export function detectServiceManager(machine: Machine): ServiceManager {
   if (isWindows) return windowsService();

@@ -8,7 +8,7 @@ import type { ServiceManager } from './service-manager';
 
 const FILE = `/etc/init.d/${SERVICE_NAME}`;
 
-/** System V init: update-rc.d(8) of Debian, or chkconfig(8) of Red Hat, says what starts at boot. */
+/** System V init. Debian's update-rc.d(8) or Red Hat's chkconfig(8) enables the service at boot. */
 export function init(machine: Machine): ServiceManager {
   const path = machine.path(FILE);
   return {

@@ -5,9 +5,9 @@ import type { ServiceDefinition } from './service-definition';
 import type { ServiceManager } from './service-manager';
 
 /**
- * Has the agent run as a service, from now on and from every boot.
- * @throws {AppError} CONFLICT when an agent that is no service uses the data directory; INVALID with
- * what the machine said
+ * Installs the agent as a service, starts it and enables it at boot.
+ * @throws {AppError} CONFLICT if an agent outside the service uses the data directory; INVALID with
+ *   the system's error
  */
 export async function installService(
   manager: ServiceManager,
@@ -17,7 +17,7 @@ export async function installService(
   await manager.install(definition);
 }
 
-/** @throws {AppError} CONFLICT when an agent that is no service uses the data directory */
+/** @throws {AppError} CONFLICT if an agent outside the service uses the data directory */
 export async function refuseOtherAgent(
   manager: ServiceManager | undefined,
   dataDirectory: string,

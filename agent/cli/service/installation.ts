@@ -6,28 +6,28 @@ import type { Machine } from '@/common/node/machine';
 import { removeFile } from '@/common/node/place-file';
 import type { ServiceManager } from './service-manager';
 
-/** Where `install.sh` puts things. */
+/** The paths that `install.sh` uses. */
 const PROGRAM = '/usr/local/lib/opsbro';
 const COMMAND = '/usr/local/bin/opsbro';
 const CONFIG = '/etc/opsbro/agent.yaml';
 
 export interface Installation {
-  /** What is there to be removed, for a person to read before it happens. */
+  /** The items to remove, shown to the user beforehand. */
   readonly parts: readonly string[];
-  /** @returns what is gone, and what was left because it is not the agent's */
+  /** @returns the removed items, and those kept because they do not belong to the agent */
   remove(): Promise<{ readonly removed: readonly string[]; readonly left: readonly string[] }>;
 }
 
 export interface InstallationPlaces {
   readonly machine: Machine;
-  /** `undefined` where nothing runs services. */
+  /** `undefined` without a service manager. */
   readonly manager: ServiceManager | undefined;
-  /** The agent's data; `undefined` keeps them. */
+  /** The data directory to remove; `undefined` keeps it. */
   readonly dataDirectory: string | undefined;
 }
 
 /**
- * All that an installation has put on a machine.
+ * Finds everything that the installation created.
  * @throws {AppError} INVALID for a data directory that does not look like an agent's
  */
 export function findInstallation(places: InstallationPlaces): Installation {
@@ -53,7 +53,7 @@ export function findInstallation(places: InstallationPlaces): Installation {
   };
 }
 
-/** A directory that holds no key of an agent may be anything, and is not deleted. */
+/** A directory without an agent key could contain anything, so it is not deleted. */
 function dataPart(dataDirectory: string): string | undefined {
   if (!existsSync(dataDirectory)) return undefined;
   if (holdsKey(dataDirectory) || readdirSync(dataDirectory).length === 0) return dataDirectory;

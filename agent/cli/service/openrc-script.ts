@@ -1,7 +1,7 @@
 import { SERVICE_NAME, SERVICE_SUMMARY, type ServiceDefinition } from './service-definition';
 import { shellQuote } from './shell-quote';
 
-/** A service for OpenRC, kept running by its supervise-daemon(8), see openrc-run(8). */
+/** An OpenRC service supervised by supervise-daemon(8); see openrc-run(8). */
 export function openrcScript({ words, environment }: ServiceDefinition): string {
   const [program = '', ...rest] = words;
   return `#!/sbin/openrc-run

@@ -26,7 +26,8 @@ export function openrc(machine: Machine): ServiceManager {
     async remove() {
       if (!existsSync(path)) return [];
       await must(machine, 'rc-service', '--ifstarted', SERVICE_NAME, 'stop');
-      // Whichever runlevel it was moved to; that it is in none of the others counts as a failure.
+      // Removes it from all runlevels. The exit code is ignored: absence from any runlevel counts
+      // as a failure.
       await machine.run('rc-update', ['--quiet', '--all', 'delete', SERVICE_NAME]);
       removeFile(path);
       return [FILE];

@@ -4,8 +4,8 @@ import { isSea } from 'node:sea';
 import type { ProgramStart } from './service-definition';
 
 /**
- * How this process was started, by paths that stay when the program or Node is replaced: a link such
- * as `/usr/local/lib/opsbro/current` or `/usr/bin/node` is kept, not what it leads to today.
+ * The paths that started this process. Symlinks such as `/usr/local/lib/opsbro/current` or
+ * `/usr/bin/node` are not resolved, so the paths survive upgrades of OpsBro and Node.
  */
 export function programStart(): ProgramStart {
   const { argv0, execPath, argv } = process;

@@ -1,23 +1,23 @@
 import v8Flags from '@/agent/v8-flags.json';
 import type { Confinement } from './confinement';
 
-/** What a service manager is to run, and keep running. */
+/** The process that a service manager runs and supervises. */
 export interface ServiceDefinition {
-  /** The command line, each word as it is; the first is an absolute path. */
+  /** The unquoted command line. The first word is an absolute path. */
   readonly words: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly dataDirectory: string;
-  /** Only systemd can keep it to that. */
+  /** Only systemd can enforce it. */
   readonly confinement: Confinement;
 }
 
-/** The name under which every service manager knows the agent. */
+/** The agent's service name in every service manager. */
 export const SERVICE_NAME = 'opsbro-agent';
 export const SERVICE_SUMMARY = 'OpsBro agent';
 
-/** How this very program was started. */
+/** How this process was started. */
 export interface ProgramStart {
-  /** Absolute: Node, or the executable with Node inside. */
+  /** The absolute path of Node or of the single executable. */
   readonly execPath: string;
   /** The entry file; `undefined` for the executable. */
   readonly script: string | undefined;
@@ -25,15 +25,15 @@ export interface ProgramStart {
 
 export interface ServicePlaces {
   readonly dataDirectory: string;
-  /** Absolute; `undefined` leaves the agent to look where it always looks. */
+  /** An absolute path; `undefined` for the default location. */
   readonly configFile: string | undefined;
   readonly confinement: Confinement;
 }
 
 /**
- * The agent as a service runs it. Node takes the flags that keep its memory small on its command
- * line; the executable takes from its environment those that may stand there.
- * @see https://nodejs.org/docs/latest-v20.x/api/cli.html#node_optionsoptions
+ * The agent's service definition. Node gets its memory flags on the command line; the single
+ * executable gets those allowed in `NODE_OPTIONS` from its environment. @see
+ * https://nodejs.org/docs/latest-v20.x/api/cli.html#node_optionsoptions
  */
 export function serviceDefinition(start: ProgramStart, places: ServicePlaces): ServiceDefinition {
   const { dataDirectory, configFile, confinement } = places;

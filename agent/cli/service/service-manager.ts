@@ -1,22 +1,21 @@
 import type { ServiceDefinition } from './service-definition';
 
-/** What runs services on a machine. */
 export interface ServiceManager {
   readonly kind: 'systemd' | 'openrc' | 'init' | 'windows';
-  /** For people: `systemd`, `OpenRC`, `System V init`. */
+  /** The display name: `systemd`, `OpenRC`, `System V init`. */
   readonly name: string;
-  /** The file that says what to run. */
+  /** The unit file or init script. */
   readonly file: string;
   isInstalled(): boolean;
   isRunning(): Promise<boolean>;
   /**
-   * Writes the file, starts the service and has it started at boot; all of it may be done already.
-   * @throws {AppError} with what the machine said
+   * Writes the file, starts the service and enables it at boot. Idempotent.
+   * @throws {AppError} with the system's error
    */
   install(definition: ServiceDefinition): Promise<void>;
   /**
-   * Stops the service, takes it out of what is started at boot, deletes the file.
-   * @returns the files that are gone; none when it was not installed
+   * Stops and disables the service, and deletes its file.
+   * @returns the deleted files; empty if it was not installed
    */
   remove(): Promise<readonly string[]>;
 }

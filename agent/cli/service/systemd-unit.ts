@@ -44,8 +44,8 @@ WantedBy=multi-user.target
 }
 
 /**
- * Each of these lines binds what the agent starts as well: dpkg, and the scripts of packages. Even a
- * name space of mounts would not do, since what is mounted there is mounted nowhere else.
+ * These restrictions also apply to child processes, such as dpkg and package scripts. Even a mount
+ * namespace would break them, because its mounts are invisible to the host.
  */
 function confinementLines({ confinement, dataDirectory }: ServiceDefinition): string {
   if (confinement.is === 'free') {
@@ -54,7 +54,7 @@ function confinementLines({ confinement, dataDirectory }: ServiceDefinition): st
   }
   const writes = confinement.is === 'writes';
   const about = writes ? 'its own directory and allowlisted paths' : 'its own directory';
-  // A directory that is not there yet must not keep the agent from starting.
+  // A missing directory must not prevent the agent from starting.
   const folders = writes ? confinement.folders.map((folder) => `-${folder}`) : [];
   return `# The agent can read all files, but write only to ${about}.
 CapabilityBoundingSet=${[...LOOKING, ...(writes ? WRITING : [])].join(' ')}

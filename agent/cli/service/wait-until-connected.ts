@@ -12,9 +12,9 @@ export interface ConnectionWait {
 const ASK_EVERY_MS = 100;
 
 /**
- * Waits until the agent that was just started has an answer from its server.
- * @returns the agent as it is then: connected, or let in as soon as a person says so
- * @throws {AppError} UNREACHABLE with what the agent or the network said last
+ * Waits until the newly started agent gets a response from its server.
+ * @returns the agent's status: connected or awaiting approval
+ * @throws {AppError} UNREACHABLE with the last agent or network error
  */
 export async function waitUntilConnected(wait: ConnectionWait): Promise<AgentInfo> {
   let info: AgentInfo | undefined;

@@ -1,6 +1,6 @@
 /**
- * How well this agent itself keeps up (Lifeguard §IV-A): 0 is healthy. Probes that fail although
- * helpers were silent too, and accusations of this agent, speak against it.
+ * Local health (Lifeguard §IV-A); 0 is healthy. The score rises when a probe fails without nacks
+ * from the helpers, and when this agent is suspected.
  */
 export class Awareness {
   readonly #scoreMax: number;
@@ -14,12 +14,12 @@ export class Awareness {
     return this.#score;
   }
 
-  /** What intervals and time-outs of probes are multiplied with. */
+  /** The multiplier for probe intervals and timeouts. */
   get scale(): number {
     return 1 + this.#score;
   }
 
-  /** @param by positive for a sign of weakness, negative for one of health */
+  /** @param by positive for worse health, negative for better */
   change(by: number): void {
     this.#score = Math.min(this.#scoreMax, Math.max(0, this.#score + by));
   }

@@ -47,11 +47,11 @@ interface LearnerParts {
   readonly events: EventLog;
   readonly history: History;
   readonly counters: GossipCounters;
-  /** One that was held for dead is back. */
+  /** A dead member has returned. */
   readonly onReturned: (member: Member) => void;
-  /** It is of another zone: it is nobody's here to probe. */
+  /** The member is in another zone and must not be probed from here. */
   readonly onMoved: (member: Member) => void;
-  /** The zone's master key sends this member away. */
+  /** This member was evicted with the zone's master key. */
   readonly onEvicted: () => void;
 }
 
@@ -65,7 +65,7 @@ export class BroadcastMerger {
     this.#parts = parts;
   }
 
-  /** @param isSpread false for what all others of the zone know already */
+  /** @param isSpread false if the rest of the zone already knows it */
   learn(broadcast: Broadcast, isSpread = true): MergeResult {
     const learned = this.#take(broadcast, isSpread);
     if (learned === 'new') this.#parts.counters.newsLearned += 1;
@@ -194,7 +194,7 @@ export class BroadcastMerger {
     const member = roster.get(broadcast.id);
     if (member === undefined || member.state === 'left') return 'known';
     if (broadcast.incarnation < member.incarnation) return 'stale';
-    // A master key is one zone's.
+    // A master key is valid only for its own zone.
     const maySend = broadcast.by === 'itself' || !roster.isStranger(member);
     const isSigned = maySend && this.#deps.keys.verify(broadcast, member.news.lineage);
     if (!isSigned) return this.#drop('signature');
@@ -263,12 +263,12 @@ export class BroadcastMerger {
   #charge(member: Member, broadcast: SuspectBroadcast): MergeResult {
     const { judge, limit, roster } = this.#parts;
     const { accuser, failure } = broadcast.accusation;
-    // Hearsay would fill the case, and leave no room for those who tried by themselves.
+    // Second-hand suspicions would fill the evidence list and displace first-hand ones.
     if (failure === 'told') return this.#drop('accuser');
     if (member.suspicion?.hasAccuser(accuser) || member.suspicion?.isFull) return 'known';
     const witness = roster.get(accuser);
     if (witness === undefined) return 'behind';
-    // The dead accuse nobody: who is out of reach may well be the one that reaches nobody.
+    // Ignore suspicions from dead members: an unreachable member may be the isolated one.
     const isAbroad = roster.isStranger(witness) || roster.isStranger(member);
     if (!isPresent(witness.state) || isAbroad) return this.#drop('accuser');
     if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
@@ -286,7 +286,7 @@ export class BroadcastMerger {
     if (sender !== undefined && sender.card.zone !== own.card.zone) return this.#drop('zone');
     const teller = sender === undefined ? UNKNOWN : from;
     if (!events.isWelcome(teller)) return this.#drop('sender');
-    // Who joins late never knew a sender that is gone by then; of one that is known its newest key counts.
+    // A late joiner may never have known the sender. For a known sender, use its latest key.
     const { lineage } = sender ?? broadcast;
     if (!this.#deps.keys.verify(broadcast, lineage)) return this.#drop('signature');
     events.add(broadcast, teller);

@@ -49,7 +49,7 @@ export function compareMetadata(a: MetadataBroadcast, b: MetadataBroadcast): num
   );
 }
 
-/** @param state none of one that is not known */
+/** @param state undefined for an unknown member */
 export function isPresent(state: MemberStatus['state'] | undefined): boolean {
   return state === 'alive' || state === 'suspect';
 }

@@ -27,17 +27,17 @@ import { UnreachableZones } from './unreachable-zones';
 import { ZoneRelay } from './zone-relay';
 import { ZoneVisibility } from './zone-visibility';
 
-/** When this member has to fall silent. */
+/** Events that force this member to stop. */
 interface Ends {
-  /** Another run goes on with its id. */
+  /** Another run has taken over its ID. */
   readonly onSilenced: () => void;
-  /** The zone's master key sent it away. */
+  /** It was evicted with the zone's master key. */
   readonly onEvicted: () => void;
 }
 
 export type Components = ReturnType<typeof createComponents>;
 
-/** The parts of the protocol, put together; nothing is sent, and no timer runs. */
+/** Wires the protocol components without sending anything or starting timers. */
 export function createComponents(deps: GossipDeps, ends: Ends) {
   const snapshot = deps.store?.load();
   const basis = createBasis(deps, snapshot);
@@ -97,7 +97,7 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
   return { ...basis, ...core, border, strangers, silent: abroad.silent };
 }
 
-/** What this member has to do with other zones. */
+/** Creates the cross-zone components. */
 function createBorder(
   deps: GossipDeps,
   parts: ReturnType<typeof createBasis> & {

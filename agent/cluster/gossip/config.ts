@@ -1,4 +1,4 @@
-/** The knobs of the protocol. Take a preset; a field is changed where a test or a network demands it. */
+/** Protocol settings. Use a preset, and override fields only as a test or network requires. */
 export interface GossipConfig {
   /**
    * One member is probed per interval, so n members take n intervals. Longer: less traffic, slower
@@ -6,9 +6,9 @@ export interface GossipConfig {
    */
   readonly probeIntervalMs: number;
   /**
-   * How long an answer is awaited before helpers are asked. Follows the round trips measured
-   * (RFC 6298: smoothed + 4 · deviation) between these two. Lower: crashes are known sooner, and a
-   * busy machine is asked for in vain more often.
+   * Bounds of the timeout before indirect probes start. It follows the measured round trips (RFC
+   * 6298: smoothed + 4 · deviation). Lower: faster crash detection, more needless indirect probes
+   * of busy hosts.
    */
   readonly probeTimeoutMsMin: number;
   readonly probeTimeoutMsMax: number;
@@ -19,15 +19,17 @@ export interface GossipConfig {
    * false suspicions by 13.
    */
   readonly helperRounds: number;
-  /** The highest score of local health: interval and time-out of probes are scaled by 1 + score. */
+  /** The maximum local health score. Probe intervals and timeouts are scaled by 1 + score. */
   readonly awarenessMax: number;
-  /** Least time to refute, in intervals: `suspicionFactor · max(1, log10 n) · probeIntervalMs`. */
+  /** Sets the minimum suspicion timeout: `suspicionFactor · max(1, log10 n) · probeIntervalMs`. */
   readonly suspicionFactor: number;
-  /** Most time to refute, in least times: what a lone accuser has to wait. */
+  /**
+   * The maximum suspicion timeout as a multiple of the minimum. It applies without confirmations.
+   */
   readonly suspicionMaxFactor: number;
-  /** Further accusers that bring the most time down to the least; 0 for always the least. */
+  /** Confirmations that reduce the timeout to the minimum; 0 always uses the minimum. */
   readonly confirmationsExpected: number;
-  /** How many of a zone probe a fresh suspect themselves, about; 0 for none. */
+  /** The expected number of zone members that probe a new suspect themselves; 0 for none. */
   readonly witnessesExpected: number;
   /** The next packet to a suspect includes the suspicions against it. */
   readonly hasBuddy: boolean;
@@ -51,11 +53,13 @@ export interface GossipConfig {
   readonly exchangeIntervalMs: number;
   /** Interval of push-pull with each neighbouring zone. Broadcasts are forwarded immediately. */
   readonly borderIntervalMs: number;
-  /** A question over a stream waits this long for its answer; probes wait for `probeTimeoutMsMax`. */
+  /** The timeout of stream requests. Probes use `probeTimeoutMsMax`. */
   readonly exchangeTimeoutMs: number;
-  /** Pings to the dead each probe interval, by the whole zone together: how partitions find back. */
+  /** Zone-wide pings to dead members per probe interval. They heal partitions. */
   readonly deadPingsExpected: number;
-  /** The dead are kept and pinged for this long, who left is remembered so that nobody revives it. */
+  /**
+   * How long dead members are kept and pinged. Departed members are kept to prevent their revival.
+   */
   readonly deadKeptMs: number;
   readonly leftKeptMs: number;
   /** The initial delay before an isolated member retries its seeds. It doubles each time. */
@@ -64,13 +68,13 @@ export interface GossipConfig {
   /** Minimum interval between metadata broadcasts that change only check counts. */
   readonly cardIntervalMs: number;
   readonly eventKeptMs: number;
-  /** More are not taken in: what one who holds the zone's key can make others remember is bounded. */
+  /** Limits the memory that a holder of the zone key can make others use. */
   readonly membersMax: number;
 }
 
 const HOUR_MS = 3_600_000;
 
-/** One site: round trips of some milliseconds. */
+/** One site: round trips of a few milliseconds. */
 export const LAN: GossipConfig = {
   probeIntervalMs: 1_000,
   probeTimeoutMsMin: 150,
@@ -100,7 +104,7 @@ export const LAN: GossipConfig = {
   membersMax: 16_384,
 };
 
-/** Sites far apart: round trips of hundreds of milliseconds, and bytes that cost. */
+/** Distant sites: round trips of hundreds of milliseconds, and costly traffic. */
 export const WAN: GossipConfig = {
   ...LAN,
   probeIntervalMs: 3_000,

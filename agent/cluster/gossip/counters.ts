@@ -1,22 +1,22 @@
 /** Why a broadcast was dropped. */
 export const DROP_REASONS = [
-  /** Its signature is not of whom it should be. */
+  /** Not signed by the required signer. */
   'signature',
   /** From an unknown member. */
   'unknown',
   'zone',
   'protocol',
-  /** This one accused too many, or too fast, or is held for gone itself. */
+  /** The sender raised too many suspicions, raised them too fast, or is itself considered gone. */
   'accuser',
   /** The sender exceeded its event quota. */
   'sender',
-  /** As many members are known as are remembered. */
+  /** The member list is full. */
   'full',
   'expired',
 ] as const;
 export type DropReason = (typeof DROP_REASONS)[number];
 
-/** What gossip did since its start, for people who look into it. */
+/** Diagnostic counters since gossip started. */
 export interface GossipCounters {
   packetsSent: number;
   packetsReceived: number;
@@ -26,9 +26,9 @@ export interface GossipCounters {
   probesFailed: number;
   newsLearned: number;
   newsStale: number;
-  /** Accusations of this member that it answered with a higher incarnation. */
+  /** Suspicions of this member that it refuted with a higher incarnation. */
   refuted: number;
-  /** Members that were suspected here and proved themselves. */
+  /** Locally suspected members that refuted the suspicion. */
   suspicionsRefuted: number;
   suspicions: number;
   deaths: number;

@@ -25,7 +25,10 @@ export interface CrossZoneExchangeParts {
 
 export type CrossZoneOutcome =
   | (ExchangeOutcome & { readonly is: 'failed' })
-  /** `unlisted`: of those who are up here and whom the other should know better, whom it does not hold so. */
+  /**
+   * `unlisted`: members that are up here, but not in the list of the peer that is authoritative for
+   * them.
+   */
   | { readonly is: 'done'; readonly unlisted: readonly MetadataBroadcast[] };
 
 type Comparing = StreamRequest & { readonly kind: 'compare' | 'exchange' };
@@ -162,7 +165,7 @@ export class CrossZoneExchange {
     const { own } = this.#parts;
     const { id, incarnation } = own.card;
     if (status?.state === 'dead') own.refute(status.incarnation, `the zone ${zone}`);
-    // Held for a relay that it is no more, it says so once.
+    // A former relay that is still listed as one sends its metadata once.
     const isUnknown = status === undefined && this.#isOwnShared(zone);
     const isOfAnother = isPresent(status?.state) && !this.#isOwnShared(zone);
     const isLacked = isUnknown || isOfAnother || (status?.incarnation ?? incarnation) < incarnation;

@@ -34,7 +34,7 @@ export class CrossZoneFilter {
     this.#parts = parts;
   }
 
-  /** @param zone the neighbouring one that says it */
+  /** @param zone the neighbouring zone that sent it */
   learn(zone: string, broadcast: Broadcast): MergeResult {
     const { counters, horizon, learner } = this.#parts;
     if (broadcast.kind === 'accused' && zone !== horizon.above) this.#object(zone, broadcast);
@@ -56,7 +56,9 @@ export class CrossZoneFilter {
     if (isHeldDead) own.refute(accusation.incarnation, `the zone ${zone}`);
   }
 
-  /** Who leaves says so itself, and who is dead is so by one of its own zone: both prove themselves. */
+  /**
+   * A leave is signed by the member and a death by a member of its zone, so both are verifiable.
+   */
   #mayComeFrom(zone: string, broadcast: Broadcast): boolean {
     const { horizon, own } = this.#parts;
     switch (broadcast.kind) {
@@ -71,7 +73,7 @@ export class CrossZoneFilter {
     }
   }
 
-  /** Ours are disturbed by the word of one of ours alone. */
+  /** A suspicion of a local member must be signed by a member of this zone. */
   #isProven(broadcast: SuspectBroadcast): boolean {
     const { horizon, own, roster } = this.#parts;
     const broadcastOf = (id: string) => (id === own.card.id ? own : roster.get(id))?.news;
@@ -82,7 +84,9 @@ export class CrossZoneFilter {
     return isOurs && this.#deps.keys.verify(broadcast, witness.lineage);
   }
 
-  /** Held for dead abroad and not here, by a word that this zone does not take: its own may object. */
+  /**
+   * Forwards a rejected death claim about a live member towards its zone, where it can be refuted.
+   */
   #passOn(broadcast: SuspectBroadcast): void {
     const { horizon, roster, tell } = this.#parts;
     const { incarnation, subject } = broadcast.accusation;
@@ -104,7 +108,7 @@ export class CrossZoneFilter {
     if (above !== null && isAbove && this.#isDue(member)) tell(above, broadcast);
   }
 
-  /** A key from far below is not to make those above object as fast as they can. */
+  /** Rate-limits refutations, so that a key from a descendant zone cannot flood its ancestors. */
   #isDue(member: Member): boolean {
     const { clock, config } = this.#deps;
     const lastMs = this.#passedMs.get(member) ?? Number.NEGATIVE_INFINITY;

@@ -1,7 +1,7 @@
 import { broadcastKey } from './broadcast';
 import type { Broadcast } from './message';
 
-/** What goes first when a packet is too small for all: what this member says of itself, then accusations. */
+/** Priority in a full packet: this member's own broadcasts, then suspicions. */
 export const RANKS = { own: 0, accusation: 1, other: 2 } as const;
 type Rank = (typeof RANKS)[keyof typeof RANKS];
 
@@ -15,10 +15,10 @@ interface Item {
 
 /** The minimum size of a broadcast. */
 const BROADCAST_BYTES_MIN = 64;
-/** So many that do not fit are looked at before a packet goes without them. */
+/** Broadcasts that may fail to fit before a packet is considered full. */
 const MISFITS_MAX = 6;
 const ITEMS_MAX = 16_384;
-/** More than some packets hold. */
+/** More broadcasts than a few packets can hold. */
 const STORM_SIZE = 64;
 
 /**
@@ -32,13 +32,13 @@ export class Dissemination {
   readonly #packetBytesMax: number;
   readonly #sizeOf: (broadcast: Broadcast) => number;
 
-  /** @param packetBytesMax what is larger travels by streams */
+  /** @param packetBytesMax larger broadcasts are sent over streams */
   constructor(packetBytesMax: number, sizeOf: (broadcast: Broadcast) => number) {
     this.#packetBytesMax = packetBytesMax;
     this.#sizeOf = sizeOf;
   }
 
-  /** Not sent often enough yet. */
+  /** Whether the broadcast is still queued. */
   has(key: string): boolean {
     return this.#items.has(key);
   }
@@ -51,7 +51,7 @@ export class Dissemination {
     return this.#items.size;
   }
 
-  /** Those that no packet has room for. */
+  /** The number of broadcasts too large for a packet. */
   get largeCount(): number {
     return this.#large.size;
   }
@@ -65,7 +65,7 @@ export class Dissemination {
     this.#place(item);
   }
 
-  /** It is no longer true, or no longer of use. */
+  /** Removes an obsolete broadcast. */
   drop(key: string): void {
     const item = this.#items.get(key);
     if (item === undefined) return;
@@ -83,14 +83,14 @@ export class Dissemination {
     if (item !== undefined) this.#sent(item, transmitsMax);
   }
 
-  /** @returns what fits into `bytesMax`, counted as sent */
+  /** @returns the broadcasts that fit into `bytesMax`, counted as sent */
   take(bytesMax: number, transmitsMax: number): Broadcast[] {
     const taken = this.#fitting(bytesMax);
     for (const item of taken) this.#sent(item, transmitsMax);
     return taken.map(({ news }) => news);
   }
 
-  /** @returns what no packet has room for, counted as sent */
+  /** @returns broadcasts too large for a packet, counted as sent */
   takeLarge(bytesMax: number, transmitsMax: number): Broadcast[] {
     let bytesLeft = bytesMax;
     const taken = [...this.#large.values()].filter(({ sizeBytes }) => {
@@ -133,7 +133,7 @@ export class Dissemination {
     else this.#ranks[item.rank]?.[item.transmits]?.delete(item);
   }
 
-  /** Makes room: what was sent most often of what matters least is likeliest to be known. */
+  /** Evicts the most-sent broadcast of the lowest priority, which peers most likely know. */
   #dropOften(): void {
     for (const counts of this.#ranks.toReversed()) {
       for (const items of counts.toReversed()) {
@@ -146,7 +146,7 @@ export class Dissemination {
   }
 }
 
-/** What one packet takes along. */
+/** The broadcasts selected for one packet. */
 class Bag {
   readonly items: Item[] = [];
   #bytesLeft: number;

@@ -6,7 +6,7 @@ import { ANOTHER_MEMBER, type StreamResponse } from './message';
 import type { PacketSender } from './packet-sender';
 import type { StreamFailure } from './stream-failure';
 
-/** Runs that drew the same moment draw again within this much. */
+/** Runs with the same boot epoch pick a new one within this range. */
 const SPREAD_MS = 1_000;
 const RENEWALS_MAX = 16;
 
@@ -14,7 +14,7 @@ interface DuplicateIdentityParts {
   readonly own: LocalMember;
   readonly mail: PacketSender;
   readonly history: History;
-  /** Another run goes on with this id: this one says nothing more. */
+  /** Another run has taken over this ID, so this one stops sending. */
   readonly onSilenced: () => void;
 }
 
@@ -46,7 +46,9 @@ export class DuplicateIdentity {
     } else this.#ask(broadcast);
   }
 
-  /** A later run: is it still there, or was this machine's clock ahead when it began? */
+  /**
+   * Checks whether a later run is still alive, or merely started while this host's clock was ahead.
+   */
   #ask(broadcast: MetadataBroadcast): void {
     const { config } = this.#deps;
     const { mail, own } = this.#parts;
@@ -92,7 +94,7 @@ export class DuplicateIdentity {
   }
 }
 
-/** Where frames are sealed, a later run declines whatever comes under the seal of an earlier. */
+/** With encryption, a later run declines all frames of an earlier one. */
 function isDuplicate(answer: StreamResponse | StreamFailure): boolean {
   if (typeof answer !== 'object') return false;
   return answer.kind !== 'declined' || answer.reason !== ANOTHER_MEMBER;

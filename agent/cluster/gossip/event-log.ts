@@ -12,7 +12,7 @@ const EVENTS_MAX = 512;
 const BYTES_MAX = 262_144;
 /** Expired events are remembered to prevent replays. */
 const SEEN_MAX = 8_192;
-/** However old an event seems: the clock of its sender may be behind. */
+/** Applies however old an event looks, because the sender's clock may be behind. */
 const KEPT_MS_MIN = 120_000;
 
 interface Kept {
@@ -22,7 +22,7 @@ interface Kept {
   readonly sizeBytes: number;
 }
 
-/** Events of the last minutes, and which were ever seen; bounded in number, bytes, age and rate. */
+/** Recent events and the IDs already seen, bounded by count, size, age and rate. */
 export class EventLog {
   readonly #deps: GossipDeps;
   readonly #kept = new Map<string, Kept>();
@@ -49,7 +49,7 @@ export class EventLog {
     return isSeen;
   }
 
-  /** @throws {AppError} INVALID for what is no event, BUSY for too many */
+  /** @throws {AppError} INVALID for an invalid event, BUSY if rate-limited */
   create(type: string, payload: string): EventBroadcast {
     const { clock, keys } = this.#deps;
     const draft = { id: this.#newId(), type, payload, from: keys.id, atMs: clock.wallMs() };
@@ -98,7 +98,7 @@ export class EventLog {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Forgets what is over. */
+  /** Removes expired events. */
   prune(): void {
     const { clock, config } = this.#deps;
     const nowMs = clock.nowMs();

@@ -14,11 +14,11 @@ import type { Transport } from './transport';
 
 /** Broadcast bytes per request or response. The rest waits for the next exchange. */
 const BROADCAST_BYTES_MAX = 1_048_576;
-/** A joiner asks on until it has all. */
+/** A joining member repeats the exchange until it has the full list. */
 const ROUNDS_MAX = 64;
 /** Corrections sent immediately for stale metadata. The rest waits for the next exchange. */
 const CORRECTIONS_MAX = 4;
-/** Members that are probed, or pinged, because two lists differ in them. */
+/** Maximum members probed or pinged because two lists disagree about them. */
 const SETTLED_MAX = 8;
 
 const ALL_BUCKETS = Array.from({ length: BUCKET_COUNT }, (_, index) => index);
@@ -35,9 +35,9 @@ interface ExchangeParts {
   readonly own: LocalMember;
   readonly learner: BroadcastMerger;
   readonly events: EventLog;
-  /** Others hold it for dead. */
+  /** The peer considers it dead. */
   readonly onDoubted: (member: Member) => void;
-  /** Others hold it for alive. */
+  /** The peer considers it alive. */
   readonly onRevived: (member: Member) => void;
 }
 
@@ -67,7 +67,7 @@ export class Exchange {
     });
   }
 
-  /** To what another asks. */
+  /** Responds to a peer's request. */
   answer(request: StreamRequest & { readonly kind: 'compare' | 'exchange' }): StreamResponse {
     return request.kind === 'compare' ? this.#compared(request) : this.#exchanged(request);
   }
@@ -149,7 +149,9 @@ export class Exchange {
     return { kind: 'exchanged', news: this.#lackedBy(standings, buckets) };
   }
 
-  /** What they lack, as far as it fits; what is to be settled is seen to. */
+  /**
+   * The broadcasts that the peer lacks, up to the size limit. Also starts resolving disagreements.
+   */
   #lackedBy(theirs: readonly MemberStatus[], buckets: readonly number[]): Broadcast[] {
     const { onDoubted, onRevived, own, roster } = this.#parts;
     const gap = stateDiffTo(theirs, buckets, roster);
@@ -195,7 +197,7 @@ export class Exchange {
     if (told.length > 0) mail.send(toldBy, { kind: 'news' }, told);
   }
 
-  /** Others settle the rest: each exchange of a healed zone takes its share. */
+  /** Other members resolve the rest: after a partition heals, each exchange handles a share. */
   #some(members: readonly Member[]): readonly Member[] {
     if (members.length <= SETTLED_MAX) return members;
     const start = Math.floor(this.#deps.random.next() * members.length);
@@ -203,7 +205,7 @@ export class Exchange {
   }
 }
 
-/** @returns the first of them, as many as one question or answer has room for */
+/** @returns the longest prefix that fits into one request or response */
 export function fitting(broadcasts: readonly Broadcast[], transport: Transport): Broadcast[] {
   let bytesLeft = BROADCAST_BYTES_MAX;
   const end = broadcasts.findIndex((piece) => {
@@ -213,7 +215,7 @@ export function fitting(broadcasts: readonly Broadcast[], transport: Transport):
   return broadcasts.slice(0, end === -1 ? broadcasts.length : end);
 }
 
-/** @returns the answer, or in words why there is none of this kind */
+/** @returns the response, or the reason why there is none of this kind */
 export function handleOf<K extends StreamResponse['kind']>(
   answer: StreamResponse | StreamFailure,
   kind: K,

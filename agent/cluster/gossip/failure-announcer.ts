@@ -4,7 +4,7 @@ import type { GossipDeps } from './gossip-deps';
 import type { Member } from './member';
 import type { Broadcast } from './message';
 
-/** Says to other zones what its own holds of the dead: there nobody probes them. */
+/** Announces this zone's dead members to other zones, which do not probe them. */
 export class FailureAnnouncer {
   readonly #deps: Pick<GossipDeps, 'clock' | 'keys'>;
 
@@ -12,12 +12,12 @@ export class FailureAnnouncer {
     this.#deps = deps;
   }
 
-  /** What shows another zone that a member is gone; null for one that is up, or in another zone by now. */
+  /** Proof for another zone that a member is gone; null if it is up or has changed zone. */
   farewellOf(member: Member): Broadcast | null {
     const { left, state } = member;
     if (state === 'dead') return this.#of(member);
     if (state !== 'left' || left === null) return null;
-    // The master key of this zone is unknown to others.
+    // Other zones do not know this zone's master key.
     return left.by === 'itself' ? left : this.#of(member);
   }
 

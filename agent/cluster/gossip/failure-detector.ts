@@ -21,7 +21,7 @@ interface FailureDetectorParts {
   readonly limit: SuspicionLimit;
   readonly counters: GossipCounters;
   readonly onBuried: (member: Member) => void;
-  /** @returns false when it cannot be done now */
+  /** @returns false if the probe cannot start now */
   readonly probe: (member: Member, done: (outcome: ProbeOutcome) => void) => boolean;
 }
 
@@ -38,7 +38,7 @@ export class FailureDetector {
     this.#parts = parts;
   }
 
-  /** A probe of this member's own failed. */
+  /** Raises a suspicion after a local probe has failed. */
   accuse(member: Member, { failure, helpers }: ProbeOutcome & { readonly is: 'failed' }): void {
     const { clock, keys } = this.#deps;
     if (member.state !== 'alive' && member.state !== 'suspect') return;
@@ -55,7 +55,7 @@ export class FailureDetector {
     this.hear(member, { ...unsigned, signature: keys.sign(unsigned) });
   }
 
-  /** An accusation that is believed: of its incarnation, signed, within the limits. */
+  /** Handles an accepted suspicion: current incarnation, signed and within the limits. */
   hear(member: Member, broadcast: SuspectBroadcast): void {
     const { suspicion: known } = member;
     const suspicion = known ?? this.#open(member, broadcast);
@@ -66,7 +66,7 @@ export class FailureDetector {
     if (known === null) this.#witness(member, suspicion);
   }
 
-  /** It proved itself, or left: what was held against it is of no more use. */
+  /** Discards the suspicions of a member that has refuted them or left. */
   close(member: Member): void {
     const { suspicion } = member;
     if (suspicion === null) return;
@@ -91,7 +91,7 @@ export class FailureDetector {
     });
   }
 
-  /** No judgement is passed any more. */
+  /** Stops declaring members dead. */
   stop(): void {
     for (const member of this.#parts.roster.all()) member.suspicion?.end();
   }
@@ -109,7 +109,9 @@ export class FailureDetector {
     return suspicion;
   }
 
-  /** Chance makes some of the zone look for themselves, again and again until enough of them spoke. */
+  /**
+   * Randomly selected members probe the suspect, repeatedly until there are enough confirmations.
+   */
   #witness(member: Member, suspicion: Suspicion): void {
     const { clock, config, keys, random } = this.#deps;
     clock.after(config.probeIntervalMs, () => {
@@ -141,7 +143,7 @@ export class FailureDetector {
     else this.#seek(member, suspicion);
   }
 
-  /** One other's word: what it says must show here as well. */
+  /** A single peer's suspicion must be confirmed by a local probe. */
   #seek(member: Member, suspicion: Suspicion): void {
     const { clock, config } = this.#deps;
     const isProbed = this.#parts.probe(member, (outcome) => {
@@ -154,7 +156,7 @@ export class FailureDetector {
     }
   }
 
-  /** It answered this agent itself since it was accused. */
+  /** Clears a suspect that has since responded to this agent. */
   #acquit(member: Member): void {
     const { clock } = this.#deps;
     this.close(member);

@@ -8,7 +8,7 @@ import type { Broadcast, KeyLineage, Signature } from './message';
 import type { Roster } from './roster';
 import type { Transport } from './transport';
 
-/** All that the protocol is handed; it reads no clock, rolls no dice and opens nothing by itself. */
+/** The protocol's dependencies. It has no direct access to clocks, randomness or I/O. */
 export interface GossipDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -19,7 +19,7 @@ export interface GossipDeps {
   readonly epoch: BootEpoch;
   /** Null for a member without persistent state. */
   readonly store: GossipStore | null;
-  /** The list to begin with, where all of a simulated zone know one another; an empty one otherwise. */
+  /** The initial member list, for simulating a converged zone. Empty by default. */
   readonly roster?: Roster;
   readonly facts: MetadataFacts;
   /** The known zone hierarchy; absent for a single zone. */
@@ -32,10 +32,10 @@ export type Unsigned<T> = T extends { readonly signature: Signature }
 
 /** Signs with this member's key and verifies other members' signatures. */
 export interface MemberKeys {
-  /** Of this member: the hash of `lineage.firstKey`. */
+  /** This member's ID: the hash of `lineage.firstKey`. */
   readonly id: string;
   readonly lineage: KeyLineage;
-  /** Over what `news` says, by the newest key of the lineage. */
+  /** Signs the broadcast with the newest key of the lineage. */
   sign(broadcast: Unsigned<Broadcast>): Signature;
   /**
    * @param lineage of the required signer: the member, the suspecting member or the event's sender.
@@ -44,29 +44,29 @@ export interface MemberKeys {
   verify(broadcast: Broadcast, lineage: KeyLineage): boolean;
 }
 
-/** Orders the runs of one id; the transport seals with it, so the two agree. */
+/** Orders the runs of one ID. Shared with the transport, which uses it for encryption. */
 export interface BootEpoch {
   readonly valueMs: number;
-  /** Another run with this key shows the same one, or a later that is no longer there. */
+  /** Call when another run with this key has the same epoch, or had a later one and has ended. */
   renew(aboveMs: number): void;
 }
 
-/** What a member says of itself, as far as the protocol does not know it by itself. */
+/** The metadata fields that the protocol does not supply. */
 export type MetadataFacts = Omit<
   MemberMetadata,
   'id' | 'incarnation' | 'bootEpochMs' | 'groupsLeftOut' | 'protocol'
 >;
 
-/** Where a member's state outlives its run. Both are synchronous, and neither throws. */
+/** Persists a member's state across runs. Both methods are synchronous and never throw. */
 export interface GossipStore {
-  /** Undefined at the first start, or when what was there cannot be read. */
+  /** Undefined on the first start or if the state is unreadable. */
   load(): Snapshot | undefined;
-  /** At most every few seconds, and at the end. */
+  /** Called at most every few seconds, and on shutdown. */
   save(snapshot: Snapshot): void;
 }
 
 export interface Snapshot {
-  /** The next run goes on above it. */
+  /** The next run starts above this value. */
   readonly incarnation: number;
   readonly members: readonly RememberedMember[];
   /** Oldest first. */
@@ -76,8 +76,8 @@ export interface Snapshot {
 export interface RememberedMember {
   readonly news: Broadcast & { readonly kind: 'alive' };
   readonly state: MemberState;
-  /** By the wall clock. */
+  /** Wall-clock time. */
   readonly sinceMs: number;
-  /** Of one who left. */
+  /** Set if the member has left. */
   readonly left: (Broadcast & { readonly kind: 'left' }) | null;
 }

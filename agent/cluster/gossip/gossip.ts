@@ -16,7 +16,7 @@ import { WallAnchor } from './wall-anchor';
 const LEAVE_MS_MAX = 2_000;
 const LEAVE_STEP_MS = 50;
 
-/** The SWIM membership protocol: who is in the zone, and who seems not to be any more. */
+/** The SWIM protocol: zone membership and failure detection. */
 export class Gossip implements Membership {
   readonly #deps: GossipDeps;
   readonly #parts: Components;
@@ -36,7 +36,7 @@ export class Gossip implements Membership {
     deps.transport.listen(this.#parts.post);
   }
 
-  /** Asks the seeds and those of the last run, and probes from then on. */
+  /** Contacts the seeds and remembered members, and starts probing. */
   start(): void {
     const { border, history, mail, memory, own, post, prober, rendezvous } = this.#parts;
     this.#isSilent = false;
@@ -50,7 +50,7 @@ export class Gossip implements Membership {
     history.onChange(() => memory.touch());
   }
 
-  /** Silent from now on, which others find out: a stop is no leave. */
+  /** Stops without broadcasting a leave, so peers detect a failure. */
   stop(): void {
     if (this.#isSilent) return;
     this.#isSilent = true;
@@ -65,7 +65,7 @@ export class Gossip implements Membership {
     memory.stop();
   }
 
-  /** What this member says of itself from now on. Its zone stays: another one takes another `Gossip`. */
+  /** Updates this member's metadata. Changing the zone requires a new `Gossip`. */
   setFacts(facts: MetadataFacts): void {
     this.#parts.own.setFacts(facts);
   }
@@ -78,14 +78,14 @@ export class Gossip implements Membership {
     border.soon();
   }
 
-  /** Addresses that are asked at the start, whenever this member is alone, and now and then. */
+  /** Sets the addresses contacted at startup, while isolated and periodically. */
   setSeeds(addresses: readonly string[]): void {
     this.#parts.rendezvous.setSeeds(addresses);
   }
 
   /**
-   * Takes in and spreads what was signed elsewhere, such as a `left` by the zone's master key.
-   * @returns whether it is believed, and new
+   * Merges and spreads an externally signed broadcast, such as a `left` signed with the master key.
+   * @returns whether it is valid and new
    */
   submit(broadcast: Broadcast): boolean {
     return this.#parts.learner.learn(broadcast) === 'new';
@@ -150,7 +150,7 @@ export class Gossip implements Membership {
     };
     rendezvous.join(address, (outcome) => {
       if (outcome.is === 'done') joined();
-      // Silence does not depend on the key.
+      // Trying another key would not fix a timeout.
       else if (outcome.reason === STREAM_FAILURES.timeout) done(outcome);
       else border.join(address, (isJoined) => (isJoined ? joined() : done(outcome)));
     });

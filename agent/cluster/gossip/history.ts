@@ -6,7 +6,7 @@ const CHANGES_MAX = 1_000;
 const DETAIL_LENGTH_MAX = 512;
 const ACCUSATIONS_MAX = 8;
 
-/** What happened to the members, oldest first; goes on from the last run. */
+/** Member changes, oldest first. Persists across runs. */
 export class History {
   readonly #changes: MemberChange[];
   readonly #listeners = new Set<(change: MemberChange) => void>();

@@ -8,7 +8,7 @@ export function lineageOf(firstKey: Uint8Array): KeyLineage {
   return { firstKey, successions: [] };
 }
 
-/** The key that signs now. */
+/** The current signing key. */
 export function newestKeyOf({ firstKey, successions }: KeyLineage): Uint8Array {
   return successions.at(-1)?.publicKey ?? firstKey;
 }
@@ -18,14 +18,14 @@ export function memberIdOf({ firstKey }: KeyLineage): string {
   return nodeIdOf(firstKey);
 }
 
-/** @param newest of the lineage: it endorses the key that takes its place */
+/** @param newest the lineage's current key, which endorses its successor */
 export function succeeded(lineage: KeyLineage, newest: Signer, publicKey: Uint8Array): KeyLineage {
   const { firstKey, successions } = lineage;
   const endorsement = newest.sign(successionTranscript(lineage, successions.length, publicKey));
   return { firstKey, successions: [...successions, { publicKey, endorsement }] };
 }
 
-/** The same lineage up to that key; `undefined` when it never had it. */
+/** The lineage truncated at that key; `undefined` if it does not contain the key. */
 export function lineageUpTo(lineage: KeyLineage, publicKey: Uint8Array): KeyLineage | undefined {
   const { firstKey, successions } = lineage;
   if (isSame(firstKey, publicKey)) return lineageOf(firstKey);

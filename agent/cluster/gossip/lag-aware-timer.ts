@@ -1,7 +1,7 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 import type { Transport } from './transport';
 
-/** A timer later than this did not fire for want of time: this agent was stopped, or starved. */
+/** A timer later than this means that the agent was paused or starved of CPU. */
 const LATE_MS = 250;
 /** Maximum waits for a lagging transport, so that a flood cannot stop failure detection. */
 const WAITS_MAX = 3;
@@ -15,8 +15,8 @@ interface Patience {
 }
 
 /**
- * Calls back after `delayMs`. When that comes late, or the transport is behind, what would have prevented
- * it may lie unread in a socket: then packets get `graceMs` to be read first.
+ * Calls back after `delayMs`. If the timer fires late or the transport lags, the packet that would
+ * cancel it may be unread in a socket, so it first waits another `graceMs`.
  */
 export function lagAwareTimer(
   { clock, transport, graceMs, onLate }: Patience,

@@ -17,11 +17,11 @@ interface OwnParts {
   readonly mail: PacketSender;
   readonly awareness: Awareness;
   readonly counters: GossipCounters;
-  /** The incarnation is another, and should outlive this run. */
+  /** The incarnation has changed and should be persisted. */
   readonly onRaised: () => void;
 }
 
-/** What this member says of itself: it alone raises its incarnation. */
+/** This member's own metadata. Only the member itself increments its incarnation. */
 export class LocalMember {
   readonly #deps: GossipDeps;
   readonly #parts: OwnParts;
@@ -54,7 +54,7 @@ export class LocalMember {
     return this.#left;
   }
 
-  /** A change of the counts of checks alone waits its turn. */
+  /** Changes to check counts alone are rate-limited. */
   setFacts(facts: MetadataFacts): void {
     const isSame = worded({ ...facts, zone: '' }) === worded({ ...this.#facts, zone: '' });
     if (isSame) return;
@@ -68,9 +68,9 @@ export class LocalMember {
   }
 
   /**
-   * @param accuser for the log
-   * @param isProven that one says it itself: then this agent may be too slow to answer
-   * @returns whether it was this incarnation that is accused, so that a higher one answers it
+   * @param accuser the suspecting member, for the log
+   * @param isProven the suspicion is first-hand, so this agent may be responding too slowly
+   * @returns whether the current incarnation was suspected and is refuted with a higher one
    */
   refute(incarnation: number, accuser: string, isProven = false): boolean {
     if (this.#left !== null || incarnation !== this.card.incarnation) return false;
@@ -103,7 +103,7 @@ export class LocalMember {
     onRaised();
   }
 
-  /** From here on it says nothing more of itself. */
+  /** No metadata is broadcast afterwards. */
   leave(): LeftBroadcast {
     this.#cancel?.();
     const { id, incarnation } = this.card;

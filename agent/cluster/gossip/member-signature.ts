@@ -14,7 +14,7 @@ import { unlessMalformed } from './codec/packet-codec';
 import { isEndorsed, memberIdOf, newestKeyOf } from './key-lineage';
 import type { Broadcast, KeyLineage, Signature } from './message';
 
-/** A claim, as the protocol has it before it is signed. */
+/** A broadcast before it is signed. */
 type Unsigned<Told> = Told extends { readonly signature: Signature }
   ? Omit<Told, 'signature'>
   : never;
@@ -25,10 +25,10 @@ export interface SigningKey {
   readonly lineage: KeyLineage;
 }
 
-/** What members sign as texts; one of a kind passes for no other. */
+/** Domain separation for signed text: a signature is valid in only one context. */
 type TextContext = Extract<TranscriptContext, 'opsbro gossip-letter v1' | 'opsbro kv-entry v1'>;
 
-/** Verifications that are remembered, about 100 bytes each. What comes again does so within seconds. */
+/** Cached verifications, about 100 bytes each. Duplicates arrive within seconds. */
 const REMEMBERED_MAX = 512;
 
 /**
@@ -38,7 +38,7 @@ const REMEMBERED_MAX = 512;
 export class MemberSignatures {
   #key: SigningKey;
   readonly #masterKey: () => Uint8Array | undefined;
-  /** Hashes of what was found right. */
+  /** Hashes of verified data. */
   readonly #right = new BoundedCache<string, true>(REMEMBERED_MAX);
 
   /** @param masterKey the raw Ed25519 key that may evict members, if any */
@@ -55,17 +55,17 @@ export class MemberSignatures {
     return this.#key.lineage;
   }
 
-  /** The key was changed: from here on the next one signs. */
+  /** Switches to a new signing key. */
   adopt(key: SigningKey): void {
     this.#key = key;
   }
 
-  /** Over what `news` says, by the newest key of the lineage. */
+  /** Signs the broadcast with the newest key of the lineage. */
   sign(broadcast: Unsigned<Broadcast>): Signature {
     return this.#key.signer.sign(transcriptOf(broadcast, claimBytes(broadcast)));
   }
 
-  /** @returns what `signerOfText` finds this member by */
+  /** @returns the proof from which `signerOfText` identifies this member */
   signText(context: TextContext, text: string): Uint8Array {
     const { lineage, signer } = this.#key;
     return encodeProof({ lineage, signature: signer.sign(transcript(context, [text])) });

@@ -8,14 +8,17 @@ import type { Suspicion } from './suspicion';
 export class Member {
   news: MetadataBroadcast;
   state: MemberState;
-  /** Since when it is in this state, monotonic. */
+  /** The monotonic time of the last state change. */
   changedMs: number;
-  /** Where it is in the roster's list of the present, or of the dead. */
+  /** Its index in the roster's list of present or dead members. */
   place = -1;
-  /** While it is a suspect; of one that is dead, why. */
+  /** The open suspicion, or the evidence for a dead member. */
   suspicion: Suspicion | null = null;
   left: LeftBroadcast | null = null;
-  /** Of one that is gone: what a relay says of it to other zones, or has given it up by. */
+  /**
+   * For a member that is gone: the relay statement sent to other zones, or by which it was declared
+   * gone.
+   */
   verdict: SuspectBroadcast | null = null;
   roundTrip: RoundTrip | null = null;
   /** Restored from the previous run and not yet seen: presumed dead, without evidence. */
@@ -43,14 +46,14 @@ export class Member {
     return { id: this.id, incarnation: this.incarnation, state: this.state };
   }
 
-  /** Why it is held for gone: in its own zone by many, elsewhere by the word of a relay. */
+  /** Why it is considered gone: suspicions in its own zone, or a relay statement elsewhere. */
   get #evidence(): readonly SuspectBroadcast[] {
     if (this.suspicion !== null) return this.suspicion.accusations;
     const isOutOfSight = this.state === 'left' && this.left === null;
     return this.verdict === null || isOutOfSight ? [] : [this.verdict];
   }
 
-  /** @param wallOf what the wall clock showed at a monotonic time */
+  /** @param wallOf converts monotonic time to wall-clock time */
   view(wallOf: (nowMs: number) => number): MemberView {
     return {
       card: this.news.card,

@@ -1,18 +1,18 @@
 import type { Cancel } from '@/common/base/clock';
 import type { ClusterEvent, MemberChange, MemberView } from '@/common/fleet/member';
 
-/** What the rest of the agent sees of gossip: who is there, what happened, and a few verbs. */
+/** The gossip interface for the rest of the agent: members, history and a few operations. */
 export interface Membership {
   /** This agent itself. */
   readonly self: MemberView;
-  /** All that are known, this one too, by id. */
+  /** All known members, including this one, by ID. */
   members(): readonly MemberView[];
   /**
    * @param name an ID, name or host name. IDs win, then live members, because a reinstalled host
    *   reuses its name. An ambiguous name finds nothing.
    */
   find(name: string): MemberView | undefined;
-  /** 64 bits over the ids and states of this zone as this agent sees them, hexadecimal. */
+  /** A 64-bit hexadecimal hash of this agent's view of the zone's IDs and states. */
   digest(): string;
   /** Requests the member list from an address. `done` receives the count or the failure. */
   join(address: string, done: (joined: Joined) => void): void;
@@ -20,11 +20,14 @@ export interface Membership {
   leave(done: () => void): void;
   /** Probes one member now. */
   ping(id: string, done: (answer: Pinged) => void): void;
-  /** Floods an event. @throws {AppError} INVALID for what is no event, BUSY for too many */
+  /**
+   * Broadcasts an event.
+   * @throws {AppError} INVALID for an invalid event, BUSY if rate-limited
+   */
   tell(type: string, payload: string): ClusterEvent;
-  /** Those of the last minutes, oldest first. */
+  /** Events of the last few minutes, oldest first. */
   events(): readonly ClusterEvent[];
-  /** Oldest first, of this run and of those before, bounded. */
+  /** Bounded history of this and earlier runs, oldest first. */
   history(): readonly MemberChange[];
   onChange(listener: (change: MemberChange) => void): Cancel;
   onEvent(listener: (event: ClusterEvent) => void): Cancel;
@@ -37,5 +40,5 @@ export type Joined =
 export type Pinged =
   | { readonly is: 'alive'; readonly roundTripMs: number }
   | { readonly is: 'silent'; readonly reason: string }
-  /** No probe came to an end: what the list says of it counts. */
+  /** No probe completed, so the state comes from the member list. */
   | { readonly is: 'unasked'; readonly reason: string };

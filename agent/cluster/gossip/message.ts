@@ -3,29 +3,29 @@ import type { ClusterEvent, MemberMetadata, SuspicionReport } from '@/common/fle
 /** A 64-byte Ed25519 signature over the canonical encoding. */
 export type Signature = Uint8Array;
 
-/** A key that took the place of the one before it, endorsed by that. */
+/** A key endorsed by the key that it replaced. */
 export interface KeySuccession {
   /** Raw Ed25519, 32 bytes. */
   readonly publicKey: Uint8Array;
   readonly endorsement: Signature;
 }
 
-/** The first key of a member, from which its id follows, and those that came after. */
+/** A member's first key, from which its ID is derived, and its successors. */
 export interface KeyLineage {
   readonly firstKey: Uint8Array;
   readonly successions: readonly KeySuccession[];
 }
 
-/** What travels from member to member until all have it. Immutable: encoded and checked once. */
+/** A message gossiped to all members. Immutable, so it is encoded and verified once. */
 export type Broadcast =
-  /** By the subject itself. */
+  /** Signed by the subject. */
   | {
       readonly kind: 'alive';
       readonly card: MemberMetadata;
       readonly lineage: KeyLineage;
       readonly signature: Signature;
     }
-  /** By the subject itself, or by a holder of the zone's master key for another. */
+  /** Signed by the subject, or with the zone's master key for an eviction. */
   | {
       readonly kind: 'left';
       readonly id: string;
@@ -33,13 +33,13 @@ export type Broadcast =
       readonly by: 'itself' | 'master';
       readonly signature: Signature;
     }
-  /** By the accuser. */
+  /** Signed by the suspecting member. */
   | {
       readonly kind: 'accused';
       readonly accusation: SuspicionReport;
       readonly signature: Signature;
     }
-  /** By its sender, who may be gone before all have it. */
+  /** Signed by its sender, which may be gone before all members receive it. */
   | {
       readonly kind: 'event';
       readonly event: ClusterEvent;
@@ -80,11 +80,13 @@ export interface MemberStatus {
 /** The reason for declining a probe meant for another member. */
 export const ANOTHER_MEMBER = 'another member listens here';
 
-/** Opens a stream; one question, one answer, and it is closed. */
+/** Each stream carries one request and one response. */
 export type StreamRequest =
   /** A probe for when UDP fails. A relay also responds for reachable members of child zones. */
   | { readonly kind: 'ping'; readonly target: string }
-  /** Push-pull, first step: 32 buckets of the list by id, a 64-bit hash of the standings in each. */
+  /**
+   * Push-pull, step 1: the list in 32 buckets by ID, with a 64-bit hash of the statuses in each.
+   */
   | {
       readonly kind: 'compare';
       /** The requester's zone. */
@@ -93,7 +95,10 @@ export type StreamRequest =
       readonly buckets: readonly bigint[];
       readonly events: readonly string[];
     }
-  /** Push-pull, second step: what I have in the buckets that differ, and what you lack by them. */
+  /**
+   * Push-pull, step 2: the sender's statuses in the differing buckets, and the broadcasts that the
+   * peer lacks.
+   */
   | {
       readonly kind: 'exchange';
       readonly zone: string;

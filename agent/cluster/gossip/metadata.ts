@@ -1,13 +1,16 @@
 import type { MemberMetadata } from '@/common/fleet/member';
 import type { MetadataFacts } from './gossip-deps';
 
-/** The versions of gossip that this agent speaks, lowest and highest. */
+/** The lowest and highest supported gossip protocol versions. */
 const PROTOCOL: readonly [number, number] = [1, 1];
 
 const GROUPS_MAX = 256;
 const GROUP_LENGTH_MAX = 128;
 const ROLES_MAX = 64;
-/** Of `CARD_BYTES_MAX`, with room for all the rest: names, addresses, counts, signature, roles. */
+/**
+ * The share of `METADATA_BYTES_MAX` that leaves room for names, addresses, counts, signature and
+ * roles.
+ */
 const GROUP_BYTES_MAX = 4_096;
 const ROLE_BYTES_MAX = 2_048;
 
@@ -44,7 +47,7 @@ function fitting(names: readonly string[], countMax: number, bytesMax: number): 
   return taken;
 }
 
-/** Whether two members have a version of gossip in common. */
+/** Whether the member shares a protocol version with this agent. */
 export function speaksWith(card: MemberMetadata): boolean {
   return card.protocol[0] <= PROTOCOL[1] && card.protocol[1] >= PROTOCOL[0];
 }

@@ -42,7 +42,7 @@ interface PostParts {
   readonly crossing: CrossZoneFilter;
   readonly silent: UnreachableZones;
   readonly counters: GossipCounters;
-  /** At this address is one whose list should be compared with this one's. */
+  /** Requests a push-pull with the member at this address. */
   readonly onDiffering: (address: string) => void;
 }
 
@@ -124,7 +124,9 @@ export class PacketReceiver implements Receiver {
     return undefined;
   }
 
-  /** The key that opened it says more than the words: who has that of a lower zone speaks for that alone. */
+  /**
+   * Trusts the decryption key over the claimed zone: a child zone's key authorises only that zone.
+   */
   #compare(
     from: Sender,
     request: Exclude<StreamRequest, { readonly kind: 'ping' }>,
@@ -156,7 +158,7 @@ export class PacketReceiver implements Receiver {
     }
   }
 
-  /** @returns what to set right, and whether something built on what is not known here */
+  /** @returns the corrections to send, and whether a broadcast depended on unknown state */
   #learn(broadcasts: readonly Broadcast[], learn: (piece: Broadcast) => MergeResult) {
     const { learner } = this.#parts;
     const corrections: Broadcast[] = [];

@@ -108,7 +108,7 @@ export class PacketSender {
     this.wake();
   }
 
-  /** What is new goes at once, unless the last round was less than an interval ago. */
+  /** Sends new broadcasts immediately, unless the last round was less than an interval ago. */
   wake(): void {
     if (!this.#isOpen || this.#cancel !== null || this.#queue.isEmpty) return;
     if (this.#roster.presentCount === 1) return;

@@ -1,6 +1,6 @@
 import type { Random } from '@/common/base/random';
 
-/** Who waits for the answer to a ping. */
+/** Callbacks waiting for the response to a ping. */
 export interface PendingAck {
   ack(): void;
   /** @param from the sender's address */
@@ -9,7 +9,7 @@ export interface PendingAck {
 
 const SEQUENCES = 2 ** 32;
 
-/** Answers that are awaited, by the sequence number of the question. */
+/** Outstanding pings by sequence number. */
 export class PendingAcks {
   readonly #waiting = new Map<number, PendingAck>();
   #sequence: number;
@@ -22,7 +22,7 @@ export class PendingAcks {
     return this.#waiting.size;
   }
 
-  /** @returns the sequence number to ask with */
+  /** @returns the sequence number for the ping */
   add(awaiting: PendingAck): number {
     this.#sequence = (this.#sequence + 1) % SEQUENCES;
     this.#waiting.set(this.#sequence, awaiting);

@@ -7,9 +7,9 @@ import { Member } from './member';
 import type { Roster } from './roster';
 import type { SuspicionLimit } from './suspicion-limit';
 
-/** A change is written down so soon, */
+/** The delay before a change is saved. */
 const SAVE_AFTER_MS = 5_000;
-/** and where one follows another, no more often than this: the whole list is written each time. */
+/** The minimum interval between saves, because each writes the whole list. */
 const SAVE_INTERVAL_MS = 30_000;
 const TIDY_INTERVAL_MS = 60_000;
 
@@ -21,7 +21,7 @@ interface MemoryParts {
   readonly limit: SuspicionLimit;
 }
 
-/** What outlives this run, and what is forgotten while it lasts. */
+/** Persists state across runs and expires old state. */
 export class Persistence {
   readonly #deps: GossipDeps;
   readonly #parts: MemoryParts;
@@ -72,7 +72,7 @@ export class Persistence {
     this.save();
   }
 
-  /** Something changed that the next run should know. */
+  /** Marks the state as needing a save. */
   touch(): void {
     if (this.#cancelSave !== null) return;
     const { clock } = this.#deps;

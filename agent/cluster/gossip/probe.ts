@@ -10,7 +10,7 @@ import type { PendingAcks } from './pending-acks';
 import type { Roster } from './roster';
 
 export type ProbeOutcome =
-  /** `roundTripMs` where it answered itself, to the first ping. */
+  /** `roundTripMs` is set for a direct response to the first ping. */
   | { readonly is: 'answered'; readonly roundTripMs: number | null }
   | {
       readonly is: 'failed';
@@ -28,7 +28,7 @@ export interface ProbeDeps extends Pick<GossipDeps, 'clock' | 'config' | 'transp
 
 interface ProbePlan {
   readonly member: Member;
-  /** After which an answer is late, for a healthy agent. */
+  /** The ack timeout before scaling by local health. */
   readonly timeoutMs: number;
   /** Broadcasts that the member needs first, such as suspicions against it. */
   readonly buddy: readonly Broadcast[];
@@ -37,10 +37,11 @@ interface ProbePlan {
 }
 
 /**
- * One round of failure detection (SWIM §3.1). A ping; when its answer is late, another to each of the
- * member's addresses, a stream, and some others are asked to ping it: the packet may be lost, or only
- * our own way be broken. Packets are sent again while it waits: they cost less than a false suspicion.
- * Whatever answers first decides. It failed when none can answer any more, or the interval is over.
+ * One round of failure detection (SWIM §3.1). If the first ping times out, it pings all of the
+ * member's addresses, opens a stream and requests indirect probes, since a packet may be lost or
+ * only the local path broken. Packets are resent while waiting, which is cheaper than a false
+ * suspicion. The first response decides. The probe fails when no response is possible or the
+ * interval ends.
  */
 export class Probe {
   readonly #member: Member;
@@ -54,7 +55,7 @@ export class Probe {
   #cancel: Cancel = () => {};
   #cancelRound: Cancel = () => {};
   #helpers: readonly Member[] = [];
-  /** Where a nack came from: a packet may come twice. */
+  /** Nack senders, because packets may be duplicated. */
   readonly #nacks = new Set<string>();
   #isOver = false;
   #isWide = false;
@@ -80,7 +81,7 @@ export class Probe {
     this.#after(this.#timeoutMs, () => this.#widen());
   }
 
-  /** Without an outcome. */
+  /** Cancels the probe without an outcome. */
   end(): void {
     this.#isOver = true;
     this.#cancel();
@@ -93,7 +94,7 @@ export class Probe {
     this.#deps.mail.send(address, { kind: 'ping', sequence: this.#sequence, target }, this.#buddy);
   }
 
-  /** From here on an answer says nothing of the round trip any more. */
+  /** Responses after this point do not measure the round-trip time. */
   #widen(): void {
     this.#isWide = true;
     const { clock, config, random, roster } = this.#deps;
@@ -127,7 +128,7 @@ export class Probe {
       this.#isRefused = answer === 'refused';
       if (this.#isRefused) this.#cancelRound();
       this.#failEarly();
-      // The machine answers and its agent does not: helpers get as long as it got, and no longer.
+      // The host responds but its agent does not, so helpers get only one more timeout.
       if (this.#isRefused && !this.#isOver) this.#after(this.#timeoutMs, () => this.#fail());
     });
   }
@@ -147,7 +148,7 @@ export class Probe {
     this.#done({ is: 'answered', roundTripMs });
   }
 
-  /** Helpers that did not even say that they reached nobody speak against ourselves. */
+  /** Missing nacks from helpers lower local health. */
   #fail(): void {
     this.end();
     const missing = this.#helpers.length - this.#nacks.size;
@@ -160,7 +161,7 @@ export class Probe {
     });
   }
 
-  /** One timer at a time: the next takes the place of the last. */
+  /** Replaces any previous timer. */
   #after(delayMs: number, callback: () => void): void {
     const { awareness, clock, config, transport } = this.#deps;
     const onLate = () => awareness.change(1);

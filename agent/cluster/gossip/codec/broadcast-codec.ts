@@ -26,7 +26,7 @@ const SIGNERS = ['itself', 'master'] as const;
 const SIGNATURE_BYTES = 64;
 const KEY_BYTES = 32;
 const NO_LINEAGE: KeyLineage = { firstKey: new Uint8Array(KEY_BYTES), successions: [] };
-/** A key changed every few months for a decade. */
+/** Allows a key rotation every few months for a decade. */
 const SUCCESSIONS_MAX = 32;
 
 interface Encoded {
@@ -192,7 +192,7 @@ function readLineage(from: ByteReader): KeyLineage {
   return { firstKey, successions: from.list(SUCCESSIONS_MAX, sizeBytes, readOne) };
 }
 
-/** What shows whose key signed something: its lineage and the signature. */
+/** Identifies a signer: the key lineage and the signature. */
 export interface KeyProof {
   readonly lineage: KeyLineage;
   readonly signature: Signature;

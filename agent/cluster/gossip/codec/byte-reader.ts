@@ -1,6 +1,6 @@
 import { ID_BYTES, idOf } from './id-bytes';
 
-/** What was read is not what it should be. Never leaves the codec. */
+/** Invalid input. Never propagates outside the codec. */
 export class Malformed extends Error {
   override readonly name = 'Malformed';
 }
@@ -11,9 +11,8 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const VARINT_BYTES_MAX = 8;
 
 /**
- * Reads what a `ByteWriter` wrote, and nothing else: each number in its one form, each length at
- * most what is left, so that nothing is allocated that the sender did not send.
- * Whatever is wrong throws `Malformed`.
+ * Strictly reads the output of a `ByteWriter`. Numbers must be canonical and lengths must fit the
+ * remaining input, which bounds allocation by the input size. Invalid input throws `Malformed`.
  */
 export class ByteReader {
   readonly #bytes: Buffer;
@@ -31,7 +30,7 @@ export class ByteReader {
     return this.#at;
   }
 
-  /** Whatever is behind the end was not meant for us. */
+  /** Rejects trailing bytes. */
   end(): void {
     if (this.left > 0) throw new Malformed('trailing bytes');
   }
@@ -70,12 +69,12 @@ export class ByteReader {
     return this.#bytes.subarray(at, at + count);
   }
 
-  /** What outlives the packet: a copy. */
+  /** A copy, for data that outlives the packet. */
   copy(count: number): Uint8Array<ArrayBuffer> {
     return new Uint8Array(this.raw(count));
   }
 
-  /** What was read since then; a copy. */
+  /** A copy of the bytes read since `start`. */
   since(start: number): Uint8Array<ArrayBuffer> {
     return new Uint8Array(this.#bytes.subarray(start, this.#at));
   }
@@ -84,7 +83,7 @@ export class ByteReader {
     return this.raw(this.#count(sizeBytesMax, 1));
   }
 
-  /** @param lengthMax in UTF-16 units, as the forms of our nouns count */
+  /** @param lengthMax in UTF-16 code units, as in the schemas */
   text(lengthMax: number): string {
     const text = decoded(this.block(lengthMax * 3));
     if (text.length > lengthMax) throw new Malformed('string too long');
@@ -103,7 +102,7 @@ export class ByteReader {
     return id;
   }
 
-  /** @param sizeBytesMin what an item takes at least, so that a count of more than fit is refused */
+  /** @param sizeBytesMin the minimum item size, used to reject counts that cannot fit */
   list<Item>(countMax: number, sizeBytesMin: number, read: () => Item): Item[] {
     const items: Item[] = [];
     for (let count = this.#count(countMax, sizeBytesMin); count > 0; count--) items.push(read());
@@ -134,7 +133,7 @@ function decoded(bytes: Uint8Array): string {
   }
 }
 
-/** The one form of a number: no zeros above it, and whole as a double. */
+/** Requires the canonical encoding: no leading zeros, and a safe integer. */
 function shortest(value: number, lastByte: number, byteCount: number): number {
   if (lastByte === 0 && byteCount > 1) throw new Malformed('non-canonical varint');
   if (value > Number.MAX_SAFE_INTEGER) throw new Malformed('number too large');

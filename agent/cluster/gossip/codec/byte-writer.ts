@@ -1,11 +1,11 @@
 import { idBytes } from './id-bytes';
 
-/** Bytes in the order they are written: numbers big-endian, text and lists behind their length. */
+/** Writes bytes sequentially. Numbers are big-endian; text and lists are length-prefixed. */
 export class ByteWriter {
   #bytes = Buffer.allocUnsafe(256);
   #length = 0;
 
-  /** What was written so far; a copy. */
+  /** A copy of the bytes written so far. */
   done(): Uint8Array<ArrayBuffer> {
     return new Uint8Array(this.#bytes.subarray(0, this.#length));
   }
@@ -20,7 +20,7 @@ export class ByteWriter {
     this.#bytes.writeUInt32BE(value, at);
   }
 
-  /** Wall milliseconds, cut to whole ones; six bytes, enough until the year 10889. */
+  /** Whole wall-clock milliseconds in six bytes, enough until the year 10889. */
   moment(wallMs: number): void {
     const at = this.#reserve(6);
     this.#bytes.writeUIntBE(Math.floor(wallMs), at, 6);
@@ -31,7 +31,7 @@ export class ByteWriter {
     this.#bytes.writeBigUInt64BE(value, at);
   }
 
-  /** Seven bits a byte, the low ones first; up to 2⁵³. */
+  /** Seven bits per byte, least significant first; up to 2⁵³. */
   varint(value: number): void {
     let rest = value;
     while (rest > 127) {
@@ -46,7 +46,7 @@ export class ByteWriter {
     this.#bytes.set(bytes, at);
   }
 
-  /** Bytes behind their length. */
+  /** Length-prefixed bytes. */
   block(bytes: Uint8Array): void {
     this.varint(bytes.length);
     this.raw(bytes);
@@ -56,7 +56,7 @@ export class ByteWriter {
     this.block(Buffer.from(text, 'utf8'));
   }
 
-  /** One of a few words by its place, from 1. */
+  /** An enum value as its 1-based index. */
   word<Word>(words: readonly Word[], word: Word): void {
     this.byte(words.indexOf(word) + 1);
   }
@@ -70,7 +70,7 @@ export class ByteWriter {
     for (const item of items) write(item);
   }
 
-  /** Makes room, perhaps in a new buffer: look that up only afterwards. */
+  /** May reallocate the buffer, so access it only after this call. */
   #reserve(count: number): number {
     const at = this.#length;
     this.#length += count;

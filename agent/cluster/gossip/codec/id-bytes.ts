@@ -6,7 +6,7 @@ export const ID_BYTES = 17;
 
 const VALUES = new Map([...ALPHABET].map((request, value) => [request, value]));
 
-/** The bits of a member's id, first to last. */
+/** Packs a member ID into bytes, in order. */
 export function idBytes(id: string): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(ID_BYTES);
   let bits = 0;
@@ -23,13 +23,13 @@ export function idBytes(id: string): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** @returns `undefined` for bytes that `idBytes` never makes */
+/** @returns `undefined` for bytes that `idBytes` cannot produce */
 export function idOf(bytes: Uint8Array): string | undefined {
   if (bytes.length !== ID_BYTES || ((bytes[ID_BYTES - 1] ?? 0) & 0x3f) !== 0) return undefined;
   return lettersOf(bytes);
 }
 
-/** Not letter by letter with `+`: V8 would keep each step, 500 bytes for as long as the id is kept. */
+/** Avoids concatenation with `+`: V8 would retain each intermediate string, 500 bytes per ID. */
 function lettersOf(bytes: Uint8Array): string {
   const rpc: number[] = [];
   let bits = 0;
@@ -43,12 +43,12 @@ function lettersOf(bytes: Uint8Array): string {
   return String.fromCharCode(...rpc);
 }
 
-/** How a member's seal names it: the first 8 bytes of its id, hexadecimal. */
+/** The sender ID in frame headers: the first 8 bytes of the member ID, in hexadecimal. */
 export function sealOf(id: string): string {
   return Buffer.from(idBytes(id).subarray(0, 8)).toString('hex');
 }
 
-/** With what the id behind a seal begins: to find it among thousands without a seal for each. */
+/** The member ID prefix of a frame's sender ID, for lookups without converting thousands of IDs. */
 export function idStartOf(seal: string): string {
   return lettersOf(Buffer.from(seal, 'hex'));
 }

@@ -59,7 +59,7 @@ function flagsByte({ isRelay, canRelay, reachesServer, teller }: Flags): number 
   return relay + way + NOTIFIER * NOTIFIER_STATES.indexOf(teller);
 }
 
-/** Bits that a later agent gave a meaning are passed over. */
+/** Ignores bits defined by newer agents. */
 function flagsOf(byte: number): Flags {
   return {
     isRelay: (byte & IS_RELAY) !== 0,
@@ -69,7 +69,7 @@ function flagsOf(byte: number): Flags {
   };
 }
 
-/** By place; states that came later are passed over, as those that a later agent gave up are none. */
+/** By position. Extra states from newer agents are ignored, and missing ones count as 0. */
 function checksOf(counts: readonly number[]): Record<string, number> {
   return Object.fromEntries(CHECK_STATES.map((state, place) => [state, counts[place] ?? 0]));
 }

@@ -6,7 +6,10 @@ import { ByteWriter } from './byte-writer';
 const KINDS = ['ping', 'ping-req', 'ack', 'nack', 'news'] as const;
 const ADDRESS_LENGTH_MAX = 64;
 
-/** What a packet says itself takes at most: kind, sequence, target, and an address of a helper. */
+/**
+ * The maximum size without broadcasts: kind, sequence, target, and the address for an indirect
+ * probe.
+ */
 export const PACKET_HEAD_BYTES_MAX = 1 + 4 + 17 + 1 + ADDRESS_LENGTH_MAX;
 
 /** A packet's plaintext: the message, followed by broadcasts. */
@@ -20,7 +23,7 @@ export function encodePacket(packet: Packet): Uint8Array<ArrayBuffer> {
   return out.done();
 }
 
-/** @returns `undefined` for whatever is no packet, to its last byte */
+/** @returns `undefined` unless all bytes form a valid packet */
 export function decodePacket(bytes: Uint8Array): Packet | undefined {
   return unlessMalformed(() => readPacket(new ByteReader(bytes)));
 }
@@ -61,7 +64,7 @@ export function readBroadcasts(from: ByteReader): Broadcast[] {
   return all;
 }
 
-/** What `read` reads, or `undefined` where it is not well-formed; whatever else it throws is a bug. */
+/** The result of `read`, or `undefined` for malformed input. Any other exception is a bug. */
 export function unlessMalformed<Read>(read: () => Read): Read | undefined {
   try {
     return read();

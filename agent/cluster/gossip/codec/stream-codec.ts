@@ -11,13 +11,13 @@ const ANSWERS = ['pong', 'compared', 'exchanged', 'declined'] as const;
 
 const BUCKETS = 32;
 const EVENTS_MAX = 1_024;
-/** Far above what a cluster has; the bytes of a stream are bounded besides. */
+/** Far above any real cluster size. Streams also have a byte limit. */
 const STANDINGS_MAX = 100_000;
 const STANDING_BYTES_MIN = 17 + 1 + 1;
 const REASON_LENGTH_MAX = 512;
 const ZONE_LENGTH_MAX = 128;
 
-/** A question as it goes under the seal of a stream. */
+/** The plaintext of a stream request. */
 export function encodeRequest(request: StreamRequest): Uint8Array<ArrayBuffer> {
   const out = new ByteWriter();
   out.word(REQUESTS, request.kind);
@@ -39,7 +39,7 @@ export function encodeRequest(request: StreamRequest): Uint8Array<ArrayBuffer> {
   return out.done();
 }
 
-/** @returns `undefined` for whatever is no question, to its last byte */
+/** @returns `undefined` unless all bytes form a valid request */
 export function decodeRequest(bytes: Uint8Array): StreamRequest | undefined {
   return unlessMalformed(() => readRequest(new ByteReader(bytes)));
 }
@@ -64,7 +64,7 @@ export function encodeResponse(answer: StreamResponse): Uint8Array<ArrayBuffer> 
   return out.done();
 }
 
-/** @returns `undefined` for whatever is no answer, to its last byte */
+/** @returns `undefined` unless all bytes form a valid response */
 export function decodeResponse(bytes: Uint8Array): StreamResponse | undefined {
   return unlessMalformed(() => readAnswer(new ByteReader(bytes)));
 }
