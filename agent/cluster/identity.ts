@@ -17,16 +17,16 @@ import { nodeIdOf } from '@/common/node/node-id';
 import type { KeyLineage } from './gossip/message';
 import { endorseNextKey, readLineage } from './lineage-file';
 
-/** Who this node is: an Ed25519 key that was made here and never leaves. */
+/** This node's identity: a locally generated Ed25519 key that never leaves the host. */
 export interface Identity extends Signer {
-  /** Follows from the first key of the node, and stays when that is changed for another. */
+  /** Derived from the node's first key, and stable across key rotations. */
   readonly nodeId: string;
 }
 
 /**
- * Opens the key of this node, `identity/agent.key`, or makes it on the first start.
- * A key that is there is never replaced: a new key would be another node.
- * @throws {AppError} when the key is damaged, a link, or open to other users.
+ * Opens this node's key, `identity/agent.key`, or creates it on the first start. An existing key is
+ * never replaced, because a new key would be a different node.
+ * @throws {AppError} if the key is damaged, a symlink or accessible to other users
  */
 export function openIdentity(dataDirectory: string): Identity {
   const directory = identityDirectory(dataDirectory);
@@ -37,8 +37,8 @@ export function openIdentity(dataDirectory: string): Identity {
 }
 
 /**
- * The folder of all that says who this node is; made when it is not there.
- * @throws {AppError} INVALID when it is a link or others may write to it
+ * The identity directory, created if missing.
+ * @throws {AppError} INVALID if it is a symlink or writable by other users
  */
 export function identityDirectory(dataDirectory: string): string {
   const directory = join(dataDirectory, 'identity');
@@ -47,14 +47,14 @@ export function identityDirectory(dataDirectory: string): string {
   return directory;
 }
 
-/** The key that this node is changing to, if it is. */
+/** The pending key of a rotation, if any. */
 export function openNextKey(dataDirectory: string): Signer | undefined {
   const path = join(identityDirectory(dataDirectory), 'agent.key.next');
   const pem = readKeyFile(path);
   return pem === undefined ? undefined : signerOf(parseKey(path, pem));
 }
 
-/** Makes the key that this node changes to; one that is there already is kept. */
+/** Creates the pending key of a rotation, or keeps an existing one. */
 export function makeNextKey(dataDirectory: string): Signer {
   const known = openNextKey(dataDirectory);
   if (known !== undefined) return known;
@@ -62,14 +62,14 @@ export function makeNextKey(dataDirectory: string): Signer {
   return signerOf(parseKey(path, makeKeyFile(path)));
 }
 
-/** The key before the last change, for a server whose database is of before that. */
+/** The key before the last rotation, for a server whose database predates it. */
 export function openPreviousKey(dataDirectory: string): Signer | undefined {
   const path = join(identityDirectory(dataDirectory), 'agent.key.previous');
   const pem = readKeyFile(path);
   return pem === undefined ? undefined : signerOf(parseKey(path, pem));
 }
 
-/** From here on the next key is the key, and the node keeps its id. The server knows both by now. */
+/** Activates the pending key and keeps the node ID. The server already knows both keys. */
 export function adoptNextKey(dataDirectory: string, { nodeId }: Identity): Identity {
   const directory = identityDirectory(dataDirectory);
   writeFileAtomic(join(directory, 'node-id'), `${nodeId}\n`);
@@ -86,8 +86,8 @@ export function adoptNextKey(dataDirectory: string, { nodeId }: Identity): Ident
 }
 
 /**
- * How the keys of this node followed one another.
- * @throws {AppError} INVALID when nothing leads from the first one to the present
+ * This node's key lineage.
+ * @throws {AppError} INVALID if no chain leads from the first key to the current one
  */
 export function openLineage(dataDirectory: string, identity: Identity): KeyLineage {
   const directory = identityDirectory(dataDirectory);
@@ -171,7 +171,7 @@ function parseKey(path: string, pem: string): KeyObject {
     const key = createPrivateKey(pem);
     if (key.asymmetricKeyType === 'ed25519') return key;
   } catch {
-    // Said below: the parser's own words could quote the key.
+    // Reported below, because the parser's message could contain the key.
   }
   throw new AppError(
     'INVALID',

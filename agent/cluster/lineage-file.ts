@@ -9,7 +9,7 @@ import { nodeIdOf } from '@/common/node/node-id';
 import { isEndorsed, lineageOf, lineageUpTo, memberIdOf, succeeded } from './gossip/key-lineage';
 import type { KeyLineage } from './gossip/message';
 
-/** A key and the node that it speaks for. */
+/** A key and the node that it identifies. */
 interface NodeKey extends Signer {
   readonly nodeId: string;
 }
@@ -27,11 +27,11 @@ const lineageFile = z.strictObject({
 });
 
 /**
- * How the keys of this node followed one another, `identity/lineage.json`: with it, members that
- * know the first key believe the present one.
- * @param directory of the identity
- * @param previous the key before the present one, for a node that changed it before this file was kept
- * @throws {AppError} INVALID when nothing leads from the first key to the present one
+ * Reads this node's key lineage, `identity/lineage.json`, which lets members that know the first
+ * key trust the current one.
+ * @param directory the identity directory
+ * @param previous the previous key, for a node that rotated its key before this file existed
+ * @throws {AppError} INVALID if no chain leads from the first key to the current one
  */
 export function readLineage(
   directory: string,
@@ -47,8 +47,8 @@ export function readLineage(
 }
 
 /**
- * Has the present key speak for the one that takes its place; before that is put in place, so that
- * no crash in between leaves a key that nobody endorsed.
+ * Endorses the next key with the current one. Call before activating it, so that a crash cannot
+ * leave an unendorsed key.
  */
 export function endorseNextKey(
   directory: string,
@@ -87,7 +87,7 @@ function write(directory: string, { firstKey, successions }: KeyLineage): void {
   writeFileAtomic(pathIn(directory), `${JSON.stringify(file)}\n`);
 }
 
-/** A damaged file is none: it holds nothing that could not be said again, or is missed above. */
+/** A damaged file counts as missing: it is either rebuilt or reported by the caller. */
 function readFile(directory: string): KeyLineage | undefined {
   try {
     return lineageFile.safeParse(parseJson(readFileSync(pathIn(directory), 'utf8'))).data;

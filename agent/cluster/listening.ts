@@ -5,19 +5,22 @@ import { parseSocketAddress, socketAddressText } from '@/agent/config/socket-add
 import { GOSSIP_PORT } from '@/common/fleet/member';
 
 const LOOPBACK = '127.0.0.1';
-/** Both versions by one socket; where the system has no IPv6, version 4 alone. */
+/** One dual-stack socket, or IPv4 only if the system has no IPv6. */
 const EVERYWHERE = ['::', '0.0.0.0'] as const;
 const ADDRESSES_MAX = 4;
 
 export interface Listening {
-  /** The first that the machine has. */
+  /** The first available one is used. */
   readonly hosts: readonly string[];
   readonly port: number;
-  /** Any other port will do, since nobody chose this one. */
+  /** The port was not configured, so another may be used. */
   readonly mayMove: boolean;
 }
 
-/** Where to listen: as it was configured, else everywhere with a key and on this machine without. */
+/**
+ * The configured listen address. Defaults to all interfaces with a key, and to loopback without
+ * one.
+ */
 export function listeningOf({ listen }: Pick<GossipChoice, 'listen'>, hasKey: boolean): Listening {
   const anywhere = hasKey ? EVERYWHERE : [LOOPBACK];
   const port = listen?.port ?? null;
@@ -31,10 +34,9 @@ export function listeningOf({ listen }: Pick<GossipChoice, 'listen'>, hasKey: bo
 export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>;
 
 /**
- * Where a member says that others find it, best first: what was configured; else where it listens;
- * else, when it listens everywhere, the addresses of the machine, IPv4 first. Never one that means
- * nothing to others, unless the machine has no other.
- * @param address where it listens, with the port
+ * The advertised addresses, best first: the configured ones, else the listen address, else (for a
+ * wildcard) the host's addresses, IPv4 first. Addresses that peers cannot use are a last resort.
+ * @param address the listen address, with the port
  */
 export function advertisedAddresses(
   { advertise }: Pick<GossipChoice, 'advertise'>,
@@ -59,7 +61,7 @@ function isEverywhere(host: string): boolean {
   return EVERYWHERE.some((each) => each === host);
 }
 
-/** Link-local ones mean another machine on each of a machine's links. */
+/** Link-local addresses are ambiguous across links. */
 function isShown({ address, internal, family }: NetworkInterfaceInfo, host: string): boolean {
   if (internal || /^(fe[89ab]|169\.254\.)/i.test(address)) return false;
   return host === '::' || family === 'IPv4';

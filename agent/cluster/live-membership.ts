@@ -21,7 +21,7 @@ export interface LiveMembershipDeps {
   readonly choice: GossipChoice;
   readonly zone: string;
   readonly wire: Wire;
-  /** Of the file that remembers the members. */
+  /** The path of the member snapshot file. */
   readonly path: string;
   readonly interfaces: () => Interfaces;
   readonly resolve: Resolve;
@@ -42,10 +42,10 @@ const PROFILES: Record<GossipChoice['profile'], GossipConfig> = {
 const FACTS_EVERY_MS = 1_000;
 /** A new member needs time to learn the current relays. */
 const ELECT_AFTER_MS = 5_000;
-/** A machine's addresses and the names of seeds are looked at again. */
+/** The interval for refreshing host addresses and resolving seed names. */
 const LOOK_EVERY_MS = 60_000;
 
-/** Gossip in one zone over one wire, from its start to its stop. */
+/** One run of gossip in one zone over one transport. */
 export class LiveMembership {
   readonly gossip: Gossip;
   readonly wire: Wire;
@@ -86,7 +86,7 @@ export class LiveMembership {
     });
     this.#search = new NeighbourSearch({ clock, log, zone, wire, gossip: this.gossip });
     this.gossip.onChange((change) => {
-      // Who speaks for the zone may be another now.
+      // The zone's relays may have changed.
       this.factsChanged();
       deps.onChange(change);
     });
@@ -133,7 +133,7 @@ export class LiveMembership {
     });
   }
 
-  /** Zones may stand otherwise in one another. */
+  /** Call when the zone hierarchy may have changed. */
   placesChanged(): void {
     const places = this.#deps.places();
     const told = JSON.stringify(places);
@@ -167,7 +167,7 @@ export class LiveMembership {
     if (told === this.#told) return;
     this.#told = told;
     this.gossip.setFacts(facts);
-    // By what it says now it may be elected, or be so no more.
+    // The new metadata may change whether it is elected.
     this.factsChanged();
   }
 

@@ -6,7 +6,7 @@ import { relayFacts } from './gossip/relay-election';
 
 /** The local facts that member metadata contains. */
 export interface LocalMetadata {
-  /** As people call it. */
+  /** The display name. */
   readonly name: string;
   readonly hostname: string;
   readonly groups: readonly string[];
@@ -25,7 +25,7 @@ export interface LocalPlacement {
   readonly zone: string;
   readonly addresses: readonly string[];
   readonly relay: GossipChoice['relay'];
-  /** Among those that speak for the zone while nobody is configured to. */
+  /** Elected as a relay, in the absence of configured ones. */
   readonly isElected: boolean;
 }
 

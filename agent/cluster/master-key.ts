@@ -16,7 +16,10 @@ export function openMasterKey(path: string): Uint8Array {
   return signerOf(privateKey).publicKey;
 }
 
-/** @param who would leave by it @throws {AppError} INVALID when it is missing or is no such key */
+/**
+ * @param who the member to evict
+ * @throws {AppError} INVALID if the file is missing or not a master key
+ */
 export function readMasterKey(path: string | undefined, who: string): Signer {
   if (path === undefined) {
     throw new AppError(
@@ -31,7 +34,7 @@ export function readMasterKey(path: string | undefined, who: string): Signer {
     if (cause instanceof Error && 'syscall' in cause) {
       throw new AppError('INVALID', `${path} cannot be read: ${messageOf(cause)}.`, { cause });
     }
-    // Said below: the parser's own words could quote the key.
+    // Reported below, because the parser's message could contain the key.
   }
   throw new AppError(
     'INVALID',

@@ -16,7 +16,7 @@ export interface NeighbourSearchDeps {
 const LISTEN_MS = 3_000;
 const AGAIN_MS = 10_000;
 
-/** Looks on the local network for a member to join, for as long as this agent is alone. */
+/** Searches the local network for a member to join while this agent is isolated. */
 export class NeighbourSearch {
   readonly #deps: NeighbourSearchDeps;
   #cancel: Cancel | undefined;

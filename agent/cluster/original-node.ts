@@ -4,10 +4,10 @@ export function originalState(state: MemberState): string {
   return state === 'left' ? 'leave' : state;
 }
 
-/** The numbers of the original's states of checks. */
+/** The original's check state IDs. */
 const STATE_IDS = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
 
-/** A member as the original shows it, to scripts and to templates of generators. */
+/** A member in the original's format, for scripts and generator templates. */
 export function originalNode({ card, state, sinceMs }: MemberView) {
   const [, addr = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(card.addresses[0] ?? '') ?? [];
   const since = Math.floor(sinceMs / 1_000);

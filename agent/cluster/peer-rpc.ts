@@ -1,6 +1,9 @@
 import type { MemberMetadata } from '@/common/fleet/member';
 
-/** Who wrote a letter: its own key says so, since the seal shows no more than that of the zone. */
+/**
+ * A request's sender, authenticated by its node key. Encryption proves only possession of the zone
+ * key.
+ */
 export interface RpcSender {
   readonly id: string;
 }
@@ -8,19 +11,22 @@ export interface RpcSender {
 /** The recipient of a request: one run of one member. */
 export type RpcReceiver = Pick<MemberMetadata, 'id' | 'bootEpochMs' | 'addresses'>;
 
-/** What a part of this agent is asked by the same part of another. @returns at once, as plain data */
+/**
+ * Handles a request from the same component of another agent.
+ * @returns plain data, synchronously
+ */
 export type RpcHandler = (from: RpcSender, body: unknown) => unknown;
 
 /**
- * One question and its answer between two members, for parts of the agent that have more to say than
- * an event holds. Both are plain data, sealed with the zone's key, up to a few megabytes.
+ * Request-response between two members, for payloads too large for an event. Both are plain data of
+ * up to a few megabytes, encrypted with the zone key.
  */
 export interface PeerRpc {
   /**
-   * @param topic which part it is for, such as `alerts`
-   * @throws {AppError} UNREACHABLE when nobody answers in time, or nobody there knows the topic
+   * @param topic the target component, such as `alerts`
+   * @throws {AppError} UNREACHABLE on timeout, or if the peer does not serve the topic
    */
   send(to: RpcReceiver, topic: string, body: unknown): Promise<unknown>;
-  /** From now on what comes for this topic goes there. */
+  /** Registers the handler of a topic. */
   serve(topic: string, answer: RpcHandler): void;
 }

@@ -10,9 +10,9 @@ export type Resolve = (name: string) => Promise<readonly string[]>;
 const ADDRESSES_MAX = 8;
 
 /**
- * The addresses behind `192.0.2.7`, `db-1.example.org:6768` and the like, with ports.
- * @param defaultPort where none was said
- * @returns empty for what is no address, or a name that nobody knows
+ * Resolves a seed such as `192.0.2.7` or `db-1.example.org:6768` to addresses with ports.
+ * @param defaultPort used if the seed has no port
+ * @returns empty for an invalid address or unresolvable name
  */
 export async function addressesOf(
   text: string,

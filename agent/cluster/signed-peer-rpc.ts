@@ -15,7 +15,7 @@ export interface SignedPeerRpcDeps {
 
 const CONTEXT = 'opsbro gossip-letter v1';
 
-/** `text` is what was signed, to the letter; `proof` is base64. */
+/** `text` is the exact signed text; `proof` is base64. */
 const signedRequest = z.object({ text: z.string(), proof: z.base64() });
 
 const count = z.number().int().min(0);
@@ -23,15 +23,15 @@ const count = z.number().int().min(0);
 const encodedRequest = z.object({
   topic: z.string(),
   to: memberId,
-  /** Of the receiver and of the sender, when their runs began. */
+  /** The boot epochs of the receiver and the sender. */
   toEpochMs: moment,
   epochMs: moment,
-  /** Of the sender's letters in this run. */
+  /** The sender's request sequence number in this run. */
   number: count,
   body: z.unknown(),
 });
 
-/** Of so many writers it is known which letters were taken. */
+/** Maximum senders tracked for replay protection. */
 const WRITERS_MAX = 4_096;
 
 /**

@@ -33,13 +33,13 @@ const storedMember = z.object({
 export interface SnapshotFileDeps {
   readonly path: string;
   readonly log: Log;
-  /** Members of another zone are forgotten; the incarnation and the history are not. */
+  /** After a zone change, members are discarded but the incarnation and history are kept. */
   readonly zone: string;
 }
 
 /**
- * What an agent knows of its cluster, where it outlives the agent: one file, replaced as a whole. It
- * is written beside the event loop, since a sync of seconds would look like a dead agent to others.
+ * Persists cluster state in one atomically replaced file. Writes are asynchronous, because an fsync
+ * that blocks for seconds would make the agent look dead.
  */
 export class SnapshotFile implements GossipStore {
   readonly #deps: SnapshotFileDeps;
@@ -101,13 +101,16 @@ export class SnapshotFile implements GossipStore {
     await rename(`${path}.new`, path);
   }
 
-  /** A disk that does not take it costs a warning, never a member. */
+  /** A failed write logs a warning and never stops gossip. */
   #warn(error: unknown): void {
     const { log, path } = this.#deps;
     log.warn('failed to save the member list', { path, reason: messageOf(error) });
   }
 
-  /** Not one text: with a full history that and its copies are megabytes, every half minute of a storm. */
+  /**
+   * Serialises in pieces. With a full history, one string and its copies would take megabytes every
+   * 30 seconds during a storm.
+   */
   *#pieces({ incarnation, members, history }: Snapshot): Generator<string> {
     const zone = JSON.stringify(this.#deps.zone);
     yield `{"version":1,"zone":${zone},"incarnation":${incarnation},"members":[`;

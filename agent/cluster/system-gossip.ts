@@ -20,7 +20,7 @@ export interface SystemGossip {
   readonly dataDirectory: string;
 }
 
-/** Gossip over this machine's network, with the keys below the agent's data. */
+/** Gossip over the host's network, with keys from the agent's data directory. */
 export function systemGossip(system: SystemGossip): GossipSeams {
   return {
     openWire: (options) => openWire(system, options),
@@ -46,7 +46,7 @@ async function openWire(system: SystemGossip, options: WireOptions): Promise<Wir
   reloadKeys();
   // Each opening needs a new epoch, or nonces would repeat.
   const epoch = new BootEpoch(dataDirectory, clock);
-  // It may have another key than when the agent started.
+  // The key may have been rotated since the agent started.
   const identity = openIdentity(dataDirectory);
   const lineage = openLineage(dataDirectory, identity);
   const keys = new MemberSignatures({ signer: identity, lineage }, () => masterKey);

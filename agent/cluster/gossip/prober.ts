@@ -10,9 +10,11 @@ import { Probe, type ProbeDeps, type ProbeOutcome } from './probe';
 import type { Roster } from './roster';
 import { RoundTrip } from './round-trip';
 
-/** Probes that run beside the one of the interval: by witnesses, for people, to settle a difference. */
+/**
+ * Limit on probes besides the periodic one: confirmations, user requests and list disagreements.
+ */
 const EXTRA_PROBES_MAX = 8;
-/** Pings that are asked of this member for others, at once. */
+/** Maximum concurrent indirect probes for other members. */
 const FAVOURS_MAX = 256;
 
 interface ProberParts {
@@ -20,16 +22,16 @@ interface ProberParts {
   readonly mail: PacketSender;
   readonly awareness: Awareness;
   readonly counters: GossipCounters;
-  /** The probe of the interval failed. */
+  /** The periodic probe failed. */
   readonly onFailure: (member: Member, outcome: ProbeOutcome & { readonly is: 'failed' }) => void;
-  /** One that is held for dead answered. */
+  /** A dead member responded. */
   readonly onRevenant: (member: Member) => void;
 }
 
 /** Receives a probe's outcome, or undefined if it was cancelled. */
 type Asker = (outcome?: ProbeOutcome) => void;
 
-/** Probes one member each interval, and answers those who probe for others. */
+/** Probes one member per interval and serves indirect probe requests. */
 export class Prober {
   readonly #deps: GossipDeps;
   readonly #parts: ProberParts;
@@ -50,7 +52,7 @@ export class Prober {
     this.#probeDeps = { clock, config, random, transport, awaited: this.#awaited, ...parts };
   }
 
-  /** After a random part of an interval, so that a zone does not beat in step. */
+  /** Starts after a random fraction of the interval, so that members do not probe in lockstep. */
   start(): void {
     const { clock, config, random } = this.#deps;
     this.#cancel = clock.after(random.next() * config.probeIntervalMs, () => this.#tick());
@@ -63,8 +65,9 @@ export class Prober {
   }
 
   /**
-   * Beside the probe of the interval.
-   * @returns false when too many are under way, or one of this member is, or it is of another zone
+   * Starts an extra probe.
+   * @returns false if too many are running, or the member is already being probed or in another
+   *   zone
    */
   probeAlso(member: Member, done: (outcome: ProbeOutcome) => void): boolean {
     if (this.#parts.roster.isStranger(member)) return false;
@@ -73,7 +76,7 @@ export class Prober {
     return true;
   }
 
-  /** For a person, whom nothing but the outcome concerns: of the probe that is under way, or of a new one. */
+  /** Probes for a user, who needs only the outcome. Reuses a probe in progress. */
   ask(member: Member, done: Asker): void {
     this.#askers.set(member, [...(this.#askers.get(member) ?? []), done]);
     if (!this.#probes.has(member)) this.#probe(member, () => {});
@@ -87,7 +90,7 @@ export class Prober {
     this.#returned = member;
   }
 
-  /** Whatever probe of it is under way has no outcome. */
+  /** Cancels any probe of the member, without an outcome. */
   end(member: Member): void {
     this.#probes.get(member)?.end();
     this.#ended(member);
@@ -153,7 +156,7 @@ export class Prober {
     });
     this.#favours.add(own);
     const { clock, config } = this.#deps;
-    // A nack in time, an answer as late as it is still of use.
+    // Send a nack on timeout, but forward a late ack while it is still useful.
     const cancel = clock.after(this.#timeoutMs(member), () => finish('nack'));
     clock.after(config.probeIntervalMs, () => this.#endFavour(own, cancel));
     mail.send(
@@ -184,7 +187,7 @@ export class Prober {
     this.#nudgeDead();
   }
 
-  /** The whole zone together nudges a steady few, however large it is. */
+  /** The zone-wide rate of these pings is constant, regardless of zone size. */
   #nudgeDead(): void {
     const { config, random } = this.#deps;
     const { roster } = this.#parts;

@@ -1,9 +1,9 @@
 import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 
-/** How many speak for a zone at a time: one of them may die. */
+/** Relays per zone, so that one may fail. */
 export const RELAYS = 2;
 
-/** What an agent was configured to be. */
+/** An agent's relay setting. */
 export type RelayPreference = 'auto' | 'always' | 'never';
 
 /**

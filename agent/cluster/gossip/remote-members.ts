@@ -12,7 +12,10 @@ import type { Roster } from './roster';
 import type { SuspicionLimit } from './suspicion-limit';
 import type { ZoneVisibility } from './zone-visibility';
 
-/** Of all places in the list, so much is for members of other zones: none crowds out those of this. */
+/**
+ * The share of the member list available to other zones, so that they cannot displace local
+ * members.
+ */
 const SHARE_MAX = 1 / 2;
 
 interface RemoteMembersParts {
@@ -46,7 +49,7 @@ export class RemoteMembers {
     return roster.size < membersMax;
   }
 
-  /** A relay says that one of its zone is dead, of the incarnation that is known here. */
+  /** Handles a relay's statement that a member of its zone is dead at the known incarnation. */
   sentence(member: Member, broadcast: SuspectBroadcast): MergeResult {
     const { limit, mail, roster } = this.#parts;
     if (!roster.isStranger(member)) {
@@ -58,19 +61,22 @@ export class RemoteMembers {
     const witness = roster.get(accuser);
     if (witness === undefined) return 'behind';
     const { canRelay, isRelay, zone } = witness.news.card;
-    // It may have lost its post since, which makes nothing untrue.
+    // The statement stays valid even if its sender is no longer a relay.
     if (!(isRelay || canRelay) || !this.#maySpeak(zone, member)) return this.#drop('accuser');
     if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
     const isBelieved = limit.sentence(accuser, roster.size, this.#deps.clock.nowMs());
     return isBelieved ? this.#end(member, broadcast) : this.#drop('accuser');
   }
 
-  /** Nobody answers for it any more: all of its zone are silent, or it is in none of their lists. */
+  /** Declares a member gone because its zone is unreachable or no longer lists it. */
   giveUp(member: Member): void {
     this.#end(member, this.#parts.verdicts.over(member.news.card));
   }
 
-  /** Zones stand otherwise in one another: who is seen no more is gone, and who is again is back. */
+  /**
+   * Applies a new zone hierarchy: hidden members are gone, and members that are visible again
+   * return.
+   */
   lookAgain(): void {
     const { horizon, roster } = this.#parts;
     const nowMs = this.#deps.clock.nowMs();
@@ -82,7 +88,10 @@ export class RemoteMembers {
     }
   }
 
-  /** A zone speaks of its own and of those below it to all, and of those above to itself and those below. */
+  /**
+   * A zone may report on itself and its descendants to all zones, but on its ancestors only to
+   * itself and its descendants.
+   */
   #maySpeak(zone: string, { news }: Member): boolean {
     const { horizon } = this.#parts;
     return horizon.isWithin(zone, news.card.zone) || horizon.isWithin(zone, horizon.zone);
@@ -92,7 +101,8 @@ export class RemoteMembers {
     const { counters, history, horizon, mail, roster } = this.#parts;
     const { card } = member.news;
     const witness = roster.get(broadcast.accusation.accuser)?.news.card.zone ?? horizon.zone;
-    // From below, a relay that died looks like one that has handed its post over: it is out of sight, no more.
+    // A child zone cannot distinguish a dead relay from one that stepped down, so it is only
+    // hidden.
     const isDead = horizon.isWithin(witness, card.zone);
     member.verdict = broadcast;
     roster.change(member, { state: isDead ? 'dead' : 'left', nowMs: this.#deps.clock.nowMs() });

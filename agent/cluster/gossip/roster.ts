@@ -5,28 +5,28 @@ import type { Member } from './member';
 import { BUCKET_COUNT, bucketOf, HashSums, statusHash } from './status-hash';
 
 /**
- * All other members that are known. Those of other zones stand apart: they count in the hashes, by
- * which lists are compared, and are neither probed nor picked. Whatever is asked a packet or a tick
- * costs the same however many there are: whom to probe next, some at random, the hashes of the list.
+ * All other known members. Those of other zones count in the list hashes but are never probed or
+ * picked. Per-packet and per-tick operations take constant time: next probe target, random
+ * selection and list hashes.
  */
 export class Roster {
   readonly #zone: string;
   protected readonly members = new Map<string, Member>();
-  /** Those that are up as far as is known, suspects too; probed ones of this round first. */
+  /** Alive and suspected members. Those already probed in this round come first. */
   protected readonly present: Member[] = [];
   readonly #dead: Member[] = [];
   /**
    * Suspected, dead and departed members by address. Each is sent its state when it makes contact.
    */
   readonly #troubled = new Map<string, Member>();
-  /** Of other zones, those that are up and speak for theirs. */
+  /** The live relays of other zones. */
   readonly #relays = new Map<string, Set<Member>>();
   protected readonly sums = new HashSums(BUCKET_COUNT);
   protected readonly view = new HashSums(1);
   #probed = 0;
   #remoteMembers = 0;
 
-  /** @param zone of this member */
+  /** @param zone this member's zone */
   constructor(zone: string) {
     this.#zone = zone;
   }
@@ -39,7 +39,7 @@ export class Roster {
     return this.members.size;
   }
 
-  /** How many are of other zones. */
+  /** The number of members in other zones. */
   get remoteCount(): number {
     return this.#remoteMembers;
   }
@@ -48,12 +48,12 @@ export class Roster {
     return news.card.zone !== this.#zone;
   }
 
-  /** Who speaks for another zone, as far as is known. */
+  /** The known relays of another zone. */
   relaysOf(zone: string): readonly Member[] {
     return [...(this.#relays.get(zone) ?? [])];
   }
 
-  /** How many of this zone are up, this member too. */
+  /** The number of members up in this zone, including this one. */
   get presentCount(): number {
     return this.present.length + 1;
   }
@@ -66,13 +66,16 @@ export class Roster {
     return this.members.values();
   }
 
-  /** The dead, and those who left. */
+  /** Dead and departed members. */
   gone(): Member[] {
     const members = [...this.members.values()];
     return members.filter(({ state }) => state === 'dead' || state === 'left');
   }
 
-  /** @returns nobody where another took its place: a new agent on the machine of a dead one */
+  /**
+   * @returns undefined if another member has taken the address, such as a new agent on the same
+   *   host
+   */
   troubledAt(address: string): Member | undefined {
     const member = this.#troubled.get(address);
     if (member === undefined) return undefined;
@@ -107,7 +110,7 @@ export class Roster {
     this.#enlist(member);
   }
 
-  /** This member itself counts in the hashes. */
+  /** Adds this member to the hashes, or removes it. */
   countSelf(card: MemberMetadata, sign: 1 | -1): void {
     this.#sum(card, 'alive', sign);
   }
@@ -125,7 +128,7 @@ export class Roster {
     return member;
   }
 
-  /** Up to `count` different ones that are up, by chance. */
+  /** Picks up to `count` distinct live members at random. */
   pick(
     count: number,
     random: Random,
@@ -143,12 +146,12 @@ export class Roster {
     return this.#dead[Math.floor(random.next() * this.#dead.length)];
   }
 
-  /** One hash for each part of the list. */
+  /** One hash per bucket. */
   buckets(): bigint[] {
     return Array.from({ length: BUCKET_COUNT }, (_, index) => this.sums.at(index));
   }
 
-  /** Over who is up and who is suspected; incarnations do not count. */
+  /** A hash of the alive and suspected members, ignoring incarnations. */
   digest(): string {
     return this.view.at(0).toString(16).padStart(16, '0');
   }
@@ -200,7 +203,10 @@ export class Roster {
     list.push(member);
   }
 
-  /** Its place goes to the last one that was probed this round, and the place of that to the last. */
+  /**
+   * Fills the slot with the last member probed in this round, and that member's slot with the last
+   * entry.
+   */
   protected strikePresent(place: number): void {
     if (place >= this.#probed) {
       this.#fill(this.present, place);

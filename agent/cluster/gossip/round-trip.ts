@@ -1,6 +1,6 @@
-/** The round trips to one member, smoothed (RFC 6298 §2). */
+/** The smoothed round-trip time to one member (RFC 6298 §2). */
 export class RoundTrip {
-  /** When it last answered, monotonic. */
+  /** The monotonic time of its last response. */
   heardMs: number;
   smoothedMs: number;
   #deviationMs: number;
@@ -17,7 +17,7 @@ export class RoundTrip {
     this.smoothedMs += (sampleMs - this.smoothedMs) / 8;
   }
 
-  /** After which an answer is late. */
+  /** The response timeout. */
   get timeoutMs(): number {
     return this.smoothedMs + 4 * this.#deviationMs;
   }

@@ -4,17 +4,17 @@ import type { Broadcast, MemberStatus } from './message';
 import type { Roster } from './roster';
 import { bucketOf } from './status-hash';
 
-/** Where two lists differ, as one of the two sees it. */
+/** The differences between the local member list and a peer's. */
 export interface StateDiff {
   /** What the peer lacks, metadata first. */
   readonly news: readonly Broadcast[];
-  /** Held for dead by the other and not here: to be looked at. */
+  /** Dead at the peer but not here; to be probed. */
   readonly doubted: readonly Member[];
-  /** Dead here and not by the other: it may live. */
+  /** Dead here but not at the peer; possibly alive. */
   readonly revived: readonly Member[];
 }
 
-/** @param theirs all of their standings in `buckets` */
+/** @param theirs all of the peer's statuses in `buckets` */
 export function stateDiffTo(
   theirs: readonly MemberStatus[],
   buckets: readonly number[],
@@ -30,7 +30,7 @@ export function stateDiffTo(
       ...own.flatMap((member) => lackedOf(member, seen(member)) ?? []),
       ...remoteMembers.flatMap((one) => remoteBroadcast(one, seen(one), one.left ?? one.verdict)),
       ...own.flatMap((member) => chargesOf(member, seen(member))),
-      // The other may remember them from its last run, and would hold them for dead.
+      // The peer may remember them from its last run and would consider them dead.
       ...own.flatMap((member) => (seen(member) === undefined ? (member.left ?? []) : [])),
     ],
     doubted: own.filter((member) => seen(member)?.state === 'dead' && isUndecided(member)),
@@ -64,12 +64,12 @@ export function withEvidence(broadcast: Broadcast, roster: Roster): readonly Bro
     : [broadcast];
 }
 
-/** Nothing speaks against it here, or the word of one alone. */
+/** The member has at most one suspicion here. */
 function isUndecided({ state, suspicion }: Member): boolean {
   return state === 'alive' || (state === 'suspect' && suspicion?.accusations.length === 1);
 }
 
-/** Of a case that is open here, and not closed there. */
+/** The suspicions that are open here and not resolved at the peer. */
 function chargesOf(
   { state, suspicion }: Member,
   status: MemberStatus | undefined,
@@ -84,7 +84,7 @@ export function statusesIn(buckets: readonly number[], roster: Roster): MemberSt
 }
 
 function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member> {
-  // At rest nothing differs, and no list is walked for it.
+  // Skip the scan in the steady state, where nothing differs.
   if (buckets.length === 0) return;
   const wanted = new Set(buckets);
   for (const member of roster.all()) {

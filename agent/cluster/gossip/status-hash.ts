@@ -1,15 +1,15 @@
 import type { MemberStatus } from './message';
 
-/** Push-pull compares lists in this many parts by id. */
+/** Push-pull splits lists into this many buckets by ID. */
 export const BUCKET_COUNT = 32;
 
-/** 64 bits as two halves: sums of them can be kept up to date, and do not depend on an order. */
+/** 64 bits in two halves. Sums of hashes are incremental and order-independent. */
 export interface Hash64 {
   readonly low: number;
   readonly high: number;
 }
 
-/** Two runs of one id that show the same incarnation differ all the same. */
+/** Distinguishes two runs with the same ID and incarnation. */
 interface DatedStatus extends MemberStatus {
   readonly bootEpochMs: number;
 }
@@ -31,7 +31,7 @@ export function bucketOf(id: string): number {
   return textHash(id, 0x811c9dc5) & (BUCKET_COUNT - 1);
 }
 
-/** FNV-1a, finished. */
+/** FNV-1a with a final mix. */
 function textHash(text: string, seed: number): number {
   let hash = seed;
   for (let at = 0; at < text.length; at++) {
@@ -40,7 +40,7 @@ function textHash(text: string, seed: number): number {
   return mix(hash);
 }
 
-/** The finaliser of MurmurHash3: every bit of the result hangs on every bit given. */
+/** The MurmurHash3 finaliser: every output bit depends on every input bit. */
 function mix(value: number): number {
   let mixed = value | 0;
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
@@ -48,7 +48,7 @@ function mix(value: number): number {
   return (mixed ^ (mixed >>> 16)) >>> 0;
 }
 
-/** Sums of hashes, one a bucket; what is added can be taken away again. */
+/** One hash sum per bucket. Hashes can be added and subtracted. */
 export class HashSums {
   readonly #halves: Uint32Array;
 
@@ -61,7 +61,7 @@ export class HashSums {
     this.#halves[2 * at + 1] = (this.#halves[2 * at + 1] ?? 0) + sign * high;
   }
 
-  /** All that others come to. */
+  /** Adds another set of sums. */
   addAll(others: HashSums): void {
     for (const [at, half] of others.#halves.entries())
       this.#halves[at] = (this.#halves[at] ?? 0) + half;

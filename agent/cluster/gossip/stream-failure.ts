@@ -1,12 +1,12 @@
-/** Why a question over a stream has no answer, in words; who declines says so in an answer. */
+/** Messages for stream requests that get no response. Declining a request is a response. */
 export const STREAM_FAILURES = {
-  /** Its machine answered. */
+  /** The host is reachable. */
   refused: 'connection refused',
   timeout: 'request timed out',
   unreachable: 'no route to host',
   keyless:
     'without a zone key, gossip is limited to this host; run "opsbro gossip zone key import"',
-  /** What is sealed with an unknown key is closed without a word. */
+  /** A stream encrypted with an unknown key is closed without a response. */
   unanswered:
     'the peer does not respond to this zone key; run "opsbro gossip zone key import" with its key',
 } as const;

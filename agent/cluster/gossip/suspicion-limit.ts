@@ -15,13 +15,13 @@ interface Account {
 const NEW_MINUTE = { inMinuteCount: 0, reproachCount: 0, sentenceCount: 0 };
 
 /**
- * How much is believed of one accuser: a member that lost its own network, or that lies, can cast
- * doubt on a few, and not on all.
+ * Limits the suspicions accepted from one member, so that an isolated or malicious member can
+ * affect only a few others.
  */
 export class SuspicionLimit {
   readonly #accounts = new Map<string, Account>();
 
-  /** @returns whether this one more is believed; if so it is open until `close` */
+  /** @returns whether the suspicion is accepted; it then counts as open until `close` */
   open(accuser: string, presentCount: number, nowMs: number): boolean {
     const account = this.#account(accuser, nowMs);
     const openMax = Math.max(OPEN_MIN, presentCount * OPEN_SHARE);
@@ -31,28 +31,28 @@ export class SuspicionLimit {
     return true;
   }
 
-  /** @returns whether it is believed once more that this agent did not answer it */
+  /** @returns whether another claim that this agent did not respond is accepted */
   reproach(accuser: string, nowMs: number): boolean {
     const account = this.#account(accuser, nowMs);
     account.reproachCount += 1;
     return account.reproachCount <= REPROACHES_A_MINUTE_MAX;
   }
 
-  /** @returns whether it is believed once more that a member of its zone, of so many, is dead */
+  /** @returns whether another death claim is accepted for a zone of `memberCount` members */
   sentence(accuser: string, memberCount: number, nowMs: number): boolean {
     const account = this.#account(accuser, nowMs);
-    // Counted apart: another zone can make a relay speak often, which is not to silence it in its own.
+    // Counted separately, so that another zone cannot exhaust a relay's quota in its own zone.
     account.sentenceCount += 1;
     return account.sentenceCount <= Math.max(NEW_A_MINUTE_MAX, memberCount);
   }
 
-  /** The case is over, one way or the other. */
+  /** Releases a resolved suspicion, whatever its outcome. */
   close(accuser: string): void {
     const account = this.#accounts.get(accuser);
     if (account !== undefined) account.openCount -= 1;
   }
 
-  /** Forgets those who have accused nobody of late. */
+  /** Forgets members that have raised no recent suspicions. */
   prune(nowMs: number): void {
     for (const [accuser, { openCount, minuteStartMs }] of this.#accounts) {
       if (openCount <= 0 && nowMs - minuteStartMs > MINUTE_MS) this.#accounts.delete(accuser);

@@ -2,18 +2,21 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import type { SuspectBroadcast } from './broadcast';
 import type { GossipConfig } from './config';
 
-/** As many are kept as evidence. */
+/** Maximum suspicions kept as evidence. */
 const ACCUSATIONS_MAX = 8;
 
-/** A suspect whose machine says that no agent listens has half as long: little else can explain it. */
+/**
+ * A refused connection halves the timeout, because it almost certainly means that the agent is
+ * down.
+ */
 const REFUSED_SHARE = 0.5;
 
 /**
- * One member's case, as this agent sees it. The time to refute shrinks from the most to the least as
- * others accuse as well (Lifeguard §IV-B): nobody's word alone kills quickly.
+ * The local suspicion of one member. The timeout shrinks from its maximum to its minimum as
+ * confirmations arrive (Lifeguard §IV-B), so no single member can cause a quick death.
  */
 export class Suspicion {
-  /** Oldest first; one of each accuser. */
+  /** Oldest first, one per suspecting member. */
   readonly accusations: SuspectBroadcast[] = [];
   readonly sinceMs: number;
   /**
@@ -27,7 +30,7 @@ export class Suspicion {
   #cancel: Cancel = () => {};
   #isOver = false;
 
-  /** @param presentCount of the zone's members, this one and the suspect too */
+  /** @param presentCount the zone's members, including this one and the suspect */
   constructor(clock: Clock, config: GossipConfig, presentCount: number) {
     this.#clock = clock;
     this.#config = config;
@@ -39,7 +42,7 @@ export class Suspicion {
     return this.accusations.length >= ACCUSATIONS_MAX;
   }
 
-  /** Enough have spoken for the least time: more need not be passed on. */
+  /** The timeout is at its minimum, so further confirmations need no rebroadcast. */
   get isConfirmed(): boolean {
     return this.accusations.length > this.#confirmationsWanted;
   }
@@ -52,12 +55,15 @@ export class Suspicion {
     this.accusations.push(broadcast);
   }
 
-  /** When judgement is due, monotonic. */
+  /** The monotonic deadline. */
   get dueMs(): number {
     return this.sinceMs + this.#timeoutMs();
   }
 
-  /** Judgement comes when `dueMs` is reached. @param arm such as a patient timer */
+  /**
+   * Schedules the verdict for `dueMs`.
+   * @param arm starts a timer, such as `lagAwareTimer`
+   */
   await(arm: (delayMs: number) => Cancel): void {
     this.#cancel();
     this.#cancel = arm(Math.max(0, this.dueMs - this.#clock.nowMs()));

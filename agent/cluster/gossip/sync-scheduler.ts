@@ -9,9 +9,11 @@ import type { Roster } from './roster';
 const ASKED_MAX = 5;
 /** Addresses that a connected member contacts at once. One response is enough. */
 const REMOTE_MEMBERS_MAX = 3;
-/** Above so many members, lists are compared less often. */
+/** Above this zone size, push-pull runs less often. */
 const SMALL_ZONE = 128;
-/** Tried in turn until one answers: a missed death is found out no sooner than that. */
+/**
+ * Partners tried in turn until one responds, because a missed death is not detected before that.
+ */
 const PARTNERS_MAX = 3;
 const SOON_MS_MIN = 200;
 const SOON_MS_MAX = 5_000;
@@ -66,7 +68,10 @@ export class SyncScheduler {
     this.#parts.exchange.begin(address, this.#isAlone, done);
   }
 
-  /** One comparison with this address, after a while that grows with the zone: others have the same idea. */
+  /**
+   * Schedules one push-pull with this address. The delay grows with zone size, since other members
+   * do the same.
+   */
   soon(address: string): void {
     if (this.#cancelSoon !== null || !this.#isRunning) return;
     const { clock, random } = this.#deps;

@@ -1,25 +1,28 @@
 import type { Broadcast, Packet, StreamRequest, StreamResponse } from './message';
 import type { StreamFailure } from './stream-failure';
 
-/** Who a message is from: the member whose key sealed it, and where it came from. */
+/** A message's sender and source address. */
 export interface Sender {
-  /** The first 8 bytes of the member's id by its seal, hexadecimal; empty where nothing is sealed. */
+  /**
+   * The first 8 bytes of the member ID from the frame header, in hexadecimal; empty without
+   * encryption.
+   */
   readonly seal: string;
-  /** Whose key opened it; empty where nothing is sealed. */
+  /** The zone whose key decrypted it; empty without encryption. */
   readonly zone: string;
-  /** `address:port` of its socket: of a datagram that where it listens, of a stream not. */
+  /** The source `address:port`. It is the listen address for a datagram, but not for a stream. */
   readonly address: string;
 }
 
-/** How members of one zone are spoken with. */
+/** Sends to the members of one zone. */
 export interface Way {
   /**
-   * Best effort: a datagram may be lost, doubled, late or out of order, and sending never throws.
-   * What is too large for one is the sender's fault: ask `sizeOf` first.
+   * Best effort: a datagram may be lost, duplicated, delayed or reordered. Never throws. The caller
+   * must check the size with `sizeOf`.
    */
   send(to: string, packet: Packet): void;
 
-  /** One question and its answer over a stream; `done` is called once, within `timeoutMs`. */
+  /** One request and response over a stream. `done` is called once, within `timeoutMs`. */
   request(
     to: string,
     request: StreamRequest,
@@ -29,11 +32,11 @@ export interface Way {
 }
 
 /**
- * How members reach one another, those of the own zone unless another is named. The core hands over
- * what it means; seals, sizes, sockets and limits are the transport's.
+ * Carries messages between members, by default within this zone. It handles encryption, sizes,
+ * sockets and limits for the protocol core.
  */
 export interface Transport extends Way {
-  /** Sealed with the key of that zone; nothing arrives where this member has none. */
+  /** Encrypts with that zone's key. Nothing is delivered without the key. */
   wayTo(zone: string): Way;
 
   /** Bytes available for broadcasts in a packet. */
@@ -42,17 +45,17 @@ export interface Transport extends Way {
   /** A broadcast's encoded size, cached. */
   sizeOf(news: Packet['news'][number]): number;
 
-  /** Whether packets have arrived that it has not come to hand over yet. */
+  /** Whether received packets are waiting to be processed. */
   isBehind(): boolean;
 
-  /** Where packets and questions go; called once, before the first of them. */
+  /** Sets the receiver of packets and requests. Called once, before any arrive. */
   listen(receiver: Receiver): void;
 }
 
-/** What a transport hands to: only what was sealed rightly, decoded and well-formed gets there. */
+/** Receives only authenticated, decoded and well-formed messages. */
 export interface Receiver {
   packet(from: Sender, packet: Packet): void;
-  /** @returns at once: the core never waits */
+  /** @returns synchronously, because the core never waits */
   request(from: Sender, request: StreamRequest): StreamResponse;
   /**
    * @returns the metadata of a later run than the sender's, so that a clone learns it is superseded

@@ -3,7 +3,7 @@ import type { GossipDeps } from './gossip-deps';
 import type { RemoteMembers } from './remote-members';
 import type { Roster } from './roster';
 
-/** After so many intervals without an answer, what was missed before counts no more. */
+/** Earlier misses are discarded after this many intervals without a response. */
 const GAP_MAX = 3;
 
 interface Missed {

@@ -51,7 +51,10 @@ export class UnreachableZones {
     return zone !== undefined && this.#seenMs.has(zone) && !this.#isSilent(zone);
   }
 
-  /** Nobody of that neighbouring zone answered. @param onGone all who were held for up there */
+  /**
+   * Records that no member of the neighbouring zone responded.
+   * @param onGone receives all members that were considered up there
+   */
   missed(zone: string, onGone: (members: readonly Member[]) => void): void {
     const { roster, strangers } = this.#parts;
     if (!this.#seenMs.has(zone)) this.heard(zone);

@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 
-/** Jitter between two readings stays below; a person who sets the date does not. */
+/** Above the jitter between two clock readings, and below a manual clock change. */
 const JUMP_MS = 1_000;
 
 /** Converts monotonic times to wall-clock times, consistently unless the wall clock is set. */

@@ -15,9 +15,9 @@ import type { ZoneVisibility } from './zone-visibility';
 const RELAY_FANOUT = 2;
 /** Queued broadcasts per zone. Push-pull recovers the rest. */
 const WAITING_MAX = 1_024;
-/** After a start, or a reason to, lists are compared this soon. */
+/** The delay before push-pull after startup or a trigger. */
 const SOON_MS = 1_000;
-/** Relays of the last run that are asked while none is known. */
+/** Relays from the last run to contact while none is known. */
 const REMEMBERED_MAX = 8;
 
 interface BorderParts {
@@ -37,9 +37,9 @@ interface BorderParts {
 export class ZoneRelay {
   readonly #deps: GossipDeps;
   readonly #parts: BorderParts;
-  /** By zone, then by what it is about. */
+  /** By zone, then by broadcast key. */
   readonly #waiting = new Map<string, Map<string, Broadcast>>();
-  /** Where relays were in the last run, by zone. */
+  /** Relay addresses from the last run, by zone. */
   readonly #remembered = new Map<string, readonly string[]>();
   #cancelMeeting: Cancel = () => undefined;
   #cancelForward: Cancel | null = null;
@@ -53,7 +53,7 @@ export class ZoneRelay {
     this.#parts = parts;
   }
 
-  /** Where to ask for a neighbouring zone while nobody of it is known. */
+  /** Restores the addresses to try while no member of a neighbouring zone is known. */
   recall(members: readonly Pick<RememberedMember, 'news'>[]): void {
     for (const { news } of members) {
       const { addresses, isRelay, zone } = news.card;
@@ -77,7 +77,7 @@ export class ZoneRelay {
     this.#cancelForward = null;
   }
 
-  /** There is a reason to compare lists before it is time. */
+  /** Schedules an early push-pull. */
   soon(): void {
     if (this.#parts.horizon.neighbours.length === 0) return;
     this.#meetIn(SOON_MS * (0.5 + this.#deps.random.next()));
@@ -112,11 +112,11 @@ export class ZoneRelay {
     if (card === undefined || (broadcast.kind === 'accused' && isOfOwnZone)) return;
     const shown = this.#shownAbroad(broadcast);
     if (shown !== null) this.#spread(shown, card);
-    // Held for dead by others of this zone, who were cut off from it: it is to object.
+    // Other members of this zone lost contact and consider it dead. Let it refute that.
     if (broadcast.kind === 'accused' && silent.isVouchedFor(card.id)) this.soon();
   }
 
-  /** The master key of this zone is unknown to others. */
+  /** Other zones do not know this zone's master key. */
   #shownAbroad(broadcast: Broadcast): Broadcast | null {
     const { roster, verdicts } = this.#parts;
     if (broadcast.kind !== 'left' || broadcast.by === 'itself') return broadcast;
@@ -124,7 +124,7 @@ export class ZoneRelay {
     return member === undefined ? broadcast : verdicts.farewellOf(member);
   }
 
-  /** One of this zone is dead, as this member sees it. */
+  /** Called when this member declares a member of its zone dead. */
   buried(member: Member): void {
     const { own, verdicts } = this.#parts;
     if (!this.#isRunning || !own.card.isRelay) return;
@@ -155,7 +155,7 @@ export class ZoneRelay {
     }
   }
 
-  /** To its relays, in a moment. */
+  /** Queues a broadcast for the zone's relays. */
   tell(zone: string, broadcast: Broadcast): void {
     const waiting = this.#waiting.get(zone) ?? new Map<string, Broadcast>();
     if (waiting.size < WAITING_MAX) waiting.set(broadcastKey(broadcast), broadcast);
@@ -228,7 +228,7 @@ export class ZoneRelay {
     return relays.length > 0 ? relays : (this.#remembered.get(zone) ?? []);
   }
 
-  /** In an order that chance makes. */
+  /** In random order. */
   #relaysOf(zone: string): readonly Member[] {
     const keyed = this.#parts.roster
       .relaysOf(zone)
@@ -237,7 +237,9 @@ export class ZoneRelay {
   }
 }
 
-/** As few packets as hold them in their order; what no packet has room for is left to comparing. */
+/**
+ * Packs broadcasts in order into as few packets as possible. Oversized ones are left to push-pull.
+ */
 function packed(
   broadcasts: readonly Broadcast[],
   transport: GossipDeps['transport'],

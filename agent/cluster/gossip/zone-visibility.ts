@@ -1,7 +1,9 @@
 import type { MemberMetadata } from '@/common/fleet/member';
 import { type ZonePlace, ZoneTree } from '@/common/fleet/zone-tree';
 
-/** How far this member sees: all of its own zone and of those below, and the relays of those above. */
+/**
+ * This member sees all members of its zone and descendant zones, and the relays of ancestor zones.
+ */
 export class ZoneVisibility {
   readonly zone: string;
   #tree: ZoneTree;
@@ -11,7 +13,7 @@ export class ZoneVisibility {
     this.#tree = new ZoneTree(places);
   }
 
-  /** Zones stand otherwise in one another. */
+  /** Updates the zone hierarchy. */
   setPlaces(places: readonly ZonePlace[]): void {
     this.#tree = new ZoneTree(places);
   }
@@ -20,12 +22,12 @@ export class ZoneVisibility {
     return this.#tree.sees(this.zone, card);
   }
 
-  /** The zone above, if there is one, and those directly below. */
+  /** The parent zone, if any, and the child zones. */
   get neighbours(): readonly string[] {
     return this.above === null ? this.below : [this.above, ...this.below];
   }
 
-  /** Those that stand directly in this one. */
+  /** The direct child zones. */
   get below(): readonly string[] {
     return this.#tree.childrenOf(this.zone);
   }
@@ -38,12 +40,12 @@ export class ZoneVisibility {
     return this.neighbours.includes(zone);
   }
 
-  /** Whose key seals what is said between this zone and that one: the lower has no other. */
+  /** The zone whose key encrypts traffic with a neighbour: the child, which has no other key. */
   keyZoneOf(neighbour: string): string {
     return neighbour === this.above ? this.zone : neighbour;
   }
 
-  /** Whether both this zone and that one may know of a member. */
+  /** Whether a member is visible to both this zone and the neighbour. */
   isShared(neighbour: string, card: MemberMetadata): boolean {
     return this.#tree.sees(this.keyZoneOf(neighbour), card);
   }
@@ -61,8 +63,8 @@ export class ZoneVisibility {
   }
 
   /**
-   * Of two neighbours one knows better of each member: the lower of its own zone and those below, the
-   * upper of all others.
+   * Of two neighbours, the child is authoritative for itself and its descendants, and the parent
+   * for all other zones.
    */
   isOurs(neighbour: string, zone: string): boolean {
     const isLower = neighbour === this.above;

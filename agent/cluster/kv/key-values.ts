@@ -23,7 +23,7 @@ type KnownCluster = KvPeersDeps['cluster'] & { readonly zone: string };
 
 export interface KvStatus {
   readonly keys: number;
-  /** Of these, as they count for what a store may hold. */
+  /** Their size, as counted towards the store's limit. */
   readonly sizeBytes: number;
   readonly refused: KvRefusals;
 }
@@ -57,7 +57,7 @@ export class KeyValues {
     return this.#open().store;
   }
 
-  /** How much there is, and what was not taken of others. */
+  /** The store's size and the counts of rejected peer entries. */
   status(): KvStatus {
     const { book, store } = this.#open();
     return { keys: store.list().length, sizeBytes: book.sizeBytes, refused: book.refusals };
@@ -99,7 +99,7 @@ export class KeyValues {
     return this.#opened;
   }
 
-  /** Read for each of the few writes, since the key of a node may be changed while it runs. */
+  /** Reads the key on each write, because it may be rotated at runtime. Writes are rare. */
   #sign(text: string): Uint8Array {
     const { dataDirectory } = this.#deps.config;
     const signer = openIdentity(dataDirectory);

@@ -5,8 +5,8 @@ import { isSignedBy } from '@/common/node/ed25519';
 const KNOWN_MAX = 4_096;
 
 /**
- * Signatures that were found right. Every entry of a node that has changed its key brings the proof of
- * each change: checked once, they cost next to nothing.
+ * Caches verified signatures. Each entry of a node carries the proofs of all its key rotations,
+ * which then need verifying only once.
  */
 export class KnownSignatures {
   readonly #right = new BoundedCache<string, true>(KNOWN_MAX);

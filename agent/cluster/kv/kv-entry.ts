@@ -15,11 +15,11 @@ export const KV_CONTEXT = 'opsbro kv-entry v1';
 const HEAD_LENGTH_MAX = 1_024;
 const PROOF_LENGTH_MAX = 8_192;
 
-/** A write as it travels and lies on disks: `head` is what was signed, to the letter. */
+/** A write in wire and disk format. `head` is the exact signed text. */
 export const signedEntry = z.object({
   head: z.string().max(HEAD_LENGTH_MAX),
   proof: z.base64().max(PROOF_LENGTH_MAX),
-  /** Null once it is over: the head alone says so, and still proves who wrote it. */
+  /** Null once expired or deleted. The header alone records that and still proves the writer. */
   value: z
     .string()
     .max(KV_LIMITS.valueBytes)
@@ -30,12 +30,12 @@ export const signedEntry = z.object({
 export type SignedEntry = z.infer<typeof signedEntry>;
 
 const entryHead = z.object({
-  /** In another zone it says nothing. */
+  /** The entry is valid only in this zone. */
   zone: zoneName,
   key: kvKey,
   stamp: z.string().regex(KV_STAMP),
   writer: memberId,
-  /** When there is no value any more; a deletion is over as it begins. */
+  /** When the value expires. A deletion expires immediately. */
   endsMs: moment.nullable(),
   /**
    * Until this time, forgetting the entry could revive an older value; null for indefinitely. Only
@@ -47,7 +47,7 @@ const entryHead = z.object({
 
 type EntryHead = z.infer<typeof entryHead>;
 
-/** One write to a key. Of two the greater `version` counts, wherever and in whatever order they meet. */
+/** One write to a key. The greater `version` wins, regardless of replica or arrival order. */
 export interface KvEntry
   extends Pick<EntryHead, 'key' | 'stamp' | 'writer' | 'endsMs' | 'coversMs'> {
   /** The timestamp and a tie-breaker. */
@@ -78,8 +78,9 @@ export function writeEntry(
 }
 
 /**
- * @param given from the network or the disk
- * @returns nothing for what is none, or for another zone. Whether its writer signed it is not looked at.
+ * Does not verify the signature.
+ * @param given from the network or disk
+ * @returns undefined for an invalid entry or one from another zone
  */
 export function readEntry(given: unknown, zone: string): KvEntry | undefined {
   const read = signedEntry.safeParse(given);
@@ -93,13 +94,15 @@ export function readEntry(given: unknown, zone: string): KvEntry | undefined {
   return { key, stamp, writer, endsMs, coversMs, version, signed: read.data };
 }
 
-/** By whom it says. */
+/** Whether the entry is signed by its claimed writer. */
 export function isSigned({ writer, signed }: KvEntry, { isRight }: KnownSignatures): boolean {
   const proof = Buffer.from(signed.proof, 'base64');
   return signerOfText(KV_CONTEXT, signed.head, proof, isRight) === writer;
 }
 
-/** By the hash of all that was signed two writers, or copies of one, never seem to have written the same. */
+/**
+ * Includes a hash of the signed header, so that different writers or clones never share a version.
+ */
 function versionOf(stamp: string, head: string): string {
   return `${stamp}-${createHash('sha256').update(head).digest().subarray(0, 16).toString('base64url')}`;
 }

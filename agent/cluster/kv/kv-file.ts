@@ -12,10 +12,10 @@ import { parseJson } from '@/common/base/json';
 import { hasErrno, truncateAppended, writeFileAtomic, writeWhole } from '@/common/node/atomic-file';
 import type { SignedEntry } from './kv-entry';
 
-/** What counts no more may take so much of the file, and as much again as what counts. */
+/** Obsolete entries may take this much space, plus the size of the live entries. */
 const SLACK_BYTES = 1_048_576;
 
-/** The store of one zone on the disk: an entry a line, the last of a key counts. */
+/** One zone's store on disk, with one entry per line. The last entry of a key wins. */
 export class KvFile {
   readonly #path: string;
   #bytes = 0;
@@ -26,7 +26,7 @@ export class KvFile {
     this.#path = path;
   }
 
-  /** Each line as it is, oldest first; what a power cut has torn is undefined. */
+  /** Unvalidated lines, oldest first. A line torn by a power failure is undefined. */
   read(): readonly unknown[] {
     try {
       const text = readFileSync(this.#path, 'utf8');
@@ -39,8 +39,8 @@ export class KvFile {
   }
 
   /**
-   * It survives the death of the process, and a power cut where it `isSynced`.
-   * @throws {Error} when the disk does not take it; the file is then as it was before
+   * Survives a process crash, and a power failure if `isSynced`.
+   * @throws {Error} if the write fails; the file is then unchanged
    */
   append(entries: readonly SignedEntry[], isSynced: boolean): void {
     const { O_WRONLY, O_CREAT, O_APPEND, O_NOFOLLOW = 0 } = constants;
@@ -72,7 +72,7 @@ export class KvFile {
   }
 }
 
-/** A line begins with its break: whatever was torn before it stays alone. */
+/** Each line starts with a newline, which isolates a preceding torn write. */
 function linesOf(entries: readonly SignedEntry[]): Buffer {
   return Buffer.from(entries.map((entry) => `\n${JSON.stringify(entry)}`).join(''));
 }

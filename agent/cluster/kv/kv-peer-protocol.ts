@@ -5,26 +5,26 @@ import { BUCKET_COUNT } from '../gossip/status-hash';
 import type { KvEntry, SignedEntry } from './kv-entry';
 import { TOMBSTONES_MAX } from './kv-replica';
 
-/** The topic of letters about the key-value store. */
+/** The peer request topic for the key-value store. */
 export const KV = 'kv';
 
-/** In one letter. */
+/** Per request. */
 export const ENTRIES_MAX = 200;
 const ENTRIES_BYTES_MAX = 300_000;
-/** More keys do not fit into a store. */
+/** An upper bound on the keys in a store. */
 const KEYS_MAX = 2 * (KV_LIMITS.totalBytes / KV_LIMITS.entryBytes + TOMBSTONES_MAX);
 
 const part = z.int().min(0).lt(BUCKET_COUNT);
 const key = z.string().max(KV_LIMITS.keyLength);
 const version = z.string().max(64);
-/** Each is read by itself, so that one that is none spoils no other. */
+/** Parsed individually, so that an invalid entry does not affect the others. */
 const entries = z.array(z.unknown()).max(ENTRIES_MAX);
 
-/** What one agent asks another of its zone. */
+/** Requests between the agents of a zone. */
 export const kvRequest = z.discriminatedUnion('ask', [
-  /** What is different there? Answered with `kvDifference`. */
+  /** Compares digests. The response is `kvDifference`. */
   z.object({ ask: z.literal('compare'), digest: z.array(z.string().max(64)).length(BUCKET_COUNT) }),
-  /** Answered with the entries of the first of these keys. */
+  /** The response holds the entries of as many of these keys as fit. */
   z.object({ ask: z.literal('give'), keys: z.array(key).min(1).max(ENTRIES_MAX) }),
   /** The response is the number of new entries. */
   z.object({ ask: z.literal('take'), entries }),
@@ -32,11 +32,11 @@ export const kvRequest = z.discriminatedUnion('ask', [
 
 export type KvRequest = z.infer<typeof kvRequest>;
 
-/** The parts that are different, and all that is known there of them. */
+/** The differing buckets and the peer's versions in them. */
 export const kvDifference = z.object({
   parts: z.array(part).max(BUCKET_COUNT),
   versions: z.array(z.tuple([key, version])).max(KEYS_MAX),
-  /** What the wall clock there says. */
+  /** The peer's wall-clock time. */
   wallMs: moment,
 });
 
@@ -45,7 +45,7 @@ export type KvDifference = z.infer<typeof kvDifference>;
 export const kvEntries = entries;
 export const kvAccepted = z.number();
 
-/** The first of them, as many as one letter takes; at least one. */
+/** The longest prefix that fits into one request; at least one entry. */
 export function fittingEntries(given: readonly KvEntry[]): SignedEntry[] {
   const fitting: SignedEntry[] = [];
   let sizeBytes = 0;

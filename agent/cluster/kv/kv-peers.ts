@@ -25,21 +25,21 @@ export interface KvPeersDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** Gossip and its wire, while there are some. */
+  /** Membership and peer RPC, available while gossip is running. */
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
     readonly wire: { readonly letters: PeerRpc } | undefined;
   };
-  /** Of the zone that this agent is in now. */
+  /** The replica of this agent's current zone. */
   readonly book: () => KvReplica;
 }
 
 const LOOK_MS = 1_000;
-/** How often two agents compare what they know; at once again after they found something. */
+/** The anti-entropy interval. A comparison that finds differences is repeated immediately. */
 const COMPARE_MS = 30_000;
-/** What is written within this time goes out together. */
+/** Writes within this window are batched. */
 const GATHER_MS = 50;
-/** What was written earlier most know by now: who lacks it finds it by comparing. */
+/** Most members already have older writes. The rest get them through anti-entropy. */
 const NEWS_MS = 60_000;
 /** Invalid signatures tolerated in an unsolicited request. */
 const FORGED_MAX = 10;
@@ -107,7 +107,7 @@ export class KvPeers {
     this.#compareMs = clock.nowMs();
   }
 
-  /** @returns nothing for what is no question */
+  /** @returns undefined for an invalid request */
   #answer(body: unknown): unknown {
     const read = kvRequest.safeParse(body);
     if (!read.success) return undefined;
@@ -123,7 +123,7 @@ export class KvPeers {
     }
   }
 
-  /** @returns whether one of both has learnt something. Never rejects. */
+  /** @returns whether either side received new entries. Never rejects. */
   async #compare(other: MemberMetadata): Promise<boolean> {
     const replica = this.#deps.book();
     try {
@@ -147,7 +147,7 @@ export class KvPeers {
     }
   }
 
-  /** From somewhere on: those that are always refused hold up no others behind them. */
+  /** Starts at a random offset, so that permanently rejected entries do not block later ones. */
   #turned<Each>(all: readonly Each[]): readonly Each[] {
     const start = Math.floor(this.#deps.random.next() * all.length);
     return [...all.slice(start), ...all.slice(0, start)];
@@ -173,7 +173,7 @@ export class KvPeers {
     return taken.length;
   }
 
-  /** Whom this does not reach finds it by comparing. */
+  /** Members that miss the broadcast catch up through anti-entropy. */
   #broadcastPending(): void {
     this.#cancelBroadcast = undefined;
     const { book, log } = this.#deps;
@@ -193,7 +193,7 @@ export class KvPeers {
     return this.#deps.cluster.wire?.letters.send(other, KV, question);
   }
 
-  /** So many, by chance. */
+  /** Picks `count` peers at random. */
   #neighbours(count: number): readonly MemberMetadata[] {
     const { cluster, random } = this.#deps;
     const others = (cluster.membership?.members() ?? []).filter((each) => this.#isNeighbour(each));
@@ -205,7 +205,7 @@ export class KvPeers {
     return chosen;
   }
 
-  /** Who has left may still have the key of the zone. */
+  /** A departed member may still hold the zone key. */
   #isNeighbour({ state, card }: MemberView): boolean {
     const self = this.#deps.cluster.membership?.self.card;
     return state === 'alive' && card.zone === self?.zone && card.id !== self.id;

@@ -10,9 +10,9 @@ import { isSigned, type KvEntry, readEntry } from './kv-entry';
 import type { KvFile } from './kv-file';
 import { stampMs } from './kv-stamp';
 
-/** Of so many keys that have no value any more it is known; the oldest are forgotten first. */
+/** Maximum tombstones; the oldest are evicted first. */
 export const TOMBSTONES_MAX = 4_096;
-/** Two halves of a zone that were both filled while they were apart fit together. */
+/** Lets two partitions merge even if both filled up while separated. */
 const TAKEN_BYTES_MAX = 2 * KV_LIMITS.totalBytes;
 const REFUSED_MAX = 8_192;
 /** An entry that looks expired may be valid once this clock is corrected. */
@@ -23,25 +23,25 @@ export interface KvReplicaDeps {
   readonly log: Log;
   readonly file: KvFile;
   readonly zone: string;
-  /** Of this node. */
+  /** This node's ID. */
   readonly nodeId: string;
-  /** Whose writes count here; those of every member where it names nobody. */
+  /** The allowed writers; empty allows all members. */
   readonly writers: readonly string[];
-  /** How many keys without a value are kept in mind; `TOMBSTONES_MAX` unless given. */
+  /** Maximum tombstones. Default: `TOMBSTONES_MAX`. */
   readonly endedMax?: number;
   /** Called for each local or replicated write. */
   readonly onChange?: (entry: KvEntry) => void;
 }
 
-/** How many entries of others were not taken since the start. */
+/** Counts of peer entries rejected since startup. */
 export interface KvRefusals {
-  /** Not signed by its writer, for another zone, too large. */
+  /** Not signed by its writer, from another zone, or too large. */
   readonly forged: number;
-  /** By a node whose writes do not count here. */
+  /** From a node that is not an allowed writer. */
   readonly strange: number;
-  /** Of a clock that is ahead of this one. */
+  /** Timestamped ahead of the local clock. */
   readonly early: number;
-  /** There is no room for it, here or on the disk. */
+  /** The store or the disk is full. */
   readonly full: number;
 }
 
@@ -50,18 +50,18 @@ export class KvReplica {
   readonly #deps: KvReplicaDeps;
   readonly #entries = new Map<string, KvEntry>();
   readonly #signatures = new KnownSignatures();
-  /** Versions that nobody asks for again until then, by the monotonic clock. */
+  /** Rejected versions, with the monotonic time before which they are not requested again. */
   readonly #refused = new BoundedCache<string, number>(REFUSED_MAX);
   readonly #refusals = { forged: 0, strange: 0, early: 0, full: 0 };
   #sizeBytes = 0;
-  /** How many of the entries have no value any more. */
+  /** The number of tombstones. */
   #endedCount = 0;
   readonly #endedMax: number;
   #digest: readonly string[] | undefined;
-  /** How far the wall clock of another member was ahead of the monotonic clock here. */
+  /** A peer's wall clock minus the local monotonic clock. */
   #othersOffsetMs = Number.POSITIVE_INFINITY;
 
-  /** Reads the file; what is damaged in it is left out. */
+  /** Loads the file, skipping damaged entries. */
   constructor(deps: KvReplicaDeps) {
     this.#deps = deps;
     this.#endedMax = deps.endedMax ?? TOMBSTONES_MAX;
@@ -76,7 +76,7 @@ export class KvReplica {
     this.prune();
   }
 
-  /** Of all keys that have a value. */
+  /** The size of all entries that have a value. */
   get sizeBytes(): number {
     return this.#sizeBytes;
   }
@@ -85,17 +85,17 @@ export class KvReplica {
     return this.#refusals;
   }
 
-  /** What is known of a key, also where it is over. */
+  /** A key's entry, even if expired or deleted. */
   find(key: string): KvEntry | undefined {
     return this.#entries.get(key);
   }
 
-  /** By key; also those that are over. */
+  /** All entries by key, including tombstones. */
   all(): readonly KvEntry[] {
     return [...this.#entries.values()].sort((one, other) => (one.key < other.key ? -1 : 1));
   }
 
-  /** One hash for each part of the keys: two books that hold the same have the same. */
+  /** One hash per key bucket. Equal replicas have equal digests. */
   digest(): readonly string[] {
     if (this.#digest !== undefined) return this.#digest;
     const hashes = Array.from({ length: BUCKET_COUNT }, () => createHash('sha256'));
@@ -104,14 +104,14 @@ export class KvReplica {
     return this.#digest;
   }
 
-  /** Whether such an entry of another member would take the place of what is known here. */
+  /** Whether a peer's entry with this version would replace the local one. */
   lacks(key: string, version: string): boolean {
     const refusedUntilMs = this.#refused.get(version) ?? 0;
     const isRefused = refusedUntilMs > this.#deps.clock.nowMs();
     return this.#isNewer(key, version) && !this.#isEarly(version) && !isRefused;
   }
 
-  /** What another member's wall clock says now. */
+  /** Records a peer's current wall-clock time. */
   hearTime(wallMs: number): void {
     this.#othersOffsetMs = wallMs - this.#deps.clock.nowMs();
   }
@@ -128,9 +128,9 @@ export class KvReplica {
   }
 
   /**
-   * @param given unchecked, by another member
-   * @param forgedMax after so many that nobody signed the others are not looked at
-   * @returns those that are newer and were taken
+   * @param given unvalidated entries from a peer
+   * @param forgedMax invalid signatures after which the remaining entries are skipped
+   * @returns the newer entries that were accepted
    */
   takeAll(given: readonly unknown[], forgedMax = given.length): readonly KvEntry[] {
     const lastForged = this.#refusals.forged + forgedMax;
@@ -139,10 +139,13 @@ export class KvReplica {
     );
   }
 
-  /** @param given unchecked, by another member @returns the entry, where it is newer and was taken */
+  /**
+   * @param given an unvalidated entry from a peer
+   * @returns the entry if it is newer and was accepted
+   */
   take(given: unknown): KvEntry | undefined {
     const entry = readEntry(given, this.#deps.zone);
-    // What is known comes many times, and its signature costs more to check than all else.
+    // Skip duplicates first: they are common, and signature verification dominates the cost.
     if (entry !== undefined && !this.#isOfUse(entry)) return undefined;
     const refusal = entry === undefined ? 'forged' : this.#refusalOf(entry);
     if (refusal !== undefined) this.#refusals[refusal]++;
@@ -157,7 +160,7 @@ export class KvReplica {
     }
   }
 
-  /** @throws {AppError} BUSY when the store is full, or the disk does not take it */
+  /** @throws {AppError} BUSY if the store is full or the disk write fails */
   write(entry: KvEntry): void {
     if (this.#isTooMuch(entry, KV_LIMITS.totalBytes)) this.prune();
     if (this.#isTooMuch(entry, KV_LIMITS.totalBytes)) {
@@ -173,12 +176,12 @@ export class KvReplica {
     }
   }
 
-  /** Lets go of values whose time is over, and later of the knowledge that there were any. Never throws. */
+  /** Drops expired values, and later their tombstones. Never throws. */
   prune(): void {
     const nowMs = this.#deps.clock.wallMs();
     for (const entry of this.#entries.values()) {
       const { key, signed } = entry;
-      // One that lacks its value was pruned while this clock was ahead: others still have it.
+      // An entry without its value was pruned while this clock was ahead. Peers still have it.
       if (isForgotten(entry, nowMs) || !isWhole(entry, nowMs)) this.#drop(key);
       else if (!isLive(entry, nowMs) && signed.value !== null)
         this.#put({ ...entry, signed: { ...signed, value: null } });
@@ -240,7 +243,7 @@ export class KvReplica {
     return growthBytes > 0 && this.#sizeBytes + growthBytes > bytesMax;
   }
 
-  /** @throws {Error} when the disk does not take it; nothing has changed then */
+  /** @throws {Error} if the disk write fails; nothing has changed then */
   #store(entry: KvEntry, isSynced: boolean): void {
     this.#deps.file.append([entry.signed], isSynced);
     this.#put(entry);
@@ -267,7 +270,7 @@ export class KvReplica {
   }
 }
 
-/** A file that cannot be read leaves the store empty: others have what was in it. */
+/** An unreadable file leaves the store empty. Peers have its content. */
 function readLines({ file, log }: KvReplicaDeps): readonly unknown[] {
   try {
     return file.read();
@@ -277,31 +280,34 @@ function readLines({ file, log }: KvReplicaDeps): readonly unknown[] {
   }
 }
 
-/** Of what has no value any more there is a number instead. */
+/** Tombstones are limited by count instead of size. */
 function sizeOf(entry: KvEntry | undefined): number {
   const value = entry?.signed.value ?? null;
   if (entry === undefined || value === null) return 0;
   return KV_LIMITS.entryBytes + entry.key.length + Buffer.byteLength(value);
 }
 
-/** So far ahead of this clock another one may be: what it writes would win for as long. */
+/** The maximum lead of a peer's clock, whose writes would win for that long. */
 const AHEAD_MS_MAX = 60_000;
-/** How long it is known that a value was deleted: who was away for longer may bring it back. */
+/** Tombstone retention. A member that is offline for longer may resurrect the value. */
 const ENDED_KEPT_MS = 30 * 86_400_000;
 
-/** @param nowMs by the wall clock here, as below */
+/** @param nowMs local wall-clock time, here and below */
 function isLive({ endsMs }: KvEntry, nowMs: number): boolean {
   return endsMs === null || endsMs > nowMs;
 }
 
-/** Whether it has its value, or needs none: a deletion never had one, whatever the clock here says. */
+/**
+ * Whether the entry has its value or needs none. A deletion never has one, regardless of the local
+ * clock.
+ */
 function isWhole(entry: KvEntry, nowMs: number): boolean {
   const { endsMs, signed, stamp } = entry;
   const isDeletion = endsMs !== null && endsMs <= stampMs(stamp);
   return signed.value !== null || isDeletion || !isLive(entry, nowMs);
 }
 
-/** Whether nobody needs to know of it any more. Clocks differ, and it should be over by all of them. */
+/** Whether the tombstone can be dropped, with a margin for clock skew. */
 function isForgotten({ endsMs, coversMs }: KvEntry, nowMs: number): boolean {
   if (endsMs === null) return false;
   const lastMs = endsMs + ENDED_KEPT_MS;

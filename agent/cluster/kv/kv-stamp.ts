@@ -1,9 +1,9 @@
-/** Digits of base 36 that hold any moment up to the year 9999, and how many writes of one millisecond. */
+/** Base-36 digits for times up to the year 9999, and for the per-millisecond counter. */
 const TIME_DIGITS = 10;
 const COUNT_DIGITS = 3;
 const COUNT_MAX = 36 ** COUNT_DIGITS - 1;
 
-/** The form of a stamp: a time and a count. */
+/** The stamp format: a time and a counter. */
 export const KV_STAMP = /^[0-9a-z]{13}$/;
 
 /**

@@ -8,13 +8,13 @@ import { nextStamp, stampMs } from './kv-stamp';
 export interface KvStoreDeps {
   readonly clock: Clock;
   readonly zone: string;
-  /** Of this node, which writes under its own key. */
+  /** This node's ID. It signs writes with its own key. */
   readonly nodeId: string;
   readonly sign: SignText;
   readonly book: KvReplica;
-  /** How people call a node. */
+  /** A node's display name. */
   readonly nameOf: (nodeId: string) => string;
-  /** Something was written here. */
+  /** Called after each local write. */
   readonly written: (entry: KvEntry) => void;
 }
 
@@ -29,10 +29,10 @@ export interface WriteOptions {
 
 /** The version of an absent key. */
 const NO_VERSION = 'none';
-/** So much of a value is shown in a sentence. */
+/** The maximum length of a value in a message. */
 const SHOWN_LENGTH = 200;
 
-/** The key-value store of a zone, as people, templates and checks use it. */
+/** A zone's key-value store, as used by users, templates and checks. */
 export class KvStore {
   readonly #deps: KvStoreDeps;
 
@@ -44,13 +44,16 @@ export class KvStore {
     return this.#live(this.#deps.book.find(key));
   }
 
-  /** By key, all that begin so. */
+  /** All records with this prefix, by key. */
   list(prefix = ''): readonly KvRecord[] {
     const found = this.#deps.book.all().filter(({ key }) => key.startsWith(prefix));
     return found.flatMap((entry) => this.#live(entry) ?? []);
   }
 
-  /** @throws {AppError} INVALID for what is no key or too long; CONFLICT for another version; BUSY without room */
+  /**
+   * @throws {AppError} INVALID for an invalid key or oversized input; CONFLICT for a version
+   *   mismatch; BUSY if the store is full
+   */
   put(key: string, value: string, options: WriteOptions = {}): KvRecord {
     const sizeBytes = Buffer.byteLength(value);
     if (sizeBytes > KV_LIMITS.valueBytes) {
@@ -64,14 +67,14 @@ export class KvStore {
     return this.#recordOf(this.#write(key, value, endsMs), value);
   }
 
-  /** @throws {AppError} NOT_FOUND; CONFLICT for another version */
+  /** @throws {AppError} NOT_FOUND; CONFLICT for a version mismatch */
   delete(key: string, { version }: Pick<WriteOptions, 'version'> = {}): void {
     this.#expect(key, version, 'it was not deleted');
     if (this.get(key) === undefined) throw new AppError('NOT_FOUND', `Key ${key} not found.`);
     this.#write(key, null, null);
   }
 
-  /** @param value null for none any more */
+  /** @param value null to delete */
   #write(key: string, value: string | null, expiresMs: number | null): KvEntry {
     const { book, clock, nodeId, sign, written, zone } = this.#deps;
     const known = book.find(key);
@@ -86,7 +89,9 @@ export class KvStore {
     return entry;
   }
 
-  /** Against what is known here: another node may be writing at this moment, and the later one wins. */
+  /**
+   * Checks only the local replica. Another node may write concurrently, and the later write wins.
+   */
   #expect(key: string, version: string | undefined, consequence: string): void {
     const read = kvKey.safeParse(key);
     if (!read.success) {
@@ -116,7 +121,9 @@ export class KvStore {
   }
 }
 
-/** Until when something older than a write that ends may stand somewhere; null for good. */
+/**
+ * Until when a value older than an expiring write may exist on some replica; null for indefinitely.
+ */
 function coverOf(known: KvEntry | undefined, endsMs: number): number | null {
   if (known === undefined) return endsMs;
   return known.coversMs === null ? null : Math.max(known.coversMs, endsMs);

@@ -3,15 +3,17 @@ import { join } from 'node:path';
 import type { Clock } from '@/common/base/clock';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 
-/** Orders the runs of one agent: later ones have higher epochs, whatever its wall clock did. */
+/**
+ * Orders the runs of one agent. Later runs have higher epochs, even if the wall clock goes back.
+ */
 export class BootEpoch {
   readonly #path: string;
   readonly #clock: Clock;
   #valueMs: number;
 
   /**
-   * Draws the epoch of this run; it is on the disk before anything is sealed with it, since two runs
-   * with one epoch would seal two things with one nonce.
+   * Chooses this run's epoch and persists it before any encryption, because two runs with the same
+   * epoch would reuse nonces.
    */
   constructor(dataDirectory: string, clock: Clock) {
     const directory = join(dataDirectory, 'gossip');
@@ -25,7 +27,7 @@ export class BootEpoch {
     return this.#valueMs;
   }
 
-  /** Another run with this key shows the same one, or a later that is no longer there. */
+  /** Call when another run with this key has the same epoch, or had a later one and has ended. */
   renew(aboveMs: number): void {
     this.#valueMs = this.#draw(Math.max(aboveMs, this.#valueMs));
   }
@@ -37,7 +39,7 @@ export class BootEpoch {
   }
 }
 
-/** Zero for a first run, and for a file that a disk has spoilt: then the wall clock alone orders. */
+/** Zero on the first run or for a damaged file. Ordering then relies on the wall clock alone. */
 function readEpoch(path: string): number {
   try {
     const valueMs = Number(readFileSync(path, 'utf8').trim());

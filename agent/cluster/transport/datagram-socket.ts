@@ -3,21 +3,21 @@ import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { type SocketAddress, unmapped } from './socket-address';
 
-/** A burst waits here. Twice as much would be twice as late while junk floods in, and no less lost. */
+/** Absorbs bursts. Doubling it would double latency during a flood without reducing loss. */
 const RECEIVE_BUFFER_BYTES = 1024 * 1024;
 
 export interface DatagramHandlers {
   message(bytes: Buffer, from: SocketAddress): void;
-  /** What the system did not take, in its words. */
+  /** Receives the system's error for a failed send. */
   failed(reason: string): void;
 }
 
-/** A UDP socket to numeric addresses of both versions, whose errors are events and never thrown. */
+/** A UDP socket for numeric IPv4 and IPv6 addresses. Errors are emitted, never thrown. */
 export class DatagramSocket {
   readonly #socket: Socket;
   readonly #isVersion6: boolean;
   readonly #handlers: DatagramHandlers;
-  /** One for all, since each packet would make its own. */
+  /** Shared, to avoid allocating a callback per packet. */
   readonly #sent = (error: Error | null): void => {
     if (error !== null) this.#handlers.failed(error.message);
   };
@@ -73,7 +73,7 @@ export class DatagramSocket {
     attempt(() => this.#socket.setBroadcast(true));
     attempt(() => this.#socket.setMulticastTTL(1));
     attempt(() => this.#socket.addMembership(group));
-    // That was the network of the default route alone.
+    // The call above covers only the network of the default route.
     attempt(() => {
       for (const one of Object.values(networkInterfaces()).flat()) {
         if (one?.family === 'IPv4') attempt(() => this.#socket.addMembership(group, one.address));
@@ -98,11 +98,11 @@ function enlarge(socket: Socket): void {
   attempt(() => socket.setRecvBufferSize(RECEIVE_BUFFER_BYTES));
 }
 
-/** What a machine cannot do, it goes without. */
+/** Ignores options that the host does not support. */
 function attempt(act: () => void): void {
   try {
     act();
   } catch {
-    // A container without multicast, a smaller limit of the system.
+    // For example, a container without multicast or a lower system limit.
   }
 }

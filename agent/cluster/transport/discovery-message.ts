@@ -36,12 +36,12 @@ export function encodeDiscovery(message: DiscoveryMessage): Uint8Array<ArrayBuff
   return out.done();
 }
 
-/** Whether bytes are of this kind at all. */
+/** Whether the bytes claim to be a discovery message. */
 export function isDiscovery(bytes: Uint8Array): boolean {
   return bytes[0] === DETECT || bytes[0] === DETECTED;
 }
 
-/** @returns `undefined` for what is not well-formed, to the last byte */
+/** @returns `undefined` unless all bytes form a valid message */
 export function decodeDiscovery(bytes: Uint8Array): DiscoveryMessage | undefined {
   return unlessMalformed(() => read(new ByteReader(bytes)));
 }

@@ -17,7 +17,7 @@ export interface DiscoveryOptions {
   readonly clock: Clock;
   readonly keyring: Keyring;
   readonly isSealed: boolean;
-  /** Of this agent. */
+  /** This agent's zone. */
   readonly zone: string;
   /** The discovery port shared by all agents. */
   readonly port: number;
@@ -25,20 +25,20 @@ export interface DiscoveryOptions {
   readonly received: (bytes: Buffer, from: SocketAddress) => void;
 }
 
-/** An agent of the network that has a key which this one has, too. */
+/** A discovered agent that shares a key with this one. */
 export interface FoundAgent extends Detected {
-  /** Where it gossips. */
+  /** Its gossip address. */
   readonly address: string;
 }
 
-/** Of the range for one's own use (RFC 2365 §6.2). */
+/** In the administratively scoped range (RFC 2365 §6.2). */
 const GROUP = '239.255.67.68';
 const EVERYBODY = '255.255.255.255';
 const ANY = '0.0.0.0';
 const ASKED_EVERY_MS = 1_000;
-/** One answer a second to each search, */
+/** The minimum interval between responses to one search. */
 const ANSWERED_EVERY_MS = 1_000;
-/** and to so many of them. */
+/** Maximum searches answered per interval. */
 const ANSWERED_MAX = 16;
 const FOUND_MAX = 256;
 
@@ -50,9 +50,9 @@ export class Discovery {
   readonly #options: DiscoveryOptions;
   readonly #shared: DatagramSocket[] = [];
   #self: (() => Detected) | undefined;
-  /** When, by the nonces of questions; those of the last second. */
+  /** Response times within the last second, by request nonce. */
   readonly #answeredMs = new Map<string, number>();
-  /** Under way, by the nonce of its question. */
+  /** Searches in progress, by request nonce. */
   readonly #searches = new Map<string, Map<string, FoundAgent>>();
 
   constructor(options: DiscoveryOptions) {
@@ -75,7 +75,7 @@ export class Discovery {
     const handlers = { message: received, failed: () => undefined };
     const places = this.#options.isSealed ? [GROUP, EVERYBODY] : ['127.255.255.255'];
     for (const host of places) {
-      // One that cannot be opened, as where another agent has the port for itself, is done without.
+      // Skip a socket that cannot be opened, such as when another agent holds the port exclusively.
       const socket = await DatagramSocket.open({ host, port }, handlers, { isShared: true }).catch(
         () => undefined,
       );
@@ -88,7 +88,7 @@ export class Discovery {
     for (const socket of this.#shared) socket.close();
   }
 
-  /** Asks all of the network, again each second, and gathers who answers within `timeoutMs`. */
+  /** Broadcasts a request every second and collects responses for `timeoutMs`. */
   detect(timeoutMs: number): Promise<FoundAgent[]> {
     const { clock } = this.#options;
     const nonce = randomBytes(NONCE_BYTES);
@@ -109,7 +109,7 @@ export class Discovery {
     });
   }
 
-  /** @returns whether it was one of discovery's, well-formed or not */
+  /** @returns whether it was a discovery datagram, even a malformed one */
   datagram({ plaintext, zone }: Decrypted, from: SocketAddress): boolean {
     if (!isDiscovery(plaintext)) return false;
     const message = decodeDiscovery(plaintext);
@@ -166,7 +166,7 @@ function broadcastAddresses(isSealed: boolean): string[] {
   return broadcastsOf(all, isSealed);
 }
 
-/** The last address of each network of version 4 (RFC 919 §7). */
+/** The last address of each IPv4 network (RFC 919 §7). */
 export function broadcastsOf(all: readonly InterfaceAddress[], isSealed: boolean): string[] {
   const heard = all
     .filter(({ family, internal }) => family === 'IPv4' && (isSealed || internal))

@@ -1,10 +1,10 @@
 import type { DropCause } from './transport-counters';
 
-/** Who said something, proven by the key of a zone; both empty where nothing is sealed. */
+/** A sender authenticated by a zone key. Both fields are empty without encryption. */
 export interface Origin {
   /** The first 8 bytes of the member's id, hexadecimal. */
   readonly seal: string;
-  /** Whose key it was. */
+  /** The zone of the key. */
   readonly zone: string;
 }
 
@@ -12,13 +12,16 @@ export interface Decrypted extends Origin {
   readonly plaintext: Buffer;
 }
 
-/** A question that arrived over a stream. */
+/** A request received over a stream. */
 export interface DecryptedRequest extends Decrypted {
-  /** Of the run of its sender; 0 where nothing is sealed. */
+  /** The sender's boot epoch; 0 without encryption. */
   readonly epochMs: number;
-  /** Only of one that is not fresh, which counts when its sender has met this. */
+  /** Set if the request is not fresh. It is accepted once the sender passes this challenge. */
   readonly challenge?: Challenge;
-  /** Ties the answer to this very question. @returns nothing when its key was retired meanwhile */
+  /**
+   * Binds the response to this request.
+   * @returns undefined if its key has since been retired
+   */
   answer(plaintext: Uint8Array): Buffer | undefined;
 }
 
@@ -27,27 +30,27 @@ export interface DecryptedRequest extends Decrypted {
  * requests look replayed. Responding to a fresh challenge proves that a request is live.
  */
 export interface Challenge {
-  /** What speaks against the question. */
+  /** Why the request is challenged. */
   readonly cause: 'replayed' | 'stale';
-  /** An answer that says nothing. */
+  /** An empty response. */
   readonly frame: Buffer;
   isMetBy(reply: Buffer): boolean;
 }
 
-/** A question to be sent over a stream. */
+/** A request to send over a stream. */
 export interface EncryptedRequest {
   readonly frame: Buffer;
-  /** Opens the answer to this very question. */
+  /** Decrypts the response to this request. */
   open(answer: Buffer): Decrypted | DropCause;
-  /** @param challenge an answer to it that was opened, and says nothing */
+  /** @param challenge an authenticated, empty response to this request */
   meet(challenge: Buffer): Buffer;
 }
 
-/** Makes frames of what is said, and finds out of frames what was said and by whom. */
+/** Encrypts messages into frames, and recovers the message and sender from a frame. */
 export interface FrameCipher {
-  /** Bytes of a datagram beside what is said in it. */
+  /** Bytes added to a datagram's payload. */
   readonly overheadBytes: number;
-  /** @returns nothing where there is no key for that zone */
+  /** @returns undefined without a key for that zone */
   sealDatagram(plaintext: Uint8Array, zone: string): Buffer | undefined;
   /** @param isFlooded decrypt only frames of known runs, because others cost twice as much */
   openDatagram(frame: Buffer, isFlooded?: boolean): Decrypted | DropCause;

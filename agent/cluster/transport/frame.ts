@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto';
 import type { ZoneKey } from './zone-key';
 
-/** Datagrams and streams are sealed under keys of their own, each with its own counters. */
+/** Datagrams and streams have separate keys and counters. */
 export type Purpose = 'datagram' | 'stream';
 
 /** The authenticated plaintext header. */
@@ -10,21 +10,21 @@ export interface FrameHead {
   /** The first 8 bytes of the sender's id, hexadecimal. */
   readonly seal: string;
   readonly epochMs: number;
-  /** Of the sender's frames in this run and for this purpose; never twice. */
+  /** Unique per sender, run and purpose. */
   readonly counter: number;
 }
 
 /** `'OB' | version 1 | keyId 4 | sender 8 | bootEpoch 6 | counter 8` */
 export const HEAD_BYTES = 29;
 export const TAG_BYTES = 16;
-/** `'OB' | version 1 | 0 4`: before what nobody sealed, on loopback. */
+/** `'OB' | version 1 | 0 4`: the header of unencrypted frames on loopback. */
 export const OPEN_HEAD_BYTES = 7;
 
 const MAGIC = 0x4f42;
 const VERSION = 1;
 const ALGORITHM = 'aes-256-gcm';
 
-/** Why bytes are no frame; each has its counter. */
+/** Why a frame is invalid. Each reason has a counter. */
 export type FrameError = 'short' | 'foreign' | 'version';
 
 export function headBytes(head: FrameHead): Buffer {
@@ -60,7 +60,7 @@ export function openFrame(plaintext: Uint8Array): Buffer {
   return bytes;
 }
 
-/** @returns what was not sealed, or why it is none of ours; `sealed` for what is sealed */
+/** @returns the unencrypted payload or the error; `sealed` for an encrypted frame */
 export function readOpenFrame(bytes: Buffer): Buffer | FrameError | 'sealed' {
   const fault = startFault(bytes);
   if (fault !== undefined) return fault;
@@ -68,9 +68,9 @@ export function readOpenFrame(bytes: Buffer): Buffer | FrameError | 'sealed' {
 }
 
 /**
- * The key of one sender's run for one purpose, so that counters may serve as nonces: HKDF-Expand
- * (RFC 5869 §2.3) by hand, one block, because that of Node takes five times as long.
- * @param context more that is part of it: of an answer the head of the question
+ * Derives a key per sender, run and purpose, so that counters can serve as nonces. Implements one
+ * block of HKDF-Expand (RFC 5869 §2.3) directly, because Node's takes five times as long.
+ * @param context additional input; for a response, the request's header
  */
 export function deriveKey(
   zoneKey: ZoneKey,
@@ -98,21 +98,21 @@ export function encryptFrame(key: Uint8Array, head: FrameHead, plaintext: Uint8A
   return frame;
 }
 
-/** @returns what was sealed; `undefined` for anything that was not, to the last bit */
+/** @returns the plaintext; `undefined` if authentication fails */
 export function decryptFrame(key: Uint8Array, frame: Buffer): Buffer | undefined {
   const tagAt = frame.length - TAG_BYTES;
   const decipher = createDecipheriv(ALGORITHM, key, nonceOf(frame), SHORT_TAGS_REFUSED);
   decipher.setAAD(frame.subarray(0, HEAD_BYTES));
   decipher.setAuthTag(frame.subarray(tagAt));
   const plaintext = decipher.update(frame.subarray(HEAD_BYTES, tagAt));
-  // Node says "forged" by an error alone, whose stack costs as much as all the rest.
+  // Node reports a forgery only by throwing, and the stack trace would double the cost.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
     decipher.final();
     return plaintext;
   } catch {
-    // Which of its bytes is wrong nobody is to learn.
+    // Do not reveal which byte is wrong.
     return undefined;
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
@@ -135,7 +135,7 @@ function startFault(bytes: Buffer): FrameError | undefined {
   return bytes.readUInt8(2) === VERSION ? undefined : 'version';
 }
 
-/** Four zero bytes and the counter: 96 bits that no key sees twice. Good until the next is asked for. */
+/** Four zero bytes and the counter: 96 bits, unique per key. Valid until the next call. */
 function nonceOf(frame: Buffer): Buffer {
   frame.copy(NONCE, 4, 21, HEAD_BYTES);
   return NONCE;

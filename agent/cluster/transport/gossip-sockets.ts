@@ -7,7 +7,7 @@ import { StreamServer, type StreamServerOptions } from './stream-server';
 
 export interface GossipSocketsOptions {
   readonly listen: SocketAddress;
-  /** Another port will do when that one is taken: nobody chose it. */
+  /** The port was not configured, so another may be used if it is taken. */
   readonly mayMove: boolean;
   readonly datagrams: DatagramHandlers;
   readonly streams: StreamServerOptions;
@@ -43,7 +43,7 @@ export async function openGossipSockets(options: GossipSocketsOptions): Promise<
   }
 }
 
-/** TCP first: two processes cannot share its port, whatever else they agree on. */
+/** TCP first, because two processes can never share its port. */
 async function openBoth(
   listen: SocketAddress,
   { datagrams: handlers, streams: streamOptions }: GossipSocketsOptions,

@@ -24,7 +24,7 @@ import type { StreamLimits } from './stream-limits';
 import type { IncomingRequest } from './stream-server';
 import type { DropCause, TransportCounters } from './transport-counters';
 
-/** The largest datagram that passes everywhere without being cut into pieces. */
+/** The largest datagram that avoids fragmentation. */
 const DATAGRAM_BYTES_MAX = 1_400;
 
 /**
@@ -40,21 +40,24 @@ const STALE =
 
 export interface GossipTransportOptions {
   readonly clock: Clock;
-  /** Whose key seals what is sent. */
+  /** The zone whose key encrypts outgoing traffic. */
   readonly zone: string;
   readonly sealing: FrameCipher;
   readonly reach: PeerFilter;
   readonly counters: TransportCounters;
   readonly limits: StreamLimits;
-  /** Of the socket. */
+  /** The socket's receive queue. */
   readonly queue: { readonly isStanding: boolean };
-  /** Puts a datagram on its way; best effort. */
+  /** Best effort. */
   readonly sendDatagram: (bytes: Uint8Array, to: SocketAddress) => void;
-  /** Datagrams that are no packets of gossip; @returns whether it was one of theirs */
+  /**
+   * Handles non-gossip datagrams.
+   * @returns whether it recognised the datagram
+   */
   readonly otherDatagram: (opened: Decrypted, from: SocketAddress) => boolean;
 }
 
-/** Messages of gossip as sealed datagrams and streams. What is not well-formed raises a counter. */
+/** Carries gossip in encrypted datagrams and streams. Malformed input increments a counter. */
 export class GossipTransport implements Transport {
   readonly broadcastBytesMax: number;
   readonly #options: GossipTransportOptions;
@@ -83,7 +86,7 @@ export class GossipTransport implements Transport {
     this.sendPlaintext(encodePacket(packet), parseSocketAddress(to), this.#options.zone);
   }
 
-  /** @param to a name is not looked up: datagrams go to addresses */
+  /** @param to an IP address; names are not resolved */
   sendPlaintext(plaintext: Uint8Array, to: SocketAddress | undefined, zone: string): void {
     const { sealing, reach, counters, sendDatagram } = this.#options;
     const frame =

@@ -45,7 +45,10 @@ export class InboundStreams {
     this.#bySocket.delete(socket);
   }
 
-  /** @returns who has to go for one more of this address, itself with `self`, or nobody */
+  /**
+   * @returns the socket to close to admit another from this address, `self` to reject the new one,
+   *   or undefined
+   */
   inTheWayOf(host: string): Socket | 'self' | undefined {
     const counts = this.#hosts(() => true);
     if ((counts.get(host) ?? 0) >= this.#limits.visitorsEach) return 'self';
@@ -54,7 +57,7 @@ export class InboundStreams {
     return this.all.find(([, visitor]) => counts.get(visitor.host) === most)?.[0];
   }
 
-  /** @returns who is read next: of those who wait, whose address has the fewest places */
+  /** @returns the waiting stream whose address holds the fewest slots */
   next(): readonly [Socket, InboundStream] | undefined {
     const read = this.#hosts(({ state }) => state === 'read');
     const count = [...read.values()].reduce((sum, each) => sum + each, 0);

@@ -24,13 +24,13 @@ import type { ZoneKey } from './zone-key';
 
 export interface KeyCipherOptions {
   readonly keyring: Keyring;
-  /** This member's: the first 8 bytes of its id, hexadecimal. */
+  /** The first 8 bytes of this member's ID, in hexadecimal. */
   readonly seal: string;
   readonly epoch: { readonly valueMs: number };
   readonly guard: ReplayGuard;
 }
 
-/** Derived keys that are remembered: each of them costs a hundred bytes, and several hashes to make. */
+/** Cached derived keys. Each takes about 100 bytes, and several hashes to derive. */
 const KEYS_MAX = 16_384;
 const NOTHING = new Uint8Array();
 
@@ -100,7 +100,7 @@ export class KeyCipher implements FrameCipher {
     };
   }
 
-  /** No head of this member's comes twice: it is the nonce, and the reply an answer to it. */
+  /** This member's headers never repeat, so the header is the nonce to which the reply is bound. */
   #challenge(zoneKey: ZoneKey, question: Uint8Array, cause: Challenge['cause']): Challenge {
     const frame = this.#answer(zoneKey, question, NOTHING);
     const isMetBy = (reply: Buffer) =>
@@ -121,7 +121,7 @@ export class KeyCipher implements FrameCipher {
     if (typeof head === 'string') return head;
     const zoneKey = keyring.accepted(head.keyId);
     if (zoneKey === undefined) return head.keyId === 0 ? 'unsealed' : 'unknown-key';
-    // Nobody gets beyond whole numbers by counting.
+    // A genuine counter never exceeds the safe integer range.
     if (!Number.isSafeInteger(head.counter)) return 'forged';
     const isOwn = head.seal === seal && head.epochMs <= epoch.valueMs;
     if (isOwn && head.epochMs === epoch.valueMs) return 'own';

@@ -6,7 +6,7 @@ import { grants, hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 import { KEY_STATES, type KeyEntry, type KeyState } from './keyring';
 import { parseZoneKeyText } from './zone-key';
 
-/** The keys of one zone as its file has them. */
+/** The content of one zone's key file. */
 export interface ZoneKeys {
   readonly entries: readonly KeyEntry[];
   /** The raw Ed25519 key that may evict members, if any. */
@@ -15,14 +15,14 @@ export interface ZoneKeys {
 
 const HEAD = "# Zone keys. Anyone with one of these keys can read and write the zone's gossip.\n";
 
-/** Where the keys of a zone lie, `<data>/gossip/<zone>.key`. */
+/** The path of a zone's key file: `<data>/gossip/<zone>.key`. */
 export function keyFilePath(dataDirectory: string, zone: string): string {
   return join(dataDirectory, 'gossip', `${zone}.key`);
 }
 
 /**
- * Reads the keys of all zones that this agent has some of.
- * @throws {AppError} INVALID for a file that is open to others or holds something else
+ * Reads all zone key files.
+ * @throws {AppError} INVALID for a file that is malformed or accessible to other users
  */
 export function readKeyFiles(dataDirectory: string): Map<string, ZoneKeys> {
   const zones = namesIn(join(dataDirectory, 'gossip'))
@@ -32,7 +32,7 @@ export function readKeyFiles(dataDirectory: string): Map<string, ZoneKeys> {
   return new Map(zones.map((zone) => [zone, readKeyFile(dataDirectory, zone)]));
 }
 
-/** @throws {AppError} NOT_FOUND where there is none, INVALID as `readKeyFiles` */
+/** @throws {AppError} NOT_FOUND if it is missing; INVALID as in `readKeyFiles` */
 export function readKeyFile(dataDirectory: string, zone: string): ZoneKeys {
   const path = keyFilePath(dataDirectory, zone);
   return parseKeyFile(readOwn(path), zone, path);
@@ -48,7 +48,7 @@ export function readKeyFileIfSound(dataDirectory: string, zone: string): ZoneKey
   }
 }
 
-/** Puts these in the place of what the file of a zone held; only its owner may read it. */
+/** Replaces a zone's key file. Only its owner can read it. */
 export function writeKeyFile(dataDirectory: string, zone: string, keys: ZoneKeys): void {
   mkdirSync(join(dataDirectory, 'gossip'), { recursive: true, mode: 0o700 });
   const line = (word: string, bytes: Uint8Array) =>
@@ -59,8 +59,8 @@ export function writeKeyFile(dataDirectory: string, zone: string, keys: ZoneKeys
 }
 
 /**
- * A line a key: `use`, `accept` or `retired`, and 32 bytes in base64; a key alone is used. `master`
- * is the public half of the zone's master key.
+ * One key per line: `use` (the default), `accept` or `retired`, then 32 bytes in base64. `master`
+ * is the zone's public master key.
  */
 export function parseKeyFile(text: string, zone: string, path: string): ZoneKeys {
   const written = text

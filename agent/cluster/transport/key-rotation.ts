@@ -7,7 +7,10 @@ import { zoneKeyOf } from './zone-key';
  * begins, or nodes lose contact. Entries are in order of creation.
  */
 
-/** The first step: what others seal with the next key is taken. @throws {AppError} CONFLICT */
+/**
+ * Step 1: accept traffic encrypted with the next key.
+ * @throws {AppError} CONFLICT
+ */
 export function acceptKey(entries: readonly KeyEntry[], next: KeyEntry): readonly KeyEntry[] {
   const { id } = zoneKeyOf(next.zone, next.bytes);
   const known = entries.find(({ zone, bytes }) => zoneKeyOf(zone, bytes).id === id);
@@ -15,7 +18,10 @@ export function acceptKey(entries: readonly KeyEntry[], next: KeyEntry): readonl
   throw new AppError('CONFLICT', `This node already has that key (state: ${known.state}).`);
 }
 
-/** The second: this node seals with it, and takes the former one still. @throws {AppError} CONFLICT */
+/**
+ * Step 2: encrypt with the next key and still accept the old one.
+ * @throws {AppError} CONFLICT
+ */
 export function useNextKey(entries: readonly KeyEntry[]): readonly KeyEntry[] {
   const next = entries.findLast(({ state }) => state !== 'retired');
   if (next?.state !== 'accept') {
@@ -30,7 +36,10 @@ export function useNextKey(entries: readonly KeyEntry[]): readonly KeyEntry[] {
   });
 }
 
-/** The third: the former ones open nothing here any more. @throws {AppError} CONFLICT */
+/**
+ * Step 3: stop accepting the old keys.
+ * @throws {AppError} CONFLICT
+ */
 export function retireFormerKeys(entries: readonly KeyEntry[]): readonly KeyEntry[] {
   const used = entries.findIndex(({ state }) => state === 'use');
   const isFormer = ({ state }: KeyEntry, place: number) => state === 'accept' && place < used;

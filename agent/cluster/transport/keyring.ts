@@ -1,8 +1,8 @@
 import { type ZoneKey, zoneKeyOf } from './zone-key';
 
 /**
- * How a key is used. `accept`: what others seal with it is taken; `use`: this agent seals with it
- * too; `retired`: never again, wherever else it may still be found.
+ * `accept`: decrypt only; `use`: also encrypt; `retired`: never used again, even if listed
+ * elsewhere.
  */
 export const KEY_STATES = ['accept', 'use', 'retired'] as const;
 export type KeyState = (typeof KEY_STATES)[number];
@@ -14,8 +14,8 @@ export interface KeyEntry {
 }
 
 /**
- * The keys of this agent's zone, and of those that it speaks with besides. A key is changed while all
- * run: the new one is accepted everywhere, then used everywhere, then the old one is retired.
+ * The keys of this agent's zone and of the zones that it communicates with. Rotation is online:
+ * accept the new key everywhere, use it everywhere, then retire the old one.
  */
 export class Keyring {
   #accepted = new Map<number, ZoneKey>();
@@ -45,7 +45,7 @@ export class Keyring {
     return before.filter(({ id }) => !this.#accepted.has(id)).map(({ zone }) => zone);
   }
 
-  /** What to seal with in a zone; `undefined` where nothing may be said to it. */
+  /** A zone's encryption key; `undefined` if nothing may be sent to it. */
   used(zone: string): ZoneKey | undefined {
     return this.#used.get(zone);
   }
@@ -55,12 +55,12 @@ export class Keyring {
     return this.#accepted.get(id);
   }
 
-  /** Zones with a key to seal with. */
+  /** Zones that have an encryption key. */
   zones(): string[] {
     return [...this.#used.keys()];
   }
 
-  /** What was made of the keys so far is to be forgotten. */
+  /** Signals that state derived from the keys must be discarded. */
   onChange(listener: () => void): void {
     this.#onChange.push(listener);
   }

@@ -5,22 +5,22 @@ import { isLoopback, isWildcard, type SocketAddress, unmapped } from './socket-a
 import { readSockets, type SocketRow } from './socket-table';
 import type { DropCause } from './transport-counters';
 
-/** The table of sockets is read again after this long, */
+/** How long the socket table is cached. */
 const KNOWN_MS = 1_000;
 /** The minimum refresh interval for an unknown peer. */
 const AGAIN_MS = 20;
 /**
- * The table of TCP takes 10 ms to read, and 100 with 10,000 sockets. Visitors who are turned away get
- * this share of the agent's time,
+ * The share of the agent's time available for rejected connections. Reading the TCP table takes 10
+ * ms, or 100 ms with 10,000 sockets.
  */
 const REFUSED_SHARE = 0.05;
-/** and so much at once. */
+/** The burst allowance of that time budget. */
 const REFUSED_BURST_MS = 1_000;
 
 /**
- * Without a key nothing leaves this machine, and on it only root and the user whom the agent runs as are
- * spoken with: what members share, such as values that rules write into files, is worth what a key is.
- * Where the kernel does not say whose a socket is, all users of the machine are trusted.
+ * Without a key, gossip stays on this host and is limited to root and the agent's user, because
+ * shared data, such as values that rules write to files, is as sensitive as a key. If the kernel
+ * does not expose socket owners, all local users are trusted.
  */
 export class LocalOnly implements PeerFilter {
   readonly #clock: Clock;
@@ -28,7 +28,7 @@ export class LocalOnly implements PeerFilter {
   readonly #read: typeof readSockets;
   #speakers: readonly SocketRow[] | undefined;
   #readMs = Number.NEGATIVE_INFINITY;
-  /** When the time that was spent on refused visitors is earned again. */
+  /** When the time budget for rejected connections is replenished. */
   #earnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock, uid = process.getuid?.() ?? 0, read = readSockets) {

@@ -2,7 +2,7 @@ import { OPEN_HEAD_BYTES, openFrame, readOpenFrame } from './frame';
 import type { Decrypted, DecryptedRequest, EncryptedRequest, FrameCipher } from './frame-cipher';
 import type { DropCause } from './transport-counters';
 
-/** Frames without a key: for members of one user on one machine, see `OwnMachine`. */
+/** Unencrypted frames, for members of one user on one host. See `LocalOnly`. */
 export const nullCipher: FrameCipher = {
   overheadBytes: OPEN_HEAD_BYTES,
   sealDatagram: openFrame,

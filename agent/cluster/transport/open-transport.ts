@@ -25,33 +25,33 @@ import { TunnelStreams } from './tunnel-streams';
 
 export interface TransportOptions {
   readonly listen: SocketAddress;
-  /** Another port will do when that one is taken: nobody chose it. */
+  /** The port was not configured, so another may be used if it is taken. */
   readonly mayMove: boolean;
-  /** Of this member, from its first key. */
+  /** This member's ID, derived from its first key. */
   readonly id: string;
   readonly zone: string;
-  /** May be changed while it runs; whether there is a key at all is asked once. */
+  /** May change at runtime, but whether encryption is on is decided once. */
   readonly keyring: Keyring;
   readonly epoch: { readonly valueMs: number };
   readonly dataDirectory: string;
   readonly clock: Clock;
   readonly log: Log;
-  /** Where others of the network are asked for; the port of gossip unless given. */
+  /** Default: the gossip port. */
   readonly discoveryPort?: number;
 }
 
-/** What gossip goes through, and who may be found on the network. */
+/** The gossip transport and network discovery. */
 export interface OpenTransport {
   readonly transport: GossipTransport;
   readonly discovery: Discovery;
-  /** Streams of bytes that others may open through this agent, and it through them. */
+  /** Byte streams tunnelled through this agent or its peers. */
   readonly tunnels: TunnelStreams;
-  /** Questions of other parts of the agent. */
+  /** Peer requests of other agent components. */
   readonly letters: RpcStreams;
-  /** Where it listens, by UDP and TCP. */
+  /** The UDP and TCP listen address. */
   readonly address: SocketAddress;
   readonly counters: TransportCounters;
-  /** Whether anything is sealed; without a key nothing leaves the machine. */
+  /** Whether traffic is encrypted. Without a key, none leaves the host. */
   readonly isSealed: boolean;
   close(): void;
 }

@@ -2,11 +2,11 @@ import type { Socket } from 'node:net';
 import type { SocketAddress } from './socket-address';
 import type { DropCause } from './transport-counters';
 
-/** With whom a member speaks at all, whatever they say. */
+/** Decides which peers a member communicates with, regardless of content. */
 export interface PeerFilter {
-  /** Whether anything is sent there. */
+  /** Whether sending to the host is allowed. */
   spansTo(host: string): boolean;
-  /** Why nothing that comes from there is opened. */
+  /** The reason to drop datagrams from this address unread, if any. */
   againstDatagram(from: SocketAddress): DropCause | undefined;
   /** @param socket an inbound connection */
   againstVisitor(socket: Socket): DropCause | undefined;
@@ -14,7 +14,7 @@ export interface PeerFilter {
   againstHost(socket: Socket): DropCause | undefined;
 }
 
-/** Where all is sealed, who has no key is nobody. */
+/** Allows all peers, because encryption already excludes those without a key. */
 export const everywhere: PeerFilter = {
   spansTo: () => true,
   againstDatagram: () => undefined,
