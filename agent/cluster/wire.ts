@@ -4,18 +4,18 @@ import type { Transport } from './gossip/transport';
 import type { PeerRpc } from './peer-rpc';
 import type { TunnelWire } from './tunnel/tunnel-wire';
 
-/** What carries gossip: sockets, seals and the key of this member. */
+/** The gossip transport: sockets, encryption and this member's key. */
 export interface Wire {
   readonly transport: Transport;
   readonly keys: MemberKeys;
   readonly epoch: BootEpoch;
-  /** Where it listens, by UDP and TCP: `127.0.0.1:6768`. */
+  /** The UDP and TCP listen address, such as `127.0.0.1:6768`. */
   readonly address: string;
-  /** A key of its zone seals what it sends. */
+  /** Whether traffic is encrypted with a zone key. */
   readonly isSealed: boolean;
   /** Streams of bytes between members. */
   readonly tunnels: TunnelWire;
-  /** Questions between parts of agents. */
+  /** Peer requests between agent components. */
   readonly letters: PeerRpc;
   /** Sets this agent's discovery response. */
   announce(self: () => Omit<DetectedMember, 'address'>): void;
@@ -33,20 +33,20 @@ export interface WireOptions {
   readonly zone: string;
   readonly host: string;
   readonly port: number;
-  /** Any other that is free will do, since nobody chose it. */
+  /** The port was not configured, so any free one may be used. */
   readonly mayMove: boolean;
 }
 
 /**
- * @throws {AppError} INVALID without a key beyond this machine, CONFLICT when the port is taken,
- *   UNREACHABLE when the machine does not have the address
+ * @throws {AppError} INVALID for a non-loopback address without a key, CONFLICT if the port is
+ *   taken, UNREACHABLE if the host does not have the address
  */
 export type OpenWire = (options: WireOptions) => Promise<Wire>;
 
-/** The files of the keys of zones, as far as the cluster asks for them. */
+/** The cluster's view of the zone key files. */
 export interface KeyFiles {
-  /** @throws {AppError} INVALID when the file is damaged or open to others */
+  /** @throws {AppError} INVALID if the file is damaged or accessible to other users */
   has(zone: string): boolean;
-  /** The zones that there are keys of. */
+  /** The zones that have keys. */
   zones(): readonly string[];
 }

@@ -17,10 +17,10 @@ const description = z.object({
 /** The original nests the same fields under `zone`. */
 const file = z.union([description, z.object({ zone: description }).transform(({ zone }) => zone)]);
 
-/** Zones that files describe, and what is wrong with those that could not be read. */
+/** Zones defined in files, and the errors of unreadable files. */
 export interface ZoneFiles {
   readonly places: readonly ZonePlace[];
-  /** Sentences that begin with the place. */
+  /** Each message starts with its location. */
   readonly faults: readonly string[];
 }
 

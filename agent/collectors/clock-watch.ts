@@ -3,8 +3,8 @@ import type { Clock } from '@/common/base/clock';
 const JUMP_MS_MIN = 5_000;
 
 /**
- * Notices that the wall clock was set, or that the machine slept: wall and monotonic time have
- * moved apart since the last look. A clock that NTP slews never moves this far in between.
+ * Detects a clock step or a suspend from the divergence of wall and monotonic time between calls.
+ * NTP slewing stays below the threshold.
  */
 export class ClockWatch {
   readonly #clock: Clock;
@@ -15,7 +15,7 @@ export class ClockWatch {
     this.#offsetMs = clock.wallMs() - clock.nowMs();
   }
 
-  /** @returns by how much the wall clock jumped since the last call, forward when positive; else 0 */
+  /** @returns the wall-clock jump since the last call, positive if forward; 0 for none */
   jumpMs(): number {
     const offsetMs = this.#clock.wallMs() - this.#clock.nowMs();
     const jumpMs = offsetMs - this.#offsetMs;

@@ -22,20 +22,20 @@ export interface CollectedData extends Omit<Flattened, 'news'> {
   readonly atMs: number;
 }
 
-/** What a run that was not skipped has come to. */
+/** The result of a run that was not skipped. */
 export interface RunEnd {
   readonly result: RunResult;
   /** Wall clock at the wake-up that began it. */
   readonly atMs: number;
-  /** It asked for rates and it was the first to do so: another run soon gives them. */
+  /** This was the first run to request rates, so another run should follow soon. */
   readonly wantsRates: boolean;
 }
 
-/** What the status of the wire does not carry. */
+/** Statistics that the wire status omits. */
 export interface CollectorCost {
-  /** Mean of the last runs; an upper bound where a run waited while others worked. */
+  /** The mean of recent runs. It is an upper bound if other work ran while the collector waited. */
   readonly cpuMsMean: number;
-  /** Runs that were due while an earlier one was still going on. */
+  /** Runs skipped because an earlier one was still in progress. */
   readonly skipped: number;
   /** An abandoned run has not ended yet. */
   readonly hanging: boolean;
@@ -44,10 +44,10 @@ export interface CollectorCost {
   readonly dataAtMs: number | null;
 }
 
-/** How many runs a mean looks back on, about. */
+/** The approximate window of the mean, in runs. */
 const MEAN_RUNS = 16;
 
-/** One collector from run to run: its state, its costs, its last good data. */
+/** A collector's state, cost and last good data across runs. */
 export class CollectorLifecycle {
   readonly pack: string;
   readonly collector: Collector;
@@ -88,8 +88,8 @@ export class CollectorLifecycle {
   }
 
   /**
-   * Runs it, unless a run is still going on; that counts as skipped and gives `undefined`.
-   * @param atMs wall clock that its samples carry: runs of one wake-up share it, and so one frame
+   * Starts a run. If one is in progress, counts a skip and returns `undefined`.
+   * @param atMs the wall-clock sample time; runs of one wake-up share it, and thus one frame
    */
   start(atMs: number): Promise<RunEnd> | undefined {
     if (this.#run !== undefined) {
@@ -100,7 +100,7 @@ export class CollectorLifecycle {
     return this.#end;
   }
 
-  /** The run going on now, when there is one that still counts. */
+  /** The run in progress, unless it was abandoned. */
   get current(): Promise<RunEnd> | undefined {
     return this.#end;
   }
@@ -116,7 +116,7 @@ export class CollectorLifecycle {
     this.#kept.close();
   }
 
-  /** For what is decided without a run: switched off, broken. */
+  /** Sets a status that needs no run, such as disabled or broken. */
   setSituation(situation: RunStatus): void {
     if (situation.state !== this.#situation.state) this.#sinceMs = this.#deps.clock.wallMs();
     this.#situation = situation;
@@ -178,7 +178,7 @@ export class CollectorLifecycle {
     return { result, atMs, wantsRates: this.#askedForRates && !askedBefore };
   }
 
-  /** Free for the next run: at once, or when the abandoned one has ended after all. */
+  /** Allows the next run, immediately or once an abandoned run has ended. */
   #release(run: CollectorRun, result: RunResult): void {
     this.#hanging = result.kind === 'abandoned';
     if (!this.#hanging) {
@@ -214,7 +214,8 @@ export class CollectorLifecycle {
     const failed = result.kind === 'error' || result.kind === 'abandoned';
     if (failed) this.#failures += 1;
     else this.data = result.kind === 'data' ? { ...result.flattened, atMs } : undefined;
-    // The abandoned run keeps the old memory: what it does late must not spoil the next rates.
+    // The abandoned run keeps the old counters, so that its late updates cannot corrupt the next
+    // rates.
     if (result.kind === 'abandoned') this.#rates = createRates();
     this.setSituation(runStatusOf(result, this.collector));
   }
@@ -248,7 +249,7 @@ function runStatusOf(result: RunResult, collector: Collector): RunStatus {
 const HANG_FIX =
   'Check for an unresponsive file system or device. The collector resumes when that run ends.';
 
-/** As long as a status may carry. */
+/** Truncates to the limit of the status field. */
 function cut(field: keyof typeof STATUS_TEXT_MAX, text: string): string {
   const lengthMax = STATUS_TEXT_MAX[field];
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;

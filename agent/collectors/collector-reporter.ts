@@ -10,7 +10,7 @@ interface Reported {
   readonly atMs: number;
 }
 
-/** A status that says nothing new is repeated this often, for its counts and times. */
+/** An unchanged status is resent at this interval, to update its counts and times. */
 const STATUS_REPEAT_MS = 20_000;
 const EVENT_TEXT_MAX = 1_024;
 
@@ -51,7 +51,7 @@ export class CollectorReporter {
     if (isChanged) this.status(status);
   }
 
-  /** An error keeps the facts that were known; a machine without the thing has none. */
+  /** An error keeps the previous facts. An ineligible host has none. */
   #reportFacts(life: CollectorLifecycle): void {
     const { name } = life.collector;
     const json = life.data?.factsJson ?? '';

@@ -10,17 +10,17 @@ import type {
 import type { Flatten, Flattened } from './flatten';
 import type { Host } from './host';
 
-/** What a run came to, checked. */
+/** A run's validated result. */
 export type RunResult =
   | { readonly kind: 'data'; readonly flattened: Flattened }
   | NotEligible
   | MissingConfiguration
   | { readonly kind: 'error'; readonly reason: string }
-  /** Its time was over. It may still be hanging; what it gives later is thrown away. */
+  /** The run timed out and may still be hanging. A late result is discarded. */
   | { readonly kind: 'abandoned' };
 
 export interface CollectorRun {
-  /** Settles when the run has ended or its time is over. Never rejects. */
+  /** Settles when the run ends or times out. Never rejects. */
   readonly result: Promise<RunResult>;
   /** Settles when `collect` has really ended, however late. Never rejects. */
   readonly ended: Promise<void>;
@@ -40,7 +40,7 @@ export interface CollectorRunDeps {
 
 export const DEFAULT_TIMEOUT_MS = 5_000;
 
-/** Runs a collector once, for no longer than its time-out, whatever it does short of a busy loop. */
+/** Runs a collector once and enforces its timeout, except against a busy loop. */
 export function startRun(collector: Collector, deps: CollectorRunDeps): CollectorRun {
   const { clock, flatten, ...context } = deps;
   const controller = new AbortController();
@@ -72,7 +72,7 @@ async function collect(
   }
 }
 
-/** Packs are code of other people: what they return is checked, not believed. */
+/** Packs are third-party code, so their results are validated. */
 function checkOutcome(outcome: unknown, flatten: Flatten): RunResult {
   const { kind, data, reason, fix } = Object(outcome) as Record<string, unknown>;
   switch (kind) {

@@ -2,7 +2,10 @@ import type { Host } from './host';
 import type { Keep } from './open-resources';
 import { group, type Shape, type Spec, type ValuesOf } from './shape';
 
-/** This machine has no such thing; not a fault. `reason` says what was looked for. */
+/**
+ * The monitored component is absent from this host, which is not an error. `reason` names what was
+ * looked for.
+ */
 export interface NotEligible {
   readonly kind: 'not-eligible';
   readonly reason: string;
@@ -15,15 +18,15 @@ export interface MissingConfiguration {
   readonly fix: string;
 }
 
-/** What a run came to. Anything thrown instead is the state `error`, with the message as reason. */
+/** A run's result. An exception gives the state `error`, with its message as the reason. */
 export type Outcome<Data> =
   | { readonly kind: 'data'; readonly data: Data }
   | NotEligible
   | MissingConfiguration;
 
 /**
- * The parameters of the collector's pack, with the values in force.
- * @throws {Error} for a name that the pack does not define, or of another type
+ * The effective parameters of the collector's pack.
+ * @throws {Error} for an undefined parameter or a type mismatch
  */
 export interface CollectorParameters {
   text(name: string): string;
@@ -36,19 +39,19 @@ export interface CollectorParameters {
 export interface CollectContext {
   readonly host: Host;
   readonly parameters: CollectorParameters;
-  /** Those that this machine is in. */
+  /** This node's groups. */
   readonly groups: ReadonlySet<string>;
   /**
-   * How fast a counter grows, per second since this collector's last run.
-   * `undefined` on the first run, and when the counter went back (a restart, a replaced device).
+   * A counter's per-second rate since the last run. `undefined` on the first run and after a
+   * counter reset (a restart or a replaced device).
    */
   readonly rate: (key: string, counter: number) => number | undefined;
   /**
-   * For what stays open from run to run, such as a port that is listened on. It is closed when a run
-   * does not ask for it, and when the collector is replaced or its agent stops.
+   * Keeps a resource, such as a listening port, open across runs. It is closed when a run does not
+   * request it, the collector is replaced or the agent stops.
    */
   readonly keep: Keep;
-  /** Ends when the run's time is over; for whatever waits. */
+  /** Aborts when the run times out. Pass it to asynchronous operations. */
   readonly signal: AbortSignal;
 }
 
@@ -57,9 +60,9 @@ export interface CollectorHeader<S> {
   readonly name: string;
   /** One sentence: what is collected, from where. */
   readonly summary: string;
-  /** How often, unless an operator says otherwise. At least 1,000. */
+  /** The default interval. At least 1,000. */
   readonly intervalMs: number;
-  /** How long a run may take before it is abandoned; 5,000 unless given. */
+  /** How long a run may take before it is abandoned. Default: 5,000. */
   readonly timeoutMs?: number;
   /** The usual fix, shown with an `error`. */
   readonly fix?: string;
@@ -72,8 +75,8 @@ export interface Collector extends CollectorHeader<Spec> {
 }
 
 /**
- * Checks a collector's shape where it is written, so that a pack is one file and no registry:
- * a key that is declared and not returned, or returned and not declared, does not compile.
+ * Type-checks a collector against its shape, so that it needs only one file and no registry. A
+ * missing or undeclared key is a compile error.
  */
 export function defineCollector<const S extends Shape, Data extends ValuesOf<S>>(
   collector: CollectorHeader<S> & {
@@ -85,7 +88,7 @@ export function defineCollector<const S extends Shape, Data extends ValuesOf<S>>
   return { ...collector, shape: group(collector.shape) };
 }
 
-/** As `defineCollector`, for a tree that is one branch per device or open to the kernel's own keys. */
+/** Like `defineCollector`, for a tree with one branch per device or with kernel-defined keys. */
 export function defineOpenCollector<Value>(
   collector: CollectorHeader<Spec<Value>> & {
     collect(context: CollectContext): Promise<Outcome<NoInfer<Value>>>;

@@ -4,11 +4,14 @@ import type { Sample } from './report-sink';
 import { createSeriesNode, forget, type SeriesNode, seriesNodeAt } from './series-tree';
 import type { MetricNode, Received, Shape, Spec } from './shape';
 
-/** What one run gave: its numbers as samples, its facts as a tree with lower-case keys. */
+/** One run's output: numbers as samples, and facts as a tree with lower-case keys. */
 export interface Flattened {
-  /** Every number that holds now. */
+  /** All current values. */
   readonly samples: readonly Sample[];
-  /** Those that become history. They differ in what the collector received from others. */
+  /**
+   * The samples to store. They differ from `samples` only for series received from external
+   * senders.
+   */
   readonly news: readonly Sample[];
   /** `null` when there are none. */
   readonly facts: FactValue;
@@ -19,9 +22,9 @@ export interface Flattened {
 /** @throws {Error} naming the path and what was expected, when data and spec do not agree. */
 export type Flatten = (data: unknown) => Flattened;
 
-/** More than a large machine gives, and few enough for a report. */
+/** More than a large host produces, but small enough for a report. */
 const SERIES_MAX = 2_000;
-/** Exporters have some hundred each, a few of them thousands. */
+/** Most exporters have a few hundred series; some have thousands. */
 const RECEIVED_MAX = 5_000;
 const FACTS_BYTES_MAX = 65_536;
 const FACT_DEPTH_MAX = 16;
@@ -29,8 +32,8 @@ const FACT_DEPTH_MAX = 16;
 const FORGET_AFTER_RUNS = 64;
 
 /**
- * Turns what a collector returned into samples and facts, and refuses what it did not promise.
- * The same series keeps the same description object from run to run.
+ * Converts a collector's result to samples and facts, and rejects data that does not match its
+ * spec. A series keeps the same description object across runs.
  */
 export function createFlattener(collector: string, spec: Spec): Flatten {
   const root = createSeriesNode(collector);
@@ -182,7 +185,9 @@ function addSample(state: Walk, node: MetricNode, value: unknown, place: SeriesN
   state.samples.push({ series: place.series, value: rounded(value) });
 }
 
-/** Who received them has described them; here they are kept to their place, and to numbers. */
+/**
+ * The listener has already described these series. This checks only their path prefix and values.
+ */
 function checkReceived({ standing, news }: Received, { path }: SeriesNode): Received {
   if (standing.length > RECEIVED_MAX) {
     throw new Error(`${path}: expected at most ${RECEIVED_MAX} series from external senders`);
@@ -201,8 +206,8 @@ function roundedSample(sample: Sample): Sample {
 }
 
 /**
- * Three decimals, six for what is smaller than a tenth. A quotient has digits that nobody measured,
- * and each costs the store of samples: 33.333 is two bytes, 33.333333333333336 eight.
+ * Rounds to three decimals, or six below 0.1. The spurious digits of a quotient cost storage:
+ * 33.333 takes two bytes, 33.333333333333336 takes eight.
  */
 function rounded(value: number): number {
   if (Number.isInteger(value)) return value;

@@ -1,16 +1,15 @@
 import type { PluginCall, PluginExit } from '@/agent/platform/plugin-process';
 
 /**
- * The machine as a collector sees it. Tests hand in a directory of recorded files instead.
- *
- * Reads of small files are synchronous on purpose: `/proc` and `/sys` are memory, and a round trip
- * through the thread pool costs ten times the read itself. What may block (a file system on a dead
- * server) is asynchronous and bounded.
+ * A collector's view of the host. Tests substitute a directory of recorded files.
+ * Small files are read synchronously on purpose: `/proc` and `/sys` are in memory, and a round trip
+ * through the thread pool costs ten times the read itself. Calls that may block, such as on a dead
+ * network file system, are asynchronous and bounded.
  */
 export interface Host {
   readonly platform: NodeJS.Platform;
   readonly hostname: string;
-  /** As `uname -r` and `uname -m` say it. */
+  /** As printed by `uname -r` and `uname -m`. */
   readonly release: string;
   readonly arch: string;
   readonly user: { readonly name: string; readonly uid: number; readonly gid: number };
@@ -24,9 +23,9 @@ export interface Host {
   /** As `readText`, with `undefined` where the file is missing or unreadable. */
   tryText(path: string): string | undefined;
   /**
-   * A file of any size, piece by piece, for the few that are too large to hold; pieces of at most
-   * 64 KiB, each good until the next one is asked for.
-   * @throws {HostFileError} while iterating, when `path` is missing or unreadable.
+   * Streams a file that is too large to hold in memory. Chunks are at most 64 KiB, and each is
+   * valid until the next is requested.
+   * @throws {HostFileError} during iteration, if `path` is missing or unreadable
    */
   stream(path: string): AsyncIterable<Uint8Array>;
   /** The names in a directory; none when it is missing or unreadable. */
@@ -36,7 +35,7 @@ export interface Host {
   exists(path: string): boolean;
   /** When the file last changed, in milliseconds since the epoch. */
   modifiedMs(path: string): number | undefined;
-  /** How long the file is; files of `/proc` say zero. */
+  /** The file size; zero for files in `/proc`. */
   sizeBytes(path: string): number | undefined;
 
   /**
@@ -45,7 +44,7 @@ export interface Host {
    */
   space(path: string): Promise<FileSystemSpace>;
 
-  /** Runs a program without a shell, with nothing on its input, for no longer than that. Never rejects. */
+  /** Runs a program with a timeout, without a shell or input. Never rejects. */
   run(words: readonly string[], limits: RunLimits): Promise<PluginExit>;
 
   /** Addresses of every interface, as the kernel lists them. */
@@ -60,7 +59,7 @@ export type RunLimits = Pick<PluginCall, 'timeoutMs' | 'signal'>;
 export interface FileSystemSpace {
   readonly totalBytes: number;
   readonly freeBytes: number;
-  /** What an ordinary user may still write; less than free where root has a reserve. */
+  /** Space available to unprivileged users, excluding root's reserve. */
   readonly availableBytes: number;
   readonly files: number;
   readonly freeFiles: number;

@@ -1,7 +1,7 @@
 import type { FactValue } from '@/common/base/fact';
 import { Missing, type Value } from '@/common/expression/values';
 
-/** The collector of the pack linux that finds out; one of the same name may take its place. */
+/** The collector in the linux pack that detects this. One with the same name may replace it. */
 const COLLECTOR = 'hypervisor';
 
 interface CollectedFacts {
@@ -10,9 +10,9 @@ interface CollectedFacts {
 }
 
 /**
- * Whether one of the original's hosting drivers would be active here: by hoster (`ec2`), hypervisor
- * (`kvm`) and container (`docker-container`); `physical` on bare metal, `on-premise` where no hoster
- * shows. Known from what the machine's firmware says: nobody is asked over the network.
+ * Whether one of the original's hosting drivers would be active: by provider (`ec2`), hypervisor
+ * (`kvm`) or container (`docker-container`); `physical` on bare metal, `on-premise` without a
+ * detected provider. Uses firmware data and makes no network requests.
  */
 export function hostingDrivers(collectors: CollectedFacts): (name: string) => Value {
   return (name) => {

@@ -3,7 +3,7 @@ import type { ReportSink } from './report-sink';
 
 const nothing = () => undefined;
 
-/** Of a command that runs parts of an agent: what a log would say is in what it prints. */
+/** For commands that run agent components and print the same information themselves. */
 export const NO_LOG: Log = {
   debug: nothing,
   info: nothing,

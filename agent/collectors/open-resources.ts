@@ -1,4 +1,4 @@
-/** Whatever can be closed at once. */
+/** A resource that closes synchronously. */
 export interface Closable {
   close(): void;
 }
@@ -12,14 +12,14 @@ export type Keep = <Thing extends Closable>(
   open: () => Promise<Thing>,
 ) => Promise<Thing>;
 
-/** What one collector keeps open from run to run, such as a port that it listens on. */
+/** Resources that a collector keeps open across runs, such as a listening port. */
 export class OpenResources {
   #key = '';
   #thing: Closable | undefined;
   #wasAsked = false;
   #isOver = false;
 
-  /** A run begins. */
+  /** Call when a run starts. */
   begin(): void {
     this.#wasAsked = false;
   }
@@ -38,12 +38,12 @@ export class OpenResources {
     return thing;
   };
 
-  /** A run has ended; what it did not ask for is closed. */
+  /** Call when a run ends. Closes resources that it did not request. */
   end(): void {
     if (!this.#wasAsked) this.#drop();
   }
 
-  /** There will be no further run. */
+  /** Call after the last run. */
   close(): void {
     this.#isOver = true;
     this.#drop();

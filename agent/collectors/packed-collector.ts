@@ -1,7 +1,7 @@
 import type { PackLevel } from '@/common/base/pack';
 import type { Collector, CollectorParameters } from './define-collector';
 
-/** A collector as its pack gave it, or why it could not be had. */
+/** A collector loaded from a pack, or its load error. */
 export type PackedCollector = ReadyCollector | BrokenCollector;
 
 export interface ReadyCollector {
@@ -9,12 +9,12 @@ export interface ReadyCollector {
   readonly pack: string;
   readonly collector: Collector;
   readonly parameters: CollectorParameters;
-  /** Of its file. */
+  /** The path of its file. */
   readonly path: string;
   readonly level: PackLevel;
   /** Changes when the file does. */
   readonly fingerprint: string;
-  /** What is wrong with the present file, while the version before goes on. */
+  /** The current file's error, while the previous version keeps running. */
   readonly fault?: string;
 }
 
@@ -22,7 +22,7 @@ export interface BrokenCollector {
   readonly kind: 'broken';
   readonly pack: string;
   readonly name: string;
-  /** What went wrong, where; a sentence. */
+  /** The error and its location. */
   readonly reason: string;
   readonly fix: string;
 }

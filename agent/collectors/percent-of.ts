@@ -1,4 +1,4 @@
-/** @returns `undefined` where one of them is not known, or there is nothing to be a share of */
+/** @returns `undefined` if either value is unknown or `whole` is zero */
 export function percentOf(part: number | undefined, whole: number | undefined): number | undefined {
   return part === undefined || whole === undefined || whole <= 0 ? undefined : (100 * part) / whole;
 }

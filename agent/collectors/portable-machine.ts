@@ -17,8 +17,8 @@ export function createPortableMachine(): PortableMachine {
 
   return {
     /**
-     * Since the call before; the first call is the library's sample of 200 ms. The library can only
-     * sample, which is off by 22 points in the median against the true mean of ten seconds.
+     * The mean since the previous call. The first call uses the library's 200 ms sample, which has
+     * a median error of 22 points against the true ten-second mean.
      */
     async cpuPercent() {
       const before = lastTimes;
@@ -38,7 +38,7 @@ export function createPortableMachine(): PortableMachine {
       return { total: total.bytes, free: available.bytes, used: used.bytes };
     },
 
-    /** The library reports zeros on Windows, which has no such thing. */
+    /** Windows has no load average, and the library reports zeros there. */
     async loadAverage() {
       if (process.platform === 'win32') return undefined;
       const { load1, load5, load15 } = answer(await (await library()).cpu.loadAverage());
@@ -80,7 +80,7 @@ async function loadLibrary(): Promise<OSUtils> {
     network: { ...uncached, includeInterfaceStats: true },
   });
   for (const monitor of [library.cpu, library.memory, library.disk, library.network]) {
-    // A failing call emits `error` as well as returning it; unheard, that would be an exception.
+    // A failing call also emits `error`, which would throw without a listener.
     monitor.on('error', () => {});
   }
   return library;

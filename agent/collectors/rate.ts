@@ -1,15 +1,15 @@
 /** Remembers the counters of one collector from one run to the next. */
 export interface Rates {
-  /** A run begins, at `nowMs` of the monotonic clock. What the run before did not name is forgotten. */
+  /** Starts a run at monotonic time `nowMs`. Drops counters that the previous run did not use. */
   begin(nowMs: number): void;
   /**
-   * How fast `counter` has grown since the run before, per second. `undefined` when that run did not
-   * name `key`, when the counter went back (a restart, a replaced device), and when no time passed.
+   * The per-second rate of `counter` since the previous run. `undefined` if that run lacked `key`,
+   * the counter was reset (a restart or a replaced device), or no time has passed.
    */
   rate(key: string, counter: number): number | undefined;
 }
 
-/** Holds two runs and no more: a device that is gone costs nothing from the second run on. */
+/** Keeps only two runs, so a removed device's state is freed by the second run. */
 export function createRates(): Rates {
   let before = new Map<string, number>();
   let seen = new Map<string, number>();

@@ -4,7 +4,7 @@ import type { CollectorStatus } from '@/common/fleet/collector';
 import type { AgentEvent } from '@/common/fleet/timeline';
 import type { SectionItems, SectionName } from '@/common/protocol/report-sections';
 
-/** A number of one series. The same series has the same description object from run to run. */
+/** One value of a series. A series has the same description object across runs. */
 export interface Sample {
   readonly series: SeriesDescription;
   readonly value: number;
@@ -12,12 +12,12 @@ export interface Sample {
   readonly atMs?: number;
 }
 
-/** Where what the agent learns goes; the uplink keeps it until the server has it. */
+/** Receives collected data. The uplink keeps it until the server acknowledges it. */
 export interface ReportSink {
-  /** @param atMs wall clock of the wake-up whose run gave them */
+  /** @param atMs the wall-clock time of the run's wake-up */
   samples(atMs: number, samples: readonly Sample[]): void;
   status(status: CollectorStatus): void;
-  /** The facts of a collector, whole, when they changed; `null` when it has none any more. */
+  /** A collector's complete facts after a change; `null` if it no longer has any. */
   facts(collector: string, facts: FactValue): void;
   event(event: AgentEvent): void;
 }

@@ -20,7 +20,7 @@ import { Scheduler } from './scheduler';
 import { group } from './shape';
 import { unknownCollector } from './unknown-collector';
 
-/** What an operator says of a collector on this machine. */
+/** A collector's local settings. */
 interface CollectorSetting {
   readonly enabled?: boolean | undefined;
   readonly intervalMs?: number | undefined;
@@ -33,22 +33,22 @@ export interface CollectorRunnerDeps {
   readonly sink: ReportSink;
   readonly log: Log;
   readonly collectors: readonly PackedCollector[];
-  /** By collector; they outrank what the server asks for, and it the pack. */
+  /** By collector. They override the server's settings, which override the pack's. */
   readonly settings: Readonly<Record<string, CollectorSetting>>;
-  /** Those that this machine is in; none unless given. */
+  /** This node's groups. Default: none. */
   readonly groups?: () => ReadonlySet<string>;
-  /** Processor milliseconds that this process has used so far. */
+  /** CPU milliseconds used by this process. */
   readonly cpuMs: () => number;
-  /** Told after each run of a collector, whatever came of it; never throws. */
+  /** Called after each run, whatever its result. Must not throw. */
   readonly onRun?: (collector: string) => void;
 }
 
 export type CollectorReport = CollectorStatus & CollectorCost;
 
-/** A first run that asked for rates has none to give; the second follows this soon. */
+/** The delay before the second run of a collector with rates, since the first has none. */
 const RATES_AFTER_MS = 1_000;
 
-/** Runs every collector at its interval and tells the sink what came of it. */
+/** Runs each collector at its interval and reports the results to the sink. */
 export class CollectorRunner {
   readonly #deps: CollectorRunnerDeps;
   readonly #lives = new Map<string, CollectorLifecycle>();
@@ -83,8 +83,8 @@ export class CollectorRunner {
   }
 
   /**
-   * Goes on with these. One whose code is the same keeps its state and its turn, and sees new
-   * parameters at its next run; a run of one that is replaced or gone is told to give up.
+   * Replaces the set of collectors. One with unchanged code keeps its state and schedule, and gets
+   * new parameters on its next run. Runs of replaced or removed collectors are aborted.
    */
   use(collectors: readonly PackedCollector[]): void {
     const gone = new Set(this.#lives.keys());
@@ -100,7 +100,7 @@ export class CollectorRunner {
     for (const name of gone) this.#drop(name);
   }
 
-  /** Runs that are going on are told to give up, ports are closed; nothing is reported any more. */
+  /** Aborts runs in progress, closes ports and stops reporting. */
   stop(): void {
     this.#stopped = true;
     this.#scheduler.stop();
@@ -108,8 +108,8 @@ export class CollectorRunner {
   }
 
   /**
-   * What the server wants, whole: collectors that are not named return to their pack's interval.
-   * @param intervalsMs by collector; unknown names are for collectors of other machines
+   * Replaces the server's intervals. Unlisted collectors revert to their pack's interval.
+   * @param intervalsMs by collector; unknown names belong to other hosts
    */
   setIntervals(intervalsMs: Readonly<Record<string, number>>): void {
     this.#wantedMs = intervalsMs;
@@ -122,7 +122,7 @@ export class CollectorRunner {
     }
   }
 
-  /** All of them, by name. */
+  /** All collectors, by name. */
   state(): CollectorReport[] {
     return [...this.#lives.values()].map(reportOf);
   }
@@ -149,8 +149,8 @@ export class CollectorRunner {
   }
 
   /**
-   * Runs a collector outside its turn, or waits for the run that is going on.
-   * @throws {AppError} NOT_FOUND; CONFLICT when it is switched off or broken; BUSY when it hangs.
+   * Runs a collector immediately, or waits for the run in progress.
+   * @throws {AppError} NOT_FOUND; CONFLICT if it is disabled or broken; BUSY if it hangs
    */
   async runNow(name: string): Promise<CollectorReport> {
     const life = this.#find(name);

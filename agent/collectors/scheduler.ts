@@ -5,8 +5,8 @@ export interface SchedulerDeps {
   readonly clock: Clock;
   readonly random: Random;
   /**
-   * Runs a job; never rejects. Called whether or not its last run has ended.
-   * @param atMs wall clock of the wake-up, one for all that is due then
+   * Runs a job; never rejects. Called even if its last run has not ended.
+   * @param atMs the wall-clock time of the wake-up, shared by all due jobs
    */
   readonly run: (name: string, atMs: number) => Promise<void>;
 }
@@ -24,13 +24,13 @@ interface Entry {
   started: boolean;
 }
 
-/** First runs happen within this, spread so that a start is no burst of work. */
+/** First runs are spread over this period, to avoid a burst at startup. */
 const FIRST_RUNS_MS = 900;
-/** Where in a minute an agent's grid lies differs from agent to agent, for the sake of the server. */
+/** Each agent's grid has a different phase within the minute, to spread server load. */
 const PHASE_MS_MAX = 60_000;
 /** Jobs due this soon run in the same wake-up. */
 const GATHER_MS = 20;
-/** A point of the grid nearer than this to a run just made is passed over. */
+/** A grid point this soon after a run is skipped. */
 const GAP_MS_MIN = 500;
 
 /** Runs jobs on a common time grid, so that jobs with the same interval share one wake-up. */
@@ -52,7 +52,7 @@ export class Scheduler {
     this.#arm();
   }
 
-  /** Its first run is soon; a job of the same name is replaced. */
+  /** Schedules a first run soon. Replaces a job with the same name. */
   add(job: Job): void {
     this.#put(job);
     this.#arm();
@@ -63,7 +63,7 @@ export class Scheduler {
     this.#arm();
   }
 
-  /** Takes effect at once: the next run is at the new interval's next point of the grid. */
+  /** Takes effect immediately: the next run is at the new interval's next grid point. */
   changeInterval(name: string, intervalMs: number): void {
     const entry = this.#entries.get(name);
     if (entry === undefined || entry.intervalMs === intervalMs) return;
@@ -72,7 +72,7 @@ export class Scheduler {
     this.#arm();
   }
 
-  /** The next run is `delayMs` from now; the grid holds again after it. */
+  /** Runs the job after `delayMs`, then returns to the grid. */
   runAfter(name: string, delayMs: number): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) return;
@@ -118,7 +118,10 @@ export class Scheduler {
     void this.#runInTurn(due, this.#deps.clock.wallMs());
   }
 
-  /** One after another, so that none pays for the others' work; one that waits holds up nobody. */
+  /**
+   * Starts jobs in sequence, so that none is charged for another's work. A waiting job does not
+   * block the others.
+   */
   async #runInTurn(due: readonly Entry[], atMs: number): Promise<void> {
     for (const { name } of due) {
       if (this.#stopped) return;

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { Labels, SeriesDescription } from '@/common/base/metric';
 
 /**
- * One place in the tree that a collector returns, remembered from run to run, so that a known
- * series costs a look-up and no text is put together for it again.
+ * A node of a collector's tree, cached across runs so that a known series costs a lookup and no
+ * string building.
  */
 export interface SeriesNode {
   /** Its own key, lower-case. */
@@ -15,7 +15,7 @@ export interface SeriesNode {
   /** `{ mount: '/var' }` */
   readonly labels: Labels;
   readonly children: Map<string, SeriesNode>;
-  /** Set when the place turned out to be a number. */
+  /** Set if the node holds a number. */
   series?: SeriesDescription;
   seenRun: number;
 }
@@ -31,9 +31,9 @@ export function createSeriesNode(collector: string): SeriesNode {
 }
 
 /**
- * The place at `name` below `parent`; made when it is not known yet.
- * @param options `label` when the name is that of a device, mount …, rather than of a metric
- * @throws {Error} when the path is too long, or another key of this run differs in case alone.
+ * The child `name` of `parent`, created if missing.
+ * @param options `label` if the name is a device, mount or similar instead of a metric
+ * @throws {Error} if the path is too long, or another key of this run differs only in case
  */
 export function seriesNodeAt(
   parent: SeriesNode,
@@ -58,7 +58,7 @@ function rejectDuplicate(parent: SeriesNode, place: SeriesNode, run: number): vo
   }
 }
 
-/** Drops what no run after `run` has seen. */
+/** Drops nodes not seen after `run`. */
 export function forget(parent: SeriesNode, run: number): void {
   for (const [name, place] of parent.children) {
     if (place.seenRun <= run) parent.children.delete(name);

@@ -6,7 +6,7 @@ import type { FactValue } from '@/common/base/fact';
 import type { MetricKind, Unit } from '@/common/base/metric';
 import type { Sample } from './report-sink';
 
-/** One place of the tree; `Value` is the type that `collect` returns there. */
+/** One node of the tree. `Value` is the type that `collect` returns there. */
 export interface Spec<Value = unknown> {
   readonly node: SpecNode;
   readonly optional?: true;
@@ -60,7 +60,7 @@ export function counter(unit: Unit, help: string): Spec<number> {
   return { node: { is: 'metric', kind: 'counter', unit, help } };
 }
 
-/** Something known rather than measured: a name, a version, a list. Sent when it changes. */
+/** Inventory data, such as a name, version or list. Sent when it changes. */
 export function fact<Value extends FactValue = string>(help: string): Spec<Value> {
   return { node: { is: 'fact', help } };
 }
@@ -78,7 +78,7 @@ export function group<const S extends Shape>(inner: S): Spec<ValuesOf<S>> {
   return { node: { is: 'group', inner } };
 }
 
-/** Known keys, and as many more as the kernel gives, each a metric like `rest`. */
+/** Known keys, plus any others that the kernel provides, each a metric like `rest`. */
 export function open<const S extends Shape>(
   known: S,
   rest: Spec<number>,
@@ -86,11 +86,11 @@ export function open<const S extends Shape>(
   return { node: { is: 'open', known, rest } };
 }
 
-/** Series that others name, who send them to this machine. Their names begin with the path of this place. */
+/** Series named by external senders. Their names start with this node's path. */
 export interface Received {
   /** The current sample of each series, for expressions and display. */
   readonly standing: readonly Sample[];
-  /** What is new since the run before, and so becomes history; perhaps several moments of a series. */
+  /** New samples since the previous run, to be stored. A series may have several. */
   readonly news: readonly Sample[];
 }
 

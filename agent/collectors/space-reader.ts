@@ -3,8 +3,8 @@ import type { Clock } from '@/common/base/clock';
 import { type FileSystemSpace, HostFileError } from './host';
 
 /**
- * What statfs(2) says of a mounted file system, in its blocks. Node leaves out `f_frsize`, which on
- * Linux differs from `bsize` only on FUSE file systems that ask for it.
+ * The result of statfs(2), in blocks. Node omits `f_frsize`, which on Linux differs from `bsize`
+ * only on FUSE file systems that set it.
  */
 export interface FileSystemBlocks {
   readonly bsize: number;
@@ -23,8 +23,8 @@ export interface SpaceReader {
 const ANSWER_MS_MAX = 2_000;
 
 /**
- * Node's thread pool has four threads, and one that asks a file system whose server is gone never
- * comes back. Three may be lost that way; the fourth keeps the rest of the agent alive.
+ * Node's thread pool has four threads, and a call to a dead network file system blocks one forever.
+ * Three may be lost that way; the fourth keeps the agent working.
  */
 const ASKED_MAX = 3;
 
@@ -34,8 +34,8 @@ interface Question {
 }
 
 /**
- * Asks for the space of file systems without ever being held up by one that does not answer: it is
- * asked once, and not again before it has answered.
+ * Reads file system space without blocking on an unresponsive one. Each has at most one outstanding
+ * call.
  */
 export function createSpaceReader(
   clock: Clock,

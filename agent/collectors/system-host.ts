@@ -59,7 +59,7 @@ function nativeHost(clock: Clock): Host {
   };
 }
 
-/** Where programs are looked for that are named without their folder. */
+/** The search path for programs named without a directory. */
 const SEARCH_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 const TEXT_BYTES_MAX = 4 * 1024 * 1024;
@@ -68,8 +68,7 @@ const TEXT_BYTES_MAX = 4 * 1024 * 1024;
 const OPEN_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 
 /**
- * Files of `/proc` say that they are empty, so their size is not asked for: one buffer serves all
- * reads and doubles when a file fills it.
+ * Files in `/proc` report a size of zero, so all reads share one buffer that doubles when it fills.
  */
 function createTextReader(): (path: string) => string {
   let buffer: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
@@ -96,7 +95,10 @@ function createTextReader(): (path: string) => string {
 
 const PIECE_BYTES = 64 * 1024;
 
-/** One buffer for all pieces: a list of packages is hundreds of them, and what is freed stays ours. */
+/**
+ * Reuses one buffer: a package list has hundreds of chunks, and freed memory is not returned to the
+ * OS.
+ */
 async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
   let file: FileHandle | undefined;
   try {
@@ -128,7 +130,7 @@ function orElse<Value>(otherwise: Value, read: () => Value): Value {
   }
 }
 
-/** In a container the number of the user often has no name; then the number is the name. */
+/** In a container, the UID often has no name and is used as the name. */
 function currentUser(): Host['user'] {
   const uid = process.getuid?.() ?? -1;
   const gid = process.getgid?.() ?? -1;

@@ -4,7 +4,7 @@ import { nearest } from '@/common/base/nearest';
 /** Longer names are not worth a spelling suggestion. */
 const NAME_LENGTH_MAX = 64;
 
-/** NOT_FOUND, with the name that was probably meant, else with all of them. */
+/** NOT_FOUND with a suggested name, or else the list of all names. */
 export function unknownCollector(name: string, known: readonly string[]): AppError {
   const shown = name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX - 1)}…` : name;
   const near = shown === name ? nearest(name, known) : undefined;

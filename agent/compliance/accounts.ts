@@ -16,7 +16,7 @@ export interface GroupAccount {
   readonly gid: number;
 }
 
-/** The users and groups that the machine has itself; those of a directory service are not seen. */
+/** Local users and groups, excluding those of a directory service. */
 export interface Accounts {
   readonly users: readonly UserAccount[];
   readonly groups: readonly GroupAccount[];

@@ -4,12 +4,12 @@ import { hasErrno } from '@/common/node/atomic-file';
 import type { Change } from './change';
 
 /**
- * What systemd makes of this process: `confined` cannot do all that root may, nor can what it starts.
- * Whatever is no service of root is `none`.
+ * This process's systemd sandbox. `confined`: it and its children lack full root access. `none`: it
+ * is not a service running as root.
  */
 export type AgentService = 'none' | 'confined' | 'free';
 
-/** The line of systemd's own hierarchy; its name is empty where there is only one. */
+/** Matches systemd's cgroup hierarchy, whose name is empty in the unified hierarchy. */
 const IN_SERVICE = /^\d+:(?:name=systemd)?:.*\.service$/m;
 
 export function findAgentService(): AgentService {
@@ -22,9 +22,9 @@ export function findAgentService(): AgentService {
 const INSTALL = 'run "opsbro agent service-install" on the host again';
 
 /**
- * Why a confined service cannot make a change that the machine's owner allows, as a sentence: it was
- * installed when the owner allowed less.
- * @param root where the file system of the machine begins
+ * Why a confined service cannot make an allowlisted change: it was installed with a narrower
+ * allowlist.
+ * @param root the file system root
  */
 export function confinementRefusal(change: Change, root: string): string | undefined {
   if (change.is === 'command') {

@@ -9,18 +9,18 @@ import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
 import type { Change, CommandChange } from './change';
 
-/** Where the machine's owner has the last word. */
+/** Holds the host owner's settings, which override all others. */
 export const OWNER_DIRECTORY: string = SYSTEM_CONFIG_DIRECTORY;
 export const ALLOWLIST_FILE = 'ceiling.yaml';
 
 const words = z.array(z.string().min(1).max(4_096)).max(1_000).default([]);
 
 const ceilingForm = z.strictObject({
-  /** Types of rules that may change this machine; `*` for all. */
+  /** Rule types that may change this host; `*` for all. */
   enforce: words,
-  /** What they may write: a file, or all below a directory whose path ends in `/`. */
+  /** Writable paths: a file, or everything under a directory that ends in `/`. */
   files: words,
-  /** Commands that may run after a change, by how they begin; `*` for all. */
+  /** Prefixes of the commands that may run after a change; `*` for all. */
   exec: words,
 });
 
@@ -33,9 +33,8 @@ export const AUDIT_ONLY: Allowlist = { enforce: [], files: [], exec: [] };
 const OTHERS_MAY_WRITE = 0o022;
 
 /**
- * Reads the file in which the machine's owner allows changes. It counts only when nobody else can have
- * written it.
- * @throws {AppError} FORBIDDEN or INVALID saying why it does not count; nothing is allowed then
+ * Reads the enforcement allowlist. It is valid only if no other user could have written it.
+ * @throws {AppError} FORBIDDEN or INVALID with the reason; nothing is allowed then
  */
 export function readAllowlist(path: string): Allowlist {
   const text = ownText(path);
@@ -76,8 +75,8 @@ function ownText(path: string): string | undefined {
 }
 
 /**
- * Why a change is not allowed, as a sentence that says what would allow it.
- * @param ruleType `undefined` for a command that a rule wants to run after its changes
+ * Why a change is not allowed, and how to allow it.
+ * @param ruleType `undefined` for a rule's post-command
  */
 export function allowlistRefusal(
   { enforce, files, exec }: Allowlist,
@@ -112,7 +111,7 @@ function commandRefusal(
   return pathRefusal(belowOf(target), files);
 }
 
-/** What is written lies below the directory: a file of its name would be something else. */
+/** Distinguishes writes under the directory from a write to a file of the same name. */
 function belowOf(directory: string): string {
   return directory === '/' ? '/' : `${directory}/`;
 }

@@ -5,7 +5,7 @@ import type { JournalEntry } from './change-journal';
 import type { FileReader } from './files/file-reader';
 import { isPrivate } from './is-private';
 
-/** What a change of the journal did, with its diff. */
+/** Describes a journalled change, with its diff. */
 export async function appliedChange(
   entry: JournalEntry,
   files: FileReader,
@@ -18,7 +18,10 @@ export async function appliedChange(
   };
 }
 
-/** Then or now. Of a file that is gone nobody knows any more who could come to it. */
+/**
+ * Whether the file was or is private. A deleted file counts as private, since its permissions are
+ * unknown.
+ */
 async function wasPrivate({ change, before }: JournalEntry, files: FileReader): Promise<boolean> {
   if (change.is !== 'file') return change.is === 'remove';
   if ((await files.facts(change.path)) === undefined) return true;

@@ -15,24 +15,24 @@ import type { ChangeAuthor } from './remediation-loops';
 import type { RemediationSlot } from './remediation-slot';
 import type { RunView } from './run-view';
 
-/** What a run came to, without what is known of the rule itself. */
+/** A run's result, without the rule's metadata. */
 export type RuleOutcome = Pick<RuleResult, 'state' | 'reason' | 'differences' | 'changes'>;
 
 export interface ApplyContext {
   /** The rule file and rule name, for the change journal. */
   readonly author: string;
   readonly mode: ComplianceMode;
-  /** Why it is an audit, though its file says otherwise. */
+  /** Why the rule is only audited although its file enforces it. */
   readonly waiver?: string | undefined;
   readonly machine: RunView;
-  /** Not touched in an audit. */
+  /** Unused in audit mode. */
   readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran'>;
   readonly owed: PendingCommands;
   readonly followUps: FollowUps;
   readonly turn: Pick<RemediationSlot, 'waitMs'>;
 }
 
-/** What a rule wants of this machine, filled in. */
+/** A rule's desired state, with its parameters resolved. */
 export interface WantedRule {
   readonly type: RuleType;
   readonly version: string;
@@ -61,7 +61,7 @@ export async function applyRule(rule: WantedRule, keeping: ApplyContext): Promis
   return enforced(finding, (changes) => remediate(rule, finding, keeping, changes));
 }
 
-/** What is to be changed follows from the machine as it is now, not from what other rules read before. */
+/** Changes must be based on the host's current state, not on reads cached by other rules. */
 async function inspect(
   { type, wanted }: WantedRule,
   { mode, machine }: ApplyContext,
@@ -72,7 +72,7 @@ async function inspect(
   return type.inspect(wanted, machine);
 }
 
-/** What a look found, and what the rule has left undone before. */
+/** A finding plus the rule's pending follow-up commands. */
 export function withFollowUps(
   finding: Finding,
   rule: WantedRule,
@@ -83,7 +83,7 @@ export function withFollowUps(
 
 type Verdict = Pick<RuleOutcome, 'state' | 'reason'>;
 
-/** @param act adds the numbers of its changes to the list, also when it fails after some of them */
+/** @param act appends the IDs of its changes to the list, even if it fails partway */
 async function enforced(
   { differences }: Finding,
   act: (changes: string[]) => Promise<Verdict>,
@@ -113,7 +113,7 @@ async function remediate(
     commands.map((each) => enforcer.refusal(each, by, undefined)).find(isThere) ??
     (first && enforcer.refusal(first, by, type.name));
   if (reason !== undefined) return { state: 'drifted', reason };
-  // Texts that follow the cluster are late after their turn; a restart everywhere at once is worse.
+  // Generated files would be stale if they waited for a slot, but simultaneous restarts are worse.
   const isPrompt = type.name === 'generator' && ![...commands, ...finding.changes].some(interrupts);
   if (!isPrompt && turn.waitMs() > 0) return { state: 'drifted', reason: WAITS_FOR_TURN };
   const forgive = owed.owe(author, postCommands);
@@ -134,7 +134,7 @@ async function remediate(
   return runOwed(rule, keeping, changes);
 }
 
-/** What a rule wants may follow the cluster: only the same text again and again is a fight. */
+/** The desired state may track the cluster, so only repeating the same content counts as a loop. */
 export function authorOf({ version, wanted }: WantedRule, rule: string): ChangeAuthor {
   return { rule, version: `${version} ${digestOf(wanted)}` };
 }

@@ -28,7 +28,7 @@ export async function backUp(
   return { is: 'parts', parts };
 }
 
-/** @param copy where its content goes */
+/** @param copy the backup path for its content */
 async function backUpFile(
   change: FilesChange,
   copy: string,
@@ -40,7 +40,7 @@ async function backUpFile(
   if (facts.kind === 'link') return { is: 'link', target: (await files.link(path)) ?? '' };
   const { mode, uid, gid } = facts;
   const rights = { mode, uid, gid };
-  // Rights are given back without the content, and files of any size have rights.
+  // Permissions are restored without the content, so the file may have any size.
   if (facts.kind !== 'file' || change.is === 'rights') return { is: 'other', rights };
   const isFetched = change.is === 'remove' && change.was.is === 'fetched';
   if (change.is !== 'download' && !isFetched) {

@@ -5,9 +5,9 @@ import { type Change, interruptedBy } from './change';
 import { StoredState } from './stored-state';
 
 export interface BudgetLimits {
-  /** Changes of the whole machine within a minute. */
+  /** Maximum changes per minute on this host. */
   readonly changesMax: number;
-  /** How long a service is left alone that was interrupted. */
+  /** The minimum time between interruptions of a service. */
   readonly interruptionMs: number;
 }
 
@@ -23,12 +23,12 @@ type Made = z.output<typeof state>['made'][number];
 
 export interface ChangeBudgetDeps {
   readonly log: Log;
-  /** Where it is kept over restarts: an agent that ends again and again has no more than others. */
+  /** Persists the budget, so that restarts do not reset it. */
   readonly directory: string;
   readonly limits?: BudgetLimits | undefined;
 }
 
-/** How much rules may change, and how often they may interrupt a service. All times are those of the wall. */
+/** Rate-limits changes and service interruptions. All times are wall-clock times. */
 export class ChangeBudget {
   readonly #limits: BudgetLimits;
   readonly #stored: StoredState<z.output<typeof state>>;
@@ -49,7 +49,7 @@ export class ChangeBudget {
     return this.interruption(change, wallMs);
   }
 
-  /** Why a service is not interrupted again, for commands that run after a change as well. */
+  /** Why a service may not be interrupted again yet. Also applies to post-commands. */
   interruption(change: Change, wallMs: number): string | undefined {
     const { interruptionMs } = this.#limits;
     const recent = this.#madeWithin(interruptionMs, wallMs).flatMap((made) => made.interrupted);
@@ -65,7 +65,7 @@ export class ChangeBudget {
     this.#stored.write({ version: 1, made: [...this.#made] });
   }
 
-  /** What lies ahead of a clock that was put back holds up nothing. */
+  /** Ignores future entries, left after the clock was set back. */
   #madeWithin(spanMs: number, wallMs: number): readonly Made[] {
     return this.#made.filter(({ atMs }) => atMs <= wallMs && wallMs - atMs < spanMs);
   }

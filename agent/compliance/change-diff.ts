@@ -2,7 +2,7 @@ import type { Change } from './change';
 
 const CONTEXT_LINES = 3;
 
-/** What a change would make another of a file, as a unified diff of one hunk; empty for all else. */
+/** A file change as a single-hunk unified diff; empty for other changes. */
 export function changeDiff(change: Change): string {
   if (change.is === 'file') return unifiedDiff(change.path, change.was ?? '', change.content);
   if (change.is !== 'remove' || change.was.is !== 'file') return '';
@@ -34,7 +34,7 @@ function unifiedDiff(path: string, was: string, will: string): string {
   ].join('\n');
 }
 
-/** The last one says so where it has no end, as `diff` does. */
+/** Marks a missing final newline, as `diff` does. */
 function linesOf(text: string): string[] {
   if (text === '') return [];
   if (text.endsWith('\n')) return text.slice(0, -1).split('\n');

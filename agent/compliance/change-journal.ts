@@ -12,7 +12,7 @@ import { FileBackups } from './file-backups';
 export type Before =
   | { readonly is: 'nothing' }
   | { readonly is: 'file'; readonly content: string; readonly rights: Rights }
-  /** One of any size and content, whose bytes are in the file `copy`. */
+  /** A file of any size and content, backed up at `copy`. */
   | {
       readonly is: 'copy';
       readonly copy: string;
@@ -21,23 +21,23 @@ export type Before =
     }
   | { readonly is: 'other'; readonly rights: Rights }
   | { readonly is: 'link'; readonly target: string }
-  /** Of each part of a change, in their order. */
+  /** The previous state of each part, in order. */
   | { readonly is: 'parts'; readonly parts: readonly Before[] };
 
 export interface JournalEntry {
   readonly id: string;
   readonly atMs: number;
-  /** The file of rules with the rule's name; `undo <id>` for what took a change back. */
+  /** The rule file and rule name; `undo <id>` for a revert. */
   readonly rule: string;
   /** Changes when the rule does. */
   readonly version?: string;
-  /** The type of the rule; left out for a command that runs after its changes, and for what took one back. */
+  /** The rule type; absent for post-commands and reverts. */
   readonly type?: string;
   readonly change: KnownChange;
   readonly before: Before;
 }
 
-/** A change, once what it replaces is kept. */
+/** A change whose previous state is backed up. */
 type Prepared = Pick<JournalEntry, 'change' | 'before'>;
 
 const KEPT_MS = 30 * 86_400_000;
@@ -47,14 +47,14 @@ const ID = /^[0-9a-z]{9}-[0-9a-f]{8}$/;
 /** Replaces the rule name, followed by the ID of the reverted change. */
 export const UNDO = 'undo ';
 
-/** The end of the name of a change that is under way, or was when the agent ended. */
+/** The file suffix of a change that is in progress or was interrupted. */
 const BEGUN = '.begun';
 /** Longer than any change takes to reach the journal. */
 const PREPARED_MS = 86_400_000;
 
 /**
- * Each change with what was there before, in a file of its own that only the agent may read. It is
- * written before the change is made, so that none is without its backup, and renamed after it.
+ * Stores each change and its previous state in a private file. The file is written before the
+ * change, so that a backup always exists, and renamed afterwards.
  */
 export class ChangeJournal {
   readonly #directory: string;
@@ -71,15 +71,15 @@ export class ChangeJournal {
   }
 
   /**
-   * @param prepare keeps what the change replaces; it is given the path of a folder for what is no
-   * text or too large, which it makes where it needs it
+   * @param prepare backs up the previous state; it receives the path of a directory for binary or
+   *   large content, which it creates if needed
    */
   async begin(
     by: Pick<JournalEntry, 'rule' | 'version' | 'type'>,
     prepare: (folder: string) => Promise<Prepared>,
   ): Promise<JournalEntry> {
     const atMs = this.#clock.wallMs();
-    // The names of files are in the order of the changes, also of those within a millisecond.
+    // File names sort in change order, even within one millisecond.
     this.#stamp = Math.max(atMs, this.#stamp + 1);
     const id = `${this.#stamp.toString(36).padStart(9, '0')}-${randomBytes(4).toString('hex')}`;
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
@@ -94,7 +94,7 @@ export class ChangeJournal {
     }
   }
 
-  /** @param change as it was made */
+  /** @param change the change as applied */
   finish(entry: JournalEntry, change = entry.change): void {
     const { id } = entry;
     if (change !== entry.change) {
@@ -104,13 +104,13 @@ export class ChangeJournal {
     this.#copies.settle(id, true);
   }
 
-  /** The change was not made. */
+  /** Discards the entry of a change that was not applied. */
   drop({ id }: JournalEntry): void {
     unlinkIfThere(this.#pathOf(id, BEGUN));
     this.#copies.settle(id, false);
   }
 
-  /** Changes that the end of an agent cut off. */
+  /** Changes interrupted by an agent exit. */
   cutOff(): readonly JournalEntry[] {
     return this.#readable(this.#ids(BEGUN), BEGUN);
   }
@@ -132,7 +132,7 @@ export class ChangeJournal {
     return entries.filter(({ id, rule }) => !rule.startsWith(UNDO) && !undone.has(UNDO + id));
   }
 
-  /** One that cannot be read is said and left out: it holds up none of the others. */
+  /** Logs and skips unreadable entries. */
   #readable(ids: readonly string[], end = ''): readonly JournalEntry[] {
     return ids.flatMap((id) => {
       try {
@@ -152,7 +152,7 @@ export class ChangeJournal {
     return join(this.#directory, `${id}.json${end}`);
   }
 
-  /** The oldest first. */
+  /** Oldest first. */
   #ids(end = ''): string[] {
     try {
       const names = readdirSync(this.#directory).filter((name) => name.endsWith(`.json${end}`));
@@ -169,7 +169,7 @@ export class ChangeJournal {
     const surplus = Math.max(0, ids.length + 1 - KEPT_MAX);
     const gone = new Set(ids.filter((id, at) => at < surplus || ageMs(id) > KEPT_MS));
     for (const id of gone) unlinkIfThere(this.#pathOf(id));
-    // Half an entry, of an agent that ended while it wrote.
+    // Remove partial entries left by an agent that exited while writing.
     for (const id of this.#ids(`${BEGUN}.new`)) unlinkIfThere(this.#pathOf(id, `${BEGUN}.new`));
     const known = new Set([...ids, ...this.#ids(BEGUN)]);
     this.#copies.purge((id) => !gone.has(id) && (known.has(id) || ageMs(id) < PREPARED_MS));

@@ -1,4 +1,4 @@
-/** Whose a file is and who may do what with it; what is left out stays as it is. */
+/** A file's ownership and permissions. Omitted fields are unchanged. */
 export interface Rights {
   /** Such as 0o644. */
   readonly mode?: number;
@@ -6,14 +6,14 @@ export interface Rights {
   readonly gid?: number;
 }
 
-/** A file gets this content, whole or not at all. */
+/** Writes a file's content atomically. */
 export interface FileChange {
   readonly is: 'file';
   readonly path: string;
   readonly content: string;
   /** The inspected state, or null if absent. A different state is left alone. */
   readonly was: string | null;
-  /** One that is replaced keeps what is left out here. */
+  /** A replaced file keeps the attributes omitted here. */
   readonly rights: Rights;
   /** The inspected permissions. If set, different ones are left alone. */
   readonly wasRights?: Rights;
@@ -25,7 +25,7 @@ export interface FileChange {
   readonly isFree?: boolean;
 }
 
-/** A file or a directory gets these rights. */
+/** Sets the ownership and permissions of a file or directory. */
 export interface RightsChange {
   readonly is: 'rights';
   readonly path: string;
@@ -42,7 +42,7 @@ export interface DirectoryChange {
   readonly rights: Rights;
 }
 
-/** A symbolic link is made, or points elsewhere. */
+/** Creates or retargets a symbolic link. */
 export interface LinkChange {
   readonly is: 'link';
   readonly path: string;
@@ -51,26 +51,26 @@ export interface LinkChange {
   readonly was: string | null;
 }
 
-/** What a rule made is taken away again, as long as it is what the rule made. */
+/** Removes something that a rule created, if it is unchanged. */
 export interface RemoveChange {
   readonly is: 'remove';
   readonly path: string;
   readonly was:
     | { readonly is: 'file'; readonly content: string }
-    /** One that was fetched, of any size. */
+    /** A downloaded file of any size. */
     | { readonly is: 'fetched'; readonly hash: FileHash }
     | { readonly is: 'link'; readonly target: string }
-    /** Only an empty one goes. */
+    /** Removed only if empty. */
     | { readonly is: 'directory' };
 }
 
-/** A file comes from elsewhere, whole and with this hash or not at all. */
+/** Downloads a file atomically and verifies its hash. */
 export interface DownloadChange {
   readonly is: 'download';
   readonly path: string;
-  /** `file:` for what the agent itself keeps. */
+  /** `file:` for the agent's own copies. */
   readonly url: string;
-  /** None for what TLS alone vouches for. */
+  /** Absent if only TLS authenticates the content. */
   readonly hash?: FileHash | undefined;
   /** The inspected state, or null if absent. A different state is left alone. */
   readonly was: FileHash | null;
@@ -81,11 +81,11 @@ export interface DownloadChange {
 
 export interface FileHash {
   readonly algorithm: 'sha256' | 'sha1' | 'md5';
-  /** In small hexadecimal digits. */
+  /** Lower-case hexadecimal. */
   readonly digits: string;
 }
 
-/** What an archive holds comes below a directory, in place of files with the same names. */
+/** Extracts an archive into a directory, replacing files with the same names. */
 export interface UnpackChange {
   readonly is: 'unpack';
   /** The directory. */
@@ -93,7 +93,7 @@ export interface UnpackChange {
   readonly archive: string;
 }
 
-/** Files below a directory change together: all of them, or none. */
+/** An all-or-nothing change of files under a directory. */
 export interface TreeChange {
   readonly is: 'tree';
   /** The directory. */
@@ -105,15 +105,15 @@ export interface TreeChange {
 /** The placeholder for a command's output directory. */
 export const TARGET = '{target}';
 
-/** A program of the machine changes what no file alone is. */
+/** Runs a program to change state that is not just a file. */
 export interface CommandChange {
   readonly is: 'command';
   /** What is changed: `package nginx`, `service ssh`. */
   readonly object: string;
   readonly words: readonly string[];
   /**
-   * The directory below which it writes, where that is the rule's choice: the machine's owner has to
-   * allow it as a file, and the program gets it by `TARGET`, held open, with no link on the way.
+   * The output directory, if the rule chooses it. It must be allowlisted like a file. The program
+   * receives it through `TARGET` as an open handle, resolved without symlinks.
    */
   readonly target?: string;
   readonly timeoutMs: number;
@@ -121,7 +121,7 @@ export interface CommandChange {
   readonly okCodes?: readonly number[] | 'any';
   /** It stops a service that was running, if only for a moment. */
   readonly interrupts?: boolean;
-  /** What else it stops: `service b` of `systemctl restart a b`. */
+  /** Other services that it stops: `service b` for `systemctl restart a b`. */
   readonly alsoStops?: readonly string[];
   /** The command comes from the rule's author and must be allowlisted individually. */
   readonly isFree?: boolean;
@@ -130,17 +130,17 @@ export interface CommandChange {
    * run.
    */
   readonly isFollowUp?: boolean;
-  /** The words that take it back, where there are any. */
+  /** The command that reverts it, if any. */
   readonly back?: readonly string[];
 }
 
 /**
- * What a rule would do to the machine, as data. Rules only look and say; one place makes changes,
- * and none of it is reached in an audit.
+ * A proposed change, as data. Rules only inspect and propose. Only the enforcer applies changes,
+ * and an audit never calls it.
  */
 export type Change = KnownChange | UnpackChange;
 
-/** One of which all is known that will be another. */
+/** A change whose effects are fully known in advance. */
 export type KnownChange = FilesChange | TreeChange | CommandChange;
 
 export type FilesChange =
@@ -151,7 +151,7 @@ export type FilesChange =
   | LinkChange
   | RemoveChange;
 
-/** What two rules would fight over. */
+/** The target of a change, for detecting conflicts between rules. */
 export function objectOf(change: Change): string {
   return change.is === 'command' ? change.object : change.path;
 }
@@ -162,7 +162,7 @@ export function interruptedBy(change: Change): readonly string[] {
   return [change.object, ...(change.alsoStops ?? [])];
 }
 
-/** In a sentence: `write /etc/motd`, `run apt-get install nginx`. */
+/** Describes a change: `write /etc/motd`, `run apt-get install nginx`. */
 export function changeText(change: Change): string {
   if (change.is === 'command') {
     const { words, target = TARGET } = change;

@@ -67,7 +67,7 @@ export function parseKeyFile(text: string, zone: string, path: string): ZoneKeys
     .split('\n')
     .map((line, index) => ({ words: line.trim().split(/\s+/), place: `${path}:${index + 1}` }))
     .filter(({ words: [first = ''] }) => first !== '' && !first.startsWith('#'));
-  // A key alone may come from anywhere, and its line says nothing.
+  // A single key may not come from a file, so errors omit its line number.
   const lines = written.map(({ words, place }) =>
     parseLine(words, written.length === 1 ? path : place),
   );

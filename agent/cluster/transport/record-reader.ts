@@ -1,8 +1,8 @@
 const LENGTH_BYTES = 4;
 
 /**
- * Gathers one record, its length before it, out of what a stream brings. Kept is what has arrived and
- * nothing more, whatever length was declared.
+ * Reads one length-prefixed record from a stream. It buffers only received bytes, regardless of the
+ * declared length.
  */
 export class RecordReader {
   readonly #sizeBytesMax: number;
@@ -18,22 +18,22 @@ export class RecordReader {
     this.#haveBytes += chunk.length;
   }
 
-  /** How many bytes of the record are here. */
+  /** The number of record bytes received. */
   get haveBytes(): number {
     return Math.max(0, this.#haveBytes - LENGTH_BYTES);
   }
 
-  /** A length was declared that nothing of ours has. */
+  /** The declared length exceeds the limit. */
   get isTooLarge(): boolean {
     return (this.#declared() ?? 0) > this.#sizeBytesMax;
   }
 
-  /** What is here of the record. */
+  /** The part of the record received so far. */
   start(): Buffer {
     return this.#whole().subarray(LENGTH_BYTES);
   }
 
-  /** The record when all of it is here, and what came behind it. */
+  /** The complete record and any trailing bytes. */
   done(): { readonly record: Buffer; readonly rest: Buffer } | undefined {
     const declared = this.#declared();
     if (declared === undefined || this.isTooLarge || this.haveBytes < declared) return undefined;
@@ -59,7 +59,7 @@ export class RecordReader {
   }
 }
 
-/** A record as it goes into a stream. */
+/** Adds the length prefix to a record. */
 export function recordBytes(record: Uint8Array): Buffer {
   const bytes = Buffer.allocUnsafe(LENGTH_BYTES + record.length);
   bytes.writeUInt32BE(record.length);

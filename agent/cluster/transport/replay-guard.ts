@@ -3,32 +3,32 @@ import { markKey, ReplayMark } from './replay-mark';
 import type { ReplayMarks } from './replay-marks';
 import { ReplayWindow } from './replay-window';
 
-/** Senders that are remembered: 300 bytes each. The longest silent goes first. */
+/** Tracked senders, 300 bytes each. The least recently seen is evicted first. */
 const SENDERS_MAX = 16_384;
-/** With fewer it does not matter which of them was silent for how long. */
+/** Below this count, LRU order need not be maintained. */
 const ORDERED_MIN = SENDERS_MAX / 2;
 
 interface Sender {
   readonly mark: ReplayMark;
-  /** Of its mark in the file. */
+  /** The slot of its mark in the file. */
   readonly place: number;
   window: ReplayWindow;
 }
 
-/** `stale`: of a run of its sender before the one that is known. */
+/** `stale`: from an earlier run of the sender than the known one. */
 export type Freshness = 'fresh' | 'replayed' | 'stale';
 
 /**
- * Takes every frame once. Of a sender only its latest run counts. It remembers by key, purpose and
- * sender, so that a new key begins with nobody known.
+ * Accepts each frame once, and only from its sender's latest run. State is per key, purpose and
+ * sender, so a new key starts empty.
  */
 export class ReplayGuard {
   readonly #marks: ReplayMarks | undefined;
   readonly #senders = new Map<string, Sender>();
-  /** Places of the file that nobody has. */
+  /** Unused file slots. */
   readonly #free: number[] = [];
 
-  /** @param marks what outlives this run; without them nothing does */
+  /** @param marks persistent state; without it, nothing survives a restart */
   constructor(marks: ReplayMarks | undefined) {
     this.#marks = marks;
     marks?.found.slice(0, SENDERS_MAX).forEach((mark, place) => {
@@ -41,7 +41,7 @@ export class ReplayGuard {
     });
   }
 
-  /** Of what is not yet known to be authentic: changes nothing. */
+  /** Checks a frame before authentication, without changing state. */
   judge(purpose: Purpose, head: FrameHead): Freshness {
     const window = this.#senders.get(markKey(purpose, head))?.window;
     if (window === undefined || head.epochMs > window.epochMs) return 'fresh';
@@ -49,7 +49,7 @@ export class ReplayGuard {
     return window.has(head.counter) ? 'replayed' : 'fresh';
   }
 
-  /** An authentic frame was taken: never again. */
+  /** Records an authenticated frame, so that it is never accepted again. */
   take(purpose: Purpose, head: FrameHead): void {
     const key = markKey(purpose, head);
     const sender = this.#senders.get(key) ?? this.#welcome(key, ReplayMark.of(purpose, head));

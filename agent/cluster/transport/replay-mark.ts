@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { FrameHead, Purpose } from './frame';
 
-/** Purpose 1, key 4, sender 8, boot epoch 6, counter 8, a spare one, checksum 4. */
+/** Bytes: purpose 1, key 4, sender 8, boot epoch 6, counter 8, reserved 1, checksum 4. */
 export const MARK_BYTES = 32;
 const EPOCH_AT = 13;
 const COUNTER_AT = 19;
@@ -23,7 +23,7 @@ export class ReplayMark {
     return new ReplayMark(bytes);
   }
 
-  /** @returns `undefined` for a place that was never written, or that a power cut has spoilt */
+  /** @returns `undefined` for an unwritten slot, or one corrupted by a power failure */
   static read(bytes: Buffer): ReplayMark | undefined {
     if (crc32(bytes.subarray(0, CHECKSUM_AT)) !== bytes.readUInt32BE(CHECKSUM_AT)) return undefined;
     return new ReplayMark(Buffer.from(bytes));
@@ -53,7 +53,7 @@ export class ReplayMark {
   }
 }
 
-/** Whose frames are counted together: one sender's, for one purpose, under one key. */
+/** Identifies a counter: one sender, purpose and key. */
 export function markKey(
   purpose: Purpose,
   { keyId, seal }: Pick<FrameHead, 'keyId' | 'seal'>,

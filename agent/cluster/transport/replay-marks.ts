@@ -13,13 +13,13 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { MARK_BYTES, ReplayMark } from './replay-mark';
 
-/** A write goes to the page cache and outlives the process; this is for power cuts. */
+/** Writes go to the page cache and survive a process crash. The fsync covers power failures. */
 const SYNC_AFTER_MS = 5_000;
 
 /**
- * What was taken from whom, on the disk: a place of 32 bytes for each sender, overwritten with each
- * frame, so that nothing recorded before a restart is taken after it. What came within the five
- * seconds before a power cut may be taken once more.
+ * Persists replay state in a 32-byte slot per sender, overwritten for each frame, so that captured
+ * frames are rejected after a restart. Frames from the five seconds before a power failure may be
+ * accepted once more.
  */
 export class ReplayMarks {
   readonly #clock: Clock;
@@ -38,7 +38,7 @@ export class ReplayMarks {
     this.found = marksIn(readFileSync(this.#fd));
   }
 
-  /** A disk that takes nothing costs the protection over the next restart, and nothing else. */
+  /** A failed write only loses replay protection across the next restart. */
   write(place: number, mark: ReplayMark): void {
     try {
       writeSync(this.#fd, mark.bytes, 0, MARK_BYTES, place * MARK_BYTES);

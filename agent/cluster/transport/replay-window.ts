@@ -1,14 +1,19 @@
-/** How far behind the highest a counter may be: 1,024 frames of one sender, in any order. */
+/**
+ * How far a counter may trail the highest. A sender's last 1,024 frames may arrive in any order.
+ */
 const WINDOW = 1_024;
 const WORDS = WINDOW / 32;
 
-/** Which counters of one sender's run were taken already (RFC 6479, without its block trick). */
+/**
+ * The counters already accepted from one run of a sender (RFC 6479, without its block
+ * optimisation).
+ */
 export class ReplayWindow {
   readonly epochMs: number;
   #highest: number;
   readonly #taken: Uint32Array;
 
-  /** @param highest everything up to it counts as taken; -1 for nothing */
+  /** @param highest all counters up to it count as accepted; -1 for none */
   constructor(epochMs: number, highest: number) {
     this.epochMs = epochMs;
     this.#highest = highest;

@@ -7,18 +7,18 @@ import type { DropCause } from './transport-counters';
 export interface ReadRequest {
   readonly opened: DecryptedRequest;
   readonly body: StreamBody;
-  /** What came behind it. */
+  /** The bytes after the request. */
   readonly rest: Buffer;
 }
 
 type Read = ReadRequest | Challenge | DropCause;
 
-/** Gathers the question of one stream; who has no key is found out by its first bytes. */
+/** Reads a stream's request. A sender without a key is detected from the first bytes. */
 export class RequestReader {
   readonly #sealing: FrameCipher;
   #reader: RecordReader;
   #isLikely = false;
-  /** The question whose sender was challenged. */
+  /** The request whose sender was challenged. */
   #doubted: DecryptedRequest | undefined;
 
   constructor(sealing: FrameCipher, sizeBytesMax: number) {
@@ -26,14 +26,14 @@ export class RequestReader {
     this.#reader = new RecordReader(sizeBytesMax);
   }
 
-  /** Its first bytes name a key that is known; the rest may yet be junk. */
+  /** The header names a known key. The rest is not yet authenticated. */
   get isLikely(): boolean {
     return this.#isLikely;
   }
 
   /**
-   * @returns `undefined` until all is here, why it is none, or the question; before one that is not fresh, the
-   *   challenge to send, after which it reads on
+   * @returns `undefined` until the request is complete, then the request or a drop cause. For a
+   *   request that is not fresh, it first returns a challenge to send and continues reading.
    */
   push(chunk: Buffer): Read | undefined {
     this.#reader.push(chunk);
@@ -58,7 +58,7 @@ export class RequestReader {
     const opened = this.#sealing.openQuestion(record);
     if (typeof opened === 'string') return opened;
     if (opened.challenge === undefined) return decoded(opened, rest);
-    // Nothing that came before the challenge can meet it.
+    // Data sent before the challenge cannot be a response to it.
     if (rest.length > 0) return opened.challenge.cause;
     this.#doubted = opened;
     this.#reader = new RecordReader(HEAD_BYTES + TAG_BYTES);

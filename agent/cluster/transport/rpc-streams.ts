@@ -7,16 +7,16 @@ import type { IncomingRequest } from './stream-server';
 const TIMEOUT_MS = 5_000;
 
 export interface RpcStreamsOptions extends StreamClientOptions {
-  /** Whose key seals the letters. */
+  /** The zone whose key encrypts the requests. */
   readonly zone: string;
 }
 
-/** @returns at once, as plain data; nothing for what is no letter */
+/** @returns plain data, synchronously; undefined for an invalid request */
 type AnswerBody = (body: unknown) => unknown;
 
 /**
- * Letters on the port of gossip: `[topic, body]` as JSON in a sealed question, and the same back. Who
- * wrote one is for the letter itself to say.
+ * Peer RPC on the gossip port. Requests and responses are encrypted `[topic, body]` JSON. The body
+ * must authenticate its own sender.
  */
 export class RpcStreams {
   readonly #options: RpcStreamsOptions;
@@ -31,8 +31,8 @@ export class RpcStreams {
   }
 
   /**
-   * @param to where a member gossips
-   * @throws {AppError} UNREACHABLE when nobody answers in time, or nobody there knows the topic
+   * @param to a member's gossip address
+   * @throws {AppError} UNREACHABLE on timeout, or if the peer does not serve the topic
    */
   send(to: string, topic: string, body: unknown): Promise<unknown> {
     const address = parseSocketAddress(to);
@@ -54,7 +54,7 @@ export class RpcStreams {
     });
   }
 
-  /** @returns as a server of streams asks; nothing for what nobody here understands */
+  /** @returns the response for `StreamServer`; undefined for an unrecognised request */
   question({ isStale, body }: Pick<IncomingRequest, 'isStale' | 'body'>): Uint8Array | undefined {
     const [topic = '', said] = readPeerRequest(body.bytes) ?? [];
     const answer = isStale ? undefined : this.#answers.get(topic)?.(said);

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 
-/** A place to send to: an address or, where it may be looked up, a name. */
+/** A destination: an IP address, or a name where resolution is allowed. */
 export interface SocketAddress {
   readonly host: string;
   readonly port: number;
@@ -24,17 +24,17 @@ export function socketAddressText({ host, port }: SocketAddress): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** An address of version 4 that a socket of version 6 shows as `::ffff:…`, as itself. */
+/** Converts an IPv4-mapped address (`::ffff:…`) to plain IPv4. */
 export function unmapped(host: string): string {
   return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host)?.[1] ?? host;
 }
 
-/** All addresses of this machine. */
+/** Whether it stands for all local addresses. */
 export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }
 
-/** Of this machine alone: 127.0.0.0/8, ::1. */
+/** 127.0.0.0/8 or ::1. */
 export function isLoopback(host: string): boolean {
   const plain = unmapped(host);
   return (

@@ -7,9 +7,9 @@ import type { SocketAddress } from './socket-address';
 export interface SocketRow {
   readonly local: SocketAddress;
   readonly remote: SocketAddress;
-  /** `established` holds only while a process has it. */
+  /** A socket is `established` only while a process owns it. */
   readonly state: 'established' | 'listening' | 'other';
-  /** The user who has it; 0 also for one that no process has any more. */
+  /** The owner; also 0 for an orphaned socket. */
   readonly uid: number;
 }
 
@@ -37,7 +37,7 @@ function textOf(path: string): readonly string[] {
   }
 }
 
-/** @param text as the kernel writes it, with a line that names the columns */
+/** @param text the kernel's table, including its header line */
 export function socketsIn(text: string): readonly SocketRow[] {
   const [, ...lines] = text.trimEnd().split('\n');
   return lines.map((line) => {
@@ -47,7 +47,7 @@ export function socketsIn(text: string): readonly SocketRow[] {
   });
 }
 
-/** `0100007F:1A70` is 127.0.0.1:6768 where the lowest byte comes first. */
+/** `0100007F:1A70` is 127.0.0.1:6768 on a little-endian host. */
 function addressIn(name: string): SocketAddress {
   const [words = '', port = ''] = name.split(':');
   const bytes = Buffer.from(words, 'hex');
@@ -55,7 +55,7 @@ function addressIn(name: string): SocketAddress {
   return { host: hostOf(bytes), port: Number.parseInt(port, 16) };
 }
 
-/** Of addresses of version 6 only those of this machine alone are written as people do. */
+/** Only host-local IPv6 addresses are converted to their usual notation. */
 function hostOf(bytes: Buffer): string {
   const hex = bytes.toString('hex');
   const isMapped = hex.startsWith('00000000000000000000ffff');

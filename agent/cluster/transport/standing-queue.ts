@@ -1,6 +1,9 @@
 import type { Clock } from '@/common/base/clock';
 
-/** libuv reads so many datagrams of a socket in one turn of the event loop; fewer were all that there was. */
+/**
+ * libuv reads up to this many datagrams per event loop iteration. Fewer means that the socket is
+ * drained.
+ */
 const READ_A_TURN = 32;
 /** Packets queued for longer miss their probe's timeout. */
 const STANDING_MS_MAX = 1_000;
@@ -12,7 +15,7 @@ const STANDING_MS_MAX = 1_000;
 export class StandingQueue {
   readonly #clock: Clock;
   #inTurn = 0;
-  /** Since when the socket was not read to its end. */
+  /** Since when the socket has not been drained. */
   #sinceMs: number | undefined;
 
   constructor(clock: Clock) {
@@ -23,7 +26,10 @@ export class StandingQueue {
     return this.#sinceMs !== undefined;
   }
 
-  /** To be asked for each datagram that is read. @returns whether it has waited too long, until none waits */
+  /**
+   * Call for each datagram read.
+   * @returns true from when the queue has stood too long until it is drained
+   */
   isOverdue(): boolean {
     if (this.#inTurn === 0 && this.#sinceMs === undefined) setImmediate(this.#endTurn);
     this.#inTurn += 1;

@@ -10,12 +10,12 @@ export interface StreamBody {
 }
 
 const IS_DEFLATED = 0x80;
-/** Less is not worth the work. */
+/** Smaller bodies are not worth compressing. */
 const DEFLATED_FROM_BYTES = 512;
-/** What a compressed body may grow to; a bomb ends there. */
+/** Limits the decompressed size, against decompression bombs. */
 export const INFLATED_BYTES_MAX = 8 * 1024 * 1024;
 
-/** A body as it goes under the seal: a byte that says what it is, and the rest, shorter if it gets shorter. */
+/** A body's plaintext: a type byte, then the payload, compressed if that makes it smaller. */
 export function encodeBody({ purpose, bytes }: StreamBody): Buffer {
   const word = PURPOSES.indexOf(purpose);
   const deflated = bytes.length < DEFLATED_FROM_BYTES ? bytes : deflateRawSync(bytes);
@@ -26,7 +26,7 @@ export function encodeBody({ purpose, bytes }: StreamBody): Buffer {
   ]);
 }
 
-/** @returns `undefined` for what is no body, or would be larger than any */
+/** @returns `undefined` for a malformed or oversized body */
 export function decodeBody(body: Buffer): StreamBody | undefined {
   const [first = 0xff] = body;
   const purpose = PURPOSES[first & ~IS_DEFLATED];
@@ -40,7 +40,7 @@ function inflated(bytes: Buffer): Buffer | undefined {
   try {
     return inflateRawSync(bytes, { maxOutputLength: INFLATED_BYTES_MAX });
   } catch {
-    // Damaged or a bomb; zlib stopped at the limit.
+    // Corrupt data or a decompression bomb; zlib stopped at the limit.
     return undefined;
   }
 }

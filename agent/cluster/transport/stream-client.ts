@@ -16,19 +16,19 @@ export interface StreamClientOptions {
   readonly reach: PeerFilter;
   readonly counters: TransportCounters;
   readonly limits: StreamLimits;
-  /** The one address that this agent listens on, as its datagrams come from it; else any. */
+  /** The source address if the agent listens on a single one, to match its datagrams. */
   readonly speaksFrom?: string | undefined;
 }
 
 export interface OutgoingRequest {
   readonly to: SocketAddress;
-  /** Whose key to seal it with. */
+  /** The zone whose key encrypts the request. */
   readonly zone: string;
   readonly body: StreamBody;
   readonly timeoutMs: number;
 }
 
-/** An answer that is authentic, and of the one who was asked with that very question. */
+/** An authenticated response, bound to its request. */
 export interface StreamResult extends Pick<Decrypted, 'seal' | 'zone'> {
   readonly bytes: Uint8Array;
   /** Open and paused, with any data after the response. The caller closes it. */
@@ -36,8 +36,8 @@ export interface StreamResult extends Pick<Decrypted, 'seal' | 'zone'> {
 }
 
 /**
- * Asks one question over a stream of its own, and meets one challenge; `done` is called once.
- * @returns how to give it up
+ * Sends one request on a new stream and responds to at most one challenge. `done` is called once.
+ * @returns a function that cancels it
  */
 export function requestByStream(
   question: OutgoingRequest,
@@ -113,7 +113,7 @@ export function requestByStream(
   return () => finish('unreachable');
 }
 
-/** Firewalls let in whom they know; an address of the other version cannot be spoken from. */
+/** Firewalls allow known source addresses. The source must have the destination's IP version. */
 function sourceOf({ to }: OutgoingRequest, { speaksFrom = '' }: StreamClientOptions) {
   const isUsable = isIP(speaksFrom) !== 0 && isIP(speaksFrom) === isIP(to.host);
   return isUsable ? { localAddress: speaksFrom } : {};

@@ -1,10 +1,10 @@
 /** Resource limits for streams, before and after authentication. */
 export const STREAM_LIMITS = {
-  /** Opened by others and read, at once. */
+  /** Inbound streams read concurrently. */
   streams: 16,
-  /** Of those, from one address. */
+  /** The same limit per source address. */
   streamsEach: 3,
-  /** With those that wait for their turn: a whole fleet may join at once, behind one address. */
+  /** Includes waiting streams. A whole fleet behind one address may join at once. */
   visitors: 512,
   visitorsEach: 128,
   /** An idle stream is evicted after this long if others are waiting. */

@@ -19,8 +19,9 @@ export interface StreamServerOptions {
   /** Whether signed metadata of a later run is known. */
   readonly isOutrun: (from: IncomingRequest['from'], epochMs: number) => boolean;
   /**
-   * A question that is authentic, but for the word of a run that is over.
-   * @returns what to answer; nothing to close without a word; `taken` when the socket is its own now
+   * Handles an authenticated request, which may be from a superseded run.
+   * @returns the response; undefined to close without one; `taken` if the handler now owns the
+   *   socket
    */
   readonly asked: (asked: IncomingRequest) => Uint8Array | 'taken' | undefined;
 }
@@ -31,11 +32,13 @@ export interface IncomingRequest {
   /** A later run of the sender is known, so it receives only a rejection. */
   readonly isStale: boolean;
   readonly body: StreamBody;
-  /** Says yes, after which the socket is the caller's: paused, with what came behind the question. */
+  /**
+   * Accepts the request and transfers the socket to the caller, paused and with any trailing bytes.
+   */
   take(answer: Uint8Array): Socket;
 }
 
-/** Takes one question each of those who connect, in turn, and answers it. */
+/** Serves one request per inbound connection, in turn. */
 export class StreamServer {
   readonly #options: StreamServerOptions;
   readonly #server: Server;
@@ -59,7 +62,7 @@ export class StreamServer {
         resolve();
       });
     });
-    // A machine without file descriptors accepts nothing for a while; it goes on by itself.
+    // Accepting fails while file descriptors are exhausted, and recovers automatically.
     server.on('error', () => options.counters.drop('too-many'));
     return streams;
   }
@@ -182,7 +185,7 @@ export class StreamServer {
       return;
     }
     say(answer);
-    // Read on, so that the other side's end is seen; what it says is nothing to us.
+    // Discard further input, so that the peer's close is detected.
     socket.resume();
     socket.end();
   }

@@ -1,53 +1,53 @@
-/** Why something that arrived went no further. */
+/** Why inbound data was dropped. */
 export const DROP_CAUSES = [
   /** Too short for any frame. */
   'short',
-  /** No frame of ours: a scan, another program. */
+  /** Not an OpsBro frame, such as a port scan or another program's traffic. */
   'foreign',
-  /** A version of frames that is not spoken here. */
+  /** An unsupported frame version. */
   'version',
-  /** Sealed with a key that is not known here, or retired. */
+  /** Encrypted with an unknown or retired key. */
   'unknown-key',
-  /** Not sealed where seals are asked for, or sealed where there is no key. */
+  /** Unencrypted where encryption is required, or encrypted where there is no key. */
   'unsealed',
-  /** Taken before. */
+  /** Already accepted once. */
   'replayed',
-  /** Of a run of its sender before the one that is known. */
+  /** From an earlier run of the sender than the known one. */
   'stale',
   /** Damaged, or encrypted without the key. */
   'forged',
-  /** Our own, sent back. */
+  /** This agent's own frame, reflected. */
   'own',
-  /** Authentic, and no message. */
+  /** Authenticated, but not a valid message. */
   'malformed',
   /** Larger than anything we send. */
   'too-large',
-  /** From beyond this machine, without a key. */
+  /** From another host, without a key. */
   'not-loopback',
-  /** Of another user of this machine, without a key. */
+  /** From another local user, without a key. */
   'other-user',
-  /** More streams at once than are taken; a datagram of an unknown run, in a flood of forged ones. */
+  /** Too many concurrent streams, or a datagram from an unknown run during a flood of forgeries. */
   'too-many',
   /** A datagram behind a one-second standing queue. */
   'overdue',
-  /** A stream that did not say all in time. */
+  /** A stream that timed out. */
   'slow',
 ] as const;
 
 export type DropCause = (typeof DROP_CAUSES)[number];
 
-/** What passed since the transport was opened. Bytes are payload of UDP and TCP. */
+/** Traffic since the transport was opened. Byte counts are UDP and TCP payload. */
 export class TransportCounters {
   packetsIn = 0;
   packetsOut = 0;
   bytesIn = 0;
   bytesOut = 0;
-  /** Streams that others opened, and that this agent did. */
+  /** Inbound and outbound streams. */
   streamsIn = 0;
   streamsOut = 0;
   streamBytesIn = 0;
   streamBytesOut = 0;
-  /** Datagrams that this machine did not take, such as to a network without a route. */
+  /** Datagrams that could not be sent, such as to a network without a route. */
   sendErrors = 0;
   readonly dropped: Readonly<Record<DropCause, number>>;
   readonly #dropped: Record<DropCause, number>;

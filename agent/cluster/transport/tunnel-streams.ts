@@ -9,12 +9,12 @@ import { parseSocketAddress } from './socket-address';
 import { requestByStream, type StreamClientOptions, type StreamResult } from './stream-client';
 import type { IncomingRequest } from './stream-server';
 
-/** A relay that does not answer by then has no time for a tunnel either. */
+/** A relay that takes longer is too busy to carry a tunnel. */
 const OPEN_TIMEOUT_MS = 5_000;
 const REASON_LENGTH_MAX = 512;
 
 export interface TunnelStreamsOptions extends StreamClientOptions {
-  /** Whose key seals the openings. */
+  /** The zone whose key encrypts the open requests. */
   readonly zone: string;
 }
 
@@ -66,7 +66,7 @@ export class TunnelStreams implements TunnelWire {
     });
   }
 
-  /** @returns as a server of streams asks; nothing for no opening */
+  /** @returns the response for `StreamServer`; undefined for an invalid request */
   question({ from, isStale, body, take }: IncomingRequest): Uint8Array | 'taken' | undefined {
     const [hops] = body.bytes;
     if (hops === undefined || body.bytes.length !== 1 || isStale) return undefined;
@@ -85,7 +85,7 @@ function refusalBytes(reason: string): Uint8Array {
   return out.done();
 }
 
-/** Empty for a yes. */
+/** Empty if the tunnel was accepted. */
 function refusalIn({ bytes }: StreamResult): string {
   const read = unlessMalformed(() => new ByteReader(bytes).text(REASON_LENGTH_MAX));
   return read ?? 'Invalid response.';

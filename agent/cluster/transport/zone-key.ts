@@ -4,13 +4,13 @@ import { zoneKeyId } from '@/common/node/zone-key-id';
 
 const KEY_BYTES = 32;
 
-/** What all members of a zone have and nobody else: 32 random bytes. */
+/** A zone's shared secret: 32 random bytes. */
 export interface ZoneKey {
   readonly zone: string;
   readonly bytes: Uint8Array;
   /** Identifies the key of a frame without revealing it. */
   readonly id: number;
-  /** What keys of senders are derived from: HKDF-Extract of `bytes` (RFC 5869 §2.2). */
+  /** The root of the sender keys: HKDF-Extract of `bytes` (RFC 5869 §2.2). */
   readonly root: KeyObject;
 }
 
@@ -19,7 +19,7 @@ export function zoneKeyOf(zone: string, bytes: Uint8Array): ZoneKey {
   return { zone, bytes, id: zoneKeyId(bytes), root: createSecretKey(root) };
 }
 
-/** A new key as people and files hold it: base64, 44 characters. */
+/** Generates a key in text form: 44 base64 characters. */
 export function makeZoneKeyText(): string {
   return randomBytes(KEY_BYTES).toString('base64');
 }

@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import { messageOf } from '@/common/base/errors';
 
-/** Reaches the other end; gives up when `signal` ends. */
+/** Connects to the remote end. `signal` aborts the attempt. */
 export type OpenStream = (signal: AbortSignal) => Promise<Duplex>;
 
 /**
@@ -11,7 +11,7 @@ export type OpenStream = (signal: AbortSignal) => Promise<Duplex>;
 export class DeferredStream extends Duplex {
   readonly #giveUp = new AbortController();
   #inner: Duplex | undefined;
-  /** What was asked of the other end before there was one; a stream asks one thing at a time. */
+  /** The operation deferred until the connection opens. A stream issues one at a time. */
   #waiting: ((inner: Duplex) => void) | undefined;
 
   constructor(open: OpenStream) {

@@ -4,16 +4,18 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { TunnelGate, TunnelOpening, TunnelRequester } from './tunnel-wire';
 
-/** What a relay carries for others at most. */
+/** A relay's tunnel limits. */
 export interface TunnelLimits {
   readonly streams: number;
-  /** Of one asker. */
+  /** Per requester. */
   readonly streamsEach: number;
-  /** Both ways together, of one stream; then it is closed, and its agent opens another. */
+  /**
+   * Per stream, in both directions combined. The stream is then closed and its agent reconnects.
+   */
   readonly streamBytes: number;
-  /** Without a byte in either direction. An agent reports every ten seconds. */
+  /** Idle timeout in both directions. An agent reports every ten seconds. */
   readonly idleMs: number;
-  /** Relays behind one another. */
+  /** Maximum chained relays. */
   readonly hops: number;
 }
 
@@ -33,11 +35,11 @@ export interface TunnelEndpointOptions {
   readonly isRelay: () => boolean;
   /** Whether its own session with its server is open. */
   readonly isConnected: () => boolean;
-  /** A connection to its own server, on the way that it takes itself; there is no other target. */
+  /** Connects to this agent's server over its own route. No other target is possible. */
   readonly dialServer: (hops: number) => Duplex;
 }
 
-/** How much was passed on since the start. */
+/** Tunnel traffic since startup. */
 export interface TunnelCounts {
   readonly open: number;
   readonly passed: number;
@@ -47,8 +49,8 @@ export interface TunnelCounts {
 }
 
 /**
- * The relay's end of tunnels: pipes what an agent without a route sends to the server that this
- * agent reports to itself. What passes is TLS between those two, and means nothing here.
+ * The relay side of a tunnel. Forwards traffic from an agent without a route to this agent's
+ * server. The traffic is end-to-end TLS and opaque to the relay.
  */
 export class TunnelEndpoint implements TunnelGate {
   readonly #options: TunnelEndpointOptions;
@@ -102,7 +104,7 @@ export class TunnelEndpoint implements TunnelGate {
     server.pipe(stream);
   }
 
-  /** Ends all of them: this agent stops, or is no relay any more. */
+  /** Closes all tunnels, on shutdown or when this agent stops being a relay. */
   stop(): void {
     for (const stream of this.#open.keys()) stream.destroy();
   }
@@ -120,7 +122,7 @@ export class TunnelEndpoint implements TunnelGate {
     return undefined;
   }
 
-  /** Counts what passes, and ends what is silent or took more than its share. */
+  /** Counts traffic, and closes streams that are idle or exceed their byte limit. */
   #watch(stream: Duplex, server: Duplex): Cancel {
     const { clock } = this.#options;
     const { idleMs, streamBytes } = this.#limits;

@@ -6,9 +6,9 @@ export interface TunnelOpening {
   readonly hops: number;
 }
 
-/** Who asks for one: proven by the zone's key. */
+/** A requester authenticated by the zone key. */
 export interface TunnelRequester {
-  /** The first bytes of its id by its seal. */
+  /** The first bytes of its ID, from the frame header. */
   readonly seal: string;
   /** `address:port` of its socket. */
   readonly address: string;
@@ -16,17 +16,17 @@ export interface TunnelRequester {
 
 /** Accepts or rejects tunnels. */
 export interface TunnelGate {
-  /** @returns why not, in words for people; nothing where it may pass */
+  /** @returns a user-readable reason for rejection; undefined to accept */
   refusal(from: TunnelRequester, opening: TunnelOpening): string | undefined;
-  /** The stream behind the opening, which is this one’s from here on; paused. */
+  /** Takes ownership of the paused stream that follows the open request. */
   pass(from: TunnelRequester, opening: TunnelOpening, stream: Duplex): void;
 }
 
-/** Streams of bytes between members, each opened by a message under the zone's key. */
+/** Byte streams between members, each opened by a request encrypted with the zone key. */
 export interface TunnelWire {
   /**
-   * @param to where a member gossips
-   * @throws {AppError} UNREACHABLE when nobody answers in time, FORBIDDEN with the words of one who declines
+   * @param to a member's gossip address
+   * @throws {AppError} UNREACHABLE on timeout; FORBIDDEN with the peer's reason
    */
   open(to: string, opening: TunnelOpening, signal: AbortSignal): Promise<Duplex>;
   serve(gate: TunnelGate): void;

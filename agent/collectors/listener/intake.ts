@@ -1,27 +1,26 @@
 import type { Host } from '../host';
 import { REFUSALS, type Refusal } from './refusal';
 
-/** Takes a line in, or says why not. Never throws, whatever the line is. */
+/** Accepts a line or returns the reason for rejecting it. Never throws. */
 export type LineHandler = (line: string, source: string) => Refusal | undefined;
 
 export interface IntakeOptions {
   readonly clock: Pick<Host, 'nowMs'>;
-  /** Lines that one sender may send within a second; what is beyond is counted and not read. */
+  /** The rate limit per sender. Excess lines are counted but not parsed. */
   readonly linesPerSecondMax: number;
   readonly take: LineHandler;
 }
 
-/** What came of all lines since the listener was opened. */
+/** Line counts since the listener was opened. */
 export interface IntakeReport {
   readonly taken: number;
   readonly refused: Readonly<Record<Refusal, number>>;
-  /** Who sent something since the report before. */
+  /** Senders active since the previous report. */
   readonly senders: number;
-  /** The latest line that was refused, with its sender and the reason; for the eyes of people. */
+  /** The last rejected line, with its sender and reason, for display. */
   readonly lastRefused: string | undefined;
 }
 
-/** Bytes of a line. */
 export const LINE_BYTES_MAX = 1_024;
 const SENDERS_MAX = 1_024;
 const SHOWN_LENGTH = 80;
@@ -32,7 +31,7 @@ interface Pace {
   lines: number;
 }
 
-/** All that comes in through the ports of one listener: split into lines, paced, and counted. */
+/** Splits a listener's input into lines, and rate-limits and counts them. */
 export class Intake {
   readonly #options: IntakeOptions;
   readonly #refused = Object.fromEntries(REFUSALS.map((why) => [why, 0])) as Record<
@@ -59,7 +58,7 @@ export class Intake {
     }
   }
 
-  /** @param shown what of it a person may see */
+  /** @param shown the text to display */
   refuse(why: Refusal, source: string, shown: string): void {
     this.#refused[why] += 1;
     this.#lastRefused = `${why} from ${source}: ${visible(shown)}`;
@@ -75,7 +74,7 @@ export class Intake {
   #line(bytes: Buffer, source: string, pace: Pace): void {
     pace.lines += 1;
     if (pace.lines > this.#options.linesPerSecondMax) {
-      // Not even read: this is what a flood costs.
+      // Skip parsing, to keep floods cheap.
       this.#refused.too_fast += 1;
       return;
     }
@@ -90,7 +89,7 @@ export class Intake {
     else this.refuse(refusal, source, line);
   }
 
-  /** Beyond so many senders all others share one pace. */
+  /** Senders beyond the maximum share one rate limit. */
   #paceOf(source: string): Pace {
     const nowMs = this.#options.clock.nowMs();
     const key = this.#paces.has(source) || this.#paces.size < SENDERS_MAX ? source : '';
@@ -104,7 +103,7 @@ export class Intake {
   }
 }
 
-/** Without what would move the cursor of a terminal. */
+/** Sanitises terminal control characters. */
 function visible(text: string): string {
   const plain = text.slice(0, SHOWN_LENGTH).replace(/[\p{C}\p{Z}]+/gu, ' ');
   return text.length > SHOWN_LENGTH ? `${plain}…` : plain;

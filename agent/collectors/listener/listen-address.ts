@@ -4,11 +4,14 @@ import { isIP } from 'node:net';
 export interface ListenAddress {
   /** An IP address of this machine; `0.0.0.0` or `::` for all of them. */
   readonly address: string;
-  /** 0 for any that is free. */
+  /** 0 for any free port. */
   readonly port: number;
 }
 
-/** @throws {Error} when `address` is none @param parameter that it comes from, such as `statsd.address` */
+/**
+ * @param parameter its source, such as `statsd.address`
+ * @throws {Error} if `address` is not an IP address
+ */
 export function checkAddress(address: string, parameter: string): void {
   if (isIP(address) !== 0) return;
   const found = JSON.stringify(address.slice(0, 80));

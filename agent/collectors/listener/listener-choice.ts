@@ -1,8 +1,8 @@
 import type { CollectContext } from '../define-collector';
 
 /**
- * Whether this machine listens: where the parameter `enabled` says so, and in the group that `enabled_if_group` names.
- * @returns why it does not; `undefined` where it does
+ * A listener runs if its `enabled` parameter is set or the node is in the group `enabled_if_group`.
+ * @returns the reason for not listening; otherwise `undefined`
  */
 export function whyNotListening(
   pack: string,

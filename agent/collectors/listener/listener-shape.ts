@@ -18,7 +18,7 @@ export const LISTENER_SHAPE = {
   ),
 } as const;
 
-/** @param at of the UDP port; a TCP port with the same address goes without saying */
+/** @param at the UDP address; a TCP port at the same address is implied */
 export function listenerData(
   intake: Intake,
   at: ListenAddress,

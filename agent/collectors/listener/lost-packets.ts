@@ -1,8 +1,8 @@
 import type { Host } from '../host';
 
 /**
- * Packets that the kernel threw away because the agent did not take them in time, since the port was
- * opened; `undefined` where no kernel says so. Source: `/proc/net/udp`, its last column.
+ * Packets that the kernel dropped since the port was opened, because the agent read too slowly;
+ * `undefined` if unavailable. Source: the last column of `/proc/net/udp`.
  */
 export function lostPackets(host: Pick<Host, 'tryText'>, port: number): number | undefined {
   const texts = [host.tryText('/proc/net/udp'), host.tryText('/proc/net/udp6')];

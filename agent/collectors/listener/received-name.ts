@@ -1,13 +1,13 @@
 import type { Labels, SeriesDescription } from '@/common/base/metric';
 import type { Refusal } from './refusal';
 
-/** What a sender calls a series, in the characters that a path and an expression can hold. */
+/** A sender's series name, sanitised for paths and expressions. */
 export interface ReceivedName {
   /** `api.latency` */
   readonly name: string;
   /** Its tags, by name. */
   readonly labels: Labels;
-  /** One text for each pair of name and tags: `api.latency.env=prod`. */
+  /** Unique per name and tag set: `api.latency.env=prod`. */
   readonly path: string;
 }
 
@@ -17,9 +17,9 @@ const TAGS_LENGTH_MAX = 240;
 const TAG_NAME_LENGTH_MAX = 64;
 
 /**
- * The name as statsd makes it fit for a store: blanks become `_`, slashes `-`, other signs go. Dots
- * at its ends, or several in a row, name nothing and go too.
- * @param tags name and value of each; of two with one name the later counts
+ * Sanitises a name as statsd does: whitespace becomes `_`, slashes become `-`, and other symbols
+ * are removed. Leading, trailing and repeated dots are dropped.
+ * @param tags name-value pairs; the last duplicate wins
  */
 export function readName(
   text: string,
@@ -37,7 +37,7 @@ export function readName(
   const sorted = new Map(
     tags.map(([tag, value]) => [plain(tag).replaceAll('.', '_'), plain(value)]),
   );
-  // A dictionary of JavaScript has no such key of its own.
+  // `__proto__` cannot be assigned as an own key of a JavaScript object.
   if (sorted.has('') || sorted.has('__proto__')) return 'malformed';
   const pairs = [...sorted].sort(([left], [right]) => (left < right ? -1 : 1));
   const below = pairs.map(([tag, value]) => `${tag}=${value}`).join('.');
@@ -46,14 +46,16 @@ export function readName(
   return { name, labels: Object.fromEntries(pairs), path: `${name}.${below}` };
 }
 
-/** Signs that end a reference or a path in an expression become `_`, as does what cannot be seen. */
+/**
+ * Replaces invisible characters, and those that end a reference or path in an expression, with `_`.
+ */
 function plain(text: string): string {
   return text.trim().replace(/[\s\p{C}|{}"=;,]+/gu, '_');
 }
 
 /**
- * @param below where received series stand, such as `statsd.timers`
- * @param what the rest of its description; `leaf` is the last word of its name, if it has one
+ * @param below the prefix of received series, such as `statsd.timers`
+ * @param what the rest of the description; `leaf` is the name's optional last segment
  */
 export function describeReceived(
   below: string,

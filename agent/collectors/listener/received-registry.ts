@@ -2,7 +2,7 @@ import type { Refusal } from './refusal';
 
 /** The state of one received name. */
 export interface RegistryEntry {
-  /** How many series it makes. */
+  /** The number of series that it produces. */
   readonly seriesCount: number;
 }
 
@@ -13,11 +13,11 @@ interface Held<Entry> {
 }
 
 export interface RegistryLimits {
-  /** Series that one sender may bring. */
+  /** Maximum series per sender. */
   readonly perSenderMax: number;
   /** A series is no longer reported after this idle time. */
   readonly idleMs: number;
-  /** Series that all senders together may bring; 1,900 unless given. */
+  /** Maximum series across all senders. Default: 1,900. */
   readonly seriesMax?: number;
 }
 
@@ -28,7 +28,7 @@ const SERIES_MAX = 1_900;
  */
 const FORGET_MS = 24 * 3_600_000;
 
-/** Everything that senders have named, within limits for each of them and for all. */
+/** All received names, with per-sender and total limits. */
 export class ReceivedRegistry<Entry extends RegistryEntry> {
   readonly #limits: RegistryLimits;
   readonly #held = new Map<string, Held<Entry>>();
@@ -39,7 +39,7 @@ export class ReceivedRegistry<Entry extends RegistryEntry> {
     this.#limits = limits;
   }
 
-  /** The entry of this name, which `make` makes, or refuses, when there is none yet. */
+  /** The entry for this name. If it is missing, `make` creates or rejects it. */
   entry(
     key: string,
     from: { source: string; nowMs: number },

@@ -1,20 +1,20 @@
-/** Why something that was sent to a listener is not taken; each is counted by itself. */
+/** Why a listener rejects input. Each reason has a counter. */
 export const REFUSALS = [
-  /** It does not have the form of the protocol. */
+  /** Invalid protocol syntax. */
   'malformed',
-  /** It has a form that exists and is not taken here, such as pickle or an event. */
+  /** A valid but unsupported format, such as pickle or an event. */
   'not_supported',
   /** The line, the name or the tags. */
   'too_long',
-  /** Its sender, or all of them, have as many series as they may. */
+  /** The per-sender or total series limit is reached. */
   'too_many_series',
-  /** More different values, or moments, than are kept between two flushes. */
+  /** Too many distinct values or timestamps between two flushes. */
   'too_many_values',
-  /** Its sender sends more lines a second than it may. */
+  /** The sender exceeds its rate limit. */
   'too_fast',
-  /** Its time is not about now. */
+  /** The timestamp is too far from the current time. */
   'wrong_time',
-  /** A connection beyond those that a sender, or all of them, may hold. */
+  /** The per-sender or total connection limit is reached. */
   'too_many_connections',
 ] as const;
 

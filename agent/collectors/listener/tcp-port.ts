@@ -8,23 +8,25 @@ import type { OpenPort } from './udp-port';
 export interface TcpPortOptions {
   readonly clock: Pick<Host, 'nowMs'>;
   readonly intake: Intake;
-  /** Looks at the first bytes of a connection; a text is the answer to one that speaks something else. */
+  /** Inspects a connection's first bytes. Returns a rejection message for another protocol. */
   readonly refuse?: (bytes: Buffer) => string | undefined;
 }
 
 export interface TcpPort extends OpenPort {
   readonly connections: number;
-  /** Ends connections on which nothing has come for long. */
   closeIdle(): void;
 }
 
 const CONNECTIONS_MAX = 256;
 const CONNECTIONS_PER_SENDER_MAX = 64;
-/** Relays keep their connection and may have nothing to say for a while. */
+/** Relays keep their connection open and may be idle for a while. */
 const IDLE_MS_MAX = 600_000;
 const LINE_FEED = 10;
 
-/** Hands whole lines to the intake. @throws {Error} a sentence, when the port cannot be had */
+/**
+ * Passes complete lines to the intake.
+ * @throws {Error} with a readable message if the port cannot be opened
+ */
 export async function openTcpPort(
   wanted: ListenAddress,
   options: TcpPortOptions,
@@ -74,7 +76,7 @@ async function listening(server: Server, { address, port }: ListenAddress): Prom
   server.removeAllListeners('error');
 }
 
-/** One connection: what it has sent of a line that has no end yet. */
+/** One connection and its incomplete line. */
 class Sender {
   readonly source: string;
   readonly #socket: Socket;
@@ -90,7 +92,7 @@ class Sender {
     this.#seenMs = options.clock.nowMs();
     socket.unref();
     socket.on('data', (bytes: Buffer) => this.#hear(bytes));
-    // A last line may have no end.
+    // The last line may be unterminated.
     socket.on('end', () => options.intake.packet(this.#rest, source));
   }
 
@@ -115,7 +117,7 @@ class Sender {
     }
     const end = bytes.lastIndexOf(LINE_FEED) + 1;
     if (end > 0) intake.packet(bytes.subarray(0, end), this.source);
-    // A copy, since a piece of what the socket gave would hold all of it.
+    // Copied, because a view would retain the whole socket buffer.
     this.#rest = Buffer.from(bytes.subarray(end));
     if (this.#rest.length <= LINE_BYTES_MAX) return;
     intake.refuse('too_long', this.source, this.#rest.toString('utf8', 0, 80));

@@ -6,14 +6,17 @@ import { type ListenAddress, listenText } from './listen-address';
 import { portError } from './port-error';
 
 export interface OpenPort extends Closable {
-  /** As the system says it, with the port that was taken. */
+  /** The bound address, with the actual port. */
   readonly at: ListenAddress;
 }
 
-/** Senders do not wait: what comes while the agent does something else lies here. */
+/** UDP has no backpressure, so packets wait here while the agent is busy. */
 const RECEIVE_BUFFER_BYTES = 4 * 1_048_576;
 
-/** Hands each packet to the intake. @throws {Error} a sentence, when the port cannot be had */
+/**
+ * Passes each packet to the intake.
+ * @throws {Error} with a readable message if the port cannot be opened
+ */
 export async function openUdpPort(wanted: ListenAddress, intake: Intake): Promise<OpenPort> {
   const socket = createSocket({ type: isIP(wanted.address) === 6 ? 'udp6' : 'udp4' });
   try {
@@ -26,7 +29,7 @@ export async function openUdpPort(wanted: ListenAddress, intake: Intake): Promis
     throw portError(`UDP ${listenText(wanted)}`, error);
   }
   socket.removeAllListeners('error');
-  // Such as an answer that a packet of ours never asked for; the socket lives on.
+  // For example, an unsolicited error response. The socket remains usable.
   socket.on('error', () => undefined);
   socket.on('message', (bytes, { address }) => intake.packet(bytes, address));
   enlarge(() => socket.setRecvBufferSize(RECEIVE_BUFFER_BYTES));
@@ -35,7 +38,7 @@ export async function openUdpPort(wanted: ListenAddress, intake: Intake): Promis
   return { at: { address, port }, close: () => socket.close() };
 }
 
-/** Where the system allows less, it says so or gives less; both will do. */
+/** The system may reject or cap the size. Both are acceptable. */
 function enlarge(set: () => void): void {
   try {
     set();

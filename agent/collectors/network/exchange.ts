@@ -4,11 +4,11 @@ import { ServiceError, serviceError } from './service-error';
 
 export interface Exchange {
   readonly to: ServiceAddress;
-  /** Sent at once; empty for a service that speaks first. */
+  /** Sent immediately; empty if the server sends first. */
   readonly request: string;
-  /** Whether the answer is whole; without it the service has to close the connection. */
+  /** Whether the response is complete. If absent, the service must close the connection. */
   readonly isWhole?: (answer: Buffer) => boolean;
-  /** A longer answer is a fault. */
+  /** A longer response is an error. */
   readonly bytesMax?: number;
   readonly signal: AbortSignal;
 }
@@ -16,7 +16,7 @@ export interface Exchange {
 const BYTES_MAX = 1_048_576;
 
 /**
- * Asks a service one thing over TCP, TLS or a socket of this machine, on a connection of its own.
+ * Sends one request on a new TCP, TLS or Unix socket connection.
  * @throws {ServiceError}
  */
 export async function exchange(wanted: Exchange): Promise<Buffer> {

@@ -3,16 +3,16 @@ import type { TlsTrust } from './service-address';
 import { ServiceError, serviceError } from './service-error';
 
 export interface TextRequest {
-  /** `http:` or `https:`, without a name or a password in it. */
+  /** `http:` or `https:`, without credentials. */
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** GET unless given. */
+  /** Default: GET. */
   readonly method?: 'GET' | 'POST' | 'PUT';
   readonly body?: string;
-  /** Ask the service behind this socket of the machine; the URL's host is only a word then. */
+  /** Connect to this Unix socket. The URL's host is then not resolved. */
   readonly socketPath?: string;
   readonly tls?: TlsTrust;
-  /** A longer body is a fault. */
+  /** A longer body is an error. */
   readonly bytesMax?: number;
   readonly signal: AbortSignal;
 }
@@ -26,9 +26,8 @@ export interface TextResponse {
 const BYTES_MAX = 1_048_576;
 
 /**
- * Asks for a text, on a connection of its own. A redirection is an answer like any other and is not
- * followed: what is sent along is for this place only. Node's `fetch` would cost the agent some
- * megabytes, and knows no sockets.
+ * Fetches text on a new connection. Redirects are returned, not followed, because the request data
+ * is meant only for this URL. Node's `fetch` would cost several megabytes and lacks Unix sockets.
  * @throws {ServiceError}
  */
 export async function fetchText(wanted: TextRequest): Promise<TextResponse> {

@@ -1,6 +1,6 @@
 /**
- * Does something with each item, with no more than `limit` of them under way at a time.
- * @returns what came of each, in the order of the items
+ * Maps items with at most `limit` calls in progress.
+ * @returns the results in input order
  */
 export async function mapConcurrently<Item, Result>(
   limit: number,
@@ -10,7 +10,7 @@ export async function mapConcurrently<Item, Result>(
   const results: Result[] = [];
   const queue = items.entries();
   const worker = async () => {
-    // All workers draw from the one iterator.
+    // All workers share one iterator.
     for (const [index, item] of queue) results[index] = await work(item);
   };
   await Promise.all(Array.from({ length: Math.min(limit, items.length) }, worker));

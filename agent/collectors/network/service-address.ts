@@ -4,7 +4,7 @@ export type ServiceAddress = TcpAddress | { readonly path: string };
 interface TcpAddress {
   readonly host: string;
   readonly port: number;
-  /** Speak TLS there. */
+  /** Enables TLS. */
   readonly tls?: TlsTrust;
 }
 
@@ -20,7 +20,9 @@ export function addressText(address: ServiceAddress): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-/** Whether it is this machine that a host names: there a look at the processes can spare the knock. */
+/**
+ * Whether a host name refers to this host, where the process list can save a connection attempt.
+ */
 export function isThisMachine(host: string): boolean {
   return /^(?:localhost|ip6-localhost|127(?:\.\d{1,3}){3}|::1|0\.0\.0\.0|::)$/.test(host);
 }

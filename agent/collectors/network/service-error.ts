@@ -1,7 +1,7 @@
 /**
- * Why a service did not answer. `absent`: nobody listens there. `denied`: the agent may not use the
- * socket. `untrusted`: over TLS it does not prove who it is. `unreachable`: no way there, or no such name. `silent`: no answer in time. `broken`: an
- * answer that is cut off, too long, or no answer at all to what was asked.
+ * Why a service did not respond. `absent`: nothing is listening. `denied`: no permission for the
+ * socket. `untrusted`: TLS verification failed. `unreachable`: no route or unknown name. `silent`:
+ * timeout. `broken`: a truncated, oversized or invalid response.
  */
 export type ServiceErrorKind =
   | 'absent'
@@ -11,7 +11,7 @@ export type ServiceErrorKind =
   | 'silent'
   | 'broken';
 
-/** What went wrong between the agent and a service; the message is a sentence without its full stop. */
+/** A failed service request. The message is a sentence without a full stop. */
 export class ServiceError extends Error {
   readonly kind: ServiceErrorKind;
 
@@ -38,8 +38,8 @@ const KINDS: Readonly<Record<string, readonly [ServiceErrorKind, string]>> = {
 };
 
 /**
- * @param where what was asked, such as `127.0.0.1:6379`; without any secret
- * @param signal of the run: once it has ended, whatever went wrong is that time was up
+ * @param where the target without secrets, such as `127.0.0.1:6379`
+ * @param signal the run's signal; once it has aborted, any error counts as a timeout
  */
 export function serviceError(where: string, cause: unknown, signal: AbortSignal): ServiceError {
   if (cause instanceof ServiceError) return cause;
@@ -49,7 +49,7 @@ export function serviceError(where: string, cause: unknown, signal: AbortSignal)
   return new ServiceError(kind, `cannot connect to ${where}: ${reason}`, { cause });
 }
 
-/** What OpenSSL and Node say of certificates; libraries put codes of their own on these errors. */
+/** Certificate error messages of OpenSSL and Node. Libraries replace the codes of these errors. */
 const CERTIFICATE_FAULTS: readonly (readonly [RegExp, ServiceErrorKind, string])[] = [
   [
     /self.signed certificate|unable to (?:verify the first|get (?:local )?issuer) certificate/i,
@@ -80,7 +80,7 @@ function codeOf(cause: unknown): string {
 
 function wordsOf(cause: unknown, code: string): string {
   const { library, reason } = Object(cause) as { library?: unknown; reason?: unknown };
-  // Its message is a line for the authors of OpenSSL.
+  // OpenSSL's own message is meant for its developers.
   if (library === 'SSL routines') return `TLS handshake failed (${reason})`;
   return (cause instanceof Error ? cause.message : String(cause)) || code;
 }

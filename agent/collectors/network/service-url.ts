@@ -1,16 +1,16 @@
 import { redactCredentials } from '@/common/base/redact';
 import type { ServiceAddress } from './service-address';
 
-/** Where a service answers over HTTP. */
+/** A service's HTTP endpoint. */
 export interface ServiceUrl {
   readonly url: string;
   readonly address: Extract<ServiceAddress, { readonly port: number }>;
 }
 
 /**
- * @param text as an operator wrote it, such as `http://127.0.0.1/nginx_status`
- * @param parameter what it is the value of, for the message: `nginx.url`
- * @throws {Error} when it is no address of HTTP, or has a name or a password in it
+ * @param text the configured URL, such as `http://127.0.0.1/nginx_status`
+ * @param parameter its name in errors, such as `nginx.url`
+ * @throws {Error} if it is not an HTTP URL or contains credentials
  */
 export function readServiceUrl(text: string, parameter: string): ServiceUrl {
   const url = URL.canParse(text) ? new URL(text) : undefined;

@@ -7,7 +7,7 @@ import { setMaxListeners } from 'node:events';
  */
 export function timeLimit(signal: AbortSignal, limitMs: number): AbortSignal {
   const controller = new AbortController();
-  // As many as there are questions under way, which who asks them bounds.
+  // There is one listener per request in flight, and callers limit those.
   setMaxListeners(0, signal, controller.signal);
   const giveUp = () => controller.abort();
   AbortSignal.timeout(limitMs).addEventListener('abort', giveUp, { once: true });

@@ -1,6 +1,6 @@
 /**
- * What a promise gives, unless the signal ends first: for libraries that know no signal, and leave
- * those who wait alone with a connection that was closed.
+ * Awaits a promise unless the signal aborts first. For libraries that lack abort support and leave
+ * promises pending after a connection closes.
  */
 export async function untilAborted<Value>(
   work: Promise<Value>,

@@ -10,7 +10,7 @@ export type RecordType = (typeof RECORD_TYPES)[number];
 export interface DnsProbe {
   readonly name: string;
   readonly type: RecordType;
-  /** Such as `127.0.0.1:53`; those of the machine when it is undefined. */
+  /** Such as `127.0.0.1:53`. Default: the system's name servers. */
   readonly server?: string | undefined;
   /** All of these have to be among the answers. */
   readonly expected: readonly string[];
@@ -28,8 +28,8 @@ const REPORTED_ANSWERS_MAX = 6;
 const ANSWER_LENGTH_MAX = 80;
 
 /**
- * Asks a server of names, past the caches and files of this machine.
- * @throws {ServiceError} when there is no answer
+ * Queries a name server, bypassing local caches and files.
+ * @throws {ServiceError} if there is no answer
  */
 export async function probeDns(probe: DnsProbe, { nowMs, signal }: ProbeRun): Promise<DnsFinding> {
   const resolver = new Resolver({ timeout: probe.timeoutMs, tries: 1 });

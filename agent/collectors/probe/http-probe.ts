@@ -6,9 +6,9 @@ import type { SocketTimes } from './socket-times';
 
 export interface HttpProbe extends HttpRequest {
   readonly isExpected: (status: number) => boolean;
-  /** Text that the body has to have in its first megabyte. */
+  /** Text required in the first megabyte of the body. */
   readonly contains?: string | undefined;
-  /** How many redirections may be followed, to wherever they lead. */
+  /** Maximum redirects to follow, to any destination. */
   readonly follow: number;
   readonly json: readonly JsonAssertion[];
 }

@@ -5,14 +5,14 @@ import type { Host } from '../host';
 
 /** One line of a list of targets, such as `https://shop/health expect=200 contains="all is well"`. */
 export interface ProbeTarget {
-  /** What the series and the checks call it. */
+  /** Its name in series and checks. */
   readonly name: string;
   /** The first word. */
   readonly target: string;
   option(name: string): string | undefined;
   /** All values of a repeatable option. */
   values(name: string): readonly string[];
-  /** @throws {Error} when it is no duration from `min` to `max` */
+  /** @throws {Error} unless it is a duration between `min` and `max` */
   durationMs(name: string, bounds: DurationBounds): number;
   /** An error that includes the target's location. */
   fault(sentence: string): Error;
@@ -24,16 +24,16 @@ export interface DurationBounds {
 }
 
 export interface TargetForm {
-  /** Whose value it is, such as `http.targets`. */
+  /** The parameter name, such as `http.targets`. */
   readonly parameter: string;
-  /** Beside `name`, which each target may have. */
+  /** Allowed options besides `name`. */
   readonly options: readonly string[];
   readonly repeatable?: readonly string[];
-  /** What a target is called that has no name of its own. */
+  /** A target's default name. */
   readonly nameOf: (target: string) => string;
 }
 
-/** More than this is work for several machines. */
+/** More targets should be spread over several hosts. */
 export const TARGETS_MAX = 60;
 const NAME_LENGTH_MAX = 120;
 

@@ -9,7 +9,7 @@ export interface ProbeFinding {
   readonly problem?: string | undefined;
 }
 
-/** What a probe goes by: the machine's clock, and until when. */
+/** A probe's clock and deadline. */
 export interface ProbeRun {
   readonly nowMs: () => number;
   readonly signal: AbortSignal;
@@ -19,10 +19,7 @@ export interface ProbeRun {
 export const PROBE_TIMEOUT_MS_MAX = 8_000;
 export const PROBE_TIMEOUT_MS = 5_000;
 
-/**
- * With `TARGETS_MAX` targets of the longest time-out all have had their turn by then.
- * For the header of the collector.
- */
+/** The collector timeout: enough for `TARGETS_MAX` targets with the maximum probe timeout. */
 export const PROBES_TIMEOUT_MS = 28_000;
 
 const AT_ONCE = 20;
@@ -32,7 +29,7 @@ interface Probed {
   readonly timeoutMs: number;
 }
 
-/** Sends a probe to each target; that one fails is a finding, and no matter of the others. */
+/** Probes each target. A failure is a result and does not affect other targets. */
 export async function runProbes<Target extends Probed, Finding extends ProbeFinding>(
   targets: readonly Target[],
   { host, signal }: Pick<CollectContext, 'host' | 'signal'>,
@@ -52,7 +49,7 @@ export async function runProbes<Target extends Probed, Finding extends ProbeFind
 /** Problem texts can include unbounded remote output. */
 const PROBLEM_LENGTH_MAX = 200;
 
-/** What a probe finds that is not up. */
+/** The result for a target that is down. */
 export function downFor(problem: string): { readonly up: number; readonly problem: string } {
   return { up: 0, problem: problem.slice(0, PROBLEM_LENGTH_MAX) };
 }

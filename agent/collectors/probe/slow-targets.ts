@@ -3,11 +3,11 @@ import type { ProbeFinding } from './run-probes';
 
 interface Timed {
   readonly name: string;
-  /** Longer than this is slow; 0 for never. */
+  /** The slow threshold; 0 disables it. */
   readonly slowMs: number;
 }
 
-/** Those that are up and took too long: `shop (2 s, 1 s or more)`. */
+/** Targets that are up but slow: `shop (2 s, 1 s or more)`. */
 export function slowTargets<Finding extends ProbeFinding>(
   findings: ReadonlyMap<Timed, Finding | ProbeFinding>,
   timeMsOf: (finding: Partial<Finding> & ProbeFinding) => number | undefined,

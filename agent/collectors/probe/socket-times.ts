@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-/** When a connection came how far, in milliseconds since it was begun. */
+/** Connection phase timings in milliseconds. */
 export interface SocketTimes {
   dnsMs?: number;
   connectMs?: number;
@@ -18,7 +18,7 @@ export function watchSocket(socket: Socket, nowMs: () => number): SocketTimes {
     lastMs = nowMs();
     return lastMs - before;
   };
-  // Of a name with several addresses the first one counts.
+  // For a name with several addresses, only the first lookup event counts.
   socket.once('lookup', () => {
     times.dnsMs = elapsedMs();
   });

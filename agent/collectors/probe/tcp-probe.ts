@@ -18,7 +18,7 @@ export interface TcpFinding extends ProbeFinding {
 const GREETING_BYTES_MAX = 65_536;
 
 /**
- * Connects, waits for the greeting where one is expected, and hangs up.
+ * Connects, waits for the banner if one is expected, and disconnects.
  * @throws {ServiceError}
  */
 export async function probeTcp(probe: TcpProbe, run: ProbeRun): Promise<TcpFinding> {

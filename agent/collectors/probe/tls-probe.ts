@@ -7,7 +7,7 @@ import type { ProbeFinding, ProbeRun } from './run-probes';
 export interface TlsProbe {
   readonly host: string;
   readonly port: number;
-  /** The name that the certificate has to be for, and that is asked for (SNI). */
+  /** The name sent in SNI, which the certificate must match. */
   readonly servername: string;
   /** Certificates in PEM that are trusted in place of those of the system. */
   readonly ca?: string | undefined;
@@ -17,7 +17,7 @@ export interface TlsFinding extends ProbeFinding {
   readonly handshakeMs: number;
   /** Why the chain is untrusted, if it is. */
   readonly distrust: string | undefined;
-  /** Why the certificate is not for this name. */
+  /** Why the certificate does not match the name. */
   readonly misnamed: string | undefined;
   /** Milliseconds since the epoch. */
   readonly validToMs: number;
@@ -28,8 +28,8 @@ export interface TlsFinding extends ProbeFinding {
 }
 
 /**
- * Shakes hands and reads the certificate, whatever is wrong with it; nothing else is sent.
- * @throws {ServiceFault} when there is no handshake
+ * Performs a handshake and reads the certificate, even an invalid one. Sends nothing else.
+ * @throws {ServiceError} if the handshake fails
  */
 export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFinding> {
   const { host, port, servername, ca } = probe;

@@ -15,18 +15,21 @@ export interface ServiceQuery<Data> {
   readonly address: ServiceAddress;
   /** The operator set this address, so it is expected to respond even without a known process. */
   readonly isConfigured?: boolean;
-  /** What to write where when the socket may not be used. */
+  /** The suggested fix if access to the socket is denied. */
   readonly permissionFix: string;
-  /** What to switch on when its process runs and nothing listens; for what is off at first. */
+  /**
+   * The suggested fix if the process runs but nothing listens, for endpoints that are off by
+   * default.
+   */
   readonly listenFix?: string;
   /**
-   * @param signal ends before the run does
-   * @throws {ServiceError} when it does not answer
+   * @param signal aborts before the run times out
+   * @throws {ServiceError} if the service does not respond
    */
   ask(signal: AbortSignal): Promise<Outcome<Data>>;
 }
 
-/** A service that should answer and does not. */
+/** An expected service that does not respond. */
 export interface Unavailable {
   readonly available: number;
   readonly problem: string;
@@ -37,8 +40,8 @@ const TRUST_FIX =
   'Set the tls_ca parameter to the CA certificate file, and host to a name in the server certificate.';
 
 /**
- * Asks a service that may not be there. Where nothing speaks for it this machine is not eligible,
- * without a knock; where it should be and is silent, that is data: checks are made on it.
+ * Queries a service that may be absent. Without any sign of it, the host is not eligible and no
+ * connection is attempted. An expected service that does not respond yields data for checks.
  */
 export async function queryService<Data>(
   { host, parameters, signal }: Pick<CollectContext, 'host' | 'parameters' | 'signal'>,
@@ -59,7 +62,7 @@ export async function queryService<Data>(
   }
 }
 
-/** What it means that a service does not answer. */
+/** Maps a failed request to a collector outcome. */
 function silenceOf<Data>(
   { kind, message }: ServiceError,
   host: Host,

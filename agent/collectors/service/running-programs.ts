@@ -1,13 +1,15 @@
 import type { Host } from '../host';
 
-/** Collectors that ask within so long share one look at `/proc`. */
+/** Collectors share one scan of `/proc` within this window. */
 const LOOK_MS = 5_000;
-/** A reading costs some ten microseconds: this bounds what a look costs on a crowded machine. */
+/**
+ * A read takes tens of microseconds. This bounds the cost of a scan on a host with many processes.
+ */
 const READINGS_MAX = 2_000;
-/** How often the name of a process that is known is read again: a program may start another in place. */
+/** Scans between rereads of a known process's name, which exec may change. */
 const READ_AGAIN_LOOKS = 12;
 
-/** The names of the programs that run, for whoever wants to know whether there is any point in asking. */
+/** The names of running programs, used to skip queries to absent services. */
 class RunningPrograms {
   #names = new Map<string, { readonly name: string; readonly isNew: boolean }>();
   #pidsByName = new Map<string, string[]>();
@@ -44,7 +46,7 @@ class RunningPrograms {
     }
   }
 
-  /** A process that has just begun still bears the name of the one that started it. */
+  /** A newly forked process still has its parent's name. */
   #isDue(pid: string, { isNew }: { readonly isNew: boolean }): boolean {
     return isNew || (Number(pid) + this.#looks) % READ_AGAIN_LOOKS === 0;
   }
@@ -53,8 +55,8 @@ class RunningPrograms {
 const tables = new WeakMap<Host, RunningPrograms>();
 
 /**
- * The numbers of the processes of these names; at most five seconds old.
- * @param names as the kernel keeps them: the first fifteen characters
+ * The PIDs of processes with these names, cached for up to five seconds.
+ * @param names truncated to fifteen characters, as by the kernel
  */
 export function processesOf(host: Host, names: readonly string[]): string[] {
   let table = tables.get(host);

@@ -9,19 +9,21 @@ import { isThisMachine, type ServiceAddress } from '../network/service-address';
 import { processesOf } from './running-programs';
 
 export interface ServicePresence {
-  /** What people call it. */
+  /** The display name. */
   readonly name: string;
-  /** Its processes, as the kernel names them: the first fifteen characters. */
+  /** Process names, truncated to fifteen characters as by the kernel. */
   readonly programs: readonly string[];
   /** A command-line word that identifies the process if its program name does not. */
   readonly commandWord?: string;
-  /** Under what names it is started with the machine: units of systemd, scripts of other inits. */
+  /** The names of its systemd units or init scripts. */
   readonly services: readonly string[];
 }
 
-/** A service that has answered is missed for so long, and then it is taken for gone on purpose. */
+/**
+ * A service that has responded stays expected for this long, then counts as intentionally removed.
+ */
 const MISSED_MS = 3_600_000;
-/** Who was refused asks again after so long: each try is a line in the service's log. */
+/** The retry delay after a rejection, because each attempt adds a line to the service's log. */
 const REFUSED_MS = 60_000;
 
 interface Refused {
@@ -40,7 +42,7 @@ export class ServiceWatch {
     this.#signs = signs;
   }
 
-  /** @returns why there is no point in asking; `undefined` when there is one */
+  /** @returns the reason to skip the query; otherwise `undefined` */
   absence(host: Host, address: ServiceAddress): NotEligible | undefined {
     const { name, programs, services } = this.#signs;
     const isHere = 'path' in address || isThisMachine(address.host);
@@ -52,7 +54,9 @@ export class ServiceWatch {
     );
   }
 
-  /** Whether silence is a fault: it is elsewhere by configuration, enabled, or was there just now. */
+  /**
+   * Whether no response is an error: the service is configured as remote, enabled or recently seen.
+   */
   isExpected(host: Host, address: ServiceAddress): boolean {
     if (!('path' in address) && !isThisMachine(address.host)) return true;
     const answeredMs = this.#answeredMs.get(host);
@@ -68,7 +72,7 @@ export class ServiceWatch {
     this.#refused.set(host, { atMs: host.nowMs(), parameters, outcome });
   }
 
-  /** What it said the last time, while there is no point in asking again with the same parameters. */
+  /** The cached rejection, until a retry with the same parameters is due. */
   refusal(host: Host, parameters: CollectorParameters): MissingConfiguration | undefined {
     const last = this.#refused.get(host);
     const isFresh = last !== undefined && host.nowMs() - last.atMs < REFUSED_MS;
@@ -83,7 +87,7 @@ export class ServiceWatch {
   }
 }
 
-/** A file says what is meant only to the init that is there: in a container there is none. */
+/** A service file counts only if its init system is running. Containers have none. */
 function isEnabled(host: Host, service: string): boolean {
   if (host.exists('/run/systemd/system')) {
     return host.exists(`/etc/systemd/system/multi-user.target.wants/${service}.service`);

@@ -3,9 +3,9 @@ import type { Host } from '../host';
 import type { TlsTrust } from '../network/service-address';
 
 /**
- * Whom to believe over TLS, by the parameters `tls` and `tls_ca` that packs for services have.
- * @returns `undefined` where TLS is not wanted
- * @throws {HostFileError} when the file of certificates cannot be read
+ * TLS trust from the `tls` and `tls_ca` parameters of service packs.
+ * @returns `undefined` if TLS is off
+ * @throws {HostFileError} if the certificate file is unreadable
  */
 export function tlsTrustOf(host: Host, parameters: CollectorParameters): TlsTrust | undefined {
   if (!parameters.flag('tls')) return undefined;
