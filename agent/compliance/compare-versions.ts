@@ -1,4 +1,4 @@
-/** What dpkg puts before the end of a text (`~`), then the end itself, letters, and all else. */
+/** dpkg's sort order: `~`, the end of the string, letters, then all other characters. */
 function weightOf(character: string | undefined): number {
   if (character === '~') return -1;
   if (character === undefined || /\d/.test(character)) return 0;
@@ -14,12 +14,12 @@ function compareWords(a: string, b: string): number {
   return 0;
 }
 
-/** `1.10a` is nothing and 1, `.` and 10, `a` and nothing. */
+/** Splits into text and number pairs: `1.10a` gives (empty, 1), (`.`, 10) and (`a`, empty). */
 function stretchesOf(text: string): readonly RegExpExecArray[] {
   return [...text.matchAll(/(\D*)(\d*)/g)];
 }
 
-/** Letters by their weight, then numbers as such, in turn; see deb-version(7). */
+/** Alternately compares text by weight and digits numerically; see deb-version(7). */
 function compareParts(a: string, b: string): number {
   const [left, right] = [stretchesOf(a), stretchesOf(b)];
   for (let at = 0; at < Math.max(left.length, right.length); at++) {
@@ -38,9 +38,9 @@ function partsOf(version: string): readonly [epoch: string, upstream: string, re
 }
 
 /**
- * Versions of packages in Debian's order, which that of rpm and pacman is too but for rarities.
- * @param wanted a revision or an epoch that it leaves out counts for nothing
- * @returns less than 0 where the first is older
+ * Compares package versions in Debian's order, which rpm and pacman share except in rare cases.
+ * @param wanted the revision or epoch is ignored if this omits it
+ * @returns a negative number if `found` is older
  */
 export function compareVersions(found: string, wanted: string): number {
   const [epoch, upstream, revision] = partsOf(found);

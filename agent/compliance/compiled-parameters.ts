@@ -4,16 +4,16 @@ import type { Program } from '@/common/expression/program';
 import { createTemplate } from '@/common/expression/template';
 import { Missing } from '@/common/expression/values';
 
-/** Parameters of a rule, with `{{…}}` in any of their texts. */
+/** A rule's parameters. Any string may contain `{{…}}`. */
 export interface CompiledParameters {
   readonly programs: readonly Program[];
-  /** There is nothing to fill in: they are the same at every run. */
+  /** There are no templates, so the values are the same on every run. */
   readonly isFixed?: boolean;
-  /** @returns a missing value when one of the references is; a promise where the machine is asked */
+  /** @returns a missing value if any reference is missing; a promise if the host is queried */
   fill(around: EvaluationContext): unknown;
 }
 
-/** @throws {ExpressionError} for a reference that is wrong */
+/** @throws {ExpressionError} for an invalid reference */
 export function compileParameters(value: unknown, language: Language): CompiledParameters {
   if (typeof value === 'string' && value.includes('{{')) {
     const template = createTemplate(value, language);

@@ -16,7 +16,7 @@ import { type CompiledParameters, compileParameters } from './compiled-parameter
 import type { RuleType } from './define-rule-type';
 import { findRuleType, RULE_TYPE_NAMES } from './rule-types';
 
-/** A file of rules whose expressions are compiled. */
+/** A rule file with compiled expressions. */
 export interface CompiledRules {
   /** `linux.passwd`: the pack and the file. */
   readonly id: string;
@@ -41,13 +41,13 @@ export interface CompiledRule {
 export interface CompiledEnvironment extends Pick<RuleEnvironment, 'name' | 'postCommands'> {
   readonly condition: Program | null;
   readonly parameters: CompiledParameters;
-  /** Parameters that are fixed, as their type reads them. */
+  /** Constant parameters, parsed by the rule type. */
   readonly wanted?: unknown;
 }
 
 const VERSION_LENGTH = 12;
 
-/** @throws {AppError} INVALID with the file, the line and what is wrong there */
+/** @throws {AppError} INVALID with the file, line and cause */
 export function compileRules(file: DefinitionFile, language: Language): CompiledRules {
   const definition = readCompliance(file);
   if ('problem' in definition) {
@@ -68,7 +68,7 @@ export function compileRules(file: DefinitionFile, language: Language): Compiled
   };
 }
 
-/** What is wrong with a file of rules, for the loader of packs. */
+/** The pack loader's validator for rule files. */
 export function validateRules(language: Language): PackFileValidator {
   return (file) => errorOf(() => compileRules(file, language));
 }

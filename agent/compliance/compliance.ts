@@ -31,11 +31,12 @@ export interface ComplianceDeps extends Omit<RunRulesDeps, 'evaluator'> {
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
   readonly source: RuleSource;
   readonly memory: RuleStateStore;
-  /** Files that may change the machine wait for it. */
+  /** Enforcing rule files wait for this promise. */
   readonly ready?: Promise<void> | undefined;
   /**
-   * A file of rules has run.
-   * @param events which of them stand otherwise than before @param before the state of the file
+   * Called after a rule file has run.
+   * @param events the rules whose status changed
+   * @param before the file's previous state
    */
   readonly onRun: (
     report: ComplianceReport,
@@ -44,15 +45,15 @@ export interface ComplianceDeps extends Omit<RunRulesDeps, 'evaluator'> {
   ) => void;
 }
 
-/** What a pack gives to compliance. */
+/** The parts of a pack that compliance uses. */
 export type CompliancePack = Pick<Pack, 'name' | 'parameters' | 'templates'> & {
   readonly files: Pick<Pack['files'], 'compliance' | 'generators'>;
 };
 
-/** Which files of packs have rules, and what they mean. */
+/** Selects and compiles the pack files that contain rules. */
 export interface RuleSource {
   readonly kind: keyof CompliancePack['files'];
-  /** @throws {AppError} INVALID with the file, the line and what is wrong there */
+  /** @throws {AppError} INVALID with the file, line and cause */
   compile(file: PackFile, pack: CompliancePack): CompiledRules;
 }
 
@@ -64,7 +65,7 @@ interface Entry extends LoadedRules {
 /** Rules that wait for collector data keep their previous state for this long. */
 const WARM_UP_MS = 60_000;
 
-/** Keeps the rules of this machine, each file at its interval. */
+/** Runs this host's rule files, each at its interval. */
 export class Compliance {
   readonly #deps: ComplianceDeps;
   readonly #entries = new Map<string, Entry>();
@@ -73,7 +74,7 @@ export class Compliance {
   readonly #schedule: RunSchedule;
   readonly #watch: FileWatch;
   readonly #startedMs: number;
-  /** Files that may change the machine run one after another, so that none looks at half a change. */
+  /** Enforcing files run sequentially, so that none inspects a partial change. */
   #enforcing: Promise<void>;
   #stopped = false;
 
@@ -87,7 +88,7 @@ export class Compliance {
     this.#watch = new FileWatch({ ...deps, onChange: (id) => this.#schedule.runWithin(id, 0) });
   }
 
-  /** The rules of these packs and no others; a file that is wrong is logged and left out. */
+  /** Replaces all rules with those of these packs. Invalid files are logged and skipped. */
   load(packs: readonly CompliancePack[]): void {
     const before = new Map(this.#entries);
     this.#entries.clear();
@@ -105,7 +106,7 @@ export class Compliance {
     );
   }
 
-  /** What is under way comes to its end; nothing else begins. */
+  /** Lets runs in progress finish and starts no others. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#schedule.stop();
@@ -114,12 +115,12 @@ export class Compliance {
     this.#deps.memory.stop();
   }
 
-  /** What is under way now is over. */
+  /** Resolves when the runs currently in progress have finished. */
   async settled(): Promise<void> {
     await Promise.all(this.#running.values());
   }
 
-  /** A collector has fresh data, or none any more. */
+  /** Call when a collector's data is updated or removed. */
   collectorRan(name: string): void {
     this.#schedule.collectorRan(name);
   }
@@ -138,9 +139,9 @@ export class Compliance {
   }
 
   /**
-   * In capitals, as expressions of the original compare it: `COMPLIANT`.
-   * @param name of a file of rules or of one rule
-   * @returns `undefined` when nothing is called so
+   * The state in upper case, as the original's expressions expect: `COMPLIANT`.
+   * @param name a rule file or a single rule
+   * @returns `undefined` for an unknown name
    */
   stateOf(name: string): string | undefined {
     const reports = this.reports();
@@ -150,7 +151,6 @@ export class Compliance {
     return found?.state.toUpperCase();
   }
 
-  /** As their files define them. */
   definitions(): readonly CompiledRules[] {
     return [...this.#entries.values()].map(({ compiled }) => compiled);
   }
@@ -175,8 +175,8 @@ export class Compliance {
   }
 
   /**
-   * Runs a file of rules now, as it would at its next interval, and with no more rights than then.
-   * @throws {AppError} NOT_FOUND; CONFLICT for one that only looks
+   * Runs a rule file now, with the same permissions as a scheduled run.
+   * @throws {AppError} NOT_FOUND; CONFLICT for an audit-only file
    */
   async enforce(name: string): Promise<ComplianceReport> {
     const { id, definition } = this.#find(name).compiled;
@@ -188,7 +188,10 @@ export class Compliance {
     return this.#find(id).report;
   }
 
-  /** What rules would change, of one file or of all. @throws {AppError} NOT_FOUND */
+  /**
+   * The planned changes of one rule file, or of all.
+   * @throws {AppError} NOT_FOUND
+   */
   async plan(name?: string): Promise<readonly PlannedRule[]> {
     const entries = name === undefined ? [...this.#entries.values()] : [this.#find(name)];
     const plans: (readonly PlannedRule[])[] = [];
@@ -218,7 +221,7 @@ export class Compliance {
     }
   }
 
-  /** One run of a file at a time; who asks meanwhile gets the one under way. */
+  /** Concurrent calls for a file share the run in progress. */
   #run(id: string): Promise<void> {
     const underWay = this.#running.get(id);
     if (underWay !== undefined) return underWay;
@@ -285,7 +288,7 @@ export class Compliance {
     };
   }
 
-  /** @param sinceMs since when it has been in the state that it is in; now by default */
+  /** @param sinceMs when it entered its current state; now by default */
   #report(
     { id, file, definition }: CompiledRules,
     rules: readonly RuleResult[],

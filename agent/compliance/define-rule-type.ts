@@ -15,15 +15,15 @@ export interface Finding {
 }
 
 export interface RuleType<Parameters = unknown> {
-  /** The word in a pack's file, and the name of its own: `file-rights`. */
+  /** The type's name in pack files and of its source file, such as `file-rights`. */
   readonly name: string;
-  /** How the original calls it, where it does otherwise. */
+  /** Its name in the original OpsBro, if different. */
   readonly originalName?: string;
   /** The desired state, in one sentence. */
   readonly summary: string;
   /** Other types report an error on Windows. */
   readonly supportsWindows?: true;
-  /** Each with its description, of which the documentation is made. */
+  /** The documentation is generated from each parameter's description. */
   readonly parameters: z.ZodType<Parameters>;
   /**
    * Inspects the host read-only and proposes changes.
@@ -32,7 +32,7 @@ export interface RuleType<Parameters = unknown> {
   inspect(wanted: Parameters, machine: MachineView): Promise<Finding>;
 }
 
-/** A kind of rule is one file: its parameters, and a look at the machine. */
+/** Defines a rule type in one file: its parameters and its inspection. */
 export function defineRuleType<Parameters>(type: RuleType<Parameters>): RuleType {
   // Callers of `inspect` have parsed the parameters with this schema.
   return {

@@ -8,17 +8,17 @@ type RunProgram = (words: readonly string[], timeoutMs: number) => Promise<Plugi
 
 export interface DetachedProgramDeps {
   readonly run: RunProgram;
-  /** Where their locks and pipes are while they run. */
+  /** Holds the locks and pipes of running programs. */
   readonly directory: string;
-  /** The agent is a service of systemd, which ends all that is in it with the agent. */
+  /** The agent is a systemd service, so systemd kills its child processes when it stops. */
   readonly isService: boolean;
 }
 
 /**
- * What has to hold without an agent, too. The lock keeps the next agent from starting the same program
- * beside this one. What it says is handed on, and thrown away once nobody listens: the agent's own pipe
- * would end it then, and a file could fill the disk. What it makes is for others to read, unlike the
- * agent's own files. The shell reads none of its words.
+ * A wrapper that also works after the agent exits. The lock stops the next agent from running the
+ * same program concurrently. Output is forwarded, then discarded once there is no reader: the
+ * agent's pipe would kill the program, and a file could fill the disk. Created files are
+ * world-readable, unlike the agent's own. The shell does not interpret the arguments.
  */
 const SCRIPT = `own=$1; shift
 exec 9>"$own.lock"
@@ -45,7 +45,7 @@ export function detachedPrograms({ run, directory, isService }: DetachedProgramD
     const name = createHash('sha256').update(JSON.stringify(words)).digest('hex');
     // A rule and a generator may want the same reload at once.
     while (running.has(name)) await running.get(name);
-    // An agent that is still there has ended it by then.
+    // A running agent kills the program before this timeout.
     const limit = ['timeout', '-s', 'KILL', String(Math.ceil(timeoutMs / 1_000) + 1)];
     const shell = ['sh', '-c', SCRIPT, 'sh', join(directory, name)];
     const started = [...(isService ? SCOPE : []), ...limit, ...shell, ...words];

@@ -23,9 +23,12 @@ export interface EnforcerDeps {
   readonly writer: FileWriter;
   readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
   readonly pause: Pick<PauseSwitch, 'reason'>;
-  /** Read before each change. @throws {AppError} when it does not count */
+  /**
+   * Read before each change.
+   * @throws {AppError} if the allowlist is invalid
+   */
   readonly ceiling: () => Allowlist;
-  /** Why this very process cannot make a change that is allowed. */
+  /** Why this process's sandbox prevents an allowlisted change. */
   readonly confinement: (change: Change) => string | undefined;
   readonly budget: ChangeBudget;
   readonly fights: RemediationLoops;
@@ -49,8 +52,8 @@ export class Enforcer {
   }
 
   /**
-   * @param ruleType `undefined` for a command that a rule wants to run after its changes
-   * @throws {AppError} when it was allowed and failed
+   * @param ruleType `undefined` for a rule's post-command
+   * @throws {AppError} if an allowed change fails
    */
   async make(
     change: Change,
@@ -60,7 +63,7 @@ export class Enforcer {
     const { clock, budget } = this.#deps;
     const reason = this.refusal(change, author, ruleType);
     if (reason !== undefined) return { is: 'refused', reason };
-    // One that fails counts too: it may have done half of its work.
+    // A failed change also counts, because it may be partly applied.
     if (ruleType !== undefined || interruptedBy(change).length > 0)
       budget.record(change, clock.wallMs());
     const [version = ''] = author.version.split(' ');
@@ -91,7 +94,7 @@ export class Enforcer {
     fights.ran(author, remediated.map(objectOf), clock.wallMs());
   }
 
-  /** Rules may change again what they were fighting over. */
+  /** Clears detected remediation loops, so that their rules may make changes again. */
   resetLoops(): void {
     this.#deps.fights.forget();
   }
@@ -137,7 +140,7 @@ export class Enforcer {
     return { is: 'made', id: await this.#carryOut(change, { rule, version }) };
   }
 
-  /** After a start: clears up behind changes that the end of the agent cut off. */
+  /** Call at startup to clean up changes interrupted by an agent exit. */
   async recover(): Promise<void> {
     const { journal, writer, log } = this.#deps;
     for (const entry of journal.cutOff()) {
@@ -166,7 +169,7 @@ export class Enforcer {
     try {
       journal.finish(entry, await this.#apply(entry));
     } catch (error) {
-      // A command may have done something before it failed; a file is as it was.
+      // A failed command may have had effects. A failed file change has none.
       if (change.is === 'command') journal.finish(entry);
       else journal.drop(entry);
       throw error;
@@ -179,7 +182,7 @@ export class Enforcer {
     return entry.id;
   }
 
-  /** @returns the change as it was made */
+  /** @returns the change as applied */
   async #apply(entry: JournalEntry): Promise<KnownChange> {
     const { change } = entry;
     const { writer } = this.#deps;
@@ -190,7 +193,7 @@ export class Enforcer {
   }
 }
 
-/** Beside the file, and found again by the number of the change. */
+/** A temporary name beside the file, derived from the change ID so that it can be found again. */
 function freshName({ id }: JournalEntry): string {
   return `.opsbro-${id}`;
 }

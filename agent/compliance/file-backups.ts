@@ -1,13 +1,13 @@
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What all take together; that of the newest change is kept, however large. */
+/** The total size limit. The newest change's backup is kept regardless of size. */
 const BYTES_MAX = 1_024 ** 3;
 const END = '.copies';
-/** What an archive held, until it is in its place. */
+/** The staging directory for extracted archives. */
 export const UNPACKED = 'unpacked';
 
-/** For each change a folder with the files that it replaced, which are no text or too large for the journal. */
+/** One directory per change, for replaced files that are binary or too large for the journal. */
 export class FileBackups {
   readonly #directory: string;
   readonly #bytesMax: number;
@@ -17,12 +17,12 @@ export class FileBackups {
     this.#bytesMax = bytesMax;
   }
 
-  /** It is there once something is kept in it. */
+  /** The directory exists only once it holds a backup. */
   folderOf(id: string): string {
     return join(this.#directory, `${id}${END}`);
   }
 
-  /** A change was made, or will never be. */
+  /** Call when a change is applied or abandoned. */
   settle(id: string, isMade: boolean): void {
     const folder = this.folderOf(id);
     rmSync(isMade ? join(folder, UNPACKED) : folder, { recursive: true, force: true });

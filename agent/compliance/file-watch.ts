@@ -8,17 +8,17 @@ import { hasErrno } from '@/common/node/atomic-file';
 export interface FileWatchDeps {
   readonly clock: Clock;
   readonly log: Log;
-  /** Where the file system of the machine begins; a directory of its own in tests. */
+  /** The file system root; a temporary directory in tests. */
   readonly root: string;
-  /** A file that these rules look at was written, replaced, or removed. */
+  /** A file that these rules inspect was written, replaced or removed. */
   readonly onChange: (rules: string) => void;
 }
 
-/** The kernel gives a user some thousand watches, and others want some too. */
+/** The kernel allows a few thousand watches per user, shared with other programs. */
 const FOLDERS_MAX = 128;
 /** An editor writes a file in several steps. */
 const SETTLE_MS = 200;
-/** Of a file that is written all the time, such as a log, not every word is a reason to look. */
+/** Throttles inspections of constantly written files, such as logs. */
 const AGAIN_MS = 5_000;
 
 /** Virtual file systems produce no change events. */
@@ -39,7 +39,9 @@ export class FileWatch {
     this.#deps = deps;
   }
 
-  /** @param looked what a file of rules looked at when it ran last; none when it is gone */
+  /**
+   * @param looked the paths that the rule file inspected in its last run; empty if it was removed
+   */
   follow(rules: string, looked: ReadonlySet<string>): void {
     const before = this.#paths.get(rules);
     const paths = new Set([...looked].filter((path) => !MADE_UP.test(path)));
@@ -70,7 +72,7 @@ export class FileWatch {
       watcher.on('error', () => this.#close(folder));
       this.#folders.set(folder, watcher);
     } catch (error) {
-      // A folder that is not there yet is tried again after the next run.
+      // A missing directory is retried after the next run.
       if (hasErrno(error, 'ENOENT')) return;
       log.debug('failed to watch a directory', { folder, reason: messageOf(error) });
     }
@@ -82,7 +84,7 @@ export class FileWatch {
   }
 
   #changed(folder: string, name: string | null): void {
-    // It says its own name when it is removed, and nothing after that.
+    // A removed directory reports its own name, then no further events.
     if (name === posix.basename(folder)) this.#close(folder);
     const path = posix.join(folder, name ?? '');
     for (const [rules, paths] of this.#paths) if (paths.has(path)) this.#report(rules);

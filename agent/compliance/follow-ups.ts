@@ -19,8 +19,8 @@ const state = z.object({
 type State = z.output<typeof state>;
 
 /**
- * Commands of a type of rules that make its files count and have yet to run, by rule. They stand on
- * disk, since the next look would find the files right and no more.
+ * Pending commands that activate a rule's file changes, by rule. They are persisted, because the
+ * next inspection would find only that the files are compliant.
  */
 export class FollowUps {
   readonly #stored: StoredState<State>;
@@ -45,7 +45,7 @@ export class FollowUps {
     return joinFindings([{ differences, changes: due.commands }, finding]);
   }
 
-  /** @param left the changes of a finding that have not been made */
+  /** @param left the finding's unapplied changes */
   keep(author: ChangeAuthor, left: readonly Change[]): void {
     const commands = left.filter(isFollowUp).map((each) => command.parse(each));
     if (commands.length > 0) this.#due.set(author.rule, { wanted: wantedBy(author), commands });
@@ -58,7 +58,9 @@ function isFollowUp(change: Change): change is CommandChange {
   return change.is === 'command' && change.isFollowUp === true;
 }
 
-/** See `authorOf`: another `why` is another version of a rule that wants the same. */
+/**
+ * The desired-state digest from `authorOf`. Editing `why` changes the rule's version but not this.
+ */
 function wantedBy({ version }: ChangeAuthor): string {
   return version.split(' ')[1] ?? '';
 }

@@ -6,27 +6,27 @@ import { outcome, type RuleOutcome } from './apply-rule';
 import type { CompiledRule, CompiledRules } from './compiled-rules';
 import { holds } from './run-rule';
 
-/** A file of rules with what its expressions see. */
+/** A rule file and its expression scope. */
 export interface LoadedRules {
   readonly compiled: CompiledRules;
   readonly parameters: RootScope;
-  /** A person asked for them, and they are the original's: their condition counts no more. */
+  /** A user launched this original-format file, so its condition is ignored. */
   readonly isLaunched: boolean;
-  /** Gains the paths of all files that its rules look at. */
+  /** Collects the paths of all files that its rules inspect. */
   readonly looked: Set<string>;
 }
 
-/** Why a rule of a file is not enforced, as a sentence; `undefined` unless it is waived. */
+/** Why a rule is not enforced; `undefined` unless it is waived. */
 export type WaiverOf = (rules: string, rule: string) => string | undefined;
 
 interface AroundDeps {
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
-  /** Nothing is enforced, whatever files say. */
+  /** Disables enforcement, regardless of each file's mode. */
   readonly auditOnly?: boolean;
   readonly waiverOf?: WaiverOf;
 }
 
-/** What a rule of the file runs with. */
+/** The context in which the file's rules run. */
 export function ruleContext(
   { compiled, parameters }: LoadedRules,
   { definition }: CompiledRule,
@@ -42,7 +42,7 @@ export function ruleContext(
   };
 }
 
-/** Why a file of rules is not for this machine; `undefined` when it is. */
+/** Why a rule file does not apply to this host; `undefined` if it does. */
 export async function whyNotApplicable(
   { compiled: { condition }, parameters, isLaunched }: LoadedRules,
   evaluator: AroundDeps['evaluator'],

@@ -9,25 +9,22 @@ import { createFileReader, type FileReader } from './files/file-reader';
 import { findServiceManager, type ServiceFacts } from './service-managers';
 import { createWindowsMachine, type WindowsMachine } from './windows-machine';
 
-/** What rules see of the machine. Nothing in it changes anything, so that an audit cannot. */
+/** The rules' view of the host. It is read-only, so an audit cannot change anything. */
 export interface MachineView {
   readonly files: FileReader;
   /** Set only on Windows. */
   readonly windows?: WindowsMachine | undefined;
   accounts(): Promise<Accounts>;
-  /** What is installed now, to be asked by name. */
+  /** Looks up currently installed packages by name. */
   packages(): Promise<InstalledPackages>;
-  /** How what runs services here sees one; `undefined` where nothing known does. */
+  /** A service's status; `undefined` without a supported service manager. */
   service(name: string): Promise<ServiceFacts | undefined>;
-  /**
-   * The rules of a chain of nftables, each with its handle, as `nft --handle list chain` prints them;
-   * `undefined` where there is no such chain.
-   */
+  /** The output of `nft --handle list chain`; `undefined` if the chain does not exist. */
   firewallChain(words: readonly string[]): Promise<string | undefined>;
 }
 
 export interface MachineViewDeps {
-  /** Where the file system of the machine begins; a directory of its own in tests. */
+  /** The file system root; a temporary directory in tests. */
   readonly root: string;
   readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
 }

@@ -28,15 +28,15 @@ interface MountSource {
   readonly options: string;
 }
 
-/** How a mount point differs, now and in the table of the next start. */
+/** A mount point's drift, both live and in fstab. */
 export async function mountFinding(
   { point: path, source }: WantedMount,
   machine: MachineView,
 ): Promise<Finding> {
   const point = canonicalPath(path);
-  // Those of the machine: an agent in a sandbox of systemd has others.
+  // Read PID 1's mounts, because an agent in a systemd sandbox sees different ones.
   const mounts = linesOf((await machine.files.text('/proc/1/mounts')) ?? '').map(columnsOf);
-  // Of several at one point the last one covers the others.
+  // The last mount at a mount point hides the earlier ones.
   const mounted = mounts.findLast(([, at]) => at === point);
   const wanted = source && [source.device, point, source.type, source.options];
   const kept = await textFinding({ file: '/etc/fstab' }, machine, (text) =>
@@ -58,7 +58,10 @@ interface LiveFinding {
   readonly commands: readonly (readonly string[])[];
 }
 
-/** How what is mounted now differs. @param mounted its line in the table of the kernel, in columns */
+/**
+ * The drift of the live mount.
+ * @param mounted the columns of its line in the kernel's table
+ */
 async function liveFinding(
   { point, source }: WantedMount,
   mounted: readonly string[] | undefined,
@@ -86,18 +89,19 @@ async function liveFinding(
   }
   const missing = missingOptions(source.options, options);
   if (missing.length === 0) return { commands: [] };
-  // The rest of its options it reads from fstab, which is right by then.
+  // mount reads the other options from fstab, which is updated first.
   const again = ['mount', '-o', 'remount', '--', point];
   return differing(`mounted with ${missing.join()}`, `mounted with ${options}`, again);
 }
 
-/** What of a mount is no device that the kernel would name is taken for the same. */
+/** A source that the kernel does not list as a device counts as matching. */
 async function isSameDevice(
   { device, type, options }: MountSource,
   mounted: string,
   files: FileReader,
 ): Promise<boolean> {
-  // Of several devices of one file system the kernel names any, and some call that of the root so.
+  // The kernel may list any device of a multi-device file system, and sometimes `/dev/root` for the
+  // root.
   if (type === 'btrfs' || mounted === '/dev/root') return true;
   if (options.split(',').some((option) => option === 'bind' || option === 'rbind')) return true;
   if (device.includes(':')) return canonicalPath(unescapeOctal(device)) === canonicalPath(mounted);
@@ -126,14 +130,16 @@ function withMount(text: string, point: string, wanted: readonly string[] | unde
   if (isRight) return text;
   const others = lines.filter((line) => !found.includes(line));
   if (wanted === undefined) return joinLines(others);
-  // In its place, since what lies below it is mounted after it; and fsck goes by the last column.
+  // Replace in place, because nested mounts must follow it. fsck uses the last column.
   const [first] = found;
   const [dump = '0', pass = '0'] = columnsOf(first?.replace(/\s#.*/, '') ?? '').slice(4);
   const at = first === undefined ? lines.length : lines.indexOf(first);
   return joinLines(others.toSpliced(at, 0, [...wanted, dump, pass].join(' ')));
 }
 
-/** What the kernel says of a mount point that has them; whatever else fstab(5) takes is not for it. */
+/**
+ * The options that the kernel reports for a mount point. Other fstab(5) options are not compared.
+ */
 const FLAGS = ['ro', 'nosuid', 'nodev', 'noexec', 'noatime', 'nodiratime'];
 const OPPOSITES: Readonly<Record<string, string>> = {
   rw: 'ro',
@@ -143,9 +149,10 @@ const OPPOSITES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Which of the wanted options a mount does not have. Only those are compared that are said in so many
- * words: a file system that the kernel made read-only after an error is not for `defaults` to write to.
- * @param wanted as fstab(5) has them; @param mounted as `/proc/1/mounts` does
+ * The desired options that a mount lacks. Only explicit options are compared, so `defaults` does
+ * not remount a file system that the kernel made read-only after an error.
+ * @param wanted in fstab(5) format
+ * @param mounted as in `/proc/1/mounts`
  */
 function missingOptions(wanted: string, mounted: string): readonly string[] {
   const has = mounted.split(',');

@@ -31,24 +31,24 @@ import { RuleStateStore } from './rule-state-store';
 export interface ComplianceOptions
   extends Pick<ComplianceDeps, 'clock' | 'random' | 'log' | 'onRun' | 'auditOnly'> {
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
-  /** Whom generators write of; nobody where it is left out. */
+  /** The nodes available to generators. Default: none. */
   readonly nodes?: KnownNodes;
-  /** What a server says not to change; nothing where it is left out. */
+  /** The server's restrictions on changes. Default: none. */
   readonly fleet?: Pick<FleetRestrictions, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
   readonly dataDirectory: string;
-  /** How much may be changed at a time, and how often; see `ChangeBudget` and `RemediationLoops`. */
+  /** Change rate limits; see `ChangeBudget` and `RemediationLoops`. */
   readonly limits?: BudgetLimits & Pick<RemediationLoopsDeps, 'remediationsMax'>;
   /** `PATH` of the programs that rules run. */
   readonly searchPath: string;
-  /** Where the machine's owner says what may be changed; `/etc/opsbro`. */
+  /** The directory of the enforcement allowlist. Default: `/etc/opsbro`. */
   readonly ownerDirectory?: string | undefined;
-  /** Where the file system of the machine begins; a directory of its own in tests. */
+  /** The file system root; a temporary directory in tests. */
   readonly root?: string;
 }
 
 export interface OpenCompliance {
   readonly compliance: Compliance;
-  /** Files that are written from templates: rules too, each of them for one file. */
+  /** Files rendered from templates, with one rule per file. */
   readonly generators: Compliance;
   readonly enforcer: Enforcer;
   readonly machine: MachineView;
@@ -59,7 +59,7 @@ export interface OpenCompliance {
   readonly appliedChange: (id: string) => Promise<AppliedChange>;
 }
 
-/** `cp` of attributes, without any content. */
+/** The timeout for an attributes-only `cp`. */
 const COPY_MS = 10_000;
 
 /** Compliance on the machine that this process runs on. */

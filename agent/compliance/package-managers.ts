@@ -1,15 +1,15 @@
 import { compareVersions } from './compare-versions';
 import type { FileReader } from './files/file-reader';
 
-/** Where packages come from besides those of the system. */
+/** An additional package repository. */
 export interface Repository {
   readonly name: string;
   readonly url: string;
-  /** apt: `bookworm`, or `./` for one without parts. */
+  /** apt: `bookworm`, or `./` for a flat repository. */
   readonly suite: string;
   /** apt: `main contrib`. */
   readonly components: string;
-  /** The public key of whoever signs it, in ASCII armour; for apk its PEM. */
+  /** The public signing key, ASCII-armoured; PEM for apk. */
   readonly key: string;
 }
 
@@ -18,22 +18,22 @@ interface RepositoryFile {
   readonly content: string;
 }
 
-/** The program that installs packages, known by a file that only it has. */
+/** A package manager, detected by a file unique to it. */
 export interface PackageManager {
   readonly name: string;
   readonly sign: string;
-  /** None of them asks anything, and all keep the configuration that people changed. */
+  /** All commands are non-interactive and keep modified configuration files. */
   readonly install: readonly string[];
   /** Absent, like `remove`, if the change cannot be applied to the running system. */
   readonly upgrade?: readonly string[];
   readonly remove?: readonly string[];
-  /** Reads what there is to install by now. */
+  /** Updates the package index. */
   readonly refresh: readonly string[];
   /** Informational exit codes. */
   readonly okCodes?: readonly number[];
-  /** What makes a repository one of its sources; `undefined` where that is not known here. */
+  /** The files that configure a repository; `undefined` if unsupported. */
   readonly sources?: (repository: Repository, managerVersion?: string) => readonly RepositoryFile[];
-  /** Makes the key one that it trusts, where a file beside the repository does not. */
+  /** Imports the signing key, where a key file alone is not enough. */
   readonly trust?: (repository: Repository) => readonly string[];
 }
 
@@ -45,13 +45,13 @@ const APT = [
   ...['-o', `DPkg::Lock::Timeout=${LOCK_WAIT_SECONDS}`],
 ];
 
-/** A blank line ends a paragraph, and so stands as a dot; see sources.list(5). */
+/** A blank line would end the paragraph, so it is written as a dot; see sources.list(5). */
 function indented(key: string): string {
   const lines = key.trim().split('\n');
   return lines.map((line) => ` ${line.trim() === '' ? '.' : line.trim()}\n`).join('');
 }
 
-/** Of yum, dnf and zypper. The key lies in a file of its own, since a line has no room for it. */
+/** For yum, dnf and zypper. The key needs its own file, because it does not fit on one line. */
 function rpmFiles(folder: string, keyPath: (name: string) => string) {
   return ({ name, url, key }: Repository): readonly RepositoryFile[] => {
     const words = [`[${name}]`, `name=${name}`, `baseurl=${url}`, 'enabled=1', 'gpgcheck=1'];
@@ -66,7 +66,7 @@ function rpmFiles(folder: string, keyPath: (name: string) => string) {
 }
 
 const redHatKey = (name: string) => `/etc/pki/rpm-gpg/RPM-GPG-KEY-${name}`;
-/** SUSE has no folder for them; of this one only `.repo` files are read. */
+/** SUSE has no key directory. Only `.repo` files are read from this one. */
 const suseKey = (name: string) => `/etc/zypp/repos.d/${name}.key`;
 
 /** dnf5 before 5.4.3 rejects `--`. Package names are validated and cannot look like options. */
@@ -131,7 +131,8 @@ const MANAGERS: readonly PackageManager[] = [
     // Updates pending, reboot or restart needed, repository skipped, scriptlet failed.
     okCodes: [100, 101, 102, 103, 106, 107],
     sources: rpmFiles('/etc/zypp/repos.d', suseKey),
-    // Without a person it takes no new key, unless it were to take any that a repository shows.
+    // Non-interactive zypper accepts a new key only if it accepts every key that a repository
+    // offers.
     trust: ({ name }) => ['rpm', '--import', suseKey(name)],
   },
   {
@@ -152,7 +153,7 @@ const MANAGERS: readonly PackageManager[] = [
   },
 ];
 
-/** What installs packages here; `undefined` where nothing known does. */
+/** This host's package manager; `undefined` if none is supported. */
 export async function findPackageManager(files: FileReader): Promise<PackageManager | undefined> {
   for (const manager of MANAGERS) {
     if ((await files.facts(manager.sign)) !== undefined) return manager;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** The forms that parameters of rules have, whatever the rule. */
+/** Parameter schemas shared by all rule types. */
 export const path = z
   .string()
   .max(4_096)
@@ -20,7 +20,7 @@ const permissions = z
   .pipe(z.string().regex(OCTAL, 'expected permissions such as 644'))
   .transform((digits) => Number.parseInt(digits, 8));
 
-/** 0777 in YAML 1.1; all others like it allow the group more than the owner. */
+/** 0777 in YAML 1.1. All other such values give the group more permissions than the owner. */
 const READ_AS_DECIMAL = 511;
 
 function isMeant(value: number): boolean {
@@ -30,7 +30,7 @@ function isMeant(value: number): boolean {
   return isNested && owner >= 4 && value !== READ_AS_DECIMAL;
 }
 
-/** No name that a program would take for an option. */
+/** Rejects names that a program could parse as an option. */
 export const accountName = z
   .union([z.string(), z.number()])
   .transform(String)
@@ -38,7 +38,7 @@ export const accountName = z
     z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,31}\$?$/, 'expected a name such as www-data'),
   );
 
-/** `true`, and `yes` or `"true"` where a value came through a text. */
+/** Accepts `true`, and `yes` or `"true"` for values that arrive as strings. */
 export const yesOrNo = z.union([
   z.boolean(),
   z.stringbool({
@@ -47,12 +47,12 @@ export const yesOrNo = z.union([
   }),
 ]);
 
-/** Of a file in a directory that a program reads whole; cron and sudo pass over names with dots. */
+/** A file name in a drop-in directory. cron and sudo ignore names with dots. */
 export const entryName = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/, 'expected a name such as nightly-backup');
 
-/** A line of a file with columns, of which this is one. */
+/** One field of a line in a columnar file. */
 export const column = z
   .string()
   .regex(/^[^\s#\0][^\s\0]{0,1023}$/, 'expected one word without spaces');
@@ -67,7 +67,7 @@ export const mountPoint = path
 
 export const accountId = z.coerce.number().int().min(0).max(4_294_967_294);
 
-/** Owner, group and permissions, each of them as it is where it is left out. */
+/** Owner, group and permissions. Omitted ones are unchanged. */
 export const rightsSchema = {
   owner: accountName.optional().describe('Owner name or UID.'),
   group: accountName.optional().describe('Group name or GID.'),

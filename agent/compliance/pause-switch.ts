@@ -3,15 +3,15 @@ import { dirname } from 'node:path';
 import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 
 export interface PauseSwitchDeps {
-  /** Where a pause is kept over restarts. */
+  /** Persists a pause across restarts. */
   readonly path: string;
   /** While this file exists, nothing is changed, regardless of other settings. */
   readonly forcePath: string;
-  /** Why the whole fleet is paused. Neither that nor a pause of this machine lifts the other. */
+  /** Why the fleet is paused. Fleet and local pauses are independent. */
   readonly fleet: () => string | undefined;
 }
 
-/** Stops all changes at once. It is asked before each of them, not once a run. */
+/** Stops all changes immediately. It is checked before each change, not once per run. */
 export class PauseSwitch {
   readonly #deps: PauseSwitchDeps;
 
@@ -19,7 +19,7 @@ export class PauseSwitch {
     this.#deps = deps;
   }
 
-  /** Why nothing is changed, as a sentence; `undefined` while changes may be made. */
+  /** Why changes are paused; `undefined` if they are allowed. */
   reason(): string | undefined {
     const { path, forcePath, fleet } = this.#deps;
     if (existsSync(forcePath)) return `changes are disabled while ${forcePath} exists`;
@@ -31,7 +31,7 @@ export class PauseSwitch {
     }
   }
 
-  /** @param why with who says so */
+  /** @param why the reason, including who requested it */
   pause(why: string): void {
     mkdirSync(dirname(this.#deps.path), { recursive: true, mode: 0o700 });
     writeFileAtomic(this.#deps.path, `${why}\n`);

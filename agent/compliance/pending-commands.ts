@@ -21,8 +21,8 @@ const file = z.object({
 });
 
 /**
- * Commands that are due since changes and have not run, by rule. What interrupts a service waits for
- * the end of the file, and whatever comes after it with it, so that one restart serves all rules.
+ * Pending post-commands by rule. A command that interrupts a service, and any after it, waits until
+ * the end of the file, so that one restart serves all rules.
  */
 export class PendingCommands {
   readonly #stored: StoredState<z.output<typeof file>>;
@@ -49,17 +49,17 @@ export class PendingCommands {
   }
 
   /**
-   * Runs those that interrupt nothing.
-   * @param changes gains the numbers of those that ran, also when one fails after them
-   * @returns why some have yet to run; empty when none has
-   * @throws {AppError} when one fails
+   * Runs the commands that interrupt no service.
+   * @param changes collects the IDs of those that ran, even if a later one fails
+   * @returns why some are still pending; empty if none are
+   * @throws {AppError} if one fails
    */
   runSoon(author: ChangeAuthor, enforcer: Make, changes: string[]): Promise<string> {
     const isTime = ({ interrupts }: CommandChange) => interrupts !== true;
     return this.#run({ author, changes, isTime, make: making(author, enforcer) });
   }
 
-  /** Runs what is left of a rule after the other; a service is restarted once for all of them. */
+  /** Runs the remaining commands rule by rule, restarting each service only once. */
   settler(enforcer: Make): (author: ChangeAuthor, changes: string[]) => Promise<string> {
     const interrupted = new Map<string, Enforced>();
     return (author, changes) => {
@@ -108,7 +108,7 @@ function making(author: ChangeAuthor, enforcer: Make) {
   return (command: CommandChange) => enforcer.make(command, author, undefined);
 }
 
-/** Any restart of a service does for another one; to stop it is something else. */
+/** All restarts of a service are equivalent, but a stop is distinct. */
 function interruptionsOf(command: CommandChange): readonly string[] {
   const services = interruptedBy(command);
   return command.words.includes('stop') ? services.map((each) => `stop ${each}`) : services;

@@ -17,7 +17,7 @@ export type PlanRulesDeps = Pick<
 
 type Planned = RuleOutcome & { readonly planned: readonly PlannedChange[] };
 
-/** What each rule of a file would change, in whatever mode it is. */
+/** The planned changes of each rule in a file, regardless of its mode. */
 export async function planRules(
   loaded: LoadedRules,
   deps: PlanRulesDeps,

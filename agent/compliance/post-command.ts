@@ -12,7 +12,10 @@ export function postCommand(words: readonly string[]): CommandChange {
   return { ...command, object: first, interrupts: true, ...alsoStops };
 }
 
-/** Of `systemctl restart ssh cron`, `service ssh restart`, `rc-service ssh restart` and `/etc/init.d/ssh restart`. */
+/**
+ * Recognises `systemctl restart ssh cron`, `service ssh restart`, `rc-service ssh restart` and
+ * `/etc/init.d/ssh restart`.
+ */
 function interruptedServices(words: readonly string[]): readonly string[] {
   const [program = '', ...given] = words.filter((word) => !word.startsWith('-'));
   const [first = '', second = ''] = given;

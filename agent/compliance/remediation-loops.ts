@@ -3,15 +3,18 @@ import { z } from 'zod';
 import type { Log } from '@/common/base/log';
 import { StoredState } from './stored-state';
 
-/** What wants to make a change. */
+/** The rule that requests a change. */
 export interface ChangeAuthor {
-  /** The file of rules with the rule's name. */
+  /** The rule file and rule name. */
   readonly rule: string;
-  /** Changes when the rule does, or what it wants, and with it what it was frozen for. */
+  /** Changes with the rule or its desired state, which clears its loop suspension. */
   readonly version: string;
 }
 
-/** Runs are counted and not hours: rules that run twice an hour fight as those do that run each minute. */
+/**
+ * Counts runs instead of time, so that loops are detected for half-hourly and per-minute rules
+ * alike.
+ */
 const RUNS_KEPT = 10;
 const MENDS_MAX = 3;
 const FROZEN_HOURS = 6;
@@ -21,7 +24,7 @@ const state = z.object({
   version: z.literal(1),
   /** The changes of each recent run, only for rules that remediated something. */
   runs: z.record(z.string(), z.object({ version: z.string(), mended: z.string().array().array() })),
-  /** By what is fought over the versions of the rules that do, and the time of the wall. */
+  /** By contested object: the versions of the rules involved and the wall-clock time. */
   fights: z.record(
     z.string(),
     z.object({ sinceMs: z.number(), versions: z.record(z.string(), z.string()) }),
@@ -32,7 +35,7 @@ type Loop = State['fights'][string];
 
 export interface RemediationLoopsDeps {
   readonly log: Log;
-  /** Where they are kept over restarts. */
+  /** Persists loop state across restarts. */
   readonly directory: string;
   /** This many remediations within ten runs indicate a loop. */
   readonly remediationsMax?: number | undefined;
@@ -81,14 +84,14 @@ export class RemediationLoops {
     this.#write();
   }
 
-  /** A person says that rules may go on. */
+  /** Clears all loops at an operator's request. */
   forget(): void {
     this.#runs.clear();
     this.#loops.clear();
     this.#write();
   }
 
-  /** Those that are long ago, and those in which this rule wanted something else than now. */
+  /** Clears expired loops, and those in which this rule had a different desired state. */
   #resetLoops(rule: string, version: string, wallMs: number): boolean {
     const before = this.#loops.size;
     for (const [object, fight] of this.#loops) {
@@ -103,7 +106,7 @@ export class RemediationLoops {
   }
 
   #freeze(object: string, sinceMs: number): void {
-    // Others may each have set a line of their own in the same file: once is no fight.
+    // Other rules may each have set their own line in the same file. One change is not a loop.
     const rules = [...this.#runs].filter(([rule]) => this.#remediationsOf(rule, object) > 1);
     const versions = Object.fromEntries(rules.map(([rule, { version }]) => [rule, version]));
     this.#loops.set(object, { sinceMs, versions });

@@ -2,10 +2,10 @@ import type { Clock } from '@/common/base/clock';
 import { Missing } from '@/common/expression/values';
 import type { KnownNodes } from './generators/cluster-values';
 
-/** So many parts of the cluster change one after the other; of fewer nodes each by itself. */
+/** The number of sequential slots. In a smaller cluster, each node has its own. */
 const TURNS = 10;
 const TURN_MS = 30_000;
-/** For so long a node whose turn a person made it may begin changes. */
+/** How long a manually granted slot lasts. */
 const TAKEN_MS = 60_000;
 
 export interface RemediationSlotDeps {
@@ -27,17 +27,18 @@ export class RemediationSlot {
     this.#wholeMs = deps.clock.nowMs() + TURN_MS;
   }
 
-  /** 0 while changes may begin; else how long until they may. */
+  /** The time until changes may start; 0 if they may start now. */
   waitMs(): number {
     const { clock, nodes } = this.#deps;
     if (clock.nowMs() < this.#takenUntilMs) return 0;
     const members = nodes.members();
-    // After a power cut all of them know nobody, and all at once.
+    // After a power failure, all nodes start at once with empty member lists.
     if (members instanceof Missing) return TURN_MS;
     const others = members
       .filter(({ state, card }) => state !== 'left' && card.id !== nodes.nodeId)
       .map(({ card }) => card.id);
-    // Who has just started knows some of the others, and would count otherwise than they do.
+    // A newly started node has a partial member list and would compute different slots from its
+    // peers.
     const earlyMs = others.length === 0 ? 0 : Math.max(0, this.#wholeMs - clock.nowMs());
     const turns = Math.min(TURNS, others.length + 1);
     const own = others.filter((id) => id < nodes.nodeId).length % turns;
@@ -47,7 +48,7 @@ export class RemediationSlot {
     return Math.max(earlyMs, (beginMs - atMs + turns * TURN_MS) % (turns * TURN_MS));
   }
 
-  /** A person wants this very node to change now. */
+  /** Grants this node a slot now, at an operator's request. */
   take(): void {
     this.#takenUntilMs = this.#deps.clock.nowMs() + TAKEN_MS;
   }

@@ -5,7 +5,7 @@ import type { Rights } from './change';
 import type { FileFacts } from './files/file-reader';
 import type { WantedRights } from './parameter-schemas';
 
-/** @throws {AppError} NOT_FOUND for a user or a group that the machine does not have */
+/** @throws {AppError} NOT_FOUND for an unknown user or group */
 export function rightsOf(wanted: WantedRights, { users, groups }: Accounts): Rights {
   const { owner, group, permissions: mode } = wanted;
   return {
@@ -15,7 +15,7 @@ export function rightsOf(wanted: WantedRights, { users, groups }: Accounts): Rig
   };
 }
 
-/** What of these rights something does not have. */
+/** Differences from the desired ownership and permissions. */
 export function rightsDifferences(
   path: string,
   rights: Rights,

@@ -2,11 +2,11 @@ import { isIPv6 } from 'node:net';
 import type { FileReader } from './files/file-reader';
 import { linesOf } from './text-finding';
 
-/** Where packets to some addresses go. */
+/** A routing table entry. */
 export interface Route {
   /** `10.0.0.0/8`, `::/0`. */
   readonly to: string;
-  /** The next machine; `undefined` where the addresses are on the network itself. */
+  /** The gateway; `undefined` for a directly connected network. */
   readonly via: string | undefined;
   readonly device: string;
 }
@@ -14,7 +14,7 @@ export interface Route {
 const UP = 1;
 const GATEWAY = 2;
 
-/** The routes of the machine itself, v4 and v6, as the kernel has them. */
+/** The kernel's IPv4 and IPv6 routes. */
 export async function readRoutes(files: FileReader): Promise<readonly Route[]> {
   const [old = '', young = ''] = [
     await files.text('/proc/1/net/route'),
@@ -27,7 +27,10 @@ export async function readRoutes(files: FileReader): Promise<readonly Route[]> {
   return [...v4.flatMap(routeOfV4), ...v6.flatMap(routeOfV6)];
 }
 
-/** Iface Destination Gateway Flags RefCnt Use Metric Mask …, addresses as the machine's own numbers. */
+/**
+ * Columns: Iface Destination Gateway Flags RefCnt Use Metric Mask …. Addresses are in host byte
+ * order.
+ */
 function routeOfV4([
   device = '',
   to = '',
@@ -55,7 +58,7 @@ function routeOfV6(columns: string[]): Route[] {
   return [{ device, to: target, via: hasGateway ? textOfV6(via) : undefined }];
 }
 
-/** Every machine that runs this puts the lowest byte first. */
+/** All supported hosts are little-endian. */
 function textOfV4(digits: string): string {
   const bytes = digits.match(/../g) ?? [];
   return bytes
@@ -68,7 +71,7 @@ function textOfV6(digits: string): string {
   return shortAddress((digits.match(/.{4}/g) ?? []).join(':'));
 }
 
-/** An address in the one form that it is compared in: `fe80::1`. */
+/** The canonical form for comparison: `fe80::1`. */
 export function shortAddress(address: string): string {
   return isIPv6(address) ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address;
 }

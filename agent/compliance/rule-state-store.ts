@@ -54,7 +54,7 @@ export class RuleStateStore {
     return this.#reports.get(id);
   }
 
-  /** @param events what happened by this run */
+  /** @param events the events of this run */
   remember({ id, sinceMs, rules }: ComplianceReport, events: readonly RuleEvent[]): void {
     const before = this.#reports.get(id);
     this.#reports.set(id, { sinceMs, rules });
@@ -65,7 +65,7 @@ export class RuleStateStore {
     }
   }
 
-  /** Rules of these files and no others are there. */
+  /** Drops the state of all other rule files. */
   keepOnly(ids: ReadonlySet<string>): void {
     for (const id of this.#reports.keys()) if (!ids.has(id)) this.#reports.delete(id);
   }

@@ -34,7 +34,7 @@ import { sysctl } from './rule-types/sysctl';
 import { systemdTimer } from './rule-types/systemd-timer';
 import { user } from './rule-types/user';
 
-/** Every type of rule; a file of `rule-types/` that is not named here fails a test. */
+/** All rule types. A test fails if a file in `rule-types/` is missing here. */
 export const RULE_TYPES: readonly RuleType[] = [
   archive,
   authorizedKeys,

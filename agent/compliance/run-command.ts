@@ -8,10 +8,13 @@ export interface RunCommandDeps {
   readonly writer: Pick<FileWriter, 'within'>;
 }
 
-/** Enough of what a program said to find the reason in it. */
+/** Enough program output to show the cause of a failure. */
 const SAID_LENGTH = 500;
 
-/** Runs the program of a change. @throws {AppError} INVALID with what it said when it fails */
+/**
+ * Runs a change's command.
+ * @throws {AppError} INVALID with its output if it fails
+ */
 export async function runCommand(
   { words, target, timeoutMs, okCodes = [] }: CommandChange,
   { run, writer }: RunCommandDeps,

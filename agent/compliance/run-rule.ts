@@ -61,7 +61,7 @@ export async function withWanted<Found extends RuleOutcome>(
   }
 }
 
-/** Most rules want the same of every machine at every run, and need no expression. */
+/** Most rules have a constant desired state and need no expression evaluation. */
 function fixedOf({ type, version, condition, environments }: CompiledRule): WantedRule | undefined {
   const [first] = environments;
   if (condition !== null || first?.condition !== null || first.wanted === undefined)
@@ -91,7 +91,7 @@ export async function holds(
   return value instanceof Missing ? value : isTrue(value);
 }
 
-/** @throws {AppError} INVALID for parameters that were filled with something else than is expected */
+/** @throws {AppError} INVALID if the resolved parameters do not match the schema */
 function wantedOf(type: RuleType, filled: unknown): unknown {
   const read = type.parameters.safeParse(filled);
   if (read.success) return read.data;

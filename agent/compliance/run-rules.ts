@@ -16,18 +16,20 @@ export interface RunRulesDeps {
   readonly clock: Clock;
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
   readonly machine: MachineView;
-  /** Where the file system of the machine begins. */
+  /** The file system root. */
   readonly root: string;
   readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran'>;
   readonly owed: PendingCommands;
   readonly followUps: FollowUps;
   readonly turn: Pick<RemediationSlot, 'waitMs' | 'take'>;
-  /** Nothing is enforced, whatever files say. */
+  /** Disables enforcement, regardless of each file's mode. */
   readonly auditOnly?: boolean;
   readonly waiverOf?: WaiverOf;
 }
 
-/** So many rules that only look do it at once: each look wakes a thread, and several wake it together. */
+/**
+ * Audit rules run concurrently. Each read wakes a thread, and concurrent reads share the wake-up.
+ */
 const ABREAST = 8;
 
 /** Runs the rules of a file. */
@@ -38,7 +40,7 @@ export class RunRules {
     this.#deps = deps;
   }
 
-  /** In the order of the file: what comes after an error may have counted on it. */
+  /** Runs in file order, because later rules may depend on one that fails. */
   async run(loaded: LoadedRules, isStopped: () => boolean): Promise<readonly RuleOutcome[]> {
     const { rules } = loaded.compiled;
     const unmeant = await whyNotApplicable(loaded, this.#deps.evaluator);
@@ -75,7 +77,7 @@ export class RunRules {
     return found;
   }
 
-  /** What interrupts a service is done once for all rules of the file, and after all of them. */
+  /** Commands that interrupt a service run once, after all rules of the file. */
   async #settle(
     loaded: LoadedRules,
     found: readonly RuleOutcome[],

@@ -8,9 +8,9 @@ import type { MachineView } from './machine-view';
 export interface RunViewDeps {
   readonly clock: Clock;
   readonly machine: MachineView;
-  /** Where the file system of the machine begins. */
+  /** The file system root. */
   readonly root: string;
-  /** Gains the paths of all files that are looked at. */
+  /** Collects the paths of all inspected files. */
   readonly looked: Set<string>;
 }
 
@@ -65,7 +65,7 @@ export class RunView implements MachineView, AsyncDisposable {
     await this.#folders.release();
   }
 
-  /** Before each rule. */
+  /** Call before each rule. */
   async refresh(): Promise<void> {
     if (this.#deps.clock.nowMs() - this.#sinceMs >= KEPT_MS) await this.forget();
   }
@@ -75,7 +75,7 @@ export class RunView implements MachineView, AsyncDisposable {
   }
 }
 
-/** Whatever is read is noted by its path. */
+/** Records the path of every read. */
 function noted({ facts, text, hash, names, link }: FileReader, looked: Set<string>): FileReader {
   const note =
     <Rest extends readonly unknown[], Found>(read: (path: string, ...rest: Rest) => Found) =>

@@ -11,7 +11,7 @@ export interface ServiceFacts {
   readonly isRestarting?: boolean;
   /** Set for a unit that cannot be enabled or disabled: the units that start it, if any. */
   readonly startedBy?: string | undefined;
-  /** As its manager calls it: `failed`, `masked`. */
+  /** The service manager's own term, such as `failed` or `masked`. */
   readonly runs: string;
   readonly starts: string;
   readonly manager: ServiceManager;
@@ -21,17 +21,17 @@ export type ServiceVerb = 'start' | 'stop' | 'enable' | 'disable';
 
 interface ServiceSight {
   readonly files: FileReader;
-  /** Runs a program that only looks. */
+  /** Runs a read-only command. */
   readonly ask: (words: readonly string[]) => Promise<PluginExit>;
 }
 
-/** What runs services, known by what it made when the machine started. */
+/** A service manager, detected by the state that it creates at boot. */
 export interface ServiceManager {
   readonly name: string;
   readonly sign: string;
   /** @throws {AppError} INVALID if the manager cannot be queried */
   facts(name: string, sight: ServiceSight): Promise<ServiceFacts>;
-  /** The words of each command that it takes, in this order. */
+  /** The command lines for an action, in order. */
   commands(verb: ServiceVerb, name: string): readonly (readonly string[])[];
 }
 
@@ -52,7 +52,7 @@ const systemd: ServiceManager = {
   commands: (verb, name) => [['systemctl', verb, '--', name]],
 };
 
-/** @param text as `systemctl show` prints it, a property a line */
+/** @param text the output of `systemctl show`, one property per line */
 export function unitFacts(text: string): ServiceFacts {
   const of = (property: string) => new RegExp(`^${property}=(.*)$`, 'm').exec(text)?.[1] ?? '';
   const [runs, starts] = [of('ActiveState'), of('UnitFileState')];
@@ -113,20 +113,20 @@ const init: ServiceManager = {
       ['2', '3', '4', '5'].map((level) => files.names(`/etc/rc${level}.d`)),
     );
     const isEnabled = starts.flat().some((link) => /^S\d\d/.test(link) && link.slice(3) === name);
-    // The scripts answer by their code, see the LSB: 0 for one that runs.
+    // LSB init scripts report status by exit code: 0 means running.
     const end = isThere ? await ask([`/etc/init.d/${name}`, 'status']) : undefined;
     const isRunning = end?.is === 'ended' && end.code === 0;
     return factsOf(init, [isThere, isRunning, isEnabled]);
   },
   commands(verb, name) {
     if (verb === 'start' || verb === 'stop') return [[`/etc/init.d/${name}`, verb]];
-    // What was never enabled has no links yet that could be.
+    // A service that was never enabled has no links to enable yet.
     const links = verb === 'enable' ? [['update-rc.d', name, 'defaults']] : [];
     return [...links, ['update-rc.d', name, verb]];
   },
 };
 
-/** Debian has scripts for System V under systemd too, so that comes last. */
+/** Debian also has System V scripts under systemd, so System V is tried last. */
 const MANAGERS = [systemd, openrc, init];
 
 export async function findServiceManager(files: FileReader): Promise<ServiceManager | undefined> {

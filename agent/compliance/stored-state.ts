@@ -11,7 +11,7 @@ export interface StoredStateDeps<State> {
   readonly form: z.ZodType<State>;
 }
 
-/** A small state that outlives the agent, in a file that is replaced as a whole. */
+/** A small persistent state in an atomically replaced file. */
 export class StoredState<State> {
   readonly #deps: StoredStateDeps<State>;
 
@@ -19,7 +19,7 @@ export class StoredState<State> {
     this.#deps = deps;
   }
 
-  /** `undefined` where there is none yet, and for one that is unusable, which is logged. */
+  /** `undefined` if the file is missing or invalid. An invalid file is logged. */
   read(): State | undefined {
     const { path, form, log } = this.#deps;
     try {
@@ -32,7 +32,7 @@ export class StoredState<State> {
     }
   }
 
-  /** Never throws: with a full disk it counts until the agent ends. */
+  /** Never throws. With a full disk, the state lasts only until the agent exits. */
   write(state: State): void {
     const { path, log } = this.#deps;
     try {

@@ -11,7 +11,7 @@ const LINE_LENGTH = 200;
 
 export interface WantedFile extends WantedRights {
   readonly file: string;
-  /** What has to approve of a new text, see `FileChange`. */
+  /** The command that validates the new content; see `FileChange`. */
   readonly check?: readonly string[];
   readonly isFree?: boolean;
 }
@@ -42,7 +42,7 @@ export async function textFinding(
   const ofRights = rightsDifferences(path, rights, facts, accounts);
   const differences = [...ofText, ...ofRights];
   if (differences.length === 0) return COMPLIANT;
-  // A new text comes with its rights: under those of the old one others might read it.
+  // Set permissions together with the content, which the old permissions might expose.
   return { differences, changes: [ofText.length > 0 ? write : { is: 'rights', path, rights }] };
 }
 
@@ -56,14 +56,14 @@ export async function absentFinding(path: string, machine: MachineView): Promise
   };
 }
 
-/** The first line that differs; the whole of it is in the change. */
+/** The first differing line. The change holds the full content. */
 function lineDifference(path: string, found: string, expected: string): Difference {
   const [has, wants] = [found.split('\n'), expected.split('\n')];
   const at = wants.findIndex((line, index) => line !== has[index]);
   const line = at === -1 ? wants.length : at;
   const shown = (text: string | undefined) =>
     text === undefined ? 'the end of the file' : JSON.stringify(text.slice(0, LINE_LENGTH));
-  // After the last line break there is no empty line, but the end.
+  // The final newline is followed by the end of the file, not by an empty line.
   const isEnd = has[line] === '' && line === has.length - 1 && line < wants.length - 1;
   return {
     what: `line ${line + 1} of ${path}`,
@@ -75,7 +75,7 @@ function lineDifference(path: string, found: string, expected: string): Differen
   };
 }
 
-/** The lines of a text, without their ends. */
+/** Splits text into lines without terminators. */
 export function linesOf(text: string): string[] {
   if (text === '') return [];
   return (text.endsWith('\n') ? text.slice(0, -1) : text).split('\n');
@@ -85,7 +85,7 @@ export function joinLines(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** @throws {AppError} INVALID for a text of several lines where one is meant */
+/** @throws {AppError} INVALID for multi-line text */
 export function requireOneLine(text: string, what: string): string {
   if (!text.includes('\n')) return text;
   throw new AppError(
@@ -94,7 +94,7 @@ export function requireOneLine(text: string, what: string): string {
   );
 }
 
-/** Evidence goes to the server, where more people read than on the machine: secrets stay in their files. */
+/** Omits private content, because more users can read evidence on the server than on the host. */
 async function textDifference(write: FileChange, { files }: MachineView): Promise<Difference> {
   const difference = lineDifference(write.path, write.was ?? '', write.content);
   if (!(await isPrivate(write, files))) return difference;

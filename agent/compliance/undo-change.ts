@@ -27,7 +27,7 @@ export function undoOfFile(change: FilesChange, before: Before): FilesChange {
     : restored(change, before);
 }
 
-/** What a rule made goes again. */
+/** Removes what a rule created. */
 function removalOf(change: FilesChange): FilesChange {
   const { is, path } = change;
   if (is === 'file') return { is: 'remove', path, was: { is, content: change.content } };
@@ -61,14 +61,14 @@ function restored(
   return { is: 'rights', path, ...rightsBack(change, before.rights) };
 }
 
-/** Known once it was fetched. */
+/** The hash is known after the download. */
 function fetchedHash({ path, hash }: Extract<FilesChange, { is: 'download' }>) {
   if (hash !== undefined) return hash;
   const message = `cannot verify the download of ${path}: the agent was interrupted`;
   throw new AppError('CONFLICT', message);
 }
 
-/** Those that the change gave, and no others, as long as they are what it gave. */
+/** Restores only the permissions that the change set, if they are unchanged since. */
 function rightsBack(change: FilesChange, { mode, uid, gid }: Rights) {
   const given = 'rights' in change ? change.rights : {};
   const rights: Rights = {

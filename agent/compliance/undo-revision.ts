@@ -12,14 +12,14 @@ import { reportedGeneratorId } from './generators/generator-id';
 export interface UndoRevisionDeps {
   readonly clock: Clock;
   readonly enforcer: Pick<Enforcer, 'changesSince' | 'takeBack' | 'repeat'>;
-  /** Whatever keeps rules, generators among them. */
+  /** All rule runners, including generators. */
   readonly keepers: readonly Pick<Compliance, 'definitions' | 'settled'>[];
 }
 
-/** What became of the changes of one rule. */
+/** The outcome of reverting one rule's changes. */
 interface Undoing {
   readonly entries: JournalEntry[];
-  /** Numbers of the changes that this took. */
+  /** The IDs of the reverting changes. */
   readonly changes: string[];
   readonly done: string[];
   readonly left: string[];
@@ -34,7 +34,7 @@ export async function undoRevision(
   { scope, revision, sinceMs, packs }: RolledBackRevision,
   { clock, enforcer, keepers }: UndoRevisionDeps,
 ): Promise<readonly RuleEvent[]> {
-  // One that is under way may still change something.
+  // A run in progress may still make changes.
   await Promise.all(keepers.map((stateWriter) => stateWriter.settled()));
   const present = new Set(keepers.flatMap(rulesOf));
   const undoings = new Map<string, Undoing>();
@@ -63,8 +63,9 @@ export async function undoRevision(
 }
 
 /**
- * A service has read the file that is another again.
- * @param ran gains what ran: all files are as they were by then, so that once does for all rules
+ * Repeats post-commands, because a service has loaded the file that was reverted.
+ * @param ran collects the commands run; all files are already restored, so each runs once for all
+ *   rules
  */
 async function runAgain(
   undoing: Undoing,
@@ -102,7 +103,7 @@ async function attempt(
   }
 }
 
-/** Those that are enforced, as the journal has them, with their versions. */
+/** The enforced rules with their versions, in the journal's format. */
 function rulesOf(stateWriter: Pick<Compliance, 'definitions'>): string[] {
   return stateWriter
     .definitions()

@@ -41,7 +41,7 @@ export async function unpack(
   return { is: 'tree', path, parts: await partsOf(fresh, path, deps.files) };
 }
 
-/** What is unpacked in a directory, each directory before what is in it. */
+/** The changes that install an extracted tree, each directory before its content. */
 async function partsOf(fresh: string, path: string, files: FileReader): Promise<FilesChange[]> {
   const parts: FilesChange[] = [];
   for (const name of (await readdir(fresh)).sort()) {
@@ -58,7 +58,7 @@ async function partsOf(fresh: string, path: string, files: FileReader): Promise<
   return parts;
 }
 
-/** @returns nothing for a link that is there */
+/** @returns no change for a symlink that already exists */
 async function partOf(
   from: string,
   path: string,

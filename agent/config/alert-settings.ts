@@ -17,7 +17,7 @@ const PROGRAMS_MAX = 50;
 
 type Fail = (message: string) => never;
 
-/** As `setting`, but nothing of the value is repeated, since there are secrets in it. */
+/** Like `setting`, but errors omit the value because it contains secrets. */
 function secretSetting<Value>(read: (value: unknown, fail: Fail) => Value) {
   return z.unknown().transform((value, context): Value => {
     try {
@@ -33,7 +33,7 @@ function secretSetting<Value>(read: (value: unknown, fail: Fail) => Value) {
 
 const EXAMPLE = 'a name with an address for each channel, such as ops: ntfy://ntfy.sh/my-topic';
 
-/** A channel of a machine's own, and what it takes. */
+/** A locally configured channel and its filter. */
 export interface OwnChannel extends ChannelSettings {
   readonly terms: ChannelTerms;
 }
@@ -87,7 +87,7 @@ const ownRoute = z.strictObject({
     .array(z.strictObject({ after: duration({ minMs: 60_000, maxMs: DAY_MS }), to: channelNames }))
     .max(7)
     .default([]),
-  /** "Still so", while nobody has taken it; 0s for never. */
+  /** The reminder interval while unacknowledged; 0s for never. */
   repeat: duration({ minMs: 0, maxMs: 30 * DAY_MS }).default(4 * HOUR_MS),
 });
 
@@ -156,16 +156,16 @@ export const alertSettings = z
 
 type AlertSettings = z.infer<typeof alertSettings>;
 
-/** What this machine's configuration says of alerts. */
+/** The local alert configuration. */
 export interface AlertChoice {
   readonly afterMs: number;
   readonly channels: Readonly<Record<string, OwnChannel>>;
   readonly routes: readonly OwnRoute[];
-  /** Whole paths: no server and no pack can add one. */
+  /** Absolute paths. Neither a server nor a pack can add one. */
   readonly programs: readonly string[];
 }
 
-/** @param layers the strongest first */
+/** @param layers highest precedence first */
 export function resolveAlerts(layers: readonly (AlertSettings | undefined)[]): AlertChoice {
   const given = layers.filter((layer) => layer !== undefined);
   return {

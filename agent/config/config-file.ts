@@ -11,15 +11,15 @@ import { valueAt } from './setting-tree';
 import { readSettings, type SettingsSource } from './settings-source';
 import { readTextFile } from './text-file';
 
-/** The configuration file of an agent, to be edited; comments and order survive. */
+/** Edits an agent's configuration file, preserving comments and order. */
 export class ConfigFile {
   readonly path: string;
   #document: Document;
   readonly #before: Stats | undefined;
 
   /**
-   * Opens it; one that is not there is empty.
-   * @throws {ConfigError} for one that cannot be read, is no YAML, or is a link
+   * A missing file opens as empty.
+   * @throws {ConfigError} if it is unreadable, invalid YAML or a symlink
    */
   constructor(path: string) {
     this.path = path;
@@ -40,13 +40,16 @@ export class ConfigFile {
     }
   }
 
-  /** @param key such as `outbox.maxAge` @returns `undefined` for what it does not say */
+  /**
+   * @param key such as `outbox.maxAge`
+   * @returns `undefined` if it is not set
+   */
   get(key: string): unknown {
     const path = (RENAMED_SETTINGS.get(key)?.key ?? key).split('.');
     return valueAt(this.#document.toJS(), key.split('.')) ?? valueAt(this.#source().values, path);
   }
 
-  /** @throws {ConfigError} for a value that does not fit, which is not taken */
+  /** @throws {ConfigError} for an invalid value, which is not applied */
   set(key: string, value: unknown): void {
     const current = RENAMED_SETTINGS.get(key)?.key ?? key;
     this.#edit(() => {
@@ -76,7 +79,10 @@ export class ConfigFile {
     return true;
   }
 
-  /** Who may read it stays as it was. @throws {AppError} INVALID when the file system refuses */
+  /**
+   * Preserves the file's permissions.
+   * @throws {AppError} INVALID for a file system error
+   */
   write(): void {
     mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
     const mode = (this.#before?.mode ?? 0o600) & 0o777;
@@ -90,12 +96,12 @@ export class ConfigFile {
     return withCurrentNames({ values: this.#document.toJS() ?? {}, placeOf: () => this.path });
   }
 
-  /** The name under which the file has a setting. */
+  /** The name that the file uses for a setting. */
   #writtenName(key: string): string {
     return this.#document.has(originalName(key)) ? originalName(key) : key;
   }
 
-  /** What may be written as one text, with commas between, becomes a list. */
+  /** Also converts a comma-separated string to a list. */
   #list(key: string): unknown[] {
     const found = this.#document.getIn(key.split('.'));
     if (isSeq(found)) return found.toJSON();

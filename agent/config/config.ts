@@ -41,7 +41,7 @@ const collectorSetting = z.strictObject({
     .describe('Interval. Overrides the server and the pack.'),
 });
 
-/** Every setting, as a file, the environment or flags may give it; each of them may be left out. */
+/** All settings from a file, the environment or flags. Each is optional. */
 export const settings = z.strictObject({
   dataDirectory: text('a path')
     .optional()
@@ -103,15 +103,15 @@ export const settings = z.strictObject({
 
 export type Settings = z.infer<typeof settings>;
 
-/** What the agent runs with: read once, passed down, never changed. */
+/** The agent's configuration: read once, passed down and immutable. */
 export interface AgentConfig extends ModuleConfig {
   readonly dataDirectory: string;
-  /** `ws://…`, `wss://…`, or empty for an agent on its own. */
+  /** `ws://…`, `wss://…`, or empty for a standalone agent. */
   readonly server: string;
-  /** Fingerprint of a key of the server that is believed besides the stored ones, or empty. */
+  /** The fingerprint of a server key to trust besides the stored ones, or empty. */
   readonly serverKey: string;
   readonly name: string;
-  /** Besides those that the server gives and detectors find. */
+  /** In addition to server-assigned and detected groups. */
   readonly groups: readonly string[];
   /** Overrides the zone assigned by the server; empty if unset. */
   readonly zone: string;
@@ -141,7 +141,7 @@ export interface ConfigDefaults {
   readonly packsDirectory: string;
 }
 
-/** What holds where nothing is said; of the server, the one that was joined. */
+/** The defaults. The server defaults to the one that the node joined. */
 const DEFAULT_SETTINGS = {
   server: '',
   serverKey: '',
@@ -161,7 +161,7 @@ const DEFAULT_SETTINGS = {
   store: { enabled: true, maxBytes: 128 * MEBIBYTE },
 } as const satisfies Settings;
 
-/** @param layers the strongest first; a setting comes from the first that has it */
+/** @param layers highest precedence first; the first that has a setting wins */
 export function resolveConfig(layers: readonly Settings[], defaults: ConfigDefaults): AgentConfig {
   const first = <Value>(pick: (layer: Settings) => Value | undefined): Value | undefined =>
     layers.map(pick).find((value) => value !== undefined);

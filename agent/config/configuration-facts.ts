@@ -1,7 +1,7 @@
 import type { Json } from '@/common/base/json';
 import type { AgentConfig } from './config';
 
-/** What `{{configuration.…}}` names: nothing of it is secret. */
+/** The values of `{{configuration.…}}`. They contain no secrets. */
 export function configurationFacts(
   config: AgentConfig,
   { name, hostname, groups }: { name: string; hostname: string; groups: readonly string[] },

@@ -5,11 +5,11 @@ import { type AgentConfig, settings } from './config';
 import { type ConfigInputs, configLayers, loadConfig, type SettingOrigin } from './load-config';
 import { valueAt } from './setting-tree';
 
-/** A setting as the agent has it. */
+/** A setting's effective value. */
 export interface EffectiveSetting {
   /** `name`, `outbox.maxAge`, `collectors.diskusage.interval` */
   readonly parameter: string;
-  /** As it is written; null where nothing is said and nothing holds by default. */
+  /** In configuration syntax; null if unset and without a default. */
   readonly value: unknown;
   readonly source: SettingOrigin | 'default' | 'socket';
   /** `/etc/opsbro/agent.yaml line 3`, `the variable OPSBRO_NAME`, `the flag --name`; empty for a default. */
@@ -45,7 +45,7 @@ function keysOf(key: string, collectors: readonly string[]): string[] {
   return key.includes('<name>') ? collectors.map((name) => key.replace('<name>', name)) : [key];
 }
 
-/** Of what holds secrets, where it leads, or that it is there. */
+/** For settings with secrets, shows only the destination or that a value is set. */
 function shownValue({ alerts }: AgentConfig, parameter: string): unknown {
   if (/^slack\.\w+Token$/.test(parameter)) return '(secret)';
   if (parameter !== 'alerts.channels') return undefined;
@@ -88,7 +88,7 @@ interface SettingHelp {
   readonly help: string;
 }
 
-/** Every setting that has a value of its own. */
+/** All leaf settings. */
 export function settingHelps(): readonly SettingHelp[] {
   return helpsIn(settings, '');
 }

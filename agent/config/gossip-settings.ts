@@ -30,7 +30,7 @@ const shownAddress = setting(
   },
 );
 
-/** A list in a file; with commas between on a command line and in the environment. */
+/** A list in a file; comma-separated in flags and the environment. */
 const seeds = setting(
   `at most ${SEEDS_MAX} addresses or names with an optional port, such as 192.0.2.7 or db-1.example.org:6768`,
   (value) => {
@@ -43,7 +43,7 @@ const seeds = setting(
   },
 );
 
-/** How this agent takes part in the cluster; each may be left out. */
+/** Gossip settings. Each is optional. */
 export const gossipSettings = z.strictObject({
   enabled: yesOrNo.optional().describe('Enable gossip. Default: true.'),
   listen: ownAddress
@@ -71,22 +71,22 @@ export const gossipSettings = z.strictObject({
 
 type GossipSettings = z.infer<typeof gossipSettings>;
 
-/** How this agent takes part in the cluster. */
+/** The resolved gossip settings. */
 export interface GossipChoice {
   readonly isEnabled: boolean;
-  /** Null where nobody said so: it then follows from the zone's key. */
+  /** Null if unset. The default then depends on whether the zone has a key. */
   readonly listen: SocketAddress | null;
   readonly advertise: SocketAddress | null;
   /** `host` or `host:port`, as they were written. */
   readonly seeds: readonly string[];
-  /** While alone it looks on the local network for a member to join. */
+  /** While isolated, search the local network for a member to join. */
   readonly isDetecting: boolean;
   readonly profile: GossipProfile;
   readonly relay: RelayPreference;
   readonly forgetAfterMs: number;
 }
 
-/** @param layers the strongest first, the defaults last */
+/** @param layers highest precedence first, defaults last */
 export function resolveGossip(layers: readonly (GossipSettings | undefined)[]): GossipChoice {
   const first = <Value>(pick: (layer: GossipSettings) => Value | undefined): Value | undefined =>
     layers

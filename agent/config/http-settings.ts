@@ -13,7 +13,7 @@ export const listenAddress = setting('a local address, such as 192.0.2.7 or 0.0.
   typeof value === 'string' && isIP(value) !== 0 ? value : undefined,
 );
 
-/** A list, or a text with commas between. */
+/** A list or a comma-separated string. */
 const names = setting(`at most ${NAMES_MAX} host names without a port`, (value) => {
   const words = typeof value === 'string' ? value.split(',').map((word) => word.trim()) : value;
   if (!Array.isArray(words) || words.length > NAMES_MAX) return undefined;
@@ -22,7 +22,7 @@ const names = setting(`at most ${NAMES_MAX} host names without a port`, (value) 
   return words.every(isName) ? words.map((word) => word.toLowerCase()) : undefined;
 });
 
-/** Of the port on which the agent's page and its metrics may be read. */
+/** Settings of the read-only port for the agent's page and metrics. */
 export const httpSettings = z.strictObject({
   port: port.optional().describe('Port for the agent page and metrics. Default: none.'),
   address: listenAddress
@@ -44,13 +44,16 @@ export interface HttpChoice {
   readonly port: number;
   readonly address: string;
   readonly names: readonly string[];
-  /** Each empty for none. */
+  /** Each is empty if unset. */
   readonly tokenFile: string;
   readonly certificateFile: string;
   readonly keyFile: string;
 }
 
-/** @param layers the strongest first @returns null unless a port is named */
+/**
+ * @param layers highest precedence first
+ * @returns null unless a port is set
+ */
 export function resolveHttp(layers: readonly (HttpSettings | undefined)[]): HttpChoice | null {
   const all: HttpSettings = Object.assign({}, ...[...layers].reverse());
   const { port, address = '127.0.0.1', names = [] } = all;

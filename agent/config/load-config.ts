@@ -12,7 +12,7 @@ export interface ConfigInputs {
   readonly environment: Environment;
   readonly flags: ConfigFlags;
   readonly currentDirectory: string;
-  /** The directory of packs that came with the program. */
+  /** The directory of built-in packs. */
   readonly packsDirectory: string;
 }
 
@@ -20,17 +20,17 @@ export { SYSTEM_DATA_DIRECTORY };
 
 const SYSTEM_CONFIG_FILE = join(SYSTEM_CONFIG_DIRECTORY, 'agent.yaml');
 
-/** Where settings were written down. */
+/** The source of a setting. */
 export type SettingOrigin = 'flag' | 'environment' | 'file';
 
-/** What one of them says. */
+/** The settings from one source. */
 export interface SettingsLayer extends SettingsSource {
   readonly origin: SettingOrigin;
   readonly settings: Settings;
 }
 
 export interface ConfigLayers {
-  /** The strongest first. */
+  /** Highest precedence first. */
   readonly layers: readonly SettingsLayer[];
   readonly dataDirectory: string;
 }
@@ -71,14 +71,14 @@ function layer(origin: SettingOrigin, source: SettingsSource): SettingsLayer {
   return { origin, ...source, settings: readSettings(source) };
 }
 
-/** `./var/agent` in a checkout of the project that was started before, else the system's. */
+/** `./var/agent` in a checkout that has been started before, otherwise the system directory. */
 export function defaultDataDirectory(currentDirectory: string): string {
   return isCheckout(currentDirectory) && existsSync(join(currentDirectory, 'var'))
     ? join(currentDirectory, 'var', 'agent')
     : SYSTEM_DATA_DIRECTORY;
 }
 
-/** Every machine has a `/var`: the directory must be the project's. */
+/** Every host has a `/var`, so verify that the directory is a project checkout. */
 function isCheckout(directory: string): boolean {
   try {
     const manifest: unknown = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
@@ -100,7 +100,7 @@ function configFile(named: string | undefined, dataDirectory: string): string | 
   return configCandidates(dataDirectory).find((path) => existsSync(path));
 }
 
-/** The first that is there is read. */
+/** The first existing file is read. */
 function configCandidates(dataDirectory: string): readonly string[] {
   const own = join(dataDirectory, 'agent.yaml');
   const paths = dataDirectory === SYSTEM_DATA_DIRECTORY ? [SYSTEM_CONFIG_FILE, own] : [own];

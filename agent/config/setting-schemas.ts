@@ -5,8 +5,8 @@ import { GROUP_NAME_FORM, isGroupName } from '@/common/expression/group-set/grou
 import { memberId, zoneName } from '@/common/fleet/member';
 
 /**
- * The forms that settings have, wherever they are written: a file gives numbers and booleans, the
- * environment and flags give text. What does not fit says what was expected and what was found.
+ * Builds a setting schema for any source: files give numbers and booleans, the environment and
+ * flags give strings. Errors state the expected and the actual value.
  */
 export function setting<Value>(expected: string, read: (value: unknown) => Value | undefined) {
   return z.unknown().transform((value, context): Value => {
@@ -29,7 +29,7 @@ export function oneOf<const Choice extends string>(choices: readonly Choice[]) {
 
 const GROUPS_MAX = 64;
 
-/** A list in a file; with commas between on a command line and in the environment. */
+/** A list in a file; comma-separated in flags and the environment. */
 export const groups = setting(`at most ${GROUPS_MAX} group names, ${GROUP_NAME_FORM}`, (value) => {
   const words = typeof value === 'string' ? value.split(',').map((word) => word.trim()) : value;
   if (words === null || value === '') return [];
@@ -37,7 +37,7 @@ export const groups = setting(`at most ${GROUPS_MAX} group names, ${GROUP_NAME_F
   return words.every(isGroup) ? [...new Set(words)] : undefined;
 });
 
-/** Named as groups are. */
+/** Same syntax as a group name. */
 export const zone = setting(
   'a zone name of at most 64 characters: lower-case letters, digits, and . _ : - after the first',
   (value) => zoneName.safeParse(value).data,
@@ -45,7 +45,7 @@ export const zone = setting(
 
 const NODES_MAX = 256;
 
-/** A list in a file; with commas between elsewhere. */
+/** A list in a file; comma-separated elsewhere. */
 export const nodeIds = setting(
   `at most ${NODES_MAX} node IDs, as shown by "opsbro agent info"`,
   (value) => {
@@ -58,7 +58,7 @@ function isGroup(word: unknown): word is string {
   return typeof word === 'string' && isGroupName(word);
 }
 
-/** `yes` and `no` are plain words to YAML 1.2, and still what people write. */
+/** `yes` and `no` are strings in YAML 1.2, but users still write them. */
 export const yesOrNo = setting('true or false', (value) => {
   if (value === '1' || value === '0') return value === '1';
   const flag = coerceBoolean(value);
@@ -83,7 +83,7 @@ export function size({ minBytes }: { readonly minBytes: number }) {
   });
 }
 
-/** `wss://` anywhere, `ws://` on this machine alone: what crosses a network is encrypted. */
+/** `ws://` is allowed only on loopback, so network traffic always uses `wss://`. */
 export const serverAddress = setting(
   'empty, or a server URL such as wss://opsbro.example.org (plain ws:// or http:// only for localhost)',
   (value) => {

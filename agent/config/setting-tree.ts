@@ -1,9 +1,12 @@
-/** Settings as they came, all of them texts. */
+/** Raw settings. All values are strings. */
 export interface SettingTree {
   [key: string]: SettingTree | string;
 }
 
-/** @param path such as `outbox.maxAge`; nothing is put for what was not given */
+/**
+ * Skips an undefined value.
+ * @param path such as `outbox.maxAge`
+ */
 export function put(tree: SettingTree, path: string, value: string | undefined): void {
   if (value === undefined) return;
   const keys = path.split('.');
@@ -18,7 +21,7 @@ export function put(tree: SettingTree, path: string, value: string | undefined):
   place[last] = value;
 }
 
-/** @returns `undefined` for what is not there */
+/** @returns `undefined` if absent */
 export function valueAt(tree: unknown, keys: readonly string[]): unknown {
   let value = tree;
   for (const key of keys) {

@@ -6,7 +6,7 @@ import { withCurrentNames } from './original-settings';
 import type { SettingsSource } from './settings-source';
 import { readTextFile } from './text-file';
 
-/** @throws {ConfigError} for a file that cannot be read, or is no YAML */
+/** @throws {ConfigError} if the file is unreadable or invalid YAML */
 export function settingsFromFile(path: string): SettingsSource {
   const lines = new LineCounter();
   const document = parseYaml(readConfigFile(path), lines);

@@ -2,20 +2,20 @@ import { ConfigError } from './config-error';
 import { put, type SettingTree } from './setting-tree';
 import type { SettingsSource } from './settings-source';
 
-/** The flags that every command knows, and those of `agent start`. */
+/** The flags common to all commands, and those of `agent start`. */
 export interface ConfigFlags {
   readonly config?: string | undefined;
   readonly data?: string | undefined;
   readonly server?: string | undefined;
   readonly serverKey?: string | undefined;
   readonly name?: string | undefined;
-  /** With commas between. */
+  /** Comma-separated. */
   readonly groups?: string | undefined;
   readonly zone?: string | undefined;
   readonly gossipEnabled?: string | undefined;
   readonly gossipListen?: string | undefined;
   readonly gossipAdvertise?: string | undefined;
-  /** With commas between. */
+  /** Comma-separated. */
   readonly gossipSeeds?: string | undefined;
   /** `true` when it was given. */
   readonly autoDetect?: string | undefined;
@@ -59,7 +59,7 @@ const FLAGS = {
   'store.maxBytes': 'storeMaxBytes',
 } as const satisfies Readonly<Record<string, keyof ConfigFlags>>;
 
-/** @throws {ConfigError} for a setting of a collector that does not read as one */
+/** @throws {ConfigError} for a malformed collector setting */
 export function settingsFromFlags(flags: ConfigFlags): SettingsSource {
   const values: SettingTree = {};
   for (const [path, flag] of Object.entries(FLAGS)) put(values, path, flags[flag]);

@@ -6,14 +6,14 @@ import { ConfigError } from './config-error';
 import { gossipSettings } from './gossip-settings';
 import { slackSettings } from './slack-settings';
 
-/** Where settings were written down, so that a mistake can be found. */
+/** Settings with their locations, for error messages. */
 export interface SettingsSource {
   readonly values: unknown;
   /** `/etc/opsbro/agent.yaml line 3`, `the variable OPSBRO_SERVER`, `the flag --server`. */
   readonly placeOf: (path: readonly PropertyKey[]) => string;
 }
 
-/** @throws {ConfigError} naming the place, the key and the expected form. */
+/** @throws {ConfigError} with the location, key and expected format */
 export function readSettings({ values, placeOf }: SettingsSource): Settings {
   const result = settings.safeParse(values);
   if (result.success) return result.data;
@@ -22,7 +22,7 @@ export function readSettings({ values, placeOf }: SettingsSource): Settings {
   throw new ConfigError(asSentence(describeIssue(issue, placeOf)));
 }
 
-/** Places such as `the flag --name` begin it. */
+/** The message may start with a lower-case location, such as `the flag --name`. */
 function asSentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }

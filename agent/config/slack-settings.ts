@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { setting, text } from './setting-schemas';
 
-/** What is wrong with a token is said without it. */
+/** Errors omit the token. */
 function token(start: string) {
   const form = new RegExp(`^${start}[\\w-]{5,500}$`);
   return z.string().trim().regex(form, `expected a token starting with ${start}`);
@@ -15,7 +15,7 @@ const people = setting('Slack user IDs, such as [U012AB3CD]', (value) => {
   return ids.every(isId) ? ids : undefined;
 });
 
-/** Of the bot that answers people in Slack. */
+/** Slack bot settings. */
 export const slackSettings = z.strictObject({
   appToken: token('xapp-')
     .optional()
@@ -46,7 +46,10 @@ export interface SlackChoice {
   readonly api: string;
 }
 
-/** @param layers the strongest first @returns null unless both tokens are there */
+/**
+ * @param layers highest precedence first
+ * @returns null unless both tokens are set
+ */
 export function resolveSlack(layers: readonly (SlackSettings | undefined)[]): SlackChoice | null {
   const all: SlackSettings = Object.assign({}, ...[...layers].reverse());
   const { appToken, botToken, serverToken, people = [], api = 'https://slack.com/api' } = all;

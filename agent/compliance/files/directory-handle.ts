@@ -21,12 +21,12 @@ export class DirectoryHandle implements AsyncDisposable {
     return `/proc/self/fd/${this.#handle.fd}/${name}`;
   }
 
-  /** By which another program reaches it, wherever its name leads by now. */
+  /** A path to this directory for other processes, valid even after a rename. */
   get pathForOthers(): string {
     return `/proc/${process.pid}/fd/${this.#handle.fd}`;
   }
 
-  /** Makes the names in it survive a power cut. */
+  /** Makes the directory entries durable. */
   sync(): Promise<void> {
     return this.#handle.sync();
   }
@@ -36,19 +36,19 @@ export class DirectoryHandle implements AsyncDisposable {
   }
 }
 
-/** A name in the directory that has it. */
+/** A file name with an open handle to its directory. */
 export interface HeldName extends AsyncDisposable {
   readonly folder: DirectoryHandle;
   readonly name: string;
-  /** As the rule has it. */
+  /** The path as given in the rule. */
   readonly path: string;
 }
 
 /**
- * Walks down to the directory of a file, one name after the other, and follows no link.
- * @param root where the file system of the machine begins
- * @returns `undefined` when a directory on the way is missing
- * @throws {AppError} INVALID for a path that is not plain, and for a link on the way
+ * Opens a file's directory component by component, without following symlinks.
+ * @param root the file system root
+ * @returns `undefined` if a parent directory is missing
+ * @throws {AppError} INVALID for a non-canonical path or a symlink in the path
  */
 export async function holdName(root: string, path: string): Promise<HeldName | undefined> {
   const { folders, name } = splitPath(path);
@@ -58,7 +58,7 @@ export async function holdName(root: string, path: string): Promise<HeldName | u
   );
 }
 
-/** @param names of the directories from the root on; see `holdName` */
+/** @param names the path components from the root; see `holdName` */
 export async function holdFolder(
   root: string,
   names: readonly string[],
@@ -72,7 +72,10 @@ export async function holdFolder(
   return folder;
 }
 
-/** @returns `undefined` where it is missing. @throws {AppError} INVALID for a link, and for what is no directory */
+/**
+ * @returns `undefined` if it is missing
+ * @throws {AppError} INVALID for a symlink or a non-directory
+ */
 export async function holdBelow(
   folder: DirectoryHandle,
   name: string,
@@ -97,7 +100,7 @@ async function whyNot(folder: DirectoryHandle, name: string, path: string, cause
   return `${path} is a symlink to ${target}, and symlinks are not followed; use the target path in the rule`;
 }
 
-/** @throws {AppError} INVALID for a path that is not plain */
+/** @throws {AppError} INVALID for a non-canonical path */
 export function splitPath(path: string): { readonly folders: string[]; readonly name: string } {
   const folders = plainNames(path);
   const name = folders.pop();

@@ -6,20 +6,20 @@ import {
   splitPath,
 } from './directory-handle';
 
-/** A process may have some thousand files open, and others want some too. */
+/** A process may open a few thousand files, shared with other components. */
 const FOLDERS_MAX = 64;
 
-/** Directories that stay open for a while, since many rules look into the same ones. */
+/** Caches open directories, since many rules inspect the same ones. */
 export class DirectoryHandles {
   readonly #root: string;
   readonly #folders = new Map<string, Promise<DirectoryHandle | undefined>>();
 
-  /** @param root where the file system of the machine begins */
+  /** @param root the file system root */
   constructor(root: string) {
     this.#root = root;
   }
 
-  /** As `holdName`, but that `release` closes the directory, and not who asked for it. */
+  /** Like `holdName`, but `release` closes the directory instead of the caller. */
   async hold(path: string): Promise<HeldName | undefined> {
     const { folders, name } = splitPath(path);
     const key = folders.join('/');

@@ -11,8 +11,8 @@ const FILE_BYTES_MAX = 4 * 1_024 ** 3;
 type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /**
- * @returns the hash of what came
- * @throws {AppError} INVALID with what the server said, and for another hash
+ * @returns the hash of the download
+ * @throws {AppError} INVALID for a server error or a hash mismatch
  */
 export async function download({ url, hash }: DownloadChange, file: FileHandle): Promise<FileHash> {
   const algorithm = hash?.algorithm ?? 'sha256';
@@ -22,7 +22,7 @@ export async function download({ url, hash }: DownloadChange, file: FileHandle):
   throw new AppError('INVALID', message);
 }
 
-/** @returns the hash of what was written, in small hexadecimal digits */
+/** @returns the lower-case hexadecimal hash of the written data */
 export async function writePieces(file: FileHandle, pieces: Pieces, algorithm: string) {
   const hash = createHash(algorithm);
   let sizeBytes = 0;

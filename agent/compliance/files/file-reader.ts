@@ -16,7 +16,7 @@ export interface FileFacts {
   readonly gid: number;
 }
 
-/** The files of the machine, for rules; there is nothing in it that writes. */
+/** Read-only file access for rules. */
 export interface FileReader {
   /** `undefined` if absent. */
   facts(path: string): Promise<FileFacts | undefined>;
@@ -27,9 +27,9 @@ export interface FileReader {
   text(path: string): Promise<string | undefined>;
   /** The lower-case hexadecimal hash of any file; `undefined` if absent. */
   hash(path: string, algorithm: FileHash['algorithm']): Promise<string | undefined>;
-  /** What is in a directory; nothing where it is missing. */
+  /** A directory's entries; empty if it is missing. */
   names(path: string): Promise<readonly string[]>;
-  /** Where a link points; `undefined` for whatever is none. */
+  /** A symlink's target; `undefined` if it is not a symlink. */
   link(path: string): Promise<string | undefined>;
 }
 
@@ -38,8 +38,8 @@ const OPEN_FILE = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLO
 const TEXT_BYTES_MAX = 4 * 1_024 * 1_024;
 
 /**
- * @param root where the file system of the machine begins; a directory of its own in tests
- * @param hold opens the directory of a file
+ * @param root the file system root; a temporary directory in tests
+ * @param hold opens a file's directory
  */
 export function createFileReader(
   root = '/',
@@ -63,7 +63,7 @@ export function createFileReader(
         return await hashWhole(file, path, algorithm);
       }),
     async names(path) {
-      // A name below it leads to the directory itself, held open.
+      // Resolving a placeholder child opens the directory itself.
       const names = await at(`${path}/.opsbro`, ({ folder }) => readdir(folder.at('.')));
       return names ?? [];
     },
@@ -77,7 +77,7 @@ export function createFileReader(
   };
 }
 
-/** What a change says of the file that it replaces; null for nothing. */
+/** The current hash of the file that a change replaces; null if absent. */
 export async function hashNow(
   files: FileReader,
   path: string,
@@ -87,7 +87,7 @@ export async function hashNow(
   return digits === undefined ? null : { algorithm, digits };
 }
 
-/** Opens a file itself, never what a link points to. */
+/** Opens a file without following a symlink. */
 export function openFile({ folder, name }: HeldName): Promise<FileHandle> {
   return open(folder.at(name), OPEN_FILE);
 }
@@ -97,7 +97,10 @@ function factsOf(stats: Stats): FileFacts {
   return { kind: kindOf(stats), mode: stats.mode & 0o7777, uid, gid };
 }
 
-/** In small hexadecimal digits. @throws {AppError} INVALID for what is no regular file */
+/**
+ * Lower-case hexadecimal.
+ * @throws {AppError} INVALID unless it is a regular file
+ */
 export async function hashWhole(
   file: FileHandle,
   path: string,
@@ -110,8 +113,8 @@ export async function hashWhole(
 }
 
 /**
- * @throws {AppError} INVALID for what is no regular file, is too large, or would not come back as it
- * was from being a text
+ * @throws {AppError} INVALID if it is not a regular file, is too large or does not round-trip as
+ *   text
  */
 export async function readWhole(file: FileHandle, path: string): Promise<string> {
   const stats = await file.stat();

@@ -40,20 +40,20 @@ import {
 import { giveRights, TEMP_FILE } from './temp-file';
 
 export interface FileWriterDeps {
-  /** Where the file system of the machine begins; a directory of its own in tests. */
+  /** The file system root; a temporary directory in tests. */
   readonly root: string;
-  /** Runs a program to its end, without a shell. */
+  /** Runs a program to completion, without a shell. */
   readonly run: (words: readonly string[]) => Promise<PluginExit>;
-  /** Why nothing may be changed any more; asked just before a file takes its place. */
+  /** Why changes are now blocked. Checked just before a file is moved into place. */
   readonly refusal?: () => string | undefined;
 }
 
 const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = constants;
-/** Enough of what a program said to find the reason in it. */
+/** Enough program output to show the cause of a failure. */
 const SAID_LENGTH = 500;
-/** What a directory gets that is made by a rule that does not say. */
+/** The default mode of new directories. */
 const DIRECTORY_MODE = 0o755;
-/** Until it has its owner. */
+/** The mode until the owner is set. */
 const UNFINISHED_MODE = 0o700;
 
 /**
@@ -87,29 +87,29 @@ export class FileWriter {
     }
   }
 
-  /** The same for what takes back the half of a change, which a pause would leave half for good. */
+  /** Like `apply`, but ignores a pause, which would leave a partial change in place. */
   rollBack(change: FilesChange, fresh: string): Promise<FilesChange> {
     const { root, run } = this.#deps;
     return new FileWriter({ root, run }).apply(change, fresh);
   }
 
   /**
-   * Copies a file of any size, rights aside, to where the agent keeps it for itself.
-   * @param copy a whole path of which nothing but the directory of its folder has to be there
-   * @returns the hash of what was copied
-   * @throws {AppError} NOT_FOUND; INVALID where its disk would be full after it
+   * Backs up a file of any size to the agent's storage, without its permissions.
+   * @param copy an absolute path; only its grandparent directory must exist
+   * @returns the hash of the copy
+   * @throws {AppError} NOT_FOUND; INVALID if the copy would fill the disk
    */
   keep(path: string, copy: string): Promise<FileHash> {
     return backupCopy(this.#deps.root, path, copy);
   }
 
-  /** Takes away what a run left that was cut off. */
+  /** Removes the leftovers of an interrupted run. */
   async clear({ is, path }: FilesChange, fresh: string): Promise<void> {
     await using held = await holdName(this.#deps.root, path);
     if (held === undefined) return;
     await clearFresh(held, fresh);
     if (is !== 'directory') return;
-    // One that never got its rights would pass for done.
+    // A directory whose permissions were never set would look complete.
     const found = await unlessMissing(lstat(held.folder.at(held.name)));
     if (found !== undefined && (found.mode & 0o777) === UNFINISHED_MODE) {
       await removeIfEmpty(held, held.name);
@@ -117,12 +117,12 @@ export class FileWriter {
   }
 
   /**
-   * Lets a program work in a directory that is held open, to which no link led.
-   * @param use gets a path that leads to this very directory, whatever becomes of its name meanwhile
-   * @throws {AppError} INVALID for a link on the way, and for a directory that is missing
+   * Gives a program access to an open directory that was resolved without symlinks.
+   * @param use receives a path to this directory that stays valid after a rename
+   * @throws {AppError} INVALID for a symlink in the path or a missing directory
    */
   async within<Found>(path: string, use: (path: string) => Promise<Found>): Promise<Found> {
-    // A name below it leads to the directory itself.
+    // Resolving a placeholder child opens the directory itself.
     await using held = await holdName(this.#deps.root, posix.join(path, '.opsbro'));
     if (held === undefined) throw new AppError('INVALID', `the directory ${path} is missing`);
     return await use(held.folder.pathForOthers);
@@ -177,7 +177,7 @@ export class FileWriter {
     if (reason !== undefined) throw new AppError('FORBIDDEN', reason);
   }
 
-  /** @throws {AppError} INVALID with what the program says of the new text */
+  /** @throws {AppError} INVALID with the validator's output */
   async #requireApproval(check: readonly string[], file: FileHandle, path: string) {
     const words = check.map((word) => (word === '{file}' ? pathOfOpen(file) : word));
     const end = await this.#deps.run(words);
@@ -197,7 +197,9 @@ async function setRights(held: HeldName, change: Omit<RightsChange, 'is' | 'path
   await file.sync();
 }
 
-/** Under its own name at once, by which SELinux labels some: `.ssh`. */
+/**
+ * Created under its final name, because SELinux labels some directories by name, such as `.ssh`.
+ */
 async function makeDirectory(held: HeldName, rights: Rights): Promise<void> {
   await mkdir(held.folder.at(held.name), UNFINISHED_MODE);
   await setRights(held, { rights: { mode: DIRECTORY_MODE, ...rights }, isDirectory: true });

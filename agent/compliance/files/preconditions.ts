@@ -35,7 +35,7 @@ export async function requireHash(
   }
 }
 
-/** @throws {AppError} INVALID for a hard link and for what is no file; CONFLICT for one that has left */
+/** @throws {AppError} INVALID for a hard link or a non-file; CONFLICT if it was moved or removed */
 export async function requireOneName(file: FileHandle, held: HeldName): Promise<void> {
   const stats = await file.stat();
   if (stats.isDirectory()) return;
@@ -49,7 +49,8 @@ export async function requireOneName(file: FileHandle, held: HeldName): Promise<
  * name still exists.
  */
 async function requireStillThere(file: FileHandle, { folder, path }: HeldName): Promise<void> {
-  // Reading a directory waits for an unlink in it that has lowered the count and not yet taken the name.
+  // Reading the directory waits for an unlink that has lowered the link count but not yet removed
+  // the name.
   for await (const _ of await opendir(folder.at('.'), { bufferSize: 1 })) break;
   const now = await readlink(pathOfOpen(file));
   const isHere = posix.dirname(now) === (await readlink(folder.pathForOthers));

@@ -7,15 +7,15 @@ import type { Rights } from '../change';
 import { type HeldName, holdBelow } from './directory-handle';
 import { giveRights, TEMP_FILE } from './temp-file';
 
-/** What a file gets that is made by a rule that does not say. */
+/** The default mode of new files. */
 const FILE_MODE = 0o644;
 
 export interface Replacement {
-  /** A name that nothing else has, beside the file. */
+  /** A unique temporary name beside the file. */
   readonly fresh: string;
-  /** What is replaced, held open; `undefined` where nothing is. */
+  /** The open file to replace; `undefined` if there is none. */
   readonly old: FileHandle | undefined;
-  /** What is left out is as it was. */
+  /** Omitted fields are unchanged. */
   readonly rights: Rights;
   write(file: FileHandle): Promise<void>;
   /**
@@ -25,7 +25,7 @@ export interface Replacement {
   approve(file: FileHandle): Promise<void>;
 }
 
-/** Runs a program to its end, without a shell. */
+/** Runs a program to completion, without a shell. */
 type Run = (words: readonly string[]) => Promise<PluginExit>;
 
 /**
@@ -41,7 +41,8 @@ export async function replaceFile(held: HeldName, replacement: Replacement, run:
   try {
     await using place = await holdBelow(folder, fresh);
     if (place === undefined) throw changed(path);
-    // Under the same rare name inside: whatever directory this is by now, no file of others is hit.
+    // Reuse the unique name, so that no other file is affected even if the directory was
+    // substituted.
     const file = await open(place.at(fresh), TEMP_FILE, 0o600);
     try {
       try {
@@ -81,7 +82,7 @@ export async function removeIfEmpty({ folder }: HeldName, name: string): Promise
   });
 }
 
-/** Takes away what a replacement left that was cut off, or a link that never got its name. */
+/** Removes the leftovers of an interrupted replacement, or a symlink that was never renamed. */
 export async function clearFresh({ folder }: HeldName, fresh: string): Promise<void> {
   const found = await unlessMissing(lstat(folder.at(fresh)));
   if (found?.isDirectory() !== true) return rm(folder.at(fresh), { force: true });
@@ -97,9 +98,9 @@ interface Copying {
 }
 
 /**
- * Mode, owner, access lists, capabilities and the label of SELinux: Node reads no extended attributes,
- * `cp` does, and is given both files by their descriptors. That of busybox, as Alpine has it, cannot
- * copy them alone; there mode and owner are kept.
+ * Copies the mode, owner, ACLs, capabilities and SELinux label. Node cannot read extended
+ * attributes, so `cp` does it through the file descriptors. BusyBox `cp`, as on Alpine, cannot copy
+ * only attributes; there, only the mode and owner are kept.
  */
 async function copyAttributes({ source, target, path }: Copying, run: Run): Promise<void> {
   const what = ['--attributes-only', '--preserve=mode,ownership,xattr'];
@@ -114,7 +115,7 @@ async function copyAttributes({ source, target, path }: Copying, run: Run): Prom
   throw new AppError('INVALID', message);
 }
 
-/** By which another program reaches a file that is open here, wherever its name leads by now. */
+/** A path to an open file for other processes, valid even after a rename. */
 export function pathOfOpen({ fd }: Pick<FileHandle, 'fd'>): string {
   return `/proc/${process.pid}/fd/${fd}`;
 }

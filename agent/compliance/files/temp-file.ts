@@ -4,7 +4,7 @@ import type { Rights } from '../change';
 
 const { O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW } = constants;
 
-/** How what is made beside an old file is opened: nobody else can have put it there. */
+/** Open flags for a temporary file. Exclusive creation ensures that no one else placed it there. */
 export const TEMP_FILE = O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW;
 
 const SET_USER_ID = 0o4000;

@@ -19,7 +19,7 @@ interface OwnNode extends Pick<SwitchPeersDeps, 'cluster'> {
   readonly groups: { names(): ReadonlySet<string> };
 }
 
-/** Without its server an agent has asked some of its peers by then. */
+/** Enough time for an agent without its server to query several peers. */
 const FIRST_WORD_MS = 10_000;
 
 /** Server-side restrictions on changes: the fleet pause and waivers. */
@@ -59,7 +59,7 @@ export class FleetRestrictions implements EnforcementFollower {
     });
   }
 
-  /** Before the uplink starts. */
+  /** Call before the uplink starts. */
   start(): void {
     const { clock, uplink } = this.#deps;
     if (uplink.status().serverUrl === null) {
@@ -71,7 +71,7 @@ export class FleetRestrictions implements EnforcementFollower {
     this.#peers.start();
   }
 
-  /** After the rules were stopped: runs that wait come to their end. */
+  /** Call after the rules are stopped. Releases waiting runs. */
   stop(): void {
     this.#peers.stop();
     this.#cancelWait();
@@ -82,12 +82,15 @@ export class FleetRestrictions implements EnforcementFollower {
     return this.#switch.held;
   }
 
-  /** Why nothing is changed, as a sentence. */
+  /** Why changes are paused. */
   pause(): string | undefined {
     return this.#switch.reason();
   }
 
-  /** Why a rule is not enforced, as a sentence. @param rules its file, as the server knows it */
+  /**
+   * Why a rule is not enforced.
+   * @param rules the server's ID of its file
+   */
   waiver(rules: string, rule: string): string | undefined {
     return this.#waivers.reason(rules, rule);
   }

@@ -12,7 +12,7 @@ import { StoredState } from '../stored-state';
 export interface FleetSwitchDeps {
   readonly log: Log;
   readonly path: string;
-  /** Fingerprints of the server's keys that this agent believes. */
+  /** Fingerprints of the trusted server keys. */
   readonly pins: () => readonly string[];
 }
 
@@ -21,19 +21,19 @@ interface Held {
   readonly order: SwitchPosition;
 }
 
-/** The kill switch of the fleet as this node knows it: the latest position that its server signed. */
+/** This node's copy of the fleet kill switch: the latest server-signed state. */
 export class FleetSwitch {
   readonly #deps: FleetSwitchDeps;
   readonly #stored: StoredState<{ held: SignedSwitch | null }>;
   #held: Held | undefined;
-  /** What was stored may have been a pause, and any order of a peer may be older than it. */
+  /** The lost state may have been a pause, and any peer's state may be older. */
   #isDamaged: boolean;
 
   constructor(deps: FleetSwitchDeps) {
     this.#deps = deps;
     this.#stored = new StoredState({ ...deps, form: storedSwitch });
     const signed = this.#stored.read()?.held;
-    // Its key was believed when it was stored; a pause does not end with the key.
+    // Its key was trusted when it was stored. A pause outlasts the key.
     const order = signed && verifiedSwitch(signed, [switchKeyId(signed)]);
     this.#held = signed && order ? { signed, order } : undefined;
     this.#isDamaged = signed !== null && this.#held === undefined && existsSync(deps.path);
@@ -43,7 +43,7 @@ export class FleetSwitch {
     return this.#held?.signed ?? null;
   }
 
-  /** Why nothing is changed, as a sentence; `undefined` while changes may be made. */
+  /** Why changes are paused; `undefined` if they are allowed. */
   reason(): string | undefined {
     if (this.#isDamaged) {
       return `changes are paused until the server is reachable, because ${this.#deps.path} is corrupt`;
@@ -52,7 +52,7 @@ export class FleetSwitch {
     return pause ? `${FLEET_IS_PAUSED} by ${pause.by}: ${pause.reason}` : undefined;
   }
 
-  /** @returns whether it was signed by the server, and later than what was held */
+  /** @returns whether it is server-signed and newer than the current state */
   takeFromPeer(signed: SignedSwitch | null): boolean {
     if (signed === null || this.#isDamaged || signed.text === this.held?.text) return false;
     const order = verifiedSwitch(signed, this.#deps.pins());
@@ -62,9 +62,10 @@ export class FleetSwitch {
   }
 
   /**
-   * A server that is behind was restored from a backup, and lifts no pause by that. Only what a key
-   * signed that counts no more gives way to anything: it was stolen, or is of a former server.
-   * @returns whether something else is held now
+   * A server with an older state was restored from a backup, which must not lift a pause. Only a
+   * state signed by a key that is no longer trusted (stolen, or of a former server) is always
+   * replaced.
+   * @returns whether the state changed
    */
   takeFromServer(signed: SignedSwitch | null): boolean {
     const held = this.#held;

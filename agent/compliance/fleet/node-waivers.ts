@@ -9,7 +9,7 @@ export interface NodeWaiversDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly path: string;
-  /** Those that this node is in now. */
+  /** This node's current groups. */
   readonly groups: () => ReadonlySet<string>;
 }
 
@@ -29,8 +29,9 @@ export class NodeWaivers {
   }
 
   /**
-   * @param clockSkewMs own wall clock minus the server's, by which waivers end
-   * @returns whether they are others than before
+   * @param clockSkewMs the local wall clock minus the server's; waivers expire by the server's
+   *   clock
+   * @returns whether the waivers changed
    */
   replace(waivers: readonly NodeWaiver[], clockSkewMs: number): boolean {
     const isOther = JSON.stringify(waivers) !== JSON.stringify(this.#state.waivers);
@@ -39,7 +40,7 @@ export class NodeWaivers {
     return isOther;
   }
 
-  /** Why a rule is not enforced, as a sentence; `undefined` for one that is not waived. */
+  /** Why a rule is not enforced; `undefined` unless it is waived. */
   reason(rules: string, rule: string): string | undefined {
     const { clock, groups } = this.#deps;
     const ends = this.#state.waivers

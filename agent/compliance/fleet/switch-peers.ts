@@ -12,14 +12,14 @@ export interface SwitchPeersDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** Gossip and its wire, while there are some. */
+  /** Membership and peer RPC, available while gossip is running. */
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members'> | undefined;
     readonly wire: { readonly letters: PeerRpc } | undefined;
   };
   readonly isConnected: () => boolean;
   readonly held: () => SignedSwitch | null;
-  /** What another agent holds, unverified. */
+  /** Receives a peer's unverified state. */
   readonly offer: (signed: SignedSwitch | null) => void;
 }
 
@@ -28,7 +28,7 @@ const ROUND_MS = 1_000;
 /** Rounds for which a change is broadcast. */
 const ROUNDS = 6;
 const CUT_OFF_FANOUT = 3;
-/** How often an agent without its server asks another one. */
+/** How often an agent without its server polls a peer. */
 const ASK_MS = 4_000;
 
 /**
@@ -106,7 +106,7 @@ export class SwitchPeers {
     this.#deps.offer(storedSwitch.safeParse(said).data?.held ?? null);
   }
 
-  /** Those of the zone that may answer, in a ring that begins after this agent. */
+  /** The zone members that may respond, in ring order starting after this agent. */
   #others(): readonly MemberMetadata[] {
     const { membership } = this.#deps.cluster;
     if (membership === undefined) return [];

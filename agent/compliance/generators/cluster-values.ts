@@ -39,7 +39,7 @@ export function knownNodes(
   };
 }
 
-/** The language of generators' templates: that of all templates, and who is there. */
+/** The generator template language: the common one plus cluster membership. */
 export function generatorLanguage(expressions: Language, { members }: KnownNodes): Language {
   const okNodes = defineFunction({
     name: 'ok_nodes',
@@ -83,7 +83,7 @@ export function generatorLanguage(expressions: Language, { members }: KnownNodes
   return { ...expressions, ...templates, functions };
 }
 
-/** What a template sees: `nodes` by id, `node` for itself, and all that expressions do. */
+/** The template scope: `nodes` by ID, `node` for this node, and the expression scope. */
 export function generatorScope(around: Scope, { members, nodeId }: KnownNodes): Scope {
   const own = new Map<string, Value>();
   const all = members();

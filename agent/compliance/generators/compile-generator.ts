@@ -64,7 +64,7 @@ export function compileGenerator(
   };
 }
 
-/** What is wrong with the file of a generator, for the loader of packs. */
+/** The pack loader's validator for generator files. */
 export function validateGenerator(language: Language): PackFileValidator {
   return (file) => errorOf(() => void readGenerator(file, language));
 }
@@ -87,7 +87,10 @@ function readGenerator(file: DefinitionFile, language: Language) {
   return { read, condition: withLocation(file, [key], () => createProgram(read.if, language)) };
 }
 
-/** The text is what the template writes; a value that is missing is no text to reload a service with. */
+/**
+ * The content is the rendered template. A missing value must not produce a file that a service
+ * reloads.
+ */
 function compileContent(
   { path, partial_start, partial_end, if_partial_missing, ...read }: GeneratorDefinition,
   write: (around: EvaluationContext) => Promise<Rendered>,
@@ -96,7 +99,7 @@ function compileContent(
   const others = Object.entries({
     owner,
     group,
-    // As a person writes them, since what is filled in is read once more.
+    // In configuration syntax, because resolved parameters are parsed again.
     permissions: permissions?.toString(8).padStart(3, '0'),
     check,
     match,

@@ -6,7 +6,7 @@ import { fileBlock } from '../rule-types/file-block';
 import { fileLine } from '../rule-types/file-line';
 import { linesOf, textFinding } from '../text-finding';
 
-/** What a generator wants: kept, allowed and undone as any other rule. */
+/** A generator's rule type, enforced, allowlisted and reverted like any other. */
 export const generatedFile = defineRuleType({
   name: 'generator',
   summary: 'Generates a file, or part of one, from a template.',

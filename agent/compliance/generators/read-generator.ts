@@ -4,7 +4,7 @@ import type { ComplianceMode } from '@/common/compliance/compliance';
 import { command } from '@/common/compliance/read-compliance';
 import { path, rightsSchema } from '../parameter-schemas';
 
-/** Where a generated part of a file begins and ends; all else in it is left to others. */
+/** Delimits the generated part of a file. The rest is left unchanged. */
 const mark = z.string().min(1).max(1_024).optional();
 const INTERVAL_MS = 5_000;
 
@@ -28,16 +28,18 @@ const ownForm = z.strictObject({
     .transform((mode): ComplianceMode => mode),
   interval: duration(1_000).default(INTERVAL_MS),
   ...written,
-  /** For a single setting: the template writes one line, in place of those that match this (RE2). */
+  /**
+   * For a single setting: the template's one line replaces the lines that match this RE2 pattern.
+   */
   match: z.string().min(1).max(256).optional(),
-  /** A program that has to approve of the new file, `{file}`, before it takes its place. */
+  /** A command that validates the new file, `{file}`, before it is moved into place. */
   check: command(false).optional(),
   /** Run after a change. */
   command: command(false).optional(),
   ...rightsSchema,
 });
 
-/** Without a condition the original's generators are for nobody. */
+/** In the original's format, a generator without a condition applies to no node. */
 const originalForm = z
   .looseObject({
     generate_if: expression.optional(),
@@ -59,7 +61,7 @@ const originalForm = z
 
 export type GeneratorDefinition = Partial<z.output<typeof ownForm>> & z.output<typeof originalForm>;
 
-/** The form of a file, by the word above it. */
+/** Selects a file's schema by its root key. */
 export function generatorSchema(root: string | undefined): z.ZodType<GeneratorDefinition> {
   return (root === undefined ? ownForm : originalForm) as z.ZodType<GeneratorDefinition>;
 }

@@ -24,7 +24,7 @@ export const autoLogout = defineRuleType({
         machine,
       );
     }
-    // Read twice it would fail on what it made read-only itself.
+    // Without the guard, sourcing the file twice would fail on the read-only variable.
     const text = `[ -n "$TMOUT" ] || { TMOUT=${Math.round(after / 1_000)}; readonly TMOUT; export TMOUT; }\n`;
     return textFinding({ file: FILE, permissions: 0o644 }, machine, () => text);
   },

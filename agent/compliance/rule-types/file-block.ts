@@ -26,7 +26,7 @@ export const fileBlock = defineRuleType({
   },
 });
 
-/** @param marked the block with its marks around it */
+/** @param marked the block including its markers */
 function withBlock(text: string, marked: readonly string[], file: string): string {
   const lines = linesOf(text);
   const [start, end] = [marked[0] ?? '', marked.at(-1) ?? ''];

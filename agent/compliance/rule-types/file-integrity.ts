@@ -38,7 +38,7 @@ export const fileIntegrity = defineRuleType({
   },
 });
 
-/** @throws {AppError} INVALID for a line that sha256sum did not write */
+/** @throws {AppError} INVALID for a line that is not in sha256sum format */
 function hashesOf(text: string, baseline = ''): (readonly [file: string, hash: string])[] {
   const hashes = linesOf(text).flatMap((source, at) => {
     const line = source.replace(/\r$/, '');

@@ -38,7 +38,7 @@ export const firewallRule = defineRuleType({
       const differences = [{ what, expected: rule, found: 'no such chain' }];
       return { differences, changes: [], remark: 'this rule does not create chains' };
     }
-    // nft says the same in other words, as `dport ssh`: what was added here is known by its mark.
+    // nft rewrites rules, such as to `dport ssh`, so added rules are identified by a marker.
     const mark = `opsbro-${createHash('sha256').update(rule).digest('hex').slice(0, MARK_LENGTH)}`;
     const found = rulesOf(text).filter(
       ({ words }) => words === rule || words.includes(`"${mark}"`),

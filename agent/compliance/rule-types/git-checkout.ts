@@ -6,7 +6,7 @@ import type { FileReader } from '../files/file-reader';
 import { column, path } from '../parameter-schemas';
 
 const COMMAND_MS = 600_000;
-/** Programs that lie in the directory itself are not to run as root. */
+/** Programs inside the checkout must not run as root. */
 const NO_HOOKS = ['-c', 'core.hooksPath=/dev/null', '-c', 'core.fsmonitor=false'];
 const COMMIT = /^[0-9a-f]{40}$/;
 
@@ -61,13 +61,13 @@ function backTo(head: string): readonly string[] {
   return ['checkout', '--quiet', ...(branch === undefined ? ['--detach', head] : [branch])];
 }
 
-/** Read from the files of git: asking the program itself may write to its index. */
+/** Reads git's files directly, because running git may write to its index. */
 async function headOf(files: FileReader, directory: string): Promise<string | undefined> {
   return (await files.text(posix.join(directory, '.git/HEAD')))?.trim();
 }
 
 async function commitOf(files: FileReader, directory: string, head: string): Promise<string> {
-  // A clone has its HEAD before it has any file, and a budget or a kill may come between the two.
+  // A clone gets its HEAD before its files, and the change budget or a kill may intervene.
   const index = await files.facts(posix.join(directory, '.git/index'));
   if (index === undefined) return 'nothing checked out';
   const at = (name: string) => files.text(posix.join(directory, '.git', name));

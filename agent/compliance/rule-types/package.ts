@@ -57,7 +57,7 @@ export const packageInstalled = defineRuleType({
         };
       changes.push(commandOf(`package ${name}`, [...words, name], manager.okCodes));
     }
-    // A list that is older than the package, or was never fetched, would not have it.
+    // A stale or missing index would not list the package.
     const isFetched = wrong.some(([, need]) => need !== 'remove');
     // One unreachable repository fails the refresh, but the package may come from another.
     const fetch = isFetched ? [commandOf('package index', manager.refresh, 'any')] : [];
@@ -81,7 +81,7 @@ interface PackageState {
   readonly found: string | undefined;
 }
 
-/** What has to be done with it; `undefined` where it is as it shall be. */
+/** The required action; `undefined` if the package is compliant. */
 function needOf({ installed, oldest, found }: PackageState, manager?: string): Need | undefined {
   const compare = manager === 'apk' ? compareApkVersions : compareVersions;
   if (!installed) return found === undefined ? undefined : 'remove';

@@ -35,7 +35,7 @@ function lineOf(word: string, values: readonly string[]): readonly string[] {
   return values.length === 0 ? [] : [`${word} ${values.join(' ')}`];
 }
 
-/** @param wanted the lines that begin with a word, in place of those that do */
+/** @param wanted replacement lines, by their first word */
 function withWords(text: string, wanted: Readonly<Record<string, readonly string[]>>): string {
   const lines = linesOf(text);
   const others = lines.filter(

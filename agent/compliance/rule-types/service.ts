@@ -23,7 +23,7 @@ export const service = defineRuleType({
     const facts = await machine.service(name);
     if (facts?.isThere !== true) {
       const found = facts === undefined ? 'no supported service manager' : 'no such service';
-      // What is not there neither runs nor starts.
+      // A missing service counts as stopped and disabled.
       const isWanted = running === true || enabled === true;
       const differences = isWanted
         ? [{ what: `service ${name}`, expected: 'a service', found }]

@@ -26,7 +26,7 @@ import { linePattern } from '../line-pattern';
 import { oneLine } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 
-/** Read before the rest of the main file, where that begins with its directory. */
+/** Read before the rest of the main file, if that file includes the directory first. */
 const FIRST = '/etc/ssh/sshd_config.d/00-opsbro.conf';
 
 const keyword = z

@@ -35,7 +35,7 @@ export const sudoers = defineRuleType({
     const file = `/etc/sudoers.d/${name}`;
     if (!present) return absentFinding(file, machine);
     const check = ['visudo', '-c', '-q', '-f', '{file}'];
-    // Without an end to its last line older sudos pass over it.
+    // Older sudo versions ignore a last line without a newline.
     const wanted = `${entry.trimEnd()}\n`;
     const edit = (text: string) =>
       text.endsWith('\n') && canonicalSudoers(text) === canonicalSudoers(wanted) ? text : wanted;

@@ -13,7 +13,7 @@ import type { MachineView } from '../machine-view';
 import { yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 
-/** Read last of all, also after `99-sysctl.conf`, so that it outranks what others bring along; see sysctl.d(5). */
+/** Read last, even after `99-sysctl.conf`, so that it overrides other files; see sysctl.d(5). */
 const FILE = '/etc/sysctl.d/zz-opsbro.conf';
 const SET_MS = 10_000;
 

@@ -53,7 +53,7 @@ export const systemdTimer = defineRuleType({
       ),
     ]);
     if (files.changes.length === 0) return runs;
-    // What systemd knows of it is of before.
+    // systemd still has the old unit loaded.
     const changes = [['daemon-reload'], ['enable', '--', timer], ['restart', '--', timer]].map(
       (words): Change => {
         return {
