@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { runProgram } from './cli/program';
 
 /**
- * The build puts the packs beside the program; in a checkout they lie beside its folder, and what
- * lies beside the program is its code for packs.
+ * The build puts the packs beside the program. In a checkout they are one level up, and the sibling
+ * directory holds the pack loader's source.
  */
 function packsDirectory(): string {
   const beside = fileURLToPath(new URL('packs', import.meta.url));
@@ -15,7 +15,7 @@ function packsDirectory(): string {
     : fileURLToPath(new URL('../packs', import.meta.url));
 }
 
-/** The server of the same installation, beside the agent's folder; in a checkout below `dist`. */
+/** The server of this installation: beside the agent's directory, or under `dist` in a checkout. */
 function serverProgram(): string | undefined {
   return ['../server/cli.mjs', '../dist/server/cli.mjs']
     .map((path) => fileURLToPath(new URL(path, import.meta.url)))

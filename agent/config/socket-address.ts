@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 export interface SocketAddress {
   /** An address, or a name where one is allowed; IPv6 without brackets. */
   readonly host: string;
-  /** Null where none was said. */
+  /** Null if unspecified. */
   readonly port: number | null;
 }
 
@@ -34,7 +34,7 @@ export function socketAddressText(host: string, port: number): string {
   return isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** Four numbers that are no address are no name either. */
+/** An invalid dotted quad is not a valid host name either. */
 function isHost(text: string): boolean {
   return isIP(text) === 4 || (HOST_NAME.test(text) && !/^[\d.]+$/.test(text));
 }

@@ -5,7 +5,7 @@ import type { Samples } from '@/common/metrics/series/samples';
 import { syncDirectory } from '@/common/node/atomic-file';
 import { type ChunkEntry, ChunkFile, endOf } from './chunk-file';
 
-/** Writes a file of chunks beside its place and moves it there when it is whole and on the disk. */
+/** Writes a chunk file under a temporary name and renames it once it is complete and synced. */
 export class ChunkFileWriter {
   readonly #path: string;
   readonly #handle: FileHandle;
@@ -23,7 +23,9 @@ export class ChunkFileWriter {
     return new ChunkFileWriter(path, await open(`${path}.new`, 'w', 0o600));
   }
 
-  /** @param series tidy samples, at least one each; ascending over all calls */
+  /**
+   * @param series sorted, deduplicated samples, at least one each; slots must ascend across calls
+   */
   async add(series: Iterable<readonly [slot: number, Samples]>): Promise<void> {
     const chunks: Uint8Array[] = [];
     for (const [slot, samples] of series) {
@@ -48,7 +50,7 @@ export class ChunkFileWriter {
     return ChunkFile.open(this.#path);
   }
 
-  /** Leaves nothing behind. */
+  /** Removes the temporary file. */
   async abandon(): Promise<void> {
     await this.#handle.close().catch(() => undefined);
     await rm(`${this.#path}.new`, { force: true });

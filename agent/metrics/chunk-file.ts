@@ -19,7 +19,7 @@ const FOOT_BYTES = 32;
 const CHECKED_AT = 8;
 const ENTRY_BYTES = 12;
 
-/** Chunks that lie so near are read as one piece. */
+/** Chunks within this range are fetched in one read. */
 const PIECE_BYTES_MAX = 262_144;
 
 export interface ChunkEntry {
@@ -52,13 +52,13 @@ export function endOf(entries: readonly ChunkEntry[], { fromMs, toMs }: ChunkFil
   return end;
 }
 
-/** Of index and foot, without magic and checksum. */
+/** Covers the index and footer, except the magic number and checksum. */
 function checksumOf(end: Buffer): number {
   const foot = end.length - FOOT_BYTES;
   return crc32(end.subarray(foot + CHECKED_AT), crc32(end.subarray(0, foot)));
 }
 
-/** A whole file of chunks. */
+/** A complete chunk file. */
 export class ChunkFile {
   readonly path: string;
   readonly bytes: number;
@@ -70,7 +70,7 @@ export class ChunkFile {
     this.span = span;
   }
 
-  /** @throws {ChunkError} for a file that is cut or none of these */
+  /** @throws {ChunkError} if the file is truncated or not a chunk file */
   static open(path: string): ChunkFile {
     const fd = openSync(path, 'r');
     try {
@@ -91,8 +91,8 @@ export class ChunkFile {
   }
 
   /**
-   * Hands on the samples of some series, ascending in time within a chunk.
-   * @returns how many chunks were damaged and left out
+   * Visits the samples of the given series, in time order within each chunk.
+   * @returns the number of damaged chunks skipped
    */
   async read(
     slots: ReadonlySet<number>,

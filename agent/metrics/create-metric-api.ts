@@ -30,7 +30,7 @@ const put = z.strictObject({
   atMs: z.number().int().min(0).optional(),
 });
 
-/** Answers questions for samples from the agent's own store. */
+/** Serves metric queries from the local store. */
 export function createMetricApi(deps: MetricApiDeps): MetricApi {
   const { store, clock, sink } = deps;
   const names = () => localNames(deps.node(), store.series());
@@ -139,7 +139,7 @@ function putSeries(name: string): SeriesDescription {
   return { metric: name, labels: {}, path: name, unit: 'count', kind: 'gauge', help };
 }
 
-/** As the original's tree: each word once, with all that is below it in a folder. */
+/** As in the original's tree: each segment once, with its descendants as a folder. */
 function itemsBelow(key: string, names: readonly string[]): ListItem[] {
   const start = key === '' ? '' : `${key}.`;
   const items = new Map<string, ListItem>();

@@ -5,7 +5,7 @@ import { eachSample, packFrame } from '@/common/protocol/sample-frame';
 const SLOT_BYTES = 4;
 const SAMPLE_BYTES = SLOT_BYTES + 8;
 
-/** Samples of one moment as a journal has them: with a checksum, numbers first, then values. */
+/** A journal record of samples with one timestamp: checksummed, with slots before values. */
 export function frameRecord(
   atMs: number,
   slots: readonly number[],
@@ -16,7 +16,7 @@ export function frameRecord(
   return encodeRecord({ sequence: 0, samples: slots.length, atMs, payload });
 }
 
-/** The whole frames of a journal, whatever lies between them, as views of `bytes`. */
+/** A journal's intact frames, as views of `bytes`. Skips damage between them. */
 export function framesIn(bytes: Buffer): { frames: SampleFrame[]; damagedBytes: number } {
   const { records, damagedBytes } = scanRecords(bytes);
   const frames = records.map(({ atMs, payload }) => {
@@ -27,7 +27,7 @@ export function framesIn(bytes: Buffer): { frames: SampleFrame[]; damagedBytes: 
   return { frames, damagedBytes };
 }
 
-/** How many samples there are of each series. */
+/** The sample count of each series. */
 export function countSlots(frames: readonly SampleFrame[]): Map<number, number> {
   const counts = new Map<number, number>();
   for (const frame of frames) {
@@ -42,7 +42,10 @@ interface Column {
   count: number;
 }
 
-/** The samples of some series, in the order of their arrival. @param counts how many of each */
+/**
+ * The samples of the given series, in arrival order.
+ * @param counts the sample count of each
+ */
 export function columnsOf(
   frames: readonly SampleFrame[],
   counts: ReadonlyMap<number, number>,

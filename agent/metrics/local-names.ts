@@ -12,7 +12,10 @@ export interface NamedSeries extends StoredSeries {
   readonly name: string;
 }
 
-/** Every metric of this node, by name. @param node as people call it */
+/**
+ * All metrics of this node, by name.
+ * @param node its display name
+ */
 export function localNames(node: string, stored: readonly StoredSeries[]): NamedSeries[] {
   const named = new Map<string, NamedSeries>();
   for (const one of stored) {
@@ -24,7 +27,10 @@ export function localNames(node: string, stored: readonly StoredSeries[]): Named
   return [...named.values()].sort(byName);
 }
 
-/** What a pattern names, branches too, by name. @throws {AppError} INVALID when that is too much */
+/**
+ * The metrics and branches that match a pattern, by name.
+ * @throws {AppError} INVALID for too many matches
+ */
 export function findLocal(
   node: string,
   stored: readonly StoredSeries[],

@@ -4,7 +4,7 @@ import { NO_SAMPLES } from '@/common/metrics/series/samples';
 import { indexOf } from './local-index';
 import type { MetricApiDeps } from './metric-api';
 
-/** Loaded with the first such question, for the grammar of PromQL is large. */
+/** Loaded on the first query, because the PromQL grammar is large. */
 export async function handleLocalPrometheus(
   { store, clock, node }: Pick<MetricApiDeps, 'store' | 'clock' | 'node'>,
   path: string,

@@ -6,25 +6,25 @@ import type { GraphiteResponse } from '@/common/metrics/graphite/http-api';
 import type { HourRollUp } from '@/common/metrics/series/roll-up';
 import type { SampleStore } from './sample-store';
 
-/** A metric of this node by its name, `<node>.<path>`, which is that of the server's Graphite too. */
+/** A local metric. Its name, `<node>.<path>`, is the same in the server's Graphite API. */
 export interface LocalMetric {
   readonly name: string;
   readonly unit: Unit;
   readonly kind: MetricKind;
   readonly help: string;
-  /** As packs name it: the metric, its labels, its path in expressions. */
+  /** Its identity in packs: metric, labels and expression path. */
   readonly metric: string;
   readonly labels: Labels;
   readonly path: string;
 }
 
-/** What is stored of a metric, oldest first. */
+/** A metric's stored data, oldest first. */
 export interface MetricDump extends LocalMetric {
   readonly samples: readonly (readonly [atMs: number, value: number])[];
   readonly hours: readonly HourRollUp[];
 }
 
-/** `list` of the original's tree: a folder has further words below it. */
+/** An item of `list` in the original's tree. A folder has child segments. */
 export interface ListItem {
   readonly title: string;
   readonly key: string;
@@ -32,40 +32,47 @@ export interface ListItem {
   readonly lazy: boolean;
 }
 
-/** The samples that this node keeps itself. */
+/** Access to this node's locally stored samples. */
 export interface MetricApi {
-  /** GET /v1/metrics?start=…; GET /list/:start in the form of the original: those whose names begin so. */
+  /** GET /v1/metrics?start=…; GET /list/:start in the original's format. Filters by name prefix. */
   list(start: string): readonly LocalMetric[];
-  /** GET /_ui_list/:key: what is right below a branch. */
+  /** GET /_ui_list/:key: the direct children of a branch. */
   below(key: string): readonly ListItem[];
   /**
-   * GET /v1/metrics/:name?from=…&until=…, in Graphite's words for times; a day by default.
+   * GET /v1/metrics/:name?from=…&until=…, in Graphite time syntax. Default: one day.
    * @throws {AppError} NOT_FOUND, INVALID
    */
   dump(name: string, given: URLSearchParams): Promise<MetricDump>;
   /**
-   * POST /v1/metrics with `{"name": "shop.orders", "value": 3}`, and `"atMs"` for another time than now.
-   * @returns its name here
-   * @throws {AppError} INVALID for a name that is none, or belongs to a collector
+   * POST /v1/metrics with `{"name": "shop.orders", "value": 3}` and an optional `"atMs"`, which
+   * defaults to now.
+   * @returns the local metric name
+   * @throws {AppError} INVALID if the name is invalid or belongs to a collector
    */
   put(body: unknown): string;
-  /** /render, /metrics/find, /metrics/expand and what else Grafana asks Graphite for @throws {AppError} */
+  /**
+   * /render, /metrics/find, /metrics/expand and the other Graphite routes that Grafana uses.
+   * @throws {AppError}
+   */
   graphite(path: string, given: URLSearchParams): Promise<GraphiteResponse>;
-  /** /api/v1/query and what else Grafana asks Prometheus for @throws {AppError} */
+  /**
+   * /api/v1/query and the other Prometheus routes that Grafana uses.
+   * @throws {AppError}
+   */
   prometheus(path: string, given: URLSearchParams): Promise<string>;
 }
 
 export interface MetricApiDeps {
   readonly store: SampleStore;
   readonly clock: Clock;
-  /** Takes what is put by hand, for the server and for the store. */
+  /** Receives manually submitted samples, for the server and the store. */
   readonly sink: Pick<ReportSink, 'samples'>;
-  /** As people call it. */
+  /** The node's display name. */
   readonly node: () => string;
   readonly isCollector: (name: string) => boolean;
 }
 
-/** Loaded with the first question: an agent that nobody asks does not carry it. */
+/** Loaded on the first query, to save memory in agents that are never queried. */
 export function lazyMetricApi(
   deps: Omit<MetricApiDeps, 'store'> & { readonly store: SampleStore | undefined },
 ): () => Promise<MetricApi> {

@@ -5,7 +5,10 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { SampleStore } from './sample-store';
 
-/** @returns nothing where none is wanted, or its directory cannot be used: the agent goes on without */
+/**
+ * @returns undefined if the store is disabled or its directory is unusable; the agent runs without
+ *   it
+ */
 export function openSampleStore(
   { dataDirectory, store: { enabled, bytes } }: AgentConfig,
   { clock, log }: { readonly clock: Clock; readonly log: Log },

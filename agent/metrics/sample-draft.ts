@@ -5,7 +5,7 @@ interface Frame {
   readonly values: number[];
 }
 
-/** Samples on their way to a journal: those of one moment together. */
+/** Samples waiting for the journal, grouped by timestamp. */
 export class SampleDraft {
   readonly #frames = new Map<number, Frame>();
 

@@ -4,16 +4,19 @@ import { hasErrno, truncateAppended, unlinkIfThere, writeWhole } from '@/common/
 import type { SampleFrame } from '@/common/protocol/report';
 import { framesIn } from './frame-record';
 
-/** Samples as they arrive. What `append` took survives the death of the process. */
+/** Samples in arrival order. Appended data survives a process crash. */
 export class SampleJournal {
   readonly path: string;
   readonly sequence: number;
-  /** The stretch of the wall clock that it was begun in. */
+  /** The wall-clock period in which it was started. */
   readonly turn: number;
   #fd: number | undefined;
   #bytes: number;
 
-  /** Makes the file, or goes on in it. @throws {Error} when the disk does not take it */
+  /**
+   * Creates or reopens the file.
+   * @throws {Error} on a disk error
+   */
   constructor(path: string, sequence: number, turn: number) {
     const { O_WRONLY, O_CREAT, O_APPEND } = constants;
     this.#fd = openSync(path, O_WRONLY | O_CREAT | O_APPEND, 0o600);
@@ -27,7 +30,7 @@ export class SampleJournal {
     return this.#bytes;
   }
 
-  /** @throws {Error} when the disk does not take it; the journal is then as it was before */
+  /** @throws {Error} if the write fails; the journal is then unchanged */
   append(record: Uint8Array): void {
     if (this.#fd === undefined) throw new Error(`${this.path} is closed`);
     try {
@@ -39,7 +42,7 @@ export class SampleJournal {
     this.#bytes += record.length;
   }
 
-  /** Nothing, when it is gone by now. */
+  /** Empty if the file has been removed. */
   async frames(): Promise<{ frames: SampleFrame[]; damagedBytes: number }> {
     try {
       return framesIn(await readFile(this.path));

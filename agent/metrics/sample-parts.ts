@@ -1,6 +1,6 @@
 import { type Samples, tidySamples } from '@/common/metrics/series/samples';
 
-/** Samples of some series from several files, the later ones winning where times repeat. */
+/** Merges samples from several files. The later file wins for duplicate timestamps. */
 export class SampleParts {
   readonly #fromMs: number;
   readonly #toMs: number;
@@ -12,7 +12,7 @@ export class SampleParts {
     this.#toMs = toMs;
   }
 
-  /** @param samples tidy */
+  /** @param samples sorted and deduplicated */
   add(slot: number, samples: Samples): void {
     const part = within(samples, this.#fromMs, this.#toMs);
     if (part.times.length === 0) return;

@@ -24,20 +24,20 @@ export interface SampleStoreOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly directory: string;
-  /** All files together. Half of it at most is for fine samples. */
+  /** The total size limit. Raw samples may use at most half. */
   readonly bytes: number;
-  /** Series beyond it are not kept. Default 10,000. */
+  /** Further series are not stored. Default: 10,000. */
   readonly seriesMax?: number;
 }
 
 export interface SampleStoreStatus {
   readonly series: number;
   readonly bytes: number;
-  /** Series for which there was no room. */
+  /** Series rejected by the limit. */
   readonly refusedSeries: number;
-  /** Since the start, because the disk took nothing for too long. */
+  /** Samples lost since startup because disk writes failed for too long. */
   readonly lostSamples: number;
-  /** Why the disk takes nothing just now; null when it does. */
+  /** The current disk write error; null if there is none. */
   readonly fault: string | null;
 }
 
@@ -46,13 +46,13 @@ const DAY_MS = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
 const YEAR_MS = 365 * DAY_MS;
 
-/** All that a tick of the collectors brings within this time is written together. */
+/** Samples that a collector tick produces within this window are written together. */
 const CLOSE_DELAY_MS = 1_000;
-/** Of what the store may take, for each file that is written just now: so it all fits, always. */
+/** The share of the size limit for each open journal, so that the total always fits. */
 const JOURNAL_SHARE = 1 / 32;
 const WRITTEN_SHARE = 4 * JOURNAL_SHARE;
 const JOURNAL_BYTES_MAX = 8 * 2 ** 20;
-/** While the disk takes nothing: half an hour of 1,000 series. */
+/** The buffer while disk writes fail: half an hour of 1,000 series. */
 const WAITING_BYTES_MAX = 2 * 2 ** 20;
 
 interface Waiting {
@@ -61,8 +61,8 @@ interface Waiting {
 }
 
 /**
- * What this machine measured, on its own disk: samples as they came for a day, and hourly least,
- * greatest, sum, count and last for a year. What is older than a second survives a `kill -9`.
+ * The local sample store: raw samples for a day, and hourly min, max, sum, count and last for a
+ * year. Samples older than a second survive `kill -9`.
  */
 export class SampleStore {
   readonly #options: SampleStoreOptions;
@@ -103,7 +103,7 @@ export class SampleStore {
     });
   }
 
-  /** The same sink, with a look at the samples that go into it. */
+  /** Wraps a sink so that its samples are also stored. */
   follow(sink: ReportSink): ReportSink {
     return {
       samples: (atMs, samples) => {
@@ -127,12 +127,12 @@ export class SampleStore {
     this.#cancelClose ??= this.#options.clock.after(CLOSE_DELAY_MS, () => void this.flush());
   }
 
-  /** Every series that has a number, silent ones too. */
+  /** All series with an ID, including inactive ones. */
   series(): StoredSeries[] {
     return this.#registry.all();
   }
 
-  /** Samples with `fromMs <= time < toMs`, of the series that have any. */
+  /** Samples with `fromMs <= time < toMs`. Empty series are omitted. */
   async samples(
     ids: Iterable<number>,
     fromMs: number,
@@ -152,7 +152,7 @@ export class SampleStore {
     return this.#fine.read(new Set(ids), fromMs, toMs);
   }
 
-  /** Hours that are over and begin in `fromMs <= time < toMs`, oldest first. */
+  /** Completed hours that start in `fromMs <= time < toMs`, oldest first. */
   async hours(
     ids: readonly number[],
     fromMs: number,
@@ -172,7 +172,7 @@ export class SampleStore {
     };
   }
 
-  /** Writes what came in; resolves when the disk has it or has refused it. */
+  /** Writes pending samples. Resolves when the write has succeeded or failed. */
   async flush(): Promise<void> {
     this.#cancelClose?.();
     this.#cancelClose = undefined;
@@ -190,7 +190,7 @@ export class SampleStore {
 
   async stop(): Promise<void> {
     await this.flush();
-    // What is compressed at last is rolled up into the other.
+    // Close the raw tier first, because its final compression writes roll-ups to the hourly tier.
     await this.#fine.close();
     await this.#hours.close();
   }
@@ -221,7 +221,7 @@ export class SampleStore {
     }
   }
 
-  /** Of an hour of which a part is compressed already, all samples count. */
+  /** A roll-up covers all samples of its hour, including those already compressed. */
   #rollUp() {
     const draft = new SampleDraft();
     const visit: SeriesVisitor = async (series) => {
@@ -239,7 +239,7 @@ export class SampleStore {
     return { visit, done };
   }
 
-  /** What is compressed of the hours that these samples are of. */
+  /** The already compressed samples of the same hours. */
   async #compressed(
     series: readonly (readonly [id: number, Samples])[],
   ): Promise<Map<number, Samples>> {
@@ -257,7 +257,7 @@ export class SampleStore {
     return found;
   }
 
-  /** On a disk that is short of space the store does not grow: the oldest makes room. */
+  /** When disk space is low, drops the oldest data instead of growing. */
   #makeRoom(): void {
     const { directory } = this.#options;
     const isShort = missingBytes(readSpace, directory) > 0;
@@ -269,7 +269,7 @@ export class SampleStore {
   }
 }
 
-/** Beyond any sample that is meant. */
+/** Later than any valid sample. */
 const TIME_MS_MAX = 2 ** 48;
 
 function hoursOf(times: Float64Array): number[] {
@@ -285,12 +285,12 @@ function hourOf(timeMs: number): number {
 /** Hourly roll-ups are kept as five series each. */
 const COLUMNS = ['min', 'max', 'sum', 'count', 'last'] as const satisfies (keyof RollUp)[];
 
-/** The numbers under which the roll-ups of some series lie. */
+/** The slots that hold the roll-ups of the given series. */
 function columnSlots(ids: Iterable<number>): Set<number> {
   return new Set([...ids].flatMap((id) => COLUMNS.map((_, place) => id * COLUMNS.length + place)));
 }
 
-/** Adds the roll-ups of tidy samples. */
+/** Adds the roll-ups of sorted, deduplicated samples. */
 function addRollUps(draft: SampleDraft, id: number, samples: Samples): void {
   for (const [hour, values] of byHour(withoutMarkers(samples))) {
     const rolled = rollUp(values);
@@ -300,7 +300,7 @@ function addRollUps(draft: SampleDraft, id: number, samples: Samples): void {
   }
 }
 
-/** The roll-ups of a series, oldest first; an hour of which a part is damaged is left out. */
+/** A series' roll-ups, oldest first. Partly damaged hours are omitted. */
 function rollUpsOf(id: number, columns: ReadonlyMap<number, Samples>): HourRollUp[] {
   const hours = new Map<number, Partial<Record<(typeof COLUMNS)[number], number>>>();
   for (const [place, column] of COLUMNS.entries()) {

@@ -13,9 +13,9 @@ import { type SeriesVisitor, writeChunks } from './seal-journal';
 
 export interface TierOptions {
   readonly directory: string;
-  /** A journal is compressed when the wall clock enters the next stretch of this length… */
+  /** A journal is compressed when the wall clock enters the next period of this length. */
   readonly fileMs: number;
-  /** …or when it is so long. */
+  /** A journal is also compressed when it reaches this size. */
   readonly journalBytes: number;
   /** How much time the kept files cover. */
   readonly keepMs: number;
@@ -29,26 +29,29 @@ interface Sealed {
   readonly file: ChunkFile;
 }
 
-/** However often the clock jumps, a file counts as this part of its stretch. */
+/** A file counts as at least this share of its period, however often the clock jumps. */
 const COVERED_SHARE_MIN = 1 / 60;
 
 const NAME = /^(\d{8})(?:-(\d{1,12}))?\.(chunks|journal)$/;
 
 /**
- * Samples in files, one after another: a journal that is written, and files of chunks for what is
- * over. Nothing is removed because of what the clock says: the newest files stay until they cover
- * `keepMs` together, so that a clock that jumps years ahead costs nothing.
+ * A sequence of sample files: an active journal, and chunk files for completed periods. Retention
+ * keeps the newest files that together cover `keepMs` and ignores the current time, so a clock that
+ * jumps years ahead deletes nothing.
  */
 export class SampleTier {
   readonly #options: TierOptions;
   readonly #sealed: Sealed[] = [];
-  /** To be compressed, the oldest first. */
+  /** Journals awaiting compression, oldest first. */
   readonly #closed: SampleJournal[] = [];
   #open: SampleJournal | undefined;
   #sequence = 0;
   #sealing: Promise<void> | undefined;
 
-  /** Goes on with what earlier runs have left. @throws {Error} when the directory cannot be used */
+  /**
+   * Resumes from the files of earlier runs.
+   * @throws {Error} if the directory is unusable
+   */
   constructor(options: TierOptions) {
     this.#options = options;
     mkdirSync(options.directory, { recursive: true, mode: 0o700 });
@@ -62,7 +65,10 @@ export class SampleTier {
     return files.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /** @param wallMs of now, whatever time the samples are of @throws {Error} when the disk does not take it */
+  /**
+   * @param wallMs the current time, regardless of sample timestamps
+   * @throws {Error} if the write fails
+   */
   append(wallMs: number, record: Uint8Array): void {
     const turn = Math.max(0, Math.floor(wallMs / this.#options.fileMs));
     const open = this.#open;
@@ -76,13 +82,13 @@ export class SampleTier {
     this.#open.append(record);
   }
 
-  /** Tidy samples with `fromMs <= time < toMs` of those series that have any. */
+  /** Sorted, deduplicated samples with `fromMs <= time < toMs`. Empty series are omitted. */
   async read(
     slots: ReadonlySet<number>,
     fromMs: number,
     toMs: number,
   ): Promise<Map<number, Samples>> {
-    // Journals first: what is compressed meanwhile is among the files of chunks by then.
+    // Read journals first, so that one compressed in the meantime is found among the chunk files.
     const recent: (readonly [number, Samples])[] = [];
     for (const journal of this.#journals()) {
       const { frames } = await journal.frames();
@@ -94,7 +100,7 @@ export class SampleTier {
     return parts.joined();
   }
 
-  /** The same, only of what is compressed already. */
+  /** Like `read`, but only from compressed files. */
   async readSealed(
     slots: ReadonlySet<number>,
     fromMs: number,
@@ -103,12 +109,12 @@ export class SampleTier {
     return (await this.#sealedParts(slots, fromMs, toMs)).joined();
   }
 
-  /** Whether anything compressed is of this time. */
+  /** Whether any compressed file overlaps this range. */
   hasSealed(fromMs: number, toMs: number): boolean {
     return this.#sealed.some(({ file: { span } }) => span.toMs >= fromMs && span.fromMs < toMs);
   }
 
-  /** Compresses what is over. Resolves when that is done, or the disk has refused it. */
+  /** Compresses closed journals. Resolves on completion or a disk error. */
   seal(): Promise<void> {
     this.#sealing ??= this.#sealAll().finally(() => {
       this.#sealing = undefined;
@@ -116,7 +122,7 @@ export class SampleTier {
     return this.#sealing;
   }
 
-  /** @returns false when nothing but the newest is left */
+  /** @returns false if only the newest file remains */
   giveUpOldest(): boolean {
     const oldest = this.#sealed.shift();
     if (oldest !== undefined) {
@@ -145,7 +151,7 @@ export class SampleTier {
         const damaged = await file.read(slots, (slot, samples) => parts.add(slot, samples));
         if (damaged > 0) this.#warn('skipping damaged samples', file.path, { damaged });
       } catch (error) {
-        // Given up meanwhile.
+        // The file was evicted in the meantime.
         if (!hasErrno(error, 'ENOENT')) throw error;
       }
     }
@@ -203,7 +209,7 @@ export class SampleTier {
     return journal;
   }
 
-  /** Files of earlier runs, in the order of their names, which is that of their making. */
+  /** Loads a file of an earlier run. Call in name order, which is creation order. */
   #take(name: string): void {
     const path = join(this.#options.directory, name);
     const [, number, turn, kind] = NAME.exec(name) ?? [];

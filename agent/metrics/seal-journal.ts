@@ -6,7 +6,7 @@ import { columnsOf, countSlots } from './frame-record';
 
 /** Samples held as columns at a time: 2 MB. */
 const SAMPLES_AT_ONCE = 131_072;
-/** Series compressed without letting others have their turn: a few milliseconds. */
+/** Series compressed before yielding to the event loop: a few milliseconds of work. */
 const SERIES_AT_ONCE = 32;
 
 /** Receives a journal's series in ascending batches. */
@@ -15,8 +15,8 @@ export type SeriesVisitor = (
 ) => Promise<void>;
 
 /**
- * Compresses the frames of a journal into a file of chunks.
- * @returns nothing for a journal without samples
+ * Compresses a journal's frames into a chunk file.
+ * @returns undefined for an empty journal
  */
 export async function writeChunks(
   path: string,

@@ -6,7 +6,7 @@ import { parseJson } from '@/common/base/json';
 import { type SeriesDescription, seriesDescription, seriesKey } from '@/common/base/metric';
 import { fsyncDirectory, hasErrno } from '@/common/node/atomic-file';
 
-/** A series that is silent for so long makes room for another when there are too many. */
+/** A series that is inactive for this long may be evicted when the limit is reached. */
 const SILENT_MS = 3_600_000;
 const LOOK_AGAIN_MS = 60_000;
 
@@ -35,10 +35,10 @@ export class SeriesRegistry {
   readonly #refused = new WeakSet<SeriesDescription>();
   #lastId = 0;
   #unsaved: readonly Entry[] = [];
-  /** Series that made room and are in the file still: a start would take them for younger than others. */
+  /** Evicted series still in the file. After a restart, they would look more recent than others. */
   #staleCount = 0;
   #fullUntilMs = Number.NEGATIVE_INFINITY;
-  /** Series for which there was no room. */
+  /** Series rejected by the limit. */
   refusedCount = 0;
 
   /** @param nowMs monotonic, as everywhere here */
@@ -60,7 +60,7 @@ export class SeriesRegistry {
     return [...this.#byKey.values()].map(({ id, series }) => ({ id, series }));
   }
 
-  /** @returns nothing for a new series when there are too many that are not silent */
+  /** @returns undefined for a new series if too many are active */
   numberOf(series: SeriesDescription, nowMs: number): number | undefined {
     let entry = this.#byObject.get(series);
     if (!entry?.isKept) {
@@ -83,7 +83,7 @@ export class SeriesRegistry {
     const staleCount = this.#staleCount;
     if (staleCount > 0) {
       const all = [...this.#byKey.values()];
-      // The last number is taken, even if its series is gone.
+      // Reserve the last ID, even if its series was evicted.
       await this.#write('w', [emptyRecord(this.#lastId), ...all.map(recordOf)]);
     } else await this.#write('a', fresh.map(recordOf));
     this.#staleCount -= staleCount;
@@ -103,7 +103,7 @@ export class SeriesRegistry {
     return entry;
   }
 
-  /** In the order of the numbers, so that the oldest are found first. */
+  /** Entries are in ID order, so that the oldest are found first. */
   #enter(entry: Entry): void {
     const key = seriesKey(entry.series);
     this.#forget(key);
@@ -120,7 +120,7 @@ export class SeriesRegistry {
     this.#staleCount += 1;
   }
 
-  /** Forgets a tenth at a time and looks once a minute, since that goes through all of them. */
+  /** Evicts a tenth at a time, at most once a minute, because it scans all series. */
   #makeRoom(nowMs: number): boolean {
     if (nowMs < this.#fullUntilMs) return false;
     const silent = [...this.#byKey].filter(([, { heardMs }]) => heardMs <= nowMs - SILENT_MS);

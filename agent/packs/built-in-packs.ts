@@ -1,13 +1,13 @@
-/** A pack inside of the program itself. */
+/** A pack embedded in the executable. */
 export interface BuiltInPack {
-  /** The texts of its YAML files, by their path inside of the pack. */
+  /** The content of its YAML files, by path within the pack. */
   readonly texts: Readonly<Record<string, string>>;
   readonly collectors: BuiltInCode;
   readonly functions: BuiltInCode;
   readonly handlers: BuiltInCode;
 }
 
-/** What imports each of them, by name. */
+/** Import functions by name. */
 type BuiltInCode = Readonly<Record<string, () => Promise<{ readonly default?: unknown }>>>;
 
 /** The build of the executable fills this in; everywhere else packs are files. */

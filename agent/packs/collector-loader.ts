@@ -18,10 +18,10 @@ const collectorForm = z.object({
 });
 
 /**
- * Imports the collectors of all packs. The file's name is the registration. What is broken comes
- * back as such and takes nothing else with it.
- * @param before what was loaded last: what has not changed is the same object again, and of what
- * has become broken the version before goes on
+ * Imports the collectors of all packs, registered by file name. A broken collector is returned as
+ * such and does not affect others.
+ * @param before the previous load; unchanged collectors keep their object, and newly broken ones
+ *   keep their previous version
  */
 export async function loadCollectors(
   tree: PackTree,
@@ -67,7 +67,7 @@ async function loadCollector(
   };
 }
 
-/** @returns the collector, or what is wrong with it */
+/** @returns the collector or an error message */
 async function importCollector(file: PackCodeFile): Promise<Collector | string> {
   try {
     const module = await file.load();
@@ -97,7 +97,7 @@ function byPack(left: PackedCollector, right: PackedCollector): number {
   return left.pack < right.pack ? -1 : 1;
 }
 
-/** The first one stays; the others say where the name was taken. */
+/** The first collector wins. The others get an error that names its location. */
 function rejectDuplicates(loaded: readonly PackedCollector[]): PackedCollector[] {
   const packOf = new Map<string, string>();
   return loaded.flatMap((packed) => {
@@ -117,7 +117,7 @@ function broken(pack: string, name: string, reason: string): PackedCollector {
   return { kind: 'broken', pack, name: lawful(name), reason, fix };
 }
 
-/** A name that a status may carry, whatever the file is called. */
+/** Converts any file name to a name that is valid in a status. */
 function lawful(name: string): string {
   const plain = name.toLowerCase().replace(/[^a-z0-9_]/g, '_');
   return (NAME_FORM.test(plain) ? plain : `x_${plain}`).slice(0, 64);

@@ -18,6 +18,6 @@ export function dashboardDescriptorOf(file: DefinitionFile): DashboardDescriptor
   return { id: `${pack}.${name}`, name, pack, level, path, ...definition };
 }
 
-/** What is wrong with a file of dashboards, for the loader of packs. */
+/** The pack loader's validator for dashboard files. */
 export const validateDashboard: PackFileValidator = (file) =>
   errorOf(() => dashboardDescriptorOf(file));

@@ -7,13 +7,13 @@ import type { GroupChange } from '@/common/monitoring/detection';
 
 /** Handler events and their payloads. */
 export interface HandlerEvents {
-  /** A check of this node has run. When it has ceased to flap, `before` is how it was before that. */
+  /** A local check has run. When flapping ends, `before` is the state before it began. */
   readonly check: { readonly check: CheckReport; readonly before: CheckState };
-  /** This node came into a group or left it. */
+  /** This node joined or left a group. */
   readonly group: { readonly change: GroupChange };
   /** A rule file's status changed, or a rule was remediated. */
   readonly compliance: { readonly rules: ComplianceReport; readonly before: ComplianceState };
-  /** Something happened to a member of the cluster, as this agent sees it. */
+  /** A cluster member changed, as seen by this agent. */
   readonly node: { readonly change: MemberChange };
 }
 
@@ -27,33 +27,33 @@ export interface HandlerContext {
   readonly parameters: CollectorParameters;
   readonly node: { readonly id: string; readonly name: string; readonly groups: readonly string[] };
   readonly wallMs: number;
-  /** Ends when the time for it is over; for whatever waits. */
+  /** Aborts when the handler times out. Pass it to asynchronous operations. */
   readonly signal: AbortSignal;
   /** The agent's environment. */
   readonly variables: Readonly<Record<string, string | undefined>>;
   /**
-   * Writes a template of the pack, a file below its `templates/`, of the strongest level that has it.
-   * What it knows of the happening is in `happeningData`.
-   * @throws {Error} when there is no such file, or something in it is wrong
+   * Renders a file from the pack's `templates/`, at the highest level that has it. See `eventData`
+   * for its variables.
+   * @throws {Error} if the template is missing or invalid
    */
   write(template: string): string;
 }
 
-/** What a pack does when something happens: a file `handlers/<name>.ts` of it. */
+/** A pack's event handler, defined in `handlers/<name>.ts`. */
 export interface Handler<Kind extends HandlerEventKind = HandlerEventKind> {
-  /** As the file is called, snake_case. */
+  /** The file's name, in snake_case. */
   readonly name: string;
   /** One sentence: what it does, and when. */
   readonly summary: string;
   readonly on: readonly Kind[];
-  /** How long it may take; 30,000 unless given. */
+  /** Default: 30,000. */
   readonly timeoutMs?: number;
-  /** Whether it concerns this handler; of all unless given. Asked at once, so it must be quick. */
+  /** Filters events; all match by default. Called synchronously, so it must be fast. */
   if?(happening: HandlerEvent<Kind>, context: Omit<HandlerContext, 'signal'>): boolean;
   /**
-   * Does it. One after another, in the order in which things happened.
-   * @returns what was done, in a few words
-   * @throws what went wrong, in a sentence for people; it is not tried again
+   * Handles events one at a time, in order.
+   * @returns a short description of the action
+   * @throws an error with a user-readable message; the event is not retried
    */
   handle(happening: HandlerEvent<Kind>, context: HandlerContext): Promise<string>;
 }

@@ -1,6 +1,6 @@
 import type { DefinitionFile, Pack } from './pack-tree';
 
-/** A text that changes when a file does, or what is set for its pack. */
+/** A string that changes with the file or its pack's settings. */
 export type FingerprintOf = (file: Pick<DefinitionFile, 'pack' | 'document'>) => string;
 
 export function definitionFingerprints(

@@ -22,9 +22,9 @@ export interface EditedLevel extends PackEdited {
 }
 
 /**
- * Does to a level of this machine what the server does to its own. What both sides changed is written
- * with both, for people to settle.
- * @throws {AppError} NOT_FOUND, CONFLICT, INVALID in a sentence
+ * Applies the server's level operations to a local level. Conflicts are written with both versions,
+ * for manual resolution.
+ * @throws {AppError} NOT_FOUND, CONFLICT or INVALID
  */
 export function editLevel(
   edit: PackEdit,
@@ -75,7 +75,7 @@ function remove({ directory }: OverloadLocation, path: string): void {
   removeEmpty(dirname(originPath(directory, relative(directory, path))), dirname(directory));
 }
 
-/** A folder without files would be taken for an overload of a pack that is not there. */
+/** An empty directory would be read as an overload of a missing pack. */
 function removeEmpty(folder: string, root: string): void {
   if (folder === root || !existsSync(folder)) return;
   if (readdirSync(folder).length > 0) fsyncDirectory(folder);

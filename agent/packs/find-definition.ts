@@ -43,7 +43,7 @@ function listOf(ids: readonly string[]): string {
   return ids.slice(0, NAMES_MAX).join(', ');
 }
 
-/** By the part of the id that was asked for. */
+/** Compares only the part of the ID that was given. */
 function nearestId(asked: string, ids: readonly string[]): string | undefined {
   if (asked.includes('.')) return nearest(asked, ids);
   const byName = new Map(ids.map((id) => [id.slice(id.indexOf('.') + 1), id]));

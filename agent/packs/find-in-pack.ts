@@ -2,7 +2,7 @@ import { AppError } from '@/common/base/errors';
 import type { Pack, PackParameter, PackTree } from './pack-tree';
 import { didYouMean } from './schema-error';
 
-/** @throws {AppError} NOT_FOUND with the name that was probably meant, or why it is not there */
+/** @throws {AppError} NOT_FOUND with a suggested name, or the reason why the pack is missing */
 export function findPack({ packs, lost }: PackTree, name: string): Pack {
   const pack = packs.find((each) => each.name === name);
   if (pack !== undefined) return pack;

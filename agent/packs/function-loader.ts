@@ -52,10 +52,10 @@ const functionForm = z
   );
 
 /**
- * Imports the functions of all packs: `functions/<name>.mjs`, of the strongest level that has it.
- * They come before everything else of the packs, since checks and detectors may use them. What is
- * broken comes back as a fault and takes nothing else with it.
- * @param before what was loaded last: of what has become broken the version before goes on
+ * Imports each pack's `functions/<name>.mjs` from the highest level that has it. Functions load
+ * first, because checks and detectors may use them. A broken one is returned as an error and does
+ * not affect others.
+ * @param before the previous load; newly broken functions keep their previous version
  */
 export async function loadFunctions(
   places: readonly PackLocation[],
@@ -92,7 +92,7 @@ interface FunctionFile {
   readonly entry: PackEntry;
 }
 
-/** By pack and name, each of its strongest level. */
+/** By pack and name, each from its highest level. */
 function filesInForce(places: readonly PackLocation[]): FunctionFile[] {
   const strongest = new Map<string, FunctionFile>();
   for (const { level, path } of places) {
@@ -116,7 +116,7 @@ function directoriesAt(path: string) {
   }
 }
 
-/** @returns the function, or what is wrong with it */
+/** @returns the function or an error message */
 async function load(
   { pack, level, name, entry }: FunctionFile,
   last: LoadedFunction | undefined,

@@ -6,7 +6,7 @@ import { collectorParameters } from './collector-parameters';
 import type { Handler } from './define-handler';
 import type { PackCodeFile, PackTree } from './pack-tree';
 
-/** A handler of a pack with what it may read of that. */
+/** A handler and the pack data that it may read. */
 export interface PackedHandler {
   /** `mail.mail` */
   readonly id: string;
@@ -16,10 +16,12 @@ export interface PackedHandler {
   readonly fingerprint: string;
   /** Undefined where the file is broken; `fault` says why. */
   readonly handler: Handler | undefined;
-  /** A sentence that begins with the file; of a handler that runs, about its newer version. */
+  /**
+   * An error that starts with the file name. For a running handler, it concerns the newer version.
+   */
   readonly fault: string;
   readonly parameters: CollectorParameters;
-  /** What a file below the pack's `templates/` says; undefined where there is none. */
+  /** The content of a file in the pack's `templates/`; undefined if missing. */
   template(name: string): string | undefined;
 }
 
@@ -35,8 +37,9 @@ const handlerForm = z.object({
 });
 
 /**
- * Imports the handlers of all packs. What is broken comes back as such and takes nothing else with it.
- * @param before what was loaded last: of what has become broken the version before goes on
+ * Imports the handlers of all packs. A broken handler is returned as such and does not affect
+ * others.
+ * @param before the previous load; newly broken handlers keep their previous version
  */
 export async function loadHandlers(
   { packs }: Pick<PackTree, 'packs'>,

@@ -1,4 +1,4 @@
-/** The last good text of each file, which holds while the file's present one is wrong. */
+/** The last valid content of each file, used while its current content is invalid. */
 export class LastGoodCache {
   readonly #texts = new Map<string, string>();
 
@@ -10,7 +10,7 @@ export class LastGoodCache {
     this.#texts.set(path, text);
   }
 
-  /** Files that are gone are no longer in force. */
+  /** Drops the entries of deleted files. */
   forgetAllBut(paths: ReadonlySet<string>): void {
     for (const path of this.#texts.keys()) if (!paths.has(path)) this.#texts.delete(path);
   }

@@ -9,20 +9,20 @@ import type { Pack } from './pack-tree';
 const ORIGINS = '.origin';
 const DEFINITION = /\.(?:ya?ml|tpl|md)$/;
 
-/** The texts of a pack in one of its directories, by `<pack>/<file>`. */
+/** The file contents in one of a pack's directories, by `<pack>/<file>`. */
 export function textsIn(directory: string, pack: string): PackTexts {
   const found = packDirectories(dirname(directory), false).find(({ path }) => path === directory);
   const files = (found?.files ?? []).filter(({ name }) => DEFINITION.test(name));
   return new Map(files.map((file) => [`${pack}/${file.name}`, file.text()]));
 }
 
-/** What a level has of a pack; of several directories the stronger counts. */
+/** A pack's files at one level. Among several directories, the highest precedence wins. */
 export function textsOfLevel({ name, directories }: Pack, level: PackLevel): PackTexts {
   const own = directories.filter((each) => each.level === level).reverse();
   return new Map(own.flatMap(({ path }) => [...textsIn(path, name)]));
 }
 
-/** The shipped texts that the files of a level were made from, as far as that was noted. */
+/** The shipped versions from which a level's files were derived, where recorded. */
 export function originsAt(place: OverloadLocation, paths: Iterable<string>): PackTexts {
   return new Map(
     [...paths].flatMap((path) => {
@@ -32,13 +32,13 @@ export function originsAt(place: OverloadLocation, paths: Iterable<string>): Pac
   );
 }
 
-/** Keeps the shipped text from which a file is made, so that a newer one can be merged into it later. */
+/** Saves the shipped version of a file as the base for merging later updates. */
 export function noteOrigin(pack: Pack, file: string, place: OverloadLocation): void {
   const text = textsOfLevel(pack, 'core').get(`${pack.name}/${file}`);
   if (text !== undefined) writeOverload(place, originPath(place.directory, file), text);
 }
 
-/** Where the shipped text of a file lies, beside the files of the pack. */
+/** The path of a file's shipped version, beside the pack's files. */
 export function originPath(directory: string, file: string): string {
   return join(directory, ORIGINS, file);
 }

@@ -21,19 +21,19 @@ export interface LocalEditor {
   readonly language: Language;
 }
 
-/** Who is meant by a name such as `linux.memory`, or `backup` in the pack `local`. */
+/** A resolved name such as `linux.memory`, or `backup` in the pack `local`. */
 export interface LocalName {
   readonly pack: string;
   readonly name: string;
   readonly place: OverloadLocation;
 }
 
-/** What belongs to no other pack. */
+/** Holds definitions that belong to no other pack. */
 const OWN_PACK = 'local';
 const OWN_MANIFEST = 'name: local\nversion: 1.0.0\nsummary: Definitions local to this host.\n';
 const NAME = /^(?:([a-z][a-z0-9-]{0,63})\.)?([a-z0-9][a-z0-9_-]{0,63})$/;
 
-/** @throws {AppError} INVALID for what is no name; NOT_FOUND for an unknown pack */
+/** @throws {AppError} INVALID for an invalid name; NOT_FOUND for an unknown pack */
 export function localName({ tree, places }: LocalEditor, asked: string): LocalName {
   const [, pack = OWN_PACK, name] = NAME.exec(asked) ?? [];
   if (name === undefined) {
@@ -47,7 +47,7 @@ export function localName({ tree, places }: LocalEditor, asked: string): LocalNa
   return { pack, name, place: overloadLocation(known, 'local', places) };
 }
 
-/** Where its file is, there or not yet. */
+/** The definition's path, whether or not it exists. */
 export function localPath({ place, name }: LocalName, folder: 'checks' | 'roles'): string {
   return join(place.directory, folder, `${name}.yaml`);
 }
@@ -62,13 +62,13 @@ export function localFile(
   return { pack, name, path, level: 'local', root, document, at };
 }
 
-/** Whole or not at all; the pack `local` is made for its first file. */
+/** Writes atomically. Creates the pack `local` with its first file. */
 export function writeLocal({ pack, place }: LocalName, path: string, document: unknown): void {
   if (pack === OWN_PACK) beginOwnPack(place);
   writeOverload(place, path, stringify(document));
 }
 
-/** @throws {AppError} NOT_FOUND when this level has none of that name */
+/** @throws {AppError} NOT_FOUND if this level has no such definition */
 export function removeLocal(path: string, nouns: string): void {
   if (readOverload(path) === undefined) {
     throw new AppError(
@@ -81,7 +81,7 @@ export function removeLocal(path: string, nouns: string): void {
 }
 
 /**
- * What runs a program is written by the owner of the file alone.
+ * Only the file's owner may write a definition that runs a program.
  * @throws {AppError} FORBIDDEN
  */
 export function refuseProgram(path: string, runsProgram: boolean): void {

@@ -17,14 +17,14 @@ import { didYouMean } from './schema-error';
 interface Laying {
   readonly memory: LastGoodCache;
   readonly judges: PackFileValidators;
-  /** Where what is wrong is added. */
+  /** Collects errors. */
   readonly faults: PackError[];
 }
 
 /**
- * Lays what the levels have of one pack over one another.
- * @param parts the weakest first
- * @returns `undefined` when none of them has a manifest
+ * Merges the levels of one pack.
+ * @param parts lowest precedence first
+ * @returns `undefined` if none has a manifest
  */
 export function overlayPack(
   name: string,
@@ -72,7 +72,7 @@ function filesOf({ level, directory, isPushed }: PackPart, isOriginal: boolean):
   return directory.files.map((entry) => ({ entry, ...around, role: roleOf(entry.name) }));
 }
 
-/** @param files the strongest first */
+/** @param files highest precedence first */
 function layKind(
   kind: PackFileKind,
   pack: string,
@@ -116,7 +116,7 @@ function switchesNothing(
   return { pack, level, path, message };
 }
 
-/** @param files the strongest first */
+/** @param files highest precedence first */
 function layTemplates(files: readonly FileAt[]): PackTemplate[] {
   const found = new Map<string, PackTemplate>();
   for (const { entry, role } of files) {
@@ -126,7 +126,7 @@ function layTemplates(files: readonly FileAt[]): PackTemplate[] {
   return [...found.values()];
 }
 
-/** @param files the strongest first */
+/** @param files highest precedence first */
 function layCode(kind: 'collector' | 'handler', files: readonly FileAt[]): PackCodeFile[] {
   const found = new Map<string, FileAt[]>();
   for (const file of files) {
@@ -149,9 +149,9 @@ function byName(left: { readonly name: string }, right: { readonly name: string 
 }
 
 /**
- * The one of all versions of a file that is in force.
- * @param versions the strongest first, each of them whole
- * @returns `undefined` when they are all switches of something that is not there
+ * The effective version of a file.
+ * @param versions complete versions, highest precedence first
+ * @returns `undefined` if they all only enable or disable a missing definition
  */
 function effectiveFile(versions: readonly PackFileVersion[]): PackFile | undefined {
   const [strongest] = versions;

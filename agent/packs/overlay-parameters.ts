@@ -7,7 +7,7 @@ import { readLastGood } from './read-last-good';
 import { type ParameterEntry, readParameters } from './read-parameters';
 import { readYaml } from './yaml-text';
 
-/** A file of parameters at its level. */
+/** A parameter file and its level. */
 export interface ParameterFile {
   readonly level: PackLevel;
   readonly entry: PackEntry;
@@ -18,8 +18,8 @@ export interface ParameterFile {
 type LevelEntry = ParameterEntry & { readonly level: PackLevel };
 
 /**
- * Lays files of parameters over one another, name by name.
- * @param files the weakest first
+ * Merges parameter files by name.
+ * @param files lowest precedence first
  */
 export function overlayParameters(
   pack: string,

@@ -6,15 +6,18 @@ import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 import type { PackLocation } from './pack-locations';
 import type { Pack } from './pack-tree';
 
-/** Where people write; core is what OpsBro ships. */
+/** The user-editable levels. OpsBro ships the core level. */
 export const OVERLOAD_LEVELS = ['global', 'zone', 'local'] as const satisfies PackLevel[];
 
 export type OverloadLevel = (typeof OVERLOAD_LEVELS)[number];
 
-/** The directory of a pack at a level, there or not yet; the strongest where a level has several. */
+/**
+ * A pack's directory at a level, whether or not it exists. Among several, the highest precedence
+ * wins.
+ */
 export interface OverloadLocation {
   readonly level: OverloadLevel;
-  /** Of all packs of the level. */
+  /** The directory of all packs at this level. */
   readonly root: string;
   readonly directory: string;
 }

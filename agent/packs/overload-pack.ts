@@ -8,10 +8,10 @@ import type { Pack } from './pack-tree';
 import { didYouMean } from './schema-error';
 
 /**
- * Copies one YAML file of a pack to a stronger level, where it then is in force.
- * @param file below the pack: `checks/memory.yaml`
+ * Copies one of a pack's YAML files to a higher level, where it takes effect.
+ * @param file relative to the pack: `checks/memory.yaml`
  * @returns the copy
- * @throws {AppError} NOT_FOUND; CONFLICT when it is there already
+ * @throws {AppError} NOT_FOUND; CONFLICT if it already exists
  */
 export function overloadFile(pack: Pack, file: string, place: OverloadLocation): string {
   const entries = definitionsOf(pack, place);
@@ -41,7 +41,7 @@ export function beginOverload(pack: Pack, place: OverloadLocation): string {
   return writeNew(place, path, parametersAsComments(title, parameters));
 }
 
-/** Of the other levels, the strongest first. */
+/** From the other levels, highest precedence first. */
 function definitionsOf({ directories }: Pack, place: OverloadLocation): PackEntry[] {
   return directories
     .filter(({ path }) => path !== place.directory)

@@ -9,16 +9,15 @@ import { dependencyErrors } from './role-dependency-errors';
 import { didYouMean } from './schema-error';
 
 export interface PackLoaderDeps {
-  /** The weakest first; the first of them has to be there. */
+  /** Lowest precedence first. The first must exist. */
   readonly places: readonly PackLocation[];
   readonly memory: LastGoodCache;
   readonly judges: PackFileValidators;
 }
 
 /**
- * Reads all packs and lays their levels over one another. What is broken is said, and takes nothing
- * else with it.
- * @throws {AppError} INVALID when the directory of core packs cannot be read
+ * Reads all packs and merges their levels. Broken files are reported and do not affect others.
+ * @throws {AppError} INVALID if the core pack directory is unreadable
  */
 export function loadPackTree({ places, memory, judges }: PackLoaderDeps): PackTree {
   const faults: PackError[] = [];
@@ -49,7 +48,7 @@ function partsAt(place: PackLocation, memory: LastGoodCache, faults: PackError[]
   return directories.map((directory) => readPart(place, directory, memory));
 }
 
-/** An overload without a manifest may be called as the pack is, or as the pack's directory is. */
+/** An overload without a manifest may be named after the pack or the pack's directory. */
 function partsByPack(parts: readonly PackPart[]): Map<string, PackPart[]> {
   const names = new Set(packNames(parts));
   const nameOfDirectory = new Map(

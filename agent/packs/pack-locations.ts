@@ -7,7 +7,7 @@ import type { PackLevel } from '@/common/base/pack';
 export interface PackLocation {
   readonly level: PackLevel;
   readonly path: string;
-  /** A server writes it, which may define what is observed, and no programs. */
+  /** Written by the server, which may define monitoring but not programs. */
   readonly isPushed?: boolean;
   /** Pack sync writes it, so it is never edited. */
   readonly isSynced?: boolean;
@@ -23,13 +23,13 @@ export function syncedDirectory(dataDirectory: string): string {
   return join(dataDirectory, 'packs', 'synced');
 }
 
-/** Below a revision, beside the order that it came with. */
+/** A revision's pack directory, beside its signed deployment. */
 export const REVISION_PACKS = 'packs';
 
-/** Where an operator of an installed agent expects to write; outranks the data directory. */
+/** The conventional location for an installed agent. It overrides the data directory. */
 const SYSTEM_LOCAL_PACKS = join(SYSTEM_CONFIG_DIRECTORY, 'packs');
 
-/** Where the packs of this machine are, the weakest first. */
+/** This host's pack locations, lowest precedence first. */
 export function packLocations({
   dataDirectory,
   packsDirectory,

@@ -14,16 +14,16 @@ import { type GoodRead, readLastGood } from './read-last-good';
 import { schemaError, shown } from './schema-error';
 import { readYaml } from './yaml-text';
 
-/** What one level has of one pack. */
+/** One level of one pack. */
 export interface PackPart {
   readonly name: string;
   readonly level: PackLevel;
   readonly directory: PackDirectory;
-  /** Left out where the directory only overloads a weaker level. */
+  /** Absent if the directory only overloads a lower level. */
   readonly manifest: PackManifest | undefined;
   /** It has a manifest, whether or not that can be read. */
   readonly hasManifest: boolean;
-  /** In the form of the original: `package.yml`. */
+  /** In the original's format, with `package.yml`. */
   readonly isOriginal: boolean;
   readonly faults: readonly string[];
   /** It came from the server. */
@@ -33,7 +33,7 @@ export interface PackPart {
 const TODAYS_MANIFESTS = ['pack.yaml', 'pack.yml'];
 const ORIGINAL_MANIFESTS = ['package.yml', 'package.yaml'];
 
-/** Only these words of the original's manifest say something; all others are allowed. */
+/** Only these keys of the original's manifest are used. Others are ignored. */
 const originalManifest = z.looseObject({
   name: z.string().regex(PACK_NAME_FORM, 'expected lower-case letters, digits and -'),
   version: z.union([z.string(), z.number()]).optional(),
@@ -124,11 +124,11 @@ const PARAMETER_FILE = /^(?:parameters|parameters\/parameters)\.ya?ml$/;
 const CODE_FILE = /^(collectors|functions|handlers)\/([^/]+)\.(?:ts|mjs)$/;
 
 const CODE_KINDS = { collectors: 'collector', functions: 'function', handlers: 'handler' } as const;
-/** Handlers write those that end in .tpl, generators any. */
+/** Handler templates end in .tpl; generator templates may have any name. */
 const TEMPLATE_FILE = /^(?:templates\/(.+\.tpl)|generators\/templates\/(.+))$/;
 const DEFINITION_FILE = /^([^/]+)\/(.+)\.ya?ml$/;
 
-/** What a file of a pack is, by its place. */
+/** A pack file's role, determined by its path. */
 export type PackFileRole =
   | { readonly is: 'parameters' | 'manifest' | 'code' | 'recording' | 'server' | 'not-loaded' }
   | { readonly is: 'collector' | 'function' | 'handler' | 'template'; readonly name: string }
@@ -154,7 +154,7 @@ export function roleOf(file: string): PackFileRole {
   };
 }
 
-/** Of files that have no name of their own. */
+/** The role of files that carry no definition name. */
 function plainRoleOf(file: string): 'parameters' | 'manifest' | 'recording' | 'server' | undefined {
   if (PARAMETER_FILE.test(file)) return 'parameters';
   // Prometheus rule files and monitors are evaluated by the server.

@@ -10,9 +10,9 @@ import { type BuiltInPack, builtInPacks } from './built-in-packs';
 
 /** The files of one pack at one level. */
 export interface PackDirectory {
-  /** As the directory is called. */
+  /** The directory name. */
   readonly name: string;
-  /** For people, who shall find what is wrong. */
+  /** For error messages. */
   readonly path: string;
   readonly files: readonly PackEntry[];
   /** Why some or all of its files cannot be listed. */
@@ -25,22 +25,22 @@ export interface PackEntry {
   readonly path: string;
   /** Changes when the file does. */
   readonly fingerprint: string;
-  /** @throws {Error} when it cannot be read, or is larger than a definition may be */
+  /** @throws {Error} if it is unreadable or exceeds the size limit for definitions */
   text(): string;
-  /** Of a collector or a function: imports it. */
+  /** Imports a collector or function. */
   load(): Promise<{ readonly default?: unknown }>;
 }
 
-/** In place of a directory: the packs inside of the executable. */
+/** A virtual directory for the packs embedded in the executable. */
 export const BUILT_IN_PACKS = '/inside/packs';
 
 const DEPTH_MAX = 6;
 const FILES_MAX = 2_000;
 
 /**
- * The packs in a directory of them.
- * @returns nothing for a directory that is not there, unless it is needed
- * @throws {AppError} INVALID when it cannot be read
+ * Lists the packs in a directory.
+ * @returns empty for a missing optional directory
+ * @throws {AppError} INVALID if it is unreadable
  */
 export function packDirectories(directory: string, isNeeded: boolean): PackDirectory[] {
   if (directory === BUILT_IN_PACKS) {
@@ -161,12 +161,12 @@ function fileEntry(directory: string, name: string, fingerprint: string): PackEn
     path,
     fingerprint,
     text: () => readTextFile(path, 'pack file'),
-    // Node keeps what it imported once; another query is another module.
+    // Node caches imports by URL, so a new query string loads a new module.
     load: () => importFile(`${pathToFileURL(path).href}?version=${fingerprint}`),
   };
 }
 
-/** A program inside of an executable has no loader of its own; the one of Node has to be asked. */
+/** Code in the single executable has no module loader and must use Node's. */
 function importFile(url: string): Promise<{ readonly default?: unknown }> {
   if (!isSea()) return import(url);
   const loader = { importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER };

@@ -24,14 +24,14 @@ export type MakeValidators = (language: Language) => PackFileValidators & {
 export interface PackStoreDeps {
   readonly clock: Clock;
   readonly log: Log;
-  /** The weakest first. */
+  /** Lowest precedence first. */
   readonly places: readonly PackLocation[];
   readonly judges: MakeValidators;
   /** The core packs are part of the installation, so they rarely change and are scanned less often. */
   readonly isCoreBundled?: boolean;
 }
 
-/** The packs in force. */
+/** The active packs. */
 export interface Packs {
   readonly tree: PackTree;
   readonly collectors: readonly PackedCollector[];
@@ -39,25 +39,25 @@ export interface Packs {
   readonly handlers: readonly PackedHandler[];
 }
 
-/** All packs as they would be with something in them that is not in force. */
+/** All packs with an unapplied change. */
 export interface Draft {
   readonly tree: PackTree;
-  /** Why an agent would not take it. */
+  /** Why an agent would reject it. */
   readonly faults: readonly string[];
 }
 
-/** How soon a changed file is in force, without anybody saying so. */
+/** The polling interval for file changes. */
 const LOOK_EVERY_MS = 5_000;
 /** Scanning the hundreds of bundled files costs more than a round of all collectors. */
 const BUNDLED_SCAN_INTERVAL_MS = 300_000;
 
-/** Holds the packs in force, and notices what changes. */
+/** Holds the active packs and watches for changes. */
 export class PackStore {
   readonly #deps: PackStoreDeps;
   readonly #memory = new LastGoodCache();
   readonly #faultsTold = new Set<string>();
   #packs: Packs | undefined;
-  /** Of each location, at the last load. */
+  /** Per location, as of the last load. */
   #fingerprints: readonly string[] = [];
   #coreScanDueMs = 0;
   #loading: Promise<Packs> | undefined;
@@ -74,13 +74,16 @@ export class PackStore {
     return this.#load();
   }
 
-  /** From now on looks for changes. @param listener is told what is in force then */
+  /**
+   * Starts watching for changes.
+   * @param listener receives the new active packs
+   */
   watch(listener: (packs: Packs) => void): void {
     this.#listener = listener;
     this.#lookLater();
   }
 
-  /** Reads all of it again now. What cannot be read leaves in force what was. */
+  /** Reloads all packs now. Unreadable files keep their previous version. */
   async reload(): Promise<void> {
     try {
       this.#listener(await this.#load());
@@ -92,8 +95,8 @@ export class PackStore {
   }
 
   /**
-   * Changes the directories while nobody reads them, and has in force what they hold then.
-   * @throws what the change throws, which leaves in force what was
+   * Modifies the directories while no load is running, then reloads them.
+   * @throws any error from `make`; the previous packs then stay active
    */
   async change(make: () => void): Promise<void> {
     const packs = await this.#load(make);
@@ -101,14 +104,14 @@ export class PackStore {
   }
 
   /**
-   * What would be wrong with the packs that a server hands out for a level, in the order of the files.
-   * @param revision the folder of a revision that is not in force
+   * Validates the packs that a server deploys to a level. Errors are in file order.
+   * @param revision the directory of an inactive revision
    */
   faultsWith(level: PackLevel, revision: string): readonly string[] {
     return this.draft(level, revision).faults;
   }
 
-  /** What would be wrong with the files of a location, if it outranked the others of its level. */
+  /** Validates a location's files as if it had the highest precedence in its level. */
   faultsOf(added: PackLocation): readonly string[] {
     const { places: present, judges } = this.#deps;
     const at = present.findLastIndex(({ level }) => level === added.level) + 1;
@@ -133,7 +136,7 @@ export class PackStore {
     const present = new Set(templates(this.#packs?.tree ?? { packs: [] }));
     const faults = [
       ...tree.faults.filter((fault) => fault.path.startsWith(path)).map(({ message }) => message),
-      // What is wrong already is no fault of the new revision.
+      // Existing errors are not attributed to the new revision.
       ...templates(tree).filter((message) => !present.has(message)),
     ];
     return { tree, faults: faults.map((message) => message.replaceAll(`${path}/`, '')) };
@@ -145,7 +148,7 @@ export class PackStore {
     this.#listener = () => undefined;
   }
 
-  /** One load at a time: who asks meanwhile gets one that began after it asked. */
+  /** Loads are serialised. A caller always gets a load that started after its call. */
   async #load(first: () => void = () => undefined): Promise<Packs> {
     while (this.#loading !== undefined) await this.#loading.catch(() => undefined);
     first();
@@ -171,7 +174,7 @@ export class PackStore {
     return this.#packs;
   }
 
-  /** Each once, however often it is seen, until it has been away. */
+  /** Logs each error once, and again only if it recurs after being fixed. */
   #tellFaults({ tree, collectors, handlers }: Packs): void {
     const faults = [
       ...tree.faults.map(({ message }) => message),

@@ -1,38 +1,38 @@
 import type { PackFileKind, PackLevel, PackManifest } from '@/common/base/pack';
 import type { ParameterDefinition, ParameterValue } from '@/common/base/parameter';
 
-/** All packs of this machine, the four levels laid over one another. */
+/** All packs of this host, with the four levels merged. */
 export interface PackTree {
   /** By name. */
   readonly packs: readonly Pack[];
-  /** Those of which no manifest can be read. */
+  /** Packs without a readable manifest. */
   readonly lost: readonly LostPack[];
-  /** What is wrong anywhere; what it concerns is left out, or its last good version holds. */
+  /** All errors. Affected files are skipped or keep their last valid version. */
   readonly faults: readonly PackError[];
 }
 
 export interface Pack {
   readonly name: string;
   readonly manifest: PackManifest;
-  /** The strongest level that has something of it. */
+  /** The highest level that contributes to it. */
   readonly level: PackLevel;
-  /** Every directory that it is made of, the strongest first. */
+  /** All of its directories, highest precedence first. */
   readonly directories: readonly PackDirectoryAt[];
   /** By name. */
   readonly parameters: readonly PackParameter[];
-  /** The files in force, by name; those switched off are in it too. */
+  /** The effective files by name, including disabled ones. */
   readonly files: Readonly<Record<PackFileKind, readonly PackFile[]>>;
   readonly collectors: readonly PackCodeFile[];
   readonly handlers: readonly PackCodeFile[];
-  /** Texts that handlers and generators write, of the strongest level that has them. */
+  /** Handler and generator templates, each from its highest level. */
   readonly templates: readonly PackTemplate[];
-  /** Files of a kind that is not loaded, such as the Python of the original. */
+  /** Unsupported files, such as the original's Python code. */
   readonly notLoaded: readonly string[];
 }
 
 export interface LostPack {
   readonly name: string;
-  /** A sentence that begins with the place. */
+  /** A message that starts with the location. */
   readonly reason: string;
   readonly collectors: readonly string[];
 }
@@ -50,7 +50,7 @@ export interface PackFile {
   readonly name: string;
   readonly path: string;
   readonly level: PackLevel;
-  /** The word above the definition in the original's form (`check`, `service`, `detector`). */
+  /** The root key in the original's format: `check`, `service` or `detector`. */
   readonly root: string | undefined;
   /** The content below `root`, without `enabled`. */
   readonly document: unknown;
@@ -93,16 +93,16 @@ export interface PackTemplate {
   text(): string;
 }
 
-/** A parameter with the value in force. */
+/** A parameter and its effective value. */
 export interface PackParameter {
   readonly name: string;
   readonly definition: ParameterDefinition;
   readonly value: ParameterValue;
-  /** Who says so. */
+  /** The level that sets the value. */
   readonly level: PackLevel;
-  /** Where: `/…/parameters.yaml:3:7`. */
+  /** Its location: `/…/parameters.yaml:3:7`. */
   readonly place: string;
-  /** What weaker levels say, the strongest first. */
+  /** The overridden values, highest level first. */
   readonly hides: readonly OverriddenValue[];
 }
 

@@ -5,7 +5,7 @@ import { type RootScope, treeScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
 import type { Pack } from './pack-tree';
 
-/** What `{{parameters.…}}` names in the expressions of a pack. Those that are secret are missing. */
+/** The values of `{{parameters.…}}` in a pack's expressions. Secrets are missing. */
 export function parameterScope({ name, parameters }: Pick<Pack, 'name' | 'parameters'>): RootScope {
   const open = parameters.filter(({ definition }) => definition.secret !== true);
   const values: Json = Object.fromEntries(

@@ -2,18 +2,18 @@ import { messageOf } from '@/common/base/errors';
 import type { LastGoodCache } from './last-good-cache';
 import type { PackEntry } from './pack-source';
 
-/** What a file came to: the present text of it, or the last good one, or nothing. */
+/** The result of reading a file: its current content, its last valid content or nothing. */
 export interface GoodRead<Read> {
   readonly read: Read | undefined;
-  /** What is wrong with the present text. */
+  /** The errors in the current content. */
   readonly faults: readonly string[];
 }
 
 const STILL_IN_FORCE = 'The previous version stays active.';
 
 /**
- * Reads a file, and its last good text when the present one is wrong.
- * @param parse what it says, and what is wrong with it; may throw what is wrong
+ * Reads a file, falling back to its last valid content.
+ * @param parse returns the result and any errors; may also throw
  */
 export function readLastGood<Read>(
   entry: PackEntry,

@@ -9,9 +9,9 @@ import { type GoodRead, readLastGood } from './read-last-good';
 import { shown } from './schema-error';
 import { readYaml } from './yaml-text';
 
-/** A file as its level has it, not yet laid over the weaker ones. */
+/** A file at one level, before merging with lower levels. */
 export interface PackFileVersion extends Omit<PackFile, 'hides'> {
-  /** It only says whether it is on: all else comes from the next weaker level. */
+  /** It only sets `enabled`. Everything else comes from the next lower level. */
   readonly isSwitch: boolean;
 }
 
@@ -25,7 +25,7 @@ export interface PackFileContext {
   readonly judge: PackFileValidator | undefined;
 }
 
-/** The words above a definition in the form of the original. */
+/** The root keys of definitions in the original's format. */
 const ROOT_KEYS: Readonly<Record<PackFileKind, readonly string[]>> = {
   detectors: ['detector'],
   checks: ['check', 'service'],
@@ -56,7 +56,7 @@ export function readPackFile(
   return { ...result, faults: [...(unknownKeys ?? []), ...result.faults] };
 }
 
-/** A server defines what is observed; which programs run is decided on the machine. */
+/** A server may define monitoring, but only the host decides which programs run. */
 function pushedFault(version: PackFileVersion, { kind, isPushed }: PackFileContext) {
   if (!isPushed || kind !== 'checks') return undefined;
   const check = readCheck(version);

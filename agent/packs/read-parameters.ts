@@ -10,7 +10,7 @@ import {
 import { didYouMean, schemaError, shown } from './schema-error';
 import type { YamlText } from './yaml-text';
 
-/** What one file says of one parameter. */
+/** One parameter's entry in one file. */
 export interface ParameterEntry {
   readonly name: string;
   readonly definition: ParameterDefinition;
@@ -20,13 +20,13 @@ export interface ParameterEntry {
 
 export interface ParametersRead {
   readonly entries: readonly ParameterEntry[];
-  /** Sentences that begin with their place; what they concern is not among the entries. */
+  /** Messages that start with their location. Invalid parameters are omitted from the entries. */
   readonly faults: readonly string[];
 }
 
 export interface ParametersContext {
   readonly pack: string;
-  /** What weaker levels define. */
+  /** Definitions from lower levels. */
   readonly known: ReadonlyMap<string, ParameterDefinition>;
   /** The original's form, where a value and the comment above it are the definition. */
   readonly isOriginal: boolean;
@@ -35,7 +35,7 @@ export interface ParametersContext {
 /** Locating each key scans the mapping. */
 const PARAMETERS_MAX = 5_000;
 
-/** Reads a file of parameters: definitions, and plain values for what weaker levels define. */
+/** Reads a parameter file: definitions, and plain values for parameters defined at lower levels. */
 export function readParameters(yaml: YamlText, around: ParametersContext): ParametersRead {
   const { value } = yaml;
   if (value === null) return { entries: [], faults: [] };

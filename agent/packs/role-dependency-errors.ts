@@ -2,13 +2,13 @@ import { readRole } from '@/common/monitoring/read-role';
 import { cycleOf, cycleText, type RoleNeeds } from '@/common/monitoring/role-cycle';
 import type { Pack, PackError, PackFile } from './pack-tree';
 
-/** Of every role, switched on, which ones it needs. */
+/** The dependencies of each enabled role. */
 export function needsOf(packs: readonly Pack[]): RoleNeeds {
   const files = packs.flatMap((pack) => pack.files.roles.filter(({ enabled }) => enabled));
   return new Map(files.map((file) => [idOf(file), readNeeds(file)]));
 }
 
-/** Roles that need one another in a circle; said of each of them. */
+/** One error for each role in a dependency cycle. */
 export function dependencyErrors(packs: readonly Pack[]): readonly PackError[] {
   const needs = needsOf(packs);
   return packs.flatMap(({ files }) =>

@@ -31,13 +31,13 @@ export function schemaError(
   return `${at(issue.path)}: ${key === '' ? '' : `${key}: `}${expectation(issue, found)}, found ${shown(found)}.`;
 }
 
-/** A value in a sentence, cut when it is long. */
+/** Formats a value for a message, truncating long ones. */
 export function shown(value: unknown): string {
   const json = JSON.stringify(redactValue(value)) ?? String(value);
   return json.length > 80 ? `${json.slice(0, 79)}…` : json;
 }
 
-/** `did you mean port?`, or all there are. */
+/** `did you mean port?`, or the list of all choices. */
 export function didYouMean(word: string, known: readonly string[]): string {
   const near = nearest(word.slice(0, 64), known);
   return near === undefined ? `expected one of ${known.join(', ')}` : `did you mean ${near}`;

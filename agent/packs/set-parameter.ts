@@ -8,9 +8,9 @@ import type { PackParameter } from './pack-tree';
 const FILES = ['parameters.yaml', 'parameters.yml', 'parameters/parameters.yml'];
 
 /**
- * Writes one parameter at a level; everything else in the file stays, comments too.
+ * Writes one parameter at a level. The rest of the file, including comments, is preserved.
  * @returns the file
- * @throws {AppError} CONFLICT when the file that is there is no YAML; FORBIDDEN for a link
+ * @throws {AppError} CONFLICT if the existing file is invalid YAML; FORBIDDEN for a symlink
  */
 export function setParameter(
   place: OverloadLocation,

@@ -2,11 +2,11 @@ import type { Shape, Spec } from '@/agent/collectors/shape';
 import { didYouMean } from './schema-error';
 
 /**
- * Why a collector of this shape never has anything at a path: `collector.memory never has phys_usd;
- * did you mean phys_used.`
- * @param segments of the path, behind the collector's name
- * @param name how the place is called from which they go on
- * @returns `undefined` when something may be there
+ * Explains why a path cannot exist in a collector's shape, with a suggestion such as `phys_used`
+ * for `phys_usd`.
+ * @param segments the path after the collector's name
+ * @param name the prefix to which the segments are relative
+ * @returns `undefined` if the path may exist
  */
 export function shapeProblem(
   spec: Spec,
@@ -14,7 +14,7 @@ export function shapeProblem(
   name: string,
 ): string | undefined {
   const problem = walk(spec, segments, name);
-  // The whole path of a series is found as it is written, whatever dots its mounts have.
+  // A full series path is matched literally, even if a mount point contains dots.
   if (problem === undefined || segments.includes('*')) return problem;
   return isSeries(spec, segments) ? undefined : problem;
 }

@@ -3,8 +3,8 @@ import { ExpressionError } from '@/common/expression/errors';
 import type { DefinitionFile } from './pack-tree';
 
 /**
- * Makes something of the expression at `keys` of a file.
- * @throws {AppError} INVALID with the file, the line and the key, for one that is wrong
+ * Compiles the expression at `keys` in a file.
+ * @throws {AppError} INVALID with the file, line and key
  */
 export function withLocation<Made>(
   file: Pick<DefinitionFile, 'at'>,

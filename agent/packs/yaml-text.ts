@@ -2,7 +2,7 @@ import { type Document, isMap, isScalar, isSeq, LineCounter } from 'yaml';
 import { messageOf } from '@/common/base/errors';
 import { parseYaml } from '@/common/base/parse-yaml';
 
-/** A YAML file that could be read. */
+/** A parsed YAML file. */
 export interface YamlText {
   readonly value: unknown;
   /** The location of a key or its nearest ancestor, such as `/…/pack.yaml:3:1`. */
@@ -11,7 +11,7 @@ export interface YamlText {
   commentAbove(key: string): string;
 }
 
-/** What is wrong with a file, as a sentence that begins with its place. */
+/** A file error whose message starts with its location. */
 class YamlFault extends Error {
   constructor(message: string) {
     super(message);
@@ -22,8 +22,8 @@ class YamlFault extends Error {
 type YamlVersion = '1.1' | '1.2';
 
 /**
- * @param version `1.1` for files of the original, in which `yes` is true
- * @throws {Error} whose message begins with the place, for a text that is no YAML
+ * @param version `1.1` for the original's files, in which `yes` is true
+ * @throws {Error} for invalid YAML; the message starts with the location
  */
 export function readYaml(path: string, text: string, version: YamlVersion = '1.2'): YamlText {
   const { read, value } = readValue(path, text, version);
@@ -79,7 +79,7 @@ function offsetOf(root: unknown, keys: readonly PropertyKey[]): number {
   return offset;
 }
 
-/** The node to point at, and the one to go on from. */
+/** The node to report as the location, and the node to descend into. */
 function childAt(node: unknown, key: PropertyKey): readonly [unknown, unknown] {
   if (isMap(node)) {
     const pair = node.items.find((item) => isScalar(item.key) && String(item.key.value) === key);

@@ -6,7 +6,7 @@ import type { DocumentKind } from '@/common/protocol/node-document';
 
 /** The agent's event bus. Listeners run synchronously and must not throw. */
 export type AgentEvents = EventEmitter<{
-  /** A collector has new data, or none any more. */
+  /** A collector's data was updated or removed. */
   collectorRan: [name: string];
   /** A check ran, became stale or no longer applies. `changes` omits soft attempts. */
   checkChanged: [report: CheckReport, changes: readonly CheckHistoryEntry[]];

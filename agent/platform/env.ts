@@ -1,4 +1,4 @@
-/** What the agent and its command take from the environment. */
+/** The environment variables that the agent and CLI use. */
 export interface Environment {
   /** `OPSBRO_SERVER` as `SERVER`, and so on. */
   readonly opsbro: Readonly<Record<string, string>>;

@@ -2,23 +2,23 @@ import type { Cancel, Clock } from '@/common/base/clock';
 
 export interface HeapTrimmerDeps {
   readonly clock: Clock;
-  /** What the heap has taken from the system, used or not. */
+  /** The heap memory allocated from the system, used or not. */
   readonly heapBytes: () => number;
   /** CPU milliseconds used so far. */
   readonly cpuMs: () => number;
-  /** A full collection of garbage: some 30 ms. */
+  /** Runs a full garbage collection, which takes about 30 ms. */
   readonly collect: () => void;
 }
 
 const LOOK_MS = 15_000;
-/** What comes and goes at rest. */
+/** Normal heap fluctuation when idle. */
 const SLACK_BYTES = 2_000_000;
 /** Share of one CPU. A busier process would regrow its heap immediately. */
 const BUSY_SHARE = 0.01;
 
 /**
- * Gives memory back when work is over, as the periodic collections of the JVM do (JEP 346). V8 does so by itself
- * only when its heap has grown by 10 MB, which is half of an agent's.
+ * Returns memory to the system when idle, like the JVM's periodic collections (JEP 346). V8 does so
+ * only after its heap has grown by 10 MB, which is half of an agent's heap.
  */
 export function trimHeap({ clock, heapBytes, cpuMs, collect }: HeapTrimmerDeps): Cancel {
   let leastBytes = 0;
@@ -30,7 +30,7 @@ export function trimHeap({ clock, heapBytes, cpuMs, collect }: HeapTrimmerDeps):
     const isAtRest = cpuMs() - cpuMsBefore < BUSY_SHARE * LOOK_MS;
     leastBytes = Math.min(leastBytes, heapBytes());
     if (isAtRest && heapBytes() > leastBytes + (wasAtRest ? SLACK_BYTES : 0)) {
-      // The first one finds the pages that are nearly empty; the second empties them, and gives them back.
+      // The first collection finds nearly empty pages. The second evacuates and releases them.
       collect();
       collect();
       leastBytes = heapBytes();

@@ -7,7 +7,7 @@ import { isWindows } from '@/common/node/is-windows';
 export interface PluginCall {
   readonly words: readonly string[];
   readonly timeoutMs: number;
-  /** Aborting ends the program and all that it started. */
+  /** Aborting terminates the program and its child processes. */
   readonly signal: AbortSignal;
   /** `PATH`, the only variable inherited from the agent. */
   readonly searchPath: string;
@@ -23,16 +23,19 @@ export type PluginExit =
     }
   | { readonly is: 'failed'; readonly reason: string };
 
-/** What is read of each of its outputs; the rest is thrown away. */
+/** The limit per output stream. The rest is discarded. */
 const OUTPUT_BYTES_MAX = 65_536;
-/** Between asking it to end and ending it: a second after its time nothing of it is left. */
+/**
+ * The delay between SIGTERM and SIGKILL, so that the program is gone within a second of its
+ * timeout.
+ */
 const PATIENCE_MS = 500;
-/** What it wrote before its end may still be under way; what it started may hold the pipes open. */
+/** Output may still be in transit after exit, and child processes may keep the pipes open. */
 const DRAIN_MS = 250;
 
 /**
- * Runs a program without a shell, in a process group of its own, with nothing on its input. One that
- * takes too long is ended with all that it started. Never rejects.
+ * Runs a program in its own process group, without a shell or input. A timeout terminates the whole
+ * group. Never rejects.
  */
 export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
   const [program = '', ...given] = call.words;
@@ -44,7 +47,7 @@ export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
     env,
   });
   const stdout = new BoundedText(child.stdout, 'start');
-  // Why a program failed is what it says last.
+  // The cause of a failure is usually at the end of the output.
   const stderr = new BoundedText(child.stderr, 'end');
   let isLate = false;
   const end = () => endGroup(child, clock);
@@ -68,7 +71,7 @@ export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
   });
 }
 
-/** What a program wrote, as far as it is kept. */
+/** A program's output, up to the size limit. */
 class BoundedText {
   readonly #stream: Readable;
   readonly ended: Promise<void>;
@@ -106,7 +109,7 @@ async function drained(outputs: readonly BoundedText[], clock: Clock): Promise<v
   for (const output of outputs) output.close();
 }
 
-/** Asks the whole group to end, and ends it when it does not. */
+/** Sends SIGTERM to the group, then SIGKILL. */
 function endGroup(child: ChildProcess, clock: Clock): void {
   signalGroup(child, 'SIGTERM');
   clock.after(PATIENCE_MS, () => signalGroup(child, 'SIGKILL'));
@@ -119,6 +122,6 @@ function signalGroup({ pid, exitCode }: ChildProcess, signal: NodeJS.Signals): v
     // Windows has no process groups, so the program's children survive there.
     process.kill(isWindows ? pid : -pid, signal);
   } catch {
-    // Nobody is left.
+    // No process is left in the group.
   }
 }

@@ -1,4 +1,4 @@
-/** What this process costs. */
+/** This process's resource usage. */
 export interface ProcessMeter {
   readonly pid: number;
   /** CPU milliseconds used by all threads. */
@@ -6,7 +6,7 @@ export interface ProcessMeter {
   rssBytes(): number;
 }
 
-/** What this process costs, as the kernel counts it. */
+/** This process's resource usage, as measured by the kernel. */
 export function processMeter(): ProcessMeter {
   return {
     pid: process.pid,

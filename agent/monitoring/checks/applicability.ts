@@ -5,7 +5,7 @@ import { isTrue, Missing } from '@/common/expression/values';
 import { CollectorFailure } from '../expression/collector-scope';
 import type { CompiledCheck } from './compiled-check';
 
-/** Why a check does not run here, or nothing when it does. */
+/** Whether a check runs on this host and, if not, why. */
 export type Applicability =
   | {
       readonly applies: true;
@@ -14,7 +14,7 @@ export type Applicability =
     }
   | { readonly applies: false; readonly reason: string };
 
-/** Whether a check is for this machine. */
+/** Whether a check applies to this host. */
 export async function applicability(
   { definition, isFor, condition }: CompiledCheck,
   around: EvaluationContext,

@@ -19,16 +19,16 @@ import type { CheckVariant } from './check-variants';
 import type { CompiledCheck } from './compiled-check';
 import { PerfSeries } from './perf-series';
 
-/** What a check was before its definition was read. */
+/** A check's state before its definition was loaded. */
 export interface CheckEntryHistory {
   readonly life: CheckLifecycle;
-  /** An earlier run of the agent found that, and this one nothing yet. */
+  /** The state was restored from an earlier run, and this run has no result yet. */
   readonly isKept?: boolean;
-  /** The same check, defined otherwise: until this one runs, it is for this machine as that was. */
+  /** The check's previous definition, whose applicability holds until this one runs. */
   readonly former?: CheckEntry | undefined;
 }
 
-/** One check of the agent: its definition, its life, how it is run. */
+/** One check's definition, lifecycle and schedule. */
 export class CheckEntry {
   readonly check: CompiledCheck;
   readonly parameters: RootScope;
@@ -38,7 +38,7 @@ export class CheckEntry {
   /** The variant that produced the last result, for explanations. */
   variant: CheckVariant | undefined;
   #runs = 0;
-  /** Monotonic time of the last result, or since when one is waited for. */
+  /** The monotonic time of the last result, or of the start of the wait for one. */
   #heardMs: number;
   #applicability: Applicability;
   #isSettled: boolean;
@@ -58,7 +58,7 @@ export class CheckEntry {
     this.series = new PerfSeries(check.id);
   }
 
-  /** @returns what happened by it */
+  /** @returns the resulting events */
   take(found: CheckResult, at: Instant): readonly CheckEvent[] {
     const output = found.output.slice(0, CHECK_OUTPUT_LENGTH);
     const result = { ...found, output };
@@ -69,9 +69,9 @@ export class CheckEntry {
   }
 
   /**
-   * Looks whether it has been silent for too long.
-   * @param lostMs time since the last look in which the agent itself was not awake
-   * @returns what happened by it
+   * Checks for staleness.
+   * @param lostMs time since the last call during which the agent was paused
+   * @returns the resulting events
    */
   look(lostMs: number, at: Instant): readonly CheckEvent[] {
     this.#heardMs = Math.min(at.nowMs, this.#heardMs + lostMs);
@@ -100,8 +100,8 @@ export class CheckEntry {
   }
 
   /**
-   * A check that is not for this machine any more forgets what it was.
-   * @returns what happened by it
+   * A check that no longer applies loses its state.
+   * @returns the resulting events
    */
   applyIf(applicability: Applicability, at: Instant): readonly CheckEvent[] {
     const before = this.#applicability.applies;
@@ -111,14 +111,14 @@ export class CheckEntry {
     return this.#step(afterEnd(this.life, applicability.reason, at));
   }
 
-  /** How soon it runs again, after its last result. */
+  /** The delay between its last result and its next run. */
   get paceMs(): number {
     const { intervalMs, retryMs } = this.check.definition;
     const isWorse = this.life.soft !== null && this.life.soft.state !== 'ok';
     return isWorse ? (retryMs ?? intervalMs) : intervalMs;
   }
 
-  /** When it runs; a passive one does not. */
+  /** Its scheduled jobs; none for a passive check. */
   jobs(markOf: FingerprintOf): readonly RunJob[] {
     const { id, collectors, definition, file } = this.check;
     const { way, intervalMs } = definition;
@@ -155,7 +155,7 @@ export class CheckEntry {
     };
   }
 
-  /** It waited long enough already: attempts are for results. */
+  /** Skips soft attempts, which apply to results. The check is already overdue. */
   #missed(expectEveryMs: number, at: Instant): readonly CheckEvent[] {
     const silent = formatDuration(at.nowMs - this.#heardMs);
     const output = `no result for ${silent}, expected every ${formatDuration(expectEveryMs)}`;

@@ -44,11 +44,11 @@ interface CheckRunnerDeps {
   /** `PATH` of the programs that checks run. */
   readonly searchPath: string;
   /**
-   * A check has run, was found silent, or is not for this machine: as of now, with what happened to
-   * it by that, without attempts.
+   * Called when a check has run, become stale or is not applicable. Receives its current status and
+   * the resulting events, excluding attempts.
    */
   readonly onChange?: (report: CheckReport, events: readonly CheckHistoryEntry[]) => void;
-  /** What happened to checks that are not there any more. */
+  /** Receives the events of removed checks. */
   readonly onEnd?: (events: readonly CheckHistoryEntry[]) => void;
 }
 
@@ -61,7 +61,7 @@ export interface SubmittedResult {
 /** Groups often change several at a time. */
 const GROUPS_SETTLE_MS = 100;
 
-/** Runs the checks of this machine, keeps their states, and watches that they do run. */
+/** Runs this host's checks, stores their states and detects stale ones. */
 export class CheckRunner {
   readonly #deps: CheckRunnerDeps;
   #entries: ReadonlyMap<string, CheckEntry> = new Map();
@@ -70,7 +70,7 @@ export class CheckRunner {
   readonly #schedule: RunSchedule;
   readonly #runCheck: RunCheck;
   readonly #stop = new AbortController();
-  /** Those of an earlier run of the agent that have not been seen in this one. */
+  /** Restored states of checks not yet loaded in this run. */
   readonly #kept: Map<string, CheckLifecycle>;
   readonly #stateWriter: StateWriter;
   readonly #watch: StalenessWatch;
@@ -92,8 +92,8 @@ export class CheckRunner {
   }
 
   /**
-   * The checks of these packs and no others. Those that were there before keep their states, so
-   * that packs may be read again at any time; one that is wrong is logged and left out.
+   * Replaces all checks with those of these packs. Existing checks keep their state, so packs can
+   * be reloaded at any time. Invalid checks are logged and skipped.
    */
   load(packs: readonly CheckPack[]): void {
     const { evaluator, log } = this.#deps;
@@ -117,7 +117,7 @@ export class CheckRunner {
     this.#watch.start();
   }
 
-  /** Programs that run are ended; the states are written down. */
+  /** Terminates running programs and persists the states. */
   stop(): void {
     this.#stop.abort();
     this.#schedule.stop();
@@ -126,13 +126,13 @@ export class CheckRunner {
     this.#stateWriter.stop();
   }
 
-  /** A collector has fresh data, or none any more. */
+  /** Call when a collector's data is updated or removed. */
   collectorRan(name: string): void {
     this.#warmUp.collectorRan(name);
     this.#schedule.collectorRan(name);
   }
 
-  /** The node came into a group or left one: checks may be for it now, or not any more. */
+  /** Call when the node joins or leaves a group, which may change which checks apply. */
   groupsChanged(): void {
     this.#cancelLook ??= this.#deps.clock.after(GROUPS_SETTLE_MS, () => {
       this.#cancelLook = undefined;
@@ -144,12 +144,14 @@ export class CheckRunner {
     return [...this.#entries.values()].map(({ report }) => report);
   }
 
-  /** @param name `linux.memory`, or `memory` where no other is for this machine @throws {AppError} NOT_FOUND */
+  /**
+   * @param name `linux.memory`, or `memory` if unique among applicable checks
+   * @throws {AppError} NOT_FOUND
+   */
   report(name: string): CheckReport {
     return this.#find(name).report;
   }
 
-  /** As their files define them. */
   definitions(): CompiledCheck[] {
     return [...this.#entries.values()].map(({ check }) => check);
   }
@@ -165,10 +167,7 @@ export class CheckRunner {
     return explainCheck(entry, (variables) => this.#surroundings(entry, variables, entry.variant));
   }
 
-  /**
-   * @throws {AppError} NOT_FOUND; CONFLICT for a check that finds its results itself, or that is not
-   * for this machine
-   */
+  /** @throws {AppError} NOT_FOUND; CONFLICT unless the check is passive and applies to this host */
   tell(name: string, { state, output }: SubmittedResult): CheckReport {
     const entry = this.#find(name);
     if (entry.check.definition.way.is !== 'passive') {
@@ -202,7 +201,7 @@ export class CheckRunner {
     return findDefinition(this.#entries, 'check', name, ({ applies }) => applies);
   }
 
-  /** One run of a check at a time; who asks meanwhile gets the one under way. */
+  /** Concurrent calls for a check share the run in progress. */
   #run(id: string): Promise<void> {
     const underWay = this.#running.get(id);
     if (underWay !== undefined) return underWay;
@@ -218,7 +217,7 @@ export class CheckRunner {
     try {
       const found = await this.#found(entry);
       if (this.#stop.signal.aborted) return;
-      // Packs were read again meanwhile: this was said of a definition that is not in force any more.
+      // The packs were reloaded in the meantime, so this result is for an obsolete definition.
       if (!this.#isInForce(entry)) return await this.#runOnce(id);
       if (found !== undefined && this.#warmUp.isNothing(entry, found)) this.#wait(entry);
       else if (found !== undefined) this.#take(entry, found);
@@ -237,7 +236,7 @@ export class CheckRunner {
     return this.#entries.get(entry.check.id) === entry;
   }
 
-  /** @returns `undefined` for a check that is not for this machine */
+  /** @returns `undefined` if the check does not apply to this host */
   async #found(entry: CheckEntry): Promise<CheckResult | undefined> {
     const selection = await this.#look(entry);
     if (!selection.applies) return undefined;
@@ -290,7 +289,7 @@ export class CheckRunner {
     return found;
   }
 
-  /** One that is for this machine now runs at once. */
+  /** A check that has become applicable runs immediately. */
   async #lookAgain(entry: CheckEntry): Promise<void> {
     if (this.#warmUp.lacksData(entry)) return;
     const did = entry.applies;
@@ -338,7 +337,7 @@ export class CheckRunner {
 
   #lookAll(lostMs: number): void {
     for (const entry of this.#entries.values()) {
-      // Nothing else ever looks whether one that others run is for this machine.
+      // Nothing else re-evaluates whether a passive check applies.
       if (entry.check.definition.way.is === 'passive') void this.#lookAgain(entry);
       const events = entry.look(lostMs, this.#at());
       if (events.length > 0) this.#happened(entry, events);

@@ -10,7 +10,7 @@ import type { CheckLifecycle } from '@/common/monitoring/check-lifecycle';
 import { type CheckHistoryEntry, checkHistoryEntry } from '@/common/monitoring/check-report';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 
-/** The life of a check on disk: monotonic times mean nothing to another run of the agent. */
+/** A check's lifecycle on disk. Monotonic times are not valid across runs. */
 const storedLife = z.object({
   state: z.enum(CHECK_STATES),
   sinceMs: moment,
@@ -38,7 +38,7 @@ const file = z.object({
   history: z.array(z.unknown()),
 });
 
-/** All that is kept of checks. */
+/** All persisted check state. */
 export interface StoredChecks {
   readonly lives: ReadonlyMap<string, CheckLifecycle>;
   /** Oldest first. */
@@ -47,7 +47,7 @@ export interface StoredChecks {
 
 const NOTHING: StoredChecks = { lives: new Map(), history: [] };
 
-/** Where the states of checks outlive the agent: one file, replaced as a whole. */
+/** Persists check states in one atomically replaced file. */
 export class CheckStore {
   readonly #path: string;
   readonly #log: Log;
@@ -57,7 +57,7 @@ export class CheckStore {
     this.#log = log;
   }
 
-  /** What is damaged is left out, and nothing else with it. */
+  /** Skips damaged entries and keeps the rest. */
   read(nowMs: number): StoredChecks {
     try {
       const { checks, history } = file.parse(JSON.parse(readFileSync(this.#path, 'utf8')));
@@ -78,7 +78,7 @@ export class CheckStore {
     }
   }
 
-  /** A disk that does not take it costs a warning, never a check. */
+  /** A failed write logs a warning and does not affect checks. */
   write({ lives, history }: StoredChecks, nowMs: number): void {
     const checks = Object.fromEntries([...lives].map(([id, life]) => [id, kept(life, nowMs)]));
     try {

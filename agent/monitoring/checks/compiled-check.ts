@@ -24,18 +24,18 @@ export interface CompiledCheck extends CheckPrograms {
   readonly file: DefinitionFile;
   readonly definition: CheckDefinition;
   readonly policy: CheckPolicy;
-  /** Whether it is for a node that is in these groups; null for every node. */
+  /** Whether it applies to a node in these groups; null for all nodes. */
   readonly isFor: ((groups: ReadonlySet<string>) => boolean) | null;
   readonly condition: Program | null;
-  /** Of a plugin in this project's form: the program and its arguments. */
+  /** The program and arguments of a plugin in the native format. */
   readonly words: readonly Template[];
   /** The collectors that it reads from. */
   readonly collectors: ReadonlySet<string>;
-  /** Something in it asks the machine. */
+  /** One of its expressions queries the host. */
   readonly needsHost: boolean;
 }
 
-/** Without a result for so many of its intervals a check is stale, and no sooner than this. */
+/** A check is stale after this many intervals without a result, subject to the minimum below. */
 const STALE_INTERVALS = 3;
 const STALE_MS_MIN = 15_000;
 
@@ -53,7 +53,7 @@ export function checkExpressions(
   return written.flatMap(([key, program]) => (program === null ? [] : [{ key, program }]));
 }
 
-/** @throws {AppError} INVALID with the file, the line and what is wrong there */
+/** @throws {AppError} INVALID with the file, line and cause */
 export function compileCheck(file: DefinitionFile, language: Language): CompiledCheck {
   const definition = readCheck(file);
   if ('problem' in definition) {
@@ -100,7 +100,7 @@ export function compileCheck(file: DefinitionFile, language: Language): Compiled
   };
 }
 
-/** What is wrong with a file of checks, for the loader of packs. */
+/** The pack loader's validator for check files. */
 export function validateCheck(language: Language): PackFileValidator {
   return (file) => errorOf(() => compileCheck(file, language));
 }
@@ -138,8 +138,8 @@ function wordsOf(file: DefinitionFile, words: readonly string[], language: Langu
 }
 
 /**
- * @param isExpression as the original has it; otherwise a text with references
- * @throws {ExpressionError} for a text that is none
+ * @param isExpression true in the original's format; otherwise the text is a template
+ * @throws {ExpressionError} for invalid syntax
  */
 function createOutput(text: string, isExpression: boolean, language: Language): CheckOutput {
   if (!isExpression) {

@@ -11,11 +11,12 @@ import {
 import { compileCheck } from './compiled-check';
 
 /**
- * Writes a check at the level local, in this project's form or the original's.
- * @param asked `linux.memory` in that pack, `backup` in the pack `local`, which is made for it
- * @param document as its file would have it
- * @returns its id
- * @throws {AppError} INVALID; NOT_FOUND for an unknown pack; FORBIDDEN for one that runs a program
+ * Writes a check at the local level, in the native or the original's format.
+ * @param asked `linux.memory` for that pack, or `backup` for the pack `local`, which is created if
+ *   needed
+ * @param document the file content
+ * @returns its ID
+ * @throws {AppError} INVALID; NOT_FOUND for an unknown pack; FORBIDDEN if it runs a program
  */
 export function defineCheck(editor: LocalEditor, asked: string, document: unknown): string {
   const name = localName(editor, asked);
@@ -30,9 +31,9 @@ export function defineCheck(editor: LocalEditor, asked: string, document: unknow
 }
 
 /**
- * Takes a check of the level local away; one of a weaker level is in force then, if there is one.
+ * Removes a local check. Any definition at a lower level takes effect again.
  * @returns the file
- * @throws {AppError} NOT_FOUND when this level has none of that name
+ * @throws {AppError} NOT_FOUND if this level has no such check
  */
 export function removeCheck(editor: LocalEditor, asked: string): string {
   const path = localPath(localName(editor, asked), 'checks');

@@ -3,7 +3,7 @@ import { type ContextOf, contextOfCheck } from '@/common/monitoring/evaluate-che
 import type { CheckEntry } from './check-entry';
 import { checkExpressions } from './compiled-check';
 
-/** Every expression of a check, evaluated now, with what each part came to. */
+/** Evaluates each expression of a check now, with the value of every subexpression. */
 export async function explainCheck(
   { check, report }: Pick<CheckEntry, 'check' | 'report'>,
   surroundings: ContextOf,

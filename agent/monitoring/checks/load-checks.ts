@@ -13,20 +13,20 @@ import { readOverrides } from './check-variants';
 import { compileCheck } from './compiled-check';
 import { overrideErrors } from './override-errors';
 
-/** What a pack gives to checks. */
+/** The parts of a pack that checks use. */
 export type CheckPack = Pick<Pack, 'name' | 'parameters' | 'files'>;
 
 export interface CheckLoading {
   readonly language: Language;
   readonly log: Log;
   readonly at: Instant;
-  /** Those that were there before, which keep how they stand. */
+  /** Previously loaded checks, which keep their status. */
   readonly before: ReadonlyMap<string, CheckEntry>;
   /** The states saved by an earlier run. */
   readonly kept: ReadonlyMap<string, CheckLifecycle>;
 }
 
-/** The checks of these packs that are on, by id; one that is wrong is logged and left out. */
+/** The enabled checks of these packs, by ID. Invalid ones are logged and skipped. */
 export function loadChecks(
   packs: readonly CheckPack[],
   { language, log, at, before, kept }: CheckLoading,

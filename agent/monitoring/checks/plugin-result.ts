@@ -12,7 +12,7 @@ import { fillMacros } from '@/common/monitoring/plugin-arguments';
 import type { CompiledCheck } from './compiled-check';
 import { SERIES_MAX } from './perf-series';
 
-/** What a plugin said. */
+/** A plugin's parsed output. */
 export interface PluginResult {
   readonly state: ResultState;
   readonly output: string;
@@ -25,7 +25,7 @@ export interface PluginDeps {
   readonly signal: AbortSignal;
 }
 
-/** Runs the program of a check; what goes wrong is an unknown with its reason. Never rejects. */
+/** Runs a check's program. Any failure gives an unknown result with the reason. Never rejects. */
 export async function runPluginCheck(
   check: CompiledCheck,
   around: EvaluationContext,
@@ -41,8 +41,8 @@ export async function runPluginCheck(
 }
 
 /**
- * Exit codes 0 to 3 are states, anything else is unknown. The first line is the output; what is
- * behind a `|`, there and from the first one in later lines on, are performance data.
+ * Exit codes 0 to 3 are states; any other is unknown. The first line is the output. Performance
+ * data follows a `|` on that line, and the first `|` on later lines.
  * https://www.monitoring-plugins.org/doc/guidelines.html#PLUGOUTPUT
  */
 function pluginResult(end: PluginExit): PluginResult {
@@ -78,7 +78,7 @@ function parted(text: string): [before: string, behind: string] {
   return at === -1 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
 }
 
-/** @returns why it cannot be run, when it cannot */
+/** @returns the command line, or the reason why it cannot run */
 function filledWords(check: CompiledCheck, around: EvaluationContext): string[] | string {
   const { way } = check.definition;
   const written = way.is === 'plugin' ? way.words : [];
@@ -107,7 +107,7 @@ function templateText(fill: () => string | Missing): Word {
   }
 }
 
-/** As the original looks macros up: in the check, then in its pack, then in the configuration. */
+/** Resolves macros as the original does: in the check, then its pack, then the configuration. */
 function macroText(
   word: string,
   { definition: { way } }: CompiledCheck,

@@ -7,15 +7,15 @@ import type { CompiledCheck } from './compiled-check';
 import { type PluginDeps, runPluginCheck } from './plugin-result';
 import { RunSlots } from './run-slots';
 
-/** What an evaluation of a check sees, with its variables once it has them. */
+/** A check's evaluation context, with its variables once they are resolved. */
 export type CheckContext = (variables?: RootScope) => EvaluationContext;
 
 export type RunCheck = (check: CompiledCheck, around: CheckContext) => Promise<CheckResult>;
 
-/** Programs that run at a time. */
+/** Maximum concurrent programs. */
 const PARALLEL_MAX = 4;
 
-/** Makes what evaluates a check, or runs its program, and says what came of it. */
+/** Creates the function that evaluates a check or runs its program, and returns the result. */
 export function createCheckRun(deps: PluginDeps): RunCheck {
   const slots = new RunSlots(PARALLEL_MAX);
   return (check, around) =>

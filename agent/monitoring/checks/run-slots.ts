@@ -1,4 +1,4 @@
-/** So many runs at a time; the others wait in the order of their coming. */
+/** Limits concurrent runs. Others wait in FIFO order. */
 export class RunSlots {
   readonly #waiting: (() => void)[] = [];
   #free: number;

@@ -2,15 +2,18 @@ import type { Cancel, Clock } from '@/common/base/clock';
 
 export interface StalenessWatchDeps {
   readonly clock: Clock;
-  /** @param lostMs time since the last look in which this process was not awake; never throws */
+  /**
+   * Must not throw.
+   * @param lostMs time since the last call during which this process was paused
+   */
   readonly look: (lostMs: number) => void;
 }
 
 const LOOK_EVERY_MS = 5_000;
 
 /**
- * Has everything looked at that may have fallen silent. Time counts as silence only while the agent
- * was awake: after a pause of the whole machine, or of this process, everything gets its time again.
+ * Triggers periodic staleness checks. Time during which the host or this process was paused does
+ * not count towards staleness.
  */
 export class StalenessWatch {
   readonly #deps: StalenessWatchDeps;

@@ -6,8 +6,8 @@ import type { CheckEntry } from './check-entry';
 const WARM_UP_MS = 60_000;
 
 /**
- * The first moments of an agent: collectors have nothing to say yet. What an earlier run found is
- * held meanwhile, so that a restart neither ends a problem nor makes one.
+ * The period after startup in which collectors have no data. Restored states are kept meanwhile, so
+ * that a restart neither resolves nor raises a problem.
  */
 export class WarmUp {
   readonly #clock: Clock;
@@ -23,12 +23,12 @@ export class WarmUp {
     if (this.#clock.nowMs() < this.#endMs) this.#ran.add(name);
   }
 
-  /** Whether data that it reads are on their way. */
+  /** Whether any data that the check reads is still pending. */
   lacksData(entry: CheckEntry): boolean {
     return this.#holds(entry) && [...entry.check.collectors].some((name) => !this.#ran.has(name));
   }
 
-  /** Whether a result says no more than that data are on their way. */
+  /** Whether a result only reflects pending data. */
   isNothing(entry: CheckEntry, { state }: CheckResult): boolean {
     const isEvaluated = entry.check.definition.way.is === 'evaluated';
     return state === 'unknown' && isEvaluated && this.#holds(entry);

@@ -20,7 +20,7 @@ export interface CompiledDetector {
   readonly collectors: ReadonlySet<string>;
 }
 
-/** @throws {AppError} INVALID with the file, the line and what is wrong there */
+/** @throws {AppError} INVALID with the file, line and cause */
 export function compileDetector(file: DefinitionFile, language: Language): CompiledDetector {
   const definition = readDetector(file);
   if ('problem' in definition) {
@@ -48,12 +48,12 @@ export function compileDetector(file: DefinitionFile, language: Language): Compi
   };
 }
 
-/** What is wrong with a file of detectors, for the loader of packs. */
+/** The pack loader's validator for detector files. */
 export function validateDetector(language: Language): PackFileValidator {
   return (file) => errorOf(() => compileDetector(file, language));
 }
 
-/** A name without references is known now, and so is whether a group can be called so. */
+/** A group name without references is validated at compile time. */
 function groupTemplate(text: string, place: string, language: Language): Template {
   const template = createTemplate(text, language);
   const wrong = template.programs.length > 0 ? undefined : groupsIn(text).wrong[0];
@@ -63,11 +63,11 @@ function groupTemplate(text: string, place: string, language: Language): Templat
 
 export interface NamedGroups {
   readonly names: readonly string[];
-  /** Sentences on those that cannot be names. */
+  /** Error messages for invalid names. */
   readonly wrong: readonly string[];
 }
 
-/** The names in a filled template, which has commas between where it was given a list. */
+/** The group names in a rendered template. Lists render as comma-separated text. */
 export function groupsIn(text: string): NamedGroups {
   const words = text.split(',').map((word) => word.trim());
   const names = words.filter(isGroupName);

@@ -25,14 +25,14 @@ export interface DetectionDeps {
   readonly random: Random;
   readonly log: Log;
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
-  /** `undefined` for a collector that is not there. */
+  /** `undefined` for an unknown collector. */
   readonly collectorState: (name: string) => CollectorState | undefined;
   readonly groups: NodeGroups;
   /** Called when a detector's status changes. */
   readonly onChange: () => void;
 }
 
-/** What a pack gives to detectors. */
+/** The parts of a pack that detectors use. */
 export type DetectorPack = Pick<Pack, 'name' | 'parameters'> & {
   readonly files: Pick<Pack['files'], 'detectors'>;
 };
@@ -40,14 +40,14 @@ export type DetectorPack = Pick<Pack, 'name' | 'parameters'> & {
 /** The result of a manual run. */
 export interface DetectorRun {
   readonly card: DetectorDescriptor;
-  /** The groups that it did not give before. */
+  /** The newly detected groups. */
   readonly added: readonly string[];
 }
 
-/** A collector in one of these states may have more to say later. */
+/** A collector in one of these states may produce data later. */
 const UNSETTLED: readonly (CollectorState | undefined)[] = ['pending', 'error'];
 
-/** Runs the detectors of this machine; what they find puts it into groups. */
+/** Runs the detectors that assign this host to groups. */
 export class Detection {
   readonly #deps: DetectionDeps;
   readonly #entries = new Map<string, DetectorEntry>();
@@ -62,8 +62,8 @@ export class Detection {
   }
 
   /**
-   * The detectors of these packs and no others. Those that were there before keep their states; one
-   * that is wrong is logged and left out. Groups of a detector that is gone go with it.
+   * Replaces all detectors with those of these packs. Existing ones keep their state, and invalid
+   * ones are logged and skipped. A removed detector's groups are removed too.
    */
   load(packs: readonly DetectorPack[]): void {
     const before = new Map(this.#entries);
@@ -88,7 +88,7 @@ export class Detection {
     this.#schedule.stop();
   }
 
-  /** A collector has fresh data, or none any more. */
+  /** Call when a collector's data is updated or removed. */
   collectorRan(name: string): void {
     this.#schedule.collectorRan(name);
   }
@@ -107,8 +107,8 @@ export class Detection {
   }
 
   /**
-   * Runs it now, or all.
-   * @param name `system.os`, or `os` where no other pack has one
+   * Runs one detector now, or all.
+   * @param name `system.os`, or `os` if unambiguous
    * @throws {AppError} NOT_FOUND
    */
   async run(name?: string): Promise<readonly DetectorRun[]> {
@@ -150,7 +150,7 @@ export class Detection {
     return findDefinition(this.#entries, 'detector', name);
   }
 
-  /** One run of a detector at a time; who asks meanwhile gets the one under way. */
+  /** Concurrent calls for a detector share the run in progress. */
   #run(id: string): Promise<void> {
     const underWay = this.#running.get(id);
     if (underWay !== undefined) return underWay;
@@ -175,7 +175,7 @@ export class Detection {
     const before = entry.state;
     const reasonBefore = entry.reason;
     const states = [...detector.collectors].map(this.#deps.collectorState);
-    // A rule may ask whether something is missing, and be false for that alone.
+    // A condition may test for a missing value, and be false only for that reason.
     const mayGiveMore = detected.isPartial || detected.state === 'not-matched';
     const isEarly = mayGiveMore && states.includes('pending');
     const isUnsettled =

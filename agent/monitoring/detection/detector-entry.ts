@@ -4,15 +4,15 @@ import type { CompiledDetector } from './compiled-detector';
 import type { Detected } from './evaluate-detector';
 import type { GroupOrigin } from './group-memberships';
 
-/** A run of a detector whose collectors have nothing to say yet, or whose rule fails. */
+/** A detector result that may be inconclusive, because data is pending or the condition failed. */
 export interface Finding extends Detected {
   /** This run's groups may be incomplete. */
   readonly isUnsettled: boolean;
-  /** The data are on their way: a collector that it reads from has not run. */
+  /** A collector that it reads has not run yet. */
   readonly isEarly: boolean;
 }
 
-/** What `DetectorEntry` remembers between two versions of its file. */
+/** The state that `DetectorEntry` keeps across reloads of its file. */
 type Status = Pick<DetectorEntry, 'state' | 'reason' | 'sinceMs' | 'settledMs'>;
 
 const REASON_LENGTH = 1_024;
@@ -52,8 +52,8 @@ export class DetectorEntry {
   }
 
   /**
-   * @param held what it has been giving
-   * @returns what it gives now
+   * @param held its previous groups
+   * @returns its current groups
    */
   take(
     finding: Finding,
@@ -69,7 +69,7 @@ export class DetectorEntry {
     return holds ? [...new Set([...held, ...finding.gives])] : finding.gives;
   }
 
-  /** @param gives by the ledger */
+  /** @param gives its recorded group memberships */
   card(gives: readonly string[]): DetectorDescriptor {
     const { id, file, definition } = this.detector;
     return {

@@ -8,10 +8,10 @@ import { type CompiledDetector, groupsIn } from './compiled-detector';
 /** What one run of a detector found. */
 export interface Detected {
   readonly state: Exclude<DetectorState, 'pending'>;
-  /** Why it is in error, what was missing, or which name cannot be one; else empty. */
+  /** The error, missing value or invalid name; otherwise empty. */
   readonly reason: string;
   readonly gives: readonly string[];
-  /** Something was missing, or went wrong: it may give more as soon as that is known. */
+  /** A value was missing or an error occurred, so a later run may find more groups. */
   readonly isPartial: boolean;
 }
 
@@ -32,7 +32,7 @@ export async function evaluateDetector(
   }
 }
 
-/** What one of a detector's groups comes to. */
+/** Evaluates and explains one of a detector's group templates. */
 export function explainGroup(template: Template, around: EvaluationContext): ExplainedGroup {
   const { text } = template;
   try {

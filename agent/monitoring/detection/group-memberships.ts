@@ -1,6 +1,6 @@
 import type { GroupChange, GroupMembership, GroupSource } from '@/common/monitoring/detection';
 
-/** Who says that the node is in groups. */
+/** The source of a group membership. */
 export interface GroupOrigin {
   readonly source: GroupSource;
   /** The detector's id; empty for others. */
@@ -10,7 +10,7 @@ export interface GroupOrigin {
 /** The protocol's limit per node. */
 const MEMBERSHIPS_MAX = 512;
 
-/** In which groups the node is, and for which reasons: it stays in one while a reason is left. */
+/** The node's groups and their sources. It stays in a group while any source assigns it. */
 export class GroupMemberships {
   #memberships: readonly GroupMembership[];
   #groups: readonly string[] = [];
@@ -26,7 +26,7 @@ export class GroupMemberships {
     return this.#memberships;
   }
 
-  /** Each once, by name. */
+  /** Unique and sorted by name. */
   get groups(): readonly string[] {
     return this.#groups;
   }
@@ -35,19 +35,19 @@ export class GroupMemberships {
     return this.#names;
   }
 
-  /** Those that people gave, on the server or in the configuration. */
+  /** Groups assigned on the server or in the configuration. */
   get staticGroups(): readonly string[] {
     return this.#staticGroups;
   }
 
-  /** What one giver gives now. */
+  /** The groups that one source assigns. */
   of(giver: GroupOrigin): readonly string[] {
     return this.#memberships.filter((each) => isOf(each, giver)).map(({ group }) => group);
   }
 
   /**
-   * This giver gives these groups and no others.
-   * @returns the groups that the node came into or left by it
+   * Replaces the groups of one source.
+   * @returns the groups that the node joined or left as a result
    */
   give(giver: GroupOrigin, groups: readonly string[], atMs: number): readonly GroupChange[] {
     const had = this.of(giver);
@@ -74,7 +74,7 @@ export class GroupMemberships {
     ];
   }
 
-  /** All that give something now. */
+  /** All sources that currently assign a group. */
   givers(): readonly GroupOrigin[] {
     const byId = new Map(
       this.#memberships.map(({ source, detector }) => [

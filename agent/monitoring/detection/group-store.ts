@@ -10,7 +10,7 @@ import {
 } from '@/common/monitoring/detection';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 
-/** All that is kept of groups. */
+/** All persisted group state. */
 export interface StoredGroups {
   readonly memberships: readonly GroupMembership[];
   /** Oldest first. */
@@ -23,7 +23,7 @@ const file = z.object({
   history: z.array(z.unknown()),
 });
 
-/** Where the groups of the node outlive the agent: one file, replaced as a whole. */
+/** Persists the node's groups in one atomically replaced file. */
 export class GroupStore {
   readonly #path: string;
   readonly #log: Log;
@@ -33,7 +33,7 @@ export class GroupStore {
     this.#log = log;
   }
 
-  /** What is damaged is left out, and nothing else with it. */
+  /** Skips damaged entries and keeps the rest. */
   read(): StoredGroups {
     try {
       const { memberships, history } = file.parse(JSON.parse(readFileSync(this.#path, 'utf8')));
@@ -50,7 +50,7 @@ export class GroupStore {
     }
   }
 
-  /** A disk that does not take it costs a warning, never a group. */
+  /** A failed write logs a warning and does not affect groups. */
   write({ memberships, history }: StoredGroups): void {
     try {
       writeFileAtomic(this.#path, `${JSON.stringify({ version: 1, memberships, history })}\n`);

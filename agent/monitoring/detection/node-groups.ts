@@ -15,7 +15,7 @@ const GIVEN: GroupOrigin = { source: 'given', detector: '' };
 const CONFIGURED: GroupOrigin = { source: 'configured', detector: '' };
 const HISTORY_MAX = 1_000;
 
-/** The groups of this node over time and over restarts, and who wants to know of changes. */
+/** This node's groups, with history, persistence and change listeners. */
 export class NodeGroups {
   readonly #deps: NodeGroupsDeps;
   readonly #ledger: GroupMemberships;
@@ -31,17 +31,17 @@ export class NodeGroups {
     this.#stateWriter = new StateWriter({ clock: deps.clock, write: () => this.#write() });
   }
 
-  /** What people said on the server. */
+  /** Sets the groups assigned on the server. */
   setGiven(groups: readonly string[]): void {
     this.give(GIVEN, groups);
   }
 
-  /** What the configuration of this agent says. */
+  /** Sets the groups from the agent's configuration. */
   setConfigured(groups: readonly string[]): void {
     this.give(CONFIGURED, groups);
   }
 
-  /** This giver gives these groups and no others. */
+  /** Replaces the groups of one source. */
   give(giver: GroupOrigin, groups: readonly string[]): void {
     const before = this.#ledger.memberships;
     const changes = this.#ledger.give(giver, groups, this.#deps.clock.wallMs());
@@ -56,7 +56,7 @@ export class NodeGroups {
     this.#listeners.push(listener);
   }
 
-  /** Each once, by name, whatever the reason. */
+  /** The groups from all sources, unique and sorted by name. */
   all(): readonly string[] {
     return this.#ledger.groups;
   }
@@ -65,7 +65,7 @@ export class NodeGroups {
     return this.#ledger.names;
   }
 
-  /** Given and configured ones. */
+  /** Server-assigned and configured groups. */
   static(): readonly string[] {
     return this.#ledger.staticGroups;
   }
@@ -91,7 +91,7 @@ export class NodeGroups {
     return this.#history;
   }
 
-  /** Writes them down. */
+  /** Persists the groups. */
   stop(): void {
     this.#stateWriter.stop();
   }

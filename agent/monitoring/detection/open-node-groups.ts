@@ -10,7 +10,7 @@ export interface OpenNodeGroups {
   readonly dataDirectory: string;
 }
 
-/** The groups of this node as the last run left them. */
+/** Restores this node's groups from the last run. */
 export function openNodeGroups({ clock, log, dataDirectory }: OpenNodeGroups): NodeGroups {
   const own = log.part('groups');
   const store = new GroupStore(join(dataDirectory, 'groups.json'), own);

@@ -13,10 +13,10 @@ export interface AgentEvaluatorsDeps extends Omit<EvaluatorDeps, 'host' | 'colle
 /** Evaluators for local and remote expressions. */
 export interface AgentEvaluators {
   readonly own: Evaluator;
-  /** Sees what the agent knows, and nothing of the machine itself. */
+  /** Can read the agent's data, but not the host. */
   readonly reserved: Evaluator;
   readonly collectors: CollectorValues;
-  /** From now on expressions may name these functions of packs, and no others of packs. */
+  /** Replaces the pack functions available to expressions. */
   use(added: readonly ExpressionFunction[]): void;
 }
 

@@ -8,12 +8,12 @@ import { MEMBER_STATES, type MemberView } from '@/common/fleet/member';
 
 /** The groups of a node, by name. */
 interface OwnGroups {
-  /** Those that people gave it. */
+  /** Manually assigned groups. */
   static(): readonly string[];
   all(): readonly string[];
 }
 
-/** Gossip, as far as expressions ask of it. */
+/** The gossip state that expressions can query. */
 export interface KnownCluster {
   /** This agent's zone, whether or not it gossips. */
   readonly zone: string;
@@ -23,14 +23,14 @@ export interface KnownCluster {
 
 type KnownStore = Pick<KvStore, 'get' | 'list'>;
 
-/** What an agent has that expressions ask of. */
+/** The agent state that expressions can query. */
 interface KnownAgent {
   readonly groups: OwnGroups;
-  /** Undefined for an agent that takes part in none. */
+  /** Undefined for an agent without a cluster. */
   readonly cluster: KnownCluster | undefined;
   readonly modules?: { find(name: 'raft'): { readonly isLeader: boolean } | undefined };
   readonly keyValues?: { readonly store: KnownStore };
-  /** Looked at with the first question, since it is made of expressions itself. */
+  /** Accessed lazily, because monitoring itself depends on expressions. */
   readonly monitoring?: {
     readonly compliance: {
       stateOf(rule: string): string | undefined;
@@ -42,7 +42,9 @@ interface KnownAgent {
   };
 }
 
-/** What an agent without gossip knows of its place; what asks for more is missing, and says so. */
+/**
+ * Cluster facts for an agent without gossip. Other queries return a missing value with the reason.
+ */
 export function standaloneClusterFacts(
   groups: OwnGroups,
   isHostingDriverActive: ClusterFacts['isHostingDriverActive'],
@@ -51,7 +53,7 @@ export function standaloneClusterFacts(
 }
 
 /**
- * What an agent knows of its place: its groups, its hoster, its cluster, its rules.
+ * An agent's groups, hosting provider, cluster and rules.
  * @param isHostingDriverActive see `hostingDrivers`
  */
 export function clusterFacts(
@@ -114,7 +116,7 @@ function driftedRules(reports: readonly ComplianceReport[], mode: string): Value
   );
 }
 
-/** The word of the original for a member that left. */
+/** The original's state name for a member that left. */
 const LEAVE = 'leave';
 
 function countNodes(members: readonly MemberView[], group: string, state: string): Value {

@@ -15,18 +15,18 @@ export class CollectorFailure extends Missing {}
 /** The collectors as expressions see them. */
 export interface CollectorValues {
   readonly names: () => readonly string[];
-  /** `undefined` for a name that no collector has. */
+  /** `undefined` for an unknown collector. */
   readonly report: (name: string) => CollectorCondition | undefined;
   readonly data: (name: string) => CollectedData | undefined;
 }
 
-/** After so many intervals without good data, and no sooner than this, the last ones say nothing. */
+/** Data is stale after this many intervals without a good run, subject to the minimum below. */
 const STALE_INTERVALS = 5;
 const STALE_MS_MIN = 60_000;
 
 /**
- * `{{collector.NAME.…}}`: the last good data of each collector, unless they are stale: then they are
- * missing, so that what watches them becomes unknown rather than stays as it was.
+ * `{{collector.NAME.…}}`: each collector's last good data. Stale data is missing, so that dependent
+ * checks become unknown instead of keeping their state.
  */
 export function collectorScope(collectors: CollectorValues, clock: Clock): RootScope {
   const trees = new WeakMap<CollectedData, CollectedTree>();

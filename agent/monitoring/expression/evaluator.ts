@@ -23,22 +23,22 @@ export interface EvaluatorDeps {
   readonly random: Random;
   readonly host: HostFacts;
   readonly collectors: CollectorValues;
-  /** What `{{configuration.…}}` names. */
+  /** The values of `{{configuration.…}}`. */
   readonly configuration: () => Json;
 }
 
-/** Expressions on the values of this machine. */
+/** Evaluates expressions on this host's data. */
 export interface Evaluator {
   /** For compiling frequently evaluated expressions. */
   readonly language: Language;
-  /** From now on expressions may name these functions of packs, and no others of packs. */
+  /** Replaces the pack functions available to expressions. */
   use(added: readonly ExpressionFunction[]): void;
-  /** @param roots what an expression sees besides: the parameters of its pack, its variables */
+  /** @param roots additional scopes, such as pack parameters and variables */
   surroundings(roots?: Readonly<Record<string, RootScope>>): EvaluationContext;
   functions(): readonly FunctionDoc[];
   /**
-   * @param parameters what `{{parameters.…}}` names; without a pack there are none
-   * @throws {ExpressionError} for a text that is no expression; what fails later is explained.
+   * @param parameters the values of `{{parameters.…}}`; absent without a pack
+   * @throws {ExpressionError} for invalid syntax; evaluation errors appear in the explanation
    */
   evaluate(text: string, parameters?: RootScope): Promise<Explanation>;
 }
@@ -53,7 +53,7 @@ export function createEvaluator(deps: EvaluatorDeps): Evaluator {
   let language = createLanguage();
   const regex = createRegex();
   const collector = collectorScope(collectors, clock);
-  // Built when it is asked for, which is seldom: not at each evaluation of each check.
+  // Rarely used, so built on demand instead of for each check evaluation.
   const configurationScope: RootScope = {
     lookup: (path) => treeScope(fromJson(configuration())).lookup(path),
     origin: () => ({ source: 'agent configuration' }),

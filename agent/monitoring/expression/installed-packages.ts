@@ -8,26 +8,26 @@ const APK = '/lib/apk/db/installed';
 const PACMAN = '/var/lib/pacman/local';
 const RPM = ['/var/lib/rpm', '/usr/lib/sysimage/rpm'];
 const RPM_MS = 10_000;
-/** No word that `rpm` would take for an option. */
+/** Rejects names that `rpm` would parse as an option. */
 const PACKAGE_NAME = /^[A-Za-z0-9][A-Za-z0-9+._:-]{0,127}$/;
 
-/** By name the version of each; with the architecture too: `libc6` and `libc6:amd64`. */
+/** Versions by name, with and without the architecture: `libc6` and `libc6:amd64`. */
 type Versions = ReadonlyMap<string, string>;
 
-/** The version of a package, `undefined` for none; missing where it cannot be told. */
+/** A package's version; `undefined` if not installed; missing if it cannot be determined. */
 export type InstalledPackages = (
   name: string,
   signal?: AbortSignal,
 ) => Promise<string | undefined | Missing>;
 
-/** Runs a program of the machine to its end. */
+/** Runs a program to completion. */
 type RunProgram = (
   words: readonly string[],
   timeoutMs: number,
   signal?: AbortSignal,
 ) => Promise<PluginExit>;
 
-/** Whether a package is installed; missing where it cannot be told. */
+/** Whether a package is installed; missing if it cannot be determined. */
 export function createPackageReader(
   at: (path: string) => string,
 ): (name: string, signal: AbortSignal) => Promise<Value> {
@@ -40,9 +40,9 @@ export function createPackageReader(
 }
 
 /**
- * What is installed, as dpkg, apk, pacman or rpm keep it. The files of the first three are read again
- * only when they changed; rpm's database only rpm can read.
- * @param at where a path of the machine is
+ * Reads installed packages from dpkg, apk, pacman or rpm. The files of the first three are reread
+ * only after a change; rpm's database requires running rpm.
+ * @param at resolves a host path
  */
 export function createPackagesReader(
   at: (path: string) => string,
@@ -102,7 +102,7 @@ function apkPackages(text: string): Versions {
   );
 }
 
-/** @param folders one for each package, as `bash-5.2.037-1` */
+/** @param folders one per package, such as `bash-5.2.037-1` */
 function pacmanPackages(folders: readonly string[]): Versions {
   return new Map(
     folders.flatMap((folder) => {

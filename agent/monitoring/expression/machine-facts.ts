@@ -10,7 +10,7 @@ import { addressOf, connects, nameOf } from './network-queries';
 export interface MachineFactsOptions {
   readonly cluster: ClusterFacts;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Where the file system of the machine begins; a directory of its own in tests. */
+  /** The file system root; a temporary directory in tests. */
   readonly root?: string;
 }
 
@@ -21,7 +21,7 @@ const PIECE_BYTES = 65_536;
 const SECRET_NAME = /secret|token|passw|key|credential|auth|cookie|seed/i;
 const PLATFORMS: Readonly<Record<string, string>> = { win32: 'windows' };
 
-/** What expressions may ask of the machine that this process runs on. */
+/** The host queries available to expressions. */
 export function createMachineFacts({ cluster, environment, root }: MachineFactsOptions): HostFacts {
   const questions = new FileQueries();
   const at = (path: string) => (root === undefined ? path : join(root, path));
@@ -79,7 +79,7 @@ async function digestOf(
   return isRead ? hash.digest('hex') : undefined;
 }
 
-/** @returns whether it could be read to where it was wanted; a directory and a pipe cannot */
+/** @returns whether it was readable as far as needed; false for a directory or pipe */
 async function readPieces(
   path: string,
   bytesMax: number,
@@ -104,18 +104,18 @@ async function readPieces(
 }
 
 /**
- * Node's thread pool has four threads, and one that asks a file system whose server is gone never
- * comes back. Two may be lost that way to expressions; the others keep the rest of the agent alive.
+ * Node's thread pool has four threads, and a call to a dead network file system blocks one forever.
+ * Expressions may lose two that way; the others keep the agent working.
  */
 const HANGING_MAX = 2;
 
-/** Questions to file systems, any of which may never be answered. */
+/** File system calls that may hang forever. */
 export class FileQueries {
   readonly #hanging = new Set<Promise<unknown>>();
 
   /**
-   * Asks, and stops waiting when the signal says so.
-   * @throws {Error} at once when too many earlier questions still hang
+   * Runs a call and stops waiting when the signal aborts.
+   * @throws {Error} immediately if too many earlier calls are hanging
    */
   async ask<Answer>(signal: AbortSignal, question: () => Promise<Answer>): Promise<Answer> {
     if (this.#hanging.size >= HANGING_MAX) {

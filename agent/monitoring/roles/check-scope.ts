@@ -6,8 +6,8 @@ import { Missing } from '@/common/expression/values';
 import type { CheckReport } from '@/common/monitoring/check-report';
 
 /**
- * `{{checks.<pack>.<name>.state}}`, `output` and `since` (seconds since 1970) of the checks that are
- * for this machine; the others are missing, with why they are not.
+ * `{{checks.<pack>.<name>.state}}`, `output` and `since` (Unix seconds) of applicable checks. Other
+ * checks are missing, with the reason.
  */
 export function checkScope(reports: readonly CheckReport[]): RootScope {
   const tree = treeScope(fromJson(treeOf(reports.filter(({ applies }) => applies))));
@@ -28,7 +28,7 @@ export function checkScope(reports: readonly CheckReport[]): RootScope {
   };
 }
 
-/** Whether a path below `checks` looks at this check. */
+/** Whether a path under `checks` references this check. */
 export function isNamed({ pack, name }: Pick<CheckReport, 'pack' | 'name'>, path: Path): boolean {
   const [ofPack = '*', ofName = '*'] = path.segments;
   return [pack, '*'].includes(ofPack) && [name, '*'].includes(ofName);

@@ -16,16 +16,16 @@ export interface CompiledRole {
   readonly file: DefinitionFile;
   readonly definition: RoleDefinition;
   readonly healthyIf: Program;
-  /** Whether it is played by a node that is in these groups; null for every node. */
+  /** Whether it applies to a node in these groups; null for all nodes. */
   readonly isFor: ((groups: ReadonlySet<string>) => boolean) | null;
-  /** Where its condition looks at checks. */
+  /** The check paths that its condition references. */
   readonly paths: readonly Path[];
 }
 
-/** The word with which the paths to checks begin. */
+/** The first segment of check paths. */
 export const CHECKS_ROOT = 'checks';
 
-/** @throws {AppError} INVALID with the file, the line and what is wrong there */
+/** @throws {AppError} INVALID with the file, line and cause */
 export function compileRole(file: DefinitionFile, language: Language): CompiledRole {
   const definition = readRole(file);
   if ('problem' in definition) {
@@ -50,7 +50,7 @@ export function compileRole(file: DefinitionFile, language: Language): CompiledR
   };
 }
 
-/** What is wrong with a file of roles, for the loader of packs. */
+/** The pack loader's validator for role files. */
 export function validateRole(language: Language): PackFileValidator {
   return (file) => errorOf(() => compileRole(file, language));
 }

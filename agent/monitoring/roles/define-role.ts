@@ -17,13 +17,13 @@ import { compileCheck } from '../checks/compiled-check';
 import { compileRole } from './compiled-role';
 
 /**
- * Writes a role at the level local: in this project's form among the roles, or as a service of the
- * original, which has its check inside of it, among the checks.
- * @param asked `web.shop` in that pack, `shop` in the pack `local`, which is made for it
- * @param document as its file would have it, a service without the word above it
- * @returns its id
- * @throws {AppError} INVALID, also for roles that would need one another in a circle; NOT_FOUND for an unknown pack; FORBIDDEN for one that runs a program;
- * CONFLICT for a service with the name of a check
+ * Writes a role at the local level. The native format is stored with the roles; a service of the
+ * original embeds its check and is stored with the checks.
+ * @param asked `web.shop` for that pack, or `shop` for the pack `local`, which is created if needed
+ * @param document the file content; for a service, without the root key
+ * @returns its ID
+ * @throws {AppError} INVALID, including for a dependency cycle; NOT_FOUND for an unknown pack;
+ *   FORBIDDEN if it runs a program; CONFLICT for a service with the name of a check
  */
 export function defineRole(editor: LocalEditor, asked: string, document: object): string {
   const name = localName(editor, asked);
@@ -43,9 +43,9 @@ export function defineRole(editor: LocalEditor, asked: string, document: object)
 }
 
 /**
- * Takes a role of the level local away; one of a weaker level is in force then, if there is one.
+ * Removes a local role. Any definition at a lower level takes effect again.
  * @returns the file
- * @throws {AppError} NOT_FOUND when this level has none of that name
+ * @throws {AppError} NOT_FOUND if this level has no such role
  */
 export function removeRole(editor: LocalEditor, asked: string): string {
   const name = localName(editor, asked);
@@ -73,7 +73,7 @@ function defineService(editor: LocalEditor, name: LocalName, document: object): 
   return id;
 }
 
-/** The check inside of a service is called as it is, and would stand before this one. */
+/** A service's embedded check has the service's name and would override an existing check. */
 function refuseCheck(editor: LocalEditor, { pack, name }: LocalName): void {
   const file = checkFile(editor, { pack, name });
   if (file === undefined || file.root === 'service') return;
@@ -83,7 +83,7 @@ function refuseCheck(editor: LocalEditor, { pack, name }: LocalName): void {
   );
 }
 
-/** Of a service that this level has. */
+/** The path of a service defined at this level. */
 function servicePath(editor: LocalEditor, name: LocalName): string | undefined {
   const path = localPath(name, 'checks');
   const file = checkFile(editor, name);

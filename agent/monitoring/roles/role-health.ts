@@ -8,15 +8,15 @@ import type { CompiledRole } from './compiled-role';
 
 export interface FoundHealth {
   readonly health: RoleHealth;
-  /** A sentence that names the checks at fault; empty while it passes. */
+  /** Names the responsible checks; empty while the role passes. */
   readonly reason: string;
 }
 
 const REASON_LENGTH = 1_024;
 
 /**
- * How a role does. Where its condition does not hold, what the checks that it looks at say decides:
- * with a problem among them it fails; while nobody knows, as just after a start, it is unknown.
+ * A role's health. If its condition is not met, the referenced checks decide: it fails if any has a
+ * problem, and is unknown while they are, such as just after startup.
  */
 export async function roleHealth(
   role: CompiledRole,

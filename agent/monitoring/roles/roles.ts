@@ -25,18 +25,18 @@ export interface RolesDeps {
   /** The groups that this node is in. */
   readonly groups: () => ReadonlySet<string>;
   readonly checks: () => readonly CheckReport[];
-  /** A role does otherwise than before. */
+  /** Called when a role's health changes. */
   readonly onChange: () => void;
 }
 
-/** What a pack gives to roles. */
+/** The parts of a pack that roles use. */
 export type RolePack = Pick<Pack, 'name' | 'parameters'> & {
   readonly files: Pick<Pack['files'], 'roles' | 'checks'>;
 };
 
 interface RoleEntry {
   readonly role: CompiledRole;
-  /** The ids of the checks that its condition looks at. */
+  /** The IDs of the checks that its condition references. */
   readonly checks: readonly string[];
   readonly parameters: RootScope;
   health: RoleHealth;
@@ -44,18 +44,18 @@ interface RoleEntry {
   sinceMs: number;
 }
 
-/** What is known while packs are loaded. */
+/** The context available while packs are loading. */
 interface Known {
   readonly before: ReadonlyMap<string, RoleEntry>;
   readonly reports: readonly CheckReport[];
 }
 
-/** Changes of several checks come together. */
+/** Batches changes of several checks. */
 const SETTLE_MS = 50;
-/** A condition may look at more than checks. */
+/** A condition may also depend on data other than checks. */
 const LOOK_EVERY_MS = 10_000;
 
-/** The roles that this node plays, and how each does. */
+/** This node's roles and their health. */
 export class Roles {
   readonly #deps: RolesDeps;
   readonly #entries = new Map<string, RoleEntry>();
@@ -68,7 +68,7 @@ export class Roles {
     this.#deps = deps;
   }
 
-  /** The roles of these packs and no others; one that is wrong is logged and left out. */
+  /** Replaces all roles with those of these packs. Invalid ones are logged and skipped. */
   load(packs: readonly RolePack[]): void {
     const before = new Map(this.#entries);
     this.#entries.clear();
@@ -81,7 +81,7 @@ export class Roles {
     this.look();
   }
 
-  /** A check changed, or the groups of the node did. */
+  /** Call when a check or the node's groups change. */
   look(): void {
     this.#lookAfter(SETTLE_MS);
   }
@@ -91,7 +91,7 @@ export class Roles {
     this.#cancel?.();
   }
 
-  /** Those that this node plays. */
+  /** The roles that apply to this node. */
   cards(): readonly RoleDescriptor[] {
     const groups = this.#deps.groups();
     return [...this.#entries.values()]
@@ -138,7 +138,7 @@ export class Roles {
     this.#dueMs = dueMs;
     this.#cancel = clock.after(delayMs, () => {
       this.#cancel = undefined;
-      // A condition may ask the machine, which takes its time.
+      // A condition may query the host, which can be slow.
       if (this.#isLooking) this.#lookAfter(SETTLE_MS);
       else void this.#lookAtAll();
     });
@@ -180,7 +180,7 @@ export class Roles {
   }
 }
 
-/** Where a role and a service of the original have one name, the stronger level counts. */
+/** If a role and an original-format service share a name, the higher level wins. */
 function filesOf({ files }: RolePack): Iterable<PackFile> {
   const services = files.checks.filter(({ root }) => root === 'service');
   const byName = new Map<string, PackFile>();

@@ -6,14 +6,14 @@ import { readLogins, readWtmpdb, utmpFormOf } from './login-log';
 import { PACKAGE_LOGS } from './package-log';
 
 export interface HostEventsDeps {
-  /** Where the file system of the machine begins; a directory of its own in tests. */
+  /** The file system root; a temporary directory in tests. */
   readonly root: string;
   readonly architecture: string;
 }
 
 const LOGINS = '/var/log/wtmp';
 const WTMPDB_PATHS = ['/var/log/wtmp.db', '/var/lib/wtmpdb/wtmp.db'];
-/** Of a log its end is read: some thousand lines, or sign-ins. */
+/** Only a log's tail is read: a few thousand lines or logins. */
 const TAIL_BYTES = 1_048_576;
 
 /**
@@ -42,7 +42,10 @@ export async function hostEvents(
     .slice(0, HOST_EVENTS_MAX);
 }
 
-/** @param entryBytes it begins at a multiple of them; nothing where there is no such file */
+/**
+ * Empty for a missing file.
+ * @param entryBytes the start offset is aligned to this size
+ */
 async function readTail(path: string, entryBytes: number): Promise<Buffer> {
   try {
     await using file = await open(path);

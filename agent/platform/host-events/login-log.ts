@@ -3,7 +3,7 @@ import type { HostEvent } from '@/common/compliance/drift-cause';
 import { hasErrno } from '@/common/node/atomic-file';
 import { readLastRows } from './sqlite-table';
 
-/** Where glibc's `struct utmp` has what, in bytes; see utmp(5). */
+/** The layout of glibc's `struct utmp`, in bytes; see utmp(5). */
 interface UtmpForm {
   readonly sizeBytes: number;
   readonly secondsAt: number;
@@ -19,7 +19,7 @@ const USER_PROCESS = 7;
 const WTMPDB_BOOT = 1;
 const WTMPDB_LOGIN = 3;
 
-/** Times are 32 bits wide where programs of 32 bits read the same file, and 64 elsewhere. */
+/** Times are 32-bit where 32-bit programs share the file, and 64-bit elsewhere. */
 const COMMON: UtmpForm = { sizeBytes: 384, secondsAt: 340 };
 const WIDE: UtmpForm = { sizeBytes: 400, secondsAt: 344 };
 
@@ -28,8 +28,8 @@ export function utmpFormOf(architecture: string): UtmpForm {
 }
 
 /**
- * Sign-ins and starts of the machine, in their order.
- * @param bytes the end of `/var/log/wtmp`, from the beginning of an entry on
+ * Logins and boots, in order.
+ * @param bytes the tail of `/var/log/wtmp`, starting at an entry boundary
  */
 export function readLogins(bytes: Buffer, { sizeBytes, secondsAt }: UtmpForm): HostEvent[] {
   const traces: HostEvent[] = [];

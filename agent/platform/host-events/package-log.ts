@@ -60,7 +60,7 @@ function readApkLog(lines: readonly string[]): HostEvent[] {
   });
 }
 
-/** `2026-12-23 10:00:01 upgrade nginx:amd64 1.22.1-8 1.22.1-9`, in the machine's own time. */
+/** `2026-12-23 10:00:01 upgrade nginx:amd64 1.22.1-8 1.22.1-9`, in local time. */
 function readDpkgLine(line: string): HostEvent | undefined {
   const [day, time, does = '', name = '', was = '', is = ''] = line.split(' ');
   if (!/^(install|upgrade|remove|purge)$/.test(does)) return undefined;
