@@ -40,12 +40,12 @@ import { PushedPacks } from './uplink/pushed-packs/pushed-packs';
 import { readServerFile } from './uplink/server-file';
 import { createUplink } from './uplink/uplink';
 
-/** A stop that takes longer is cut short; what is not sent by then lies in the outbox. */
+/** The shutdown deadline. Unsent reports stay in the outbox. */
 const STOP_MS_MAX = 5_000;
 
 /**
- * Node's pools of 8 KiB fill so slowly that they grow old, and wait for a full collection: a megabyte in
- * a storm of gossip, which malloc does not give back.
+ * Node's 8 KiB buffer pools fill so slowly that they reach the old generation and wait for a full
+ * GC. In a gossip storm that costs a megabyte, which malloc does not release.
  */
 const POOL_BYTES = 1_024;
 
@@ -55,9 +55,10 @@ interface ConfigSources {
 }
 
 /**
- * Runs the agent of this machine until it is told to stop, by a signal or through its socket.
- * @param sources where the configuration comes from
- * @throws {AppError} CONFLICT when another agent uses the data directory; INVALID when it cannot be used
+ * Runs the agent until it is stopped by a signal or through its socket.
+ * @param sources the configuration sources
+ * @throws {AppError} CONFLICT if another agent uses the data directory; INVALID if the directory is
+ *   unusable
  */
 export async function runAgent(
   config: AgentConfig,
@@ -154,7 +155,7 @@ async function live(
     }),
   });
   server.serve(api);
-  // First, since the server may hand out others as soon as it is heard.
+  // Watch first, because the server may deploy packs as soon as it is connected.
   packs.watch((present) => agent.usePacks(present));
   agent.start();
   peers.start();
@@ -185,7 +186,7 @@ function startTrimming(): Cancel {
   });
 }
 
-/** Loaded only where somebody wants it. */
+/** Loaded only if configured. */
 async function startSlackBot({ slack: choice }: AgentConfig, log: Log, agent: LocalApi) {
   if (choice === null) return undefined;
   const { SlackBot } = await import('./api/slack/slack-bot');
@@ -194,7 +195,7 @@ async function startSlackBot({ slack: choice }: AgentConfig, log: Log, agent: Lo
   return bot;
 }
 
-/** Loaded only where somebody wants it. */
+/** Loaded only if configured. */
 async function startHttpPort({ http: choice }: AgentConfig, log: Log, api: LocalApi) {
   if (choice === null) return undefined;
   const { openHttpPort } = await import('./api/http-port/http-port');
@@ -254,19 +255,19 @@ async function createAgent({ places, ...parts }: AgentParts) {
 }
 
 interface StopRequest {
-  /** Resolves with who asked. */
+  /** Resolves with the source of the stop request. */
   readonly asked: Promise<string>;
   ask(why: string): void;
 }
 
-/** A second signal, from somebody who lost patience, ends the process where it stands. */
+/** A second signal terminates the process immediately. */
 function stopRequest(): StopRequest {
   let ask: StopRequest['ask'] = () => undefined;
   const asked = new Promise<string>((resolve) => {
     ask = resolve;
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => ask(signal));
-  // Whoever started this agent with a channel and is gone leaves nobody who would stop it.
+  // If a parent with an IPC channel exits, nothing else would stop this agent.
   process.once('disconnect', () => ask('its launcher exited'));
   process.channel?.unref();
   return { asked, ask };

@@ -11,35 +11,35 @@ export interface RunScheduleDeps {
 export interface RunJob {
   readonly id: string;
   readonly intervalMs: number;
-  /** It runs after each of them rather than by itself. */
+  /** The job runs after each of these collectors instead of on its own timer. */
   readonly collectors: ReadonlySet<string>;
-  /** Changes with what is run: what is defined otherwise runs soon, however long its interval is. */
+  /** Changes with the definition. A changed job runs soon, regardless of its interval. */
   readonly mark: string;
 }
 
 interface Entry extends RunJob {
-  /** Its interval, or a shorter one for now. */
+  /** Its interval, or a temporarily shorter one. */
   paceMs: number;
   dueMs: number;
   lastMs: number;
 }
 
-/** First runs are spread over this, so that a start is no burst. */
+/** First runs are spread over this period, to avoid a burst at startup. */
 const FIRST_RUNS_MS = 2_000;
-/** Collectors have run by then, those that tell rates twice. */
+/** Enough time for collectors to run, twice for those with rates. */
 const FIRST_DATA_MS = 3_000;
-/** Collectors of one wake-up end one after another; what reads them waits so long for the last. */
+/** How long dependent jobs wait for the remaining collectors of a wake-up. */
 const GATHER_MS = 50;
-/** A collector that comes so much sooner than the interval is taken along. */
+/** A collector run triggers a job up to this share of its interval early. */
 const EARLY_SHARE = 0.2;
-/** What reads collectors that do not run is looked at by itself, so much later. */
+/** If its collectors do not run, a job runs this share of its interval late. */
 const LATE_SHARE = 0.25;
-/** What reads none runs at its interval, give or take this. */
+/** The interval jitter of jobs that read no collector. */
 const JITTER_SHARE = 0.05;
 
 /**
- * When checks and detectors run: right after the collectors that they read from, so that a value that crosses its
- * threshold is seen at once; and by themselves when those do not come, or when there are none.
+ * Schedules checks and detectors right after the collectors that they read, so that threshold
+ * crossings are seen immediately. Falls back to a timer if those do not run or there are none.
  */
 export class RunSchedule {
   readonly #deps: RunScheduleDeps;
@@ -52,7 +52,7 @@ export class RunSchedule {
     this.#deps = deps;
   }
 
-  /** All there are; those that were there before, and are the same, keep their turn. */
+  /** Replaces all jobs. Unchanged ones keep their schedule. */
   replace(jobs: readonly RunJob[]): void {
     const { clock, random } = this.#deps;
     const before = new Map(this.#entries);
@@ -80,7 +80,7 @@ export class RunSchedule {
     this.#arm();
   }
 
-  /** Fresh data: what reads them runs in a moment, unless it just did. */
+  /** Schedules the collector's dependent jobs, unless they have just run. */
   collectorRan(name: string): void {
     const nowMs = this.#deps.clock.nowMs();
     for (const entry of this.#byCollector.get(name) ?? []) {
@@ -91,8 +91,8 @@ export class RunSchedule {
   }
 
   /**
-   * From now on it runs so often. What reads collectors still waits for one of them: nothing is found out by
-   * judging the same values again.
+   * Sets a job's interval. A job that reads collectors still waits for one, since re-evaluating the
+   * same values is pointless.
    */
   pace(id: string, paceMs: number): void {
     const entry = this.#entries.get(id);
@@ -103,13 +103,13 @@ export class RunSchedule {
     this.#arm();
   }
 
-  /** It knows nothing yet: the next run of any of its collectors is reason enough to try again. */
+  /** Retries a job without a result after the next run of any of its collectors. */
   tryAgain(id: string): void {
     const entry = this.#entries.get(id);
     if (entry !== undefined) entry.lastMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** There is a reason to look sooner than at its next turn. */
+  /** Brings the next run forward. */
   runWithin(id: string, delayMs: number): void {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;

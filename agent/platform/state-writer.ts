@@ -1,11 +1,11 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 export interface StateWriterDeps {
   readonly clock: Clock;
-  /** Writes what there is then. */
+  /** Writes the current state. */
   readonly write: () => void;
 }
 
-/** Changes of state are on disk within this; what merely differs, such as outputs, within the longer time. */
+/** The write delay for state changes. Minor changes, such as output, use the longer delay. */
 const SOON_MS = 1_000;
 const EVENTUALLY_MS = 60_000;
 
@@ -19,7 +19,7 @@ export class StateWriter {
     this.#deps = deps;
   }
 
-  /** There is something new. */
+  /** Marks the state as dirty. */
   remember(isChange: boolean): void {
     const { clock } = this.#deps;
     const delayMs = isChange ? SOON_MS : EVENTUALLY_MS;
@@ -30,7 +30,7 @@ export class StateWriter {
     this.#cancel = clock.after(delayMs, () => this.#write());
   }
 
-  /** Writes a last time. */
+  /** Performs a final write. */
   stop(): void {
     this.#cancel?.();
     this.#write();

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Put in place by the build; source code read directly asks package.json. */
+/** Injected by the build. Unbundled source reads package.json instead. */
 declare const OPSBRO_VERSION: string | undefined;
 
 export const version: string =

@@ -11,13 +11,13 @@ import type { Random } from '@/common/base/random';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { PackDraft } from '@/common/packs/pack-revision';
 
-/** Reads the packs with a draft in them, for one use. */
+/** Loads the packs with a draft applied, for a single use. */
 export type WithDraft = <Found>(
   draft: PackDraft,
   use: (draft: Draft) => Promise<Found>,
 ) => Promise<Found>;
 
-/** All that an agent is handed. */
+/** The agent's injected dependencies. */
 export interface AgentDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -30,13 +30,13 @@ export interface AgentDeps {
   readonly process: ProcessMeter;
   readonly gossip: GossipSeams;
   readonly courier: ChannelSender;
-  /** Its own samples; an agent without one only reports them. */
+  /** The local sample store. Without one, samples are only reported. */
   readonly store?: SampleStore | undefined;
-  /** Reads packs with a draft in them; only where they come from a server. */
+  /** Loads the packs with a draft applied. Set only if packs come from a server. */
   readonly withDraft?: WithDraft | undefined;
   /** Lets pack sync install packs. */
   readonly packStore?: PackStore | undefined;
-  /** Where the machine's owner says what may be changed; `/etc/opsbro`. */
+  /** The directory of the enforcement allowlist. Default: `/etc/opsbro`. */
   readonly ownerDirectory?: string | undefined;
   /** The agent's environment, for `get_env`. */
   readonly variables: Readonly<Record<string, string | undefined>>;

@@ -26,26 +26,25 @@ export interface MonitoringDeps {
   readonly evaluator: Evaluator;
   readonly groups: NodeGroups;
   readonly sink: Pick<ReportSink, 'samples'> & SectionSink;
-  /** `undefined` for a collector that is not there. */
+  /** `undefined` for an unknown collector. */
   readonly collectorState: (name: string) => CollectorState | undefined;
   readonly dataDirectory: string;
-  /** Where the machine's owner says what may be changed; `/etc/opsbro`. */
+  /** The directory of the enforcement allowlist. Default: `/etc/opsbro`. */
   readonly ownerDirectory?: string | undefined;
   /** `PATH` of the programs that checks run. */
   readonly searchPath: string | undefined;
   readonly fleet: FleetRestrictions;
-  /** Whom generators write of. */
+  /** The nodes available to generators. */
   readonly nodes: KnownNodes;
   readonly bus: AgentEvents;
   readonly nodeId?: string;
 }
 
-/** Where programs are, for an agent that was started without a word about it. */
+/** Used if the agent has no `PATH`. */
 const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin';
 
 /**
- * What is made of the data of collectors: groups of the node, states of its checks, health of its
- * roles, and whether the machine is as its rules want it.
+ * Derives the node's groups, check states, role health and compliance status from collector data.
  */
 export class Monitoring {
   readonly checks: CheckRunner;
@@ -53,7 +52,7 @@ export class Monitoring {
   readonly roles: Roles;
   readonly compliance: Compliance;
   readonly generators: Compliance;
-  /** What changes the machine for its rules, and stops them. */
+  /** Applies and pauses the changes of rules. */
   readonly enforcement: Omit<OpenCompliance, 'compliance' | 'generators'>;
   readonly #groups: NodeGroups;
   readonly #nodes: KnownNodes;
@@ -131,7 +130,7 @@ export class Monitoring {
     });
   }
 
-  /** What these packs define, and nothing else. */
+  /** Replaces all definitions with those of these packs. */
   load(packs: readonly Pack[]): void {
     this.detection.load(packs);
     this.checks.load(packs);

@@ -7,7 +7,7 @@ import { validateRole } from '@/agent/monitoring/roles/compiled-role';
 import { validateDashboard } from '@/agent/packs/dashboard-descriptor';
 import type { MakeValidators } from '@/agent/packs/pack-store';
 
-/** Who says whether a definition means anything, by kind. */
+/** Definition validators by kind. */
 export const packValidators: MakeValidators = (language) => ({
   checks: validateCheck(language),
   detectors: validateDetector(language),

@@ -14,9 +14,9 @@ import { packValidators } from './pack-validators';
 type PathProblem = (path: Path) => string | undefined;
 
 /**
- * Expressions that name what no collector of these packs, no parameter and no check can be, each with
- * file, line and what was probably meant. An agent takes such files: the value may come with another pack.
- * @param collectors of the tree; of one that is broken nobody knows what it gives
+ * Finds references that match no collector, parameter or check of these packs, each with its file,
+ * line and a suggestion. An agent accepts such files, because another pack may supply the value.
+ * @param collectors the tree's collectors; the shape of a broken one is unknown
  */
 export function pathErrors(
   tree: Pick<PackTree, 'packs'>,

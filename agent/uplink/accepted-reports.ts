@@ -8,7 +8,7 @@ type Range = Pick<ReceivedRange, 'first' | 'last'>;
  * server is restored from a backup.
  */
 export class AcceptedReports {
-  /** As of the last session's beginning. */
+  /** As of the start of the last session. */
   #before: readonly Range[] = [];
   readonly #since = new RangeSet();
 
@@ -17,8 +17,8 @@ export class AcceptedReports {
   }
 
   /**
-   * How many reports the server took once and does not have now; each is counted once.
-   * @param received what it says that it has of this epoch, ascending
+   * Counts acknowledged reports that the server has since lost, each only once.
+   * @param received the server's ranges for this epoch, ascending
    */
   takeMissing(received: readonly Range[]): number {
     for (const { first, last } of received) this.#since.remove(first, last);

@@ -8,11 +8,11 @@ import type { ServerLink } from './server-link';
 export interface AlertFollower {
   /** Notifications that the server may lack, if any. */
   readonly unreported: SavedAlerts | undefined;
-  /** The server knows this now. */
+  /** Records that the server has received these notifications. */
   reported(told: SavedAlerts): void;
-  /** Calls when there is something unreported. */
+  /** Calls the listener when there are unreported notifications. */
   onUnreported(tell: () => void): Cancel;
-  /** @param said unchecked */
+  /** @param said the unvalidated configuration */
   take(said: unknown): void;
 }
 

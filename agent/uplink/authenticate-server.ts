@@ -13,20 +13,20 @@ import { CHALLENGE_PROTOCOL, PROTOCOL } from '@/common/protocol/version';
 import { PROXY_HINT } from './channel';
 import type { ServerLink } from './server-link';
 
-/** A server that has proven who it is, on this very connection. */
+/** A server authenticated on this connection. */
 export interface ProvenServer {
   readonly protocol: number;
   readonly nonces: SessionNonces;
-  /** The keys to believe from now on: those that the server has not retired. */
+  /** The keys to trust from now on: those that the server has not retired. */
   readonly pins: readonly string[];
-  /** Own wall clock minus the server's, as of half the round trip. */
+  /** The local wall clock minus the server's, at the midpoint of the round trip. */
   readonly clockSkewMs: number;
 }
 
 /**
- * Has the server prove itself before a word is said of this node.
- * @param pins fingerprints of the keys that are believed
- * @throws {AppError} UNAUTHENTICATED when it cannot, INVALID when it speaks another protocol
+ * Authenticates the server before any node data is sent.
+ * @param pins fingerprints of the trusted keys
+ * @throws {AppError} UNAUTHENTICATED on failure; INVALID for an unsupported protocol
  */
 export async function authenticateServer(
   link: ServerLink,
@@ -78,7 +78,7 @@ function checkServer(
   );
 }
 
-/** Walks from the key that signed to one that is pinned, by who endorsed whom. */
+/** Follows the endorsement chain from the signing key to a pinned key. */
 function isTrusted(
   signer: ServerKeyLink,
   byId: ReadonlyMap<string, ServerKeyLink>,

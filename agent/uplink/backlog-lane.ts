@@ -12,8 +12,8 @@ const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 5_000;
 
 /**
- * A report is left aside when three connections ended with it on its way. Mostly that was not its
- * fault, and the next connection may live for months: so it is tried again while nothing else waits.
+ * A report is deferred after three connections have closed with it in flight. It is usually not the
+ * cause, and the next connection may last months, so it is retried when nothing else is waiting.
  */
 const ASIDE_MS_MAX = 60_000;
 
@@ -28,7 +28,7 @@ export interface BacklogLaneOptions {
   readonly onDrained: () => void;
 }
 
-/** What the outbox holds, the oldest first and one at a time, so that live reports are not held up. */
+/** Sends the outbox oldest first, one report at a time, so that live reports are not delayed. */
 export class BacklogLane {
   readonly #options: BacklogLaneOptions;
   readonly #pause: Pause;
@@ -52,7 +52,7 @@ export class BacklogLane {
     this.#takeUpAside();
   }
 
-  /** Something was left to the backlog. */
+  /** Call when a report is left to the backlog. */
   wake(): void {
     this.#pause.endIfIdle();
   }

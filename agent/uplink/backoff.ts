@@ -25,8 +25,8 @@ export class Backoff {
   }
 
   /**
-   * @param connectedMs how long the connection that just ended was good; 0 for none
-   * @param retryAfterMs what the server asked for
+   * @param connectedMs how long the last connection was healthy; 0 if there was none
+   * @param retryAfterMs the delay requested by the server
    */
   nextDelayMs(refused: boolean, connectedMs: number, retryAfterMs?: number): number {
     if (retryAfterMs !== undefined) return retryAfterMs + this.#random.next() * ASKED_JITTER_MS;

@@ -3,7 +3,7 @@ import { TLSSocket } from 'node:tls';
 import { AppError } from '@/common/base/errors';
 import { type BindingKind, EXPORTER_BYTES, EXPORTER_LABEL } from '@/common/protocol/session';
 
-/** What the proofs on a connection are tied to. */
+/** The channel binding for this connection's proofs. */
 export interface Channel {
   readonly kind: BindingKind;
   /** Keying material of the TLS connection for `exporter`, else empty. */

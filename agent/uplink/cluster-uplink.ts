@@ -26,12 +26,12 @@ export interface ClusterUplinkDeps {
 
 /** Interval for reporting the gossip address and attaching endpoints to a new transport. */
 const LOOK_EVERY_MS = 2_000;
-/** An outage that is over by then, such as a restart of the server, makes no other agent a relay. */
+/** A shorter outage, such as a server restart, does not elect another relay. */
 const WAY_KEPT_MS = 120_000;
 
 /**
- * What cluster and server have to do with one another: zones, keys and first members come down over
- * the session; reports go up through relays where the way is cut, and through this one for others.
+ * Connects the cluster and the uplink. Zones, keys and seeds arrive from the server. Reports go
+ * through relays if there is no direct route, and this agent relays those of its peers.
  */
 export class ClusterUplink {
   readonly #deps: ClusterUplinkDeps;
@@ -81,12 +81,12 @@ export class ClusterUplink {
     this.#endpoint.stop();
   }
 
-  /** Without the help of others, now or moments ago. */
+  /** Whether it reaches the server directly, or did so recently. */
   get reachesServer(): boolean {
     return this.#reachesServer;
   }
 
-  /** What this agent passes on for others. */
+  /** The traffic relayed for peers. */
   tunnels(): TunnelCounts {
     return this.#endpoint.counts();
   }
@@ -99,7 +99,7 @@ export class ClusterUplink {
     for (const each of keyZones) cluster.keysChanged(each);
   }
 
-  /** Those of an agent without a server, `<data>/zones/<zone>.yaml`. */
+  /** A standalone agent's zones, from `<data>/zones/<zone>.yaml`. */
   #zonesOfFiles(): readonly ZonePlace[] {
     const { dataDirectory, log } = this.#deps;
     const { places, faults } = readZoneFiles(join(dataDirectory, 'zones'));

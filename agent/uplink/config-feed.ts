@@ -14,7 +14,7 @@ export class ConfigFeed {
     this.#connection = connection;
   }
 
-  /** `onOrder` is given what the server says on the topic, unchecked, until the connection ends. */
+  /** `onOrder` receives the topic's unvalidated configuration until the connection ends. */
   follow<Topic extends ConfigTopic>(
     topic: Topic,
     wish: NonNullable<ConfigTopics[Topic]>,
@@ -26,7 +26,7 @@ export class ConfigFeed {
   }
 
   #subscribe(): void {
-    // tRPC would open the socket again for it, without end.
+    // tRPC would keep reopening the socket for the subscription.
     if (this.#connection.isEnded) return;
     const following = this.#connection.following((order) => this.#take(order));
     this.#connection.client.orders.subscribe(this.#wanted ?? {}, following);

@@ -58,7 +58,7 @@ export class Connection {
     return this.#error !== undefined;
   }
 
-  /** @throws {AppError} UNAUTHENTICATED for a connection that proofs cannot be tied to */
+  /** @throws {AppError} UNAUTHENTICATED if the connection has no channel binding */
   channel(): Channel {
     if (this.#channel === undefined) throw new Error('channel accessed before it was open');
     return this.#channel;
@@ -78,7 +78,7 @@ export class Connection {
     }
   }
 
-  /** What is subscribed to lasts as long as the connection, and that as long as it. */
+  /** A subscription and its connection end together. */
   following(onData: (said: unknown) => void) {
     return {
       onData,
@@ -96,7 +96,7 @@ export class Connection {
     this.#socket?.terminate();
   }
 
-  /** Not `Promise.race` with the end: it would keep every answer until then. */
+  /** `Promise.race` would retain every response until the connection ends. */
   #untilEnd<Answer>(answer: Promise<Answer>): Promise<Answer> {
     return new Promise((resolve, reject) => {
       this.#waiting.add(reject);
@@ -114,7 +114,7 @@ export class Connection {
           maxPayload: FRAME_BYTES_MAX,
           handshakeTimeout: CALL_TIMEOUT_MS,
           minVersion: 'TLSv1.2',
-          // Whom it reaches is proven by the server's own key, bound to this connection: see Channel.
+          // The server authenticates with its own key, bound to this connection; see `Channel`.
           rejectUnauthorized: false,
           ...(dial === undefined ? {} : { createConnection: () => tlsOverTunnel(dial(), address) }),
         });
@@ -159,7 +159,7 @@ function closeReason(code: number | undefined): string {
     : `The server closed the connection (code ${code}).`;
 }
 
-/** A name with several addresses gives an error without words, but with a code. */
+/** For a name with several addresses, the error has a code but no message. */
 function socketReason(error: Error): string {
   return error.message || String((error as NodeJS.ErrnoException).code ?? error.name);
 }

@@ -16,7 +16,7 @@ export interface CredentialsOptions {
   readonly dataDirectory: string;
   readonly identity: Identity;
   readonly serverUrl: string;
-  /** Fingerprint of a key that is believed besides the stored ones; empty for none. */
+  /** The fingerprint of a key to trust besides the stored ones; empty for none. */
   readonly serverKey: string;
 }
 
@@ -27,10 +27,10 @@ export interface CredentialsOptions {
 export class Credentials {
   readonly #options: CredentialsOptions;
   #identity: Identity;
-  /** The one before the last change, while it is tried. */
+  /** The key before the last rotation, while it is being tried. */
   #former: Identity | undefined;
   #isFormerTried = false;
-  /** The next key took the place of the present one. */
+  /** Called when a key rotation completes. */
   onKeyChanged: () => void = () => undefined;
 
   constructor(options: CredentialsOptions) {
@@ -42,7 +42,7 @@ export class Credentials {
     return this.#former ?? this.#identity;
   }
 
-  /** Fingerprints of the keys by which the server may prove itself. */
+  /** Fingerprints of the trusted server keys. */
   get pins(): readonly string[] {
     const { dataDirectory, serverKey } = this.#options;
     const stored = readServerFile(dataDirectory)?.keys ?? [];
@@ -56,7 +56,7 @@ export class Credentials {
     writeServerFile(dataDirectory, { server: known?.server ?? serverUrl, keys: [...pins] });
   }
 
-  /** What the server gave last; empty before the first session. */
+  /** The last ticket from the server; empty before the first session. */
   get ticket(): Uint8Array<ArrayBuffer> {
     try {
       return new Uint8Array(readFileSync(this.#ticketPath()));
@@ -70,7 +70,7 @@ export class Credentials {
     writeFileAtomic(this.#ticketPath(), ticket);
   }
 
-  /** The key that this node is changing to, if it is. */
+  /** The pending key of a rotation, if any. */
   nextKey(): Signer | undefined {
     if (this.#former !== undefined) return this.#identity;
     return openNextKey(this.#options.dataDirectory);
@@ -95,9 +95,10 @@ export class Credentials {
   }
 
   /**
-   * The server does not know the key: its database may have been restored from before the last
-   * change. Then it knows the key before that, with which the present one is offered again.
-   * @returns whether the next connection has something else to try; once, until a session was opened
+   * Call when the server does not know the key. Its database may have been restored from before the
+   * last rotation, in which case the previous key is used to register the current one again.
+   * @returns whether the next connection has another key to try; true only once until a session
+   *   opens
    */
   turnToFormerKey(): boolean {
     if (this.#former !== undefined) {
@@ -112,7 +113,7 @@ export class Credentials {
     return true;
   }
 
-  /** The server knows the key. */
+  /** Records that the server knows the key. */
   isKnown(): void {
     this.#isFormerTried = false;
   }

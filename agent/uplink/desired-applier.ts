@@ -5,7 +5,7 @@ import type { DesiredStore } from './desired-store';
 
 export type ApplyDesired = (state: DesiredState) => void;
 
-/** Takes the desired state from the server's word to what the agent runs. */
+/** Applies the server's desired state to the agent. */
 export class DesiredApplier {
   readonly #store: DesiredStore;
   readonly #log: Log;
@@ -29,7 +29,7 @@ export class DesiredApplier {
     return this.#appliedRevision;
   }
 
-  /** Calls at once with what is known from before, and with each that follows. */
+  /** Calls the listener immediately with the stored state, then on each update. */
   onDesired(apply: ApplyDesired): void {
     this.#appliers.push(apply);
     if (this.current.revision > 0) apply(this.current);

@@ -7,15 +7,15 @@ export interface DirectWatchOptions {
   readonly url: string;
   readonly connect: Connect;
   readonly clock: Clock;
-  /** Fingerprints of the keys that are believed. */
+  /** Fingerprints of the trusted server keys. */
   readonly pins: () => readonly string[];
-  /** The server itself answered, and proved that it is it. */
+  /** The server responded directly and was authenticated. */
   readonly onAnswer: () => void;
 }
 
 const EVERY_MS = 60_000;
 
-/** While reports go through a relay: looks once a minute whether they need to. */
+/** Tests the direct route once a minute while reports go through a relay. */
 export class DirectWatch {
   readonly #options: DirectWatchOptions;
   #cancel: Cancel | undefined;

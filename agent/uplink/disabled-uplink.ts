@@ -11,7 +11,7 @@ const NOWHERE: ReportSink & SectionSink = {
   add() {},
 };
 
-/** Of an agent without a server: nothing is kept, since nobody will ever ask for it. */
+/** A standalone agent's uplink. It discards reports, since no server will receive them. */
 export function disabledUplink(
   { identity, clock }: UplinkOptions,
   applier: DesiredApplier,

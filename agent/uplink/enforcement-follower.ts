@@ -4,11 +4,14 @@ import type { Log } from '@/common/base/log';
 import type { SignedSwitch } from '@/common/protocol/enforcement-config';
 import type { ServerLink } from './server-link';
 
-/** Takes the kill switch and the waivers. */
+/** Receives the kill switch and the waivers. */
 export interface EnforcementFollower {
-  /** The position of the switch that is in force. */
+  /** The current kill switch state. */
   readonly held: SignedSwitch | null;
-  /** @param said unchecked @param clockSkewMs own wall clock minus the server's */
+  /**
+   * @param said the unvalidated configuration
+   * @param clockSkewMs the local wall clock minus the server's
+   */
   take(said: unknown, clockSkewMs: number): void;
   /** Calls the listener when the switch or waivers change, from any source. */
   onChange(listener: () => void): Cancel;

@@ -1,7 +1,7 @@
 import { AcceptedReports } from './accepted-reports';
 import { SlotTable } from './slot-table';
 
-/** What is numbered within one epoch: reports from 1, series from slot 0. */
+/** The numbering within one epoch: reports from 1, series from slot 0. */
 export class EpochState {
   readonly epoch: string;
   readonly slots: SlotTable;
@@ -20,14 +20,14 @@ export class EpochState {
     return this.#sequence;
   }
 
-  /** @returns whether the server speaks a newer one than in the session before: it was updated */
+  /** @returns whether the server was upgraded to a newer protocol since the previous session */
   learntProtocol(protocol: number): boolean {
     const before = this.#protocol;
     this.#protocol = protocol;
     return before !== undefined && protocol > before;
   }
 
-  /** The series that appeared since this was last asked. */
+  /** The series added since the last call. */
   takeNewSeries() {
     const series = this.slots.between(this.#slotsWritten, this.slots.size);
     this.#slotsWritten = this.slots.size;

@@ -2,8 +2,8 @@ import type { Clock } from '@/common/base/clock';
 import type { Random } from '@/common/base/random';
 
 /**
- * Names a run of the agent: nine characters of wall-clock time, so that names sort by age, and
- * fourteen of chance, so that a machine restored from a snapshot does not number reports twice alike.
+ * Identifies an agent run: nine characters of wall-clock time, so that epochs sort by age, and
+ * fourteen random ones, so that a host restored from a snapshot does not reuse report IDs.
  */
 export function newEpoch(clock: Clock, random: Random): string {
   const time = Math.max(0, clock.wallMs()).toString(36).slice(-9).padStart(9, '0');

@@ -12,28 +12,28 @@ import { authenticateServer } from './authenticate-server';
 import type { Credentials } from './credentials';
 import type { ServerLink } from './server-link';
 
-/** What an agent says of itself. */
+/** The agent's self-description. */
 export interface Hello {
   readonly agentVersion: string;
   readonly hostname: string;
-  /** As it was configured; absent for one that goes by its host name. */
+  /** The configured name; absent if the host name is used. */
   readonly name?: string;
   readonly bootId: string;
   readonly machineId: string;
 }
 
-/** Of what holds more, that alone. */
+/** Picks only the `Hello` fields. */
 export function helloOf({ agentVersion, hostname, name, bootId, machineId }: Hello): Hello {
   const own = { agentVersion, hostname, bootId, machineId };
   return name === undefined ? own : { ...own, name };
 }
 
 export interface Opened {
-  /** That both sides speak. */
+  /** The negotiated protocol version. */
   readonly protocol: number;
   readonly admission: SessionOpened['admission'];
   readonly received: readonly ReceivedRange[];
-  /** Own wall clock minus the server's, as of half the round trip. */
+  /** The local wall clock minus the server's, at the midpoint of the round trip. */
   readonly clockSkewMs: number;
 }
 
@@ -41,20 +41,20 @@ export interface HandshakeOptions {
   readonly credentials: Credentials;
   readonly hello: Hello & {
     readonly epoch: string;
-    /** The node that passes this connection on; empty for a direct one. */
+    /** The node that relays this connection; empty for a direct one. */
     readonly through: string;
   };
   readonly clock: Clock;
   readonly log: Log;
 }
 
-/** The protocol that has a word for relays. */
+/** The first protocol version with a relay field. */
 const THROUGH_SINCE = 3;
 
 /**
- * Has the server prove itself, proves who we are, and learns what the server has.
- * @throws {AppError} with the server's own words when it refuses; UNREACHABLE after a change of the
- * key, which the next connection opens with.
+ * Authenticates the server, then this node, and learns which reports the server has.
+ * @throws {AppError} with the server's message on rejection; UNREACHABLE after a key change, so
+ *   that the next connection uses the new key
  */
 export async function performHandshake(
   link: ServerLink,
@@ -85,7 +85,7 @@ export async function performHandshake(
   return { protocol, admission, received, clockSkewMs };
 }
 
-/** @throws UNREACHABLE when there is another key to try, else what the server said */
+/** @throws UNREACHABLE if there is another key to try, otherwise the server's error */
 function turnToFormerKey(error: unknown, { credentials, log }: HandshakeOptions): never {
   const isStranger = AppError.is(error) && error.code === 'UNAUTHENTICATED';
   if (!isStranger || !credentials.turnToFormerKey()) throw error;
@@ -97,8 +97,8 @@ function turnToFormerKey(error: unknown, { credentials, log }: HandshakeOptions)
 }
 
 /**
- * The server takes the ticket for ours when it is confirmed, and only what is on the disk is
- * confirmed. A disk that does not take it leaves the former ticket good.
+ * The server activates a ticket on confirmation, so it is confirmed only once it is on disk. If the
+ * write fails, the previous ticket stays valid.
  */
 async function keepTicket(
   link: ServerLink,

@@ -13,8 +13,8 @@ const envelope = z.union([
 type Frame = string | ArrayBuffer | Uint8Array;
 
 /**
- * The wire for tRPC's client, which throws out of the socket's event, and so ends the process, when
- * a frame is not what it expects. Such a frame ends the connection instead.
+ * The encoder for tRPC's client, which throws from the socket event on an unexpected frame and
+ * would crash the process. Such a frame closes the connection instead.
  */
 export function linkEncoder(onNonsense: (error: AppError) => void) {
   return {
@@ -34,7 +34,7 @@ export function linkEncoder(onNonsense: (error: AppError) => void) {
   };
 }
 
-/** An answer holds a result or an error with a code; a request of the server's, a method. */
+/** A response has a result or an error with a code. A server request has a method. */
 function checkEnvelope(message: unknown): unknown {
   if (envelope.safeParse(message).success) return message;
   throw new Error('neither a result nor an error');

@@ -2,10 +2,10 @@ import type { Report } from '@/common/protocol/report';
 import type { Outbox } from './outbox/outbox';
 import type { ReportSender } from './report-sender';
 
-/** More than these waiting: the server is slow, and they go by the backlog. */
+/** With a longer queue, the server is slow and reports go to the backlog. */
 const QUEUE_LENGTH_MAX = 8;
 
-/** Reports as they are closed, one after the other, past whatever backlog there is. */
+/** Sends new reports in order, bypassing the backlog. */
 export class LiveLane {
   readonly #sender: ReportSender;
   readonly #outbox: Outbox;
@@ -14,14 +14,14 @@ export class LiveLane {
   #sending: Promise<void> | undefined;
   #open = true;
 
-  /** @param onOverflow a report that was closed just now is left to the backlog */
+  /** @param onOverflow called when a new report is left to the backlog */
   constructor(sender: ReportSender, outbox: Outbox, onOverflow: () => void) {
     this.#sender = sender;
     this.#outbox = outbox;
     this.#onOverflow = onOverflow;
   }
 
-  /** Takes a report that is in the outbox already. */
+  /** Queues a report that is already in the outbox. */
   offer(report: Report): void {
     if (!this.#open) return;
     if (this.#queue.length >= QUEUE_LENGTH_MAX) {
@@ -33,7 +33,7 @@ export class LiveLane {
     this.#sending ??= this.#sendAll();
   }
 
-  /** Resolves when nothing is on its way. */
+  /** Resolves when no report is in flight. */
   async drained(): Promise<void> {
     await this.#sending;
   }

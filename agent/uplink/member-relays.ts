@@ -7,7 +7,7 @@ import type { MemberView } from '@/common/fleet/member';
 import { type ZonePlace, ZoneTree } from '@/common/fleet/zone-tree';
 import type { Relay, Relays } from './relays';
 
-/** Gossip and its wire, while there are some. */
+/** Membership and transport, available while gossip is running. */
 interface LiveMembers {
   readonly membership: Pick<Membership, 'self' | 'members' | 'find'>;
   readonly wire: Pick<TunnelWire, 'open'>;
@@ -24,8 +24,8 @@ export class MemberRelays implements Relays {
   }
 
   /**
-   * Those that reach the server themselves first, of these those of the own zone, then by how fast they
-   * answered; those below have not the key that this agent seals with.
+   * Sorted by direct server access, then own zone, then round-trip time. Relays of descendant zones
+   * lack this agent's zone key.
    */
   list(): readonly Relay[] {
     const live = this.#live();

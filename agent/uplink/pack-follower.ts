@@ -4,19 +4,19 @@ import type { Log } from '@/common/base/log';
 import type { PacksApplied } from '@/common/protocol/pack-deployments';
 import type { ServerLink } from './server-link';
 
-/** Where a revision is fetched from, for as long as its connection lasts. */
+/** The source of a revision's files, valid while its connection lasts. */
 export interface PackServer {
-  /** Its wall clock: a jump of our own changes nothing. */
+  /** The source's wall clock, unaffected by local clock jumps. */
   nowMs(): number;
-  /** The texts of the first of these hashes, at least one; unchecked. */
+  /** The unverified contents for a non-empty prefix of these hashes. */
   texts(hashes: readonly string[]): Promise<readonly string[]>;
 }
 
-/** Takes the packs that the server owns. */
+/** Receives server-managed packs. */
 export interface PackFollower {
-  /** @param said unchecked */
+  /** @param said the unvalidated deployments */
   take(said: unknown, server: PackServer): void;
-  /** Calls whenever something was taken or refused. */
+  /** Calls the listener when a deployment is applied or rejected. */
   onTaken(tell: (taken: PacksApplied) => void): Cancel;
 }
 
@@ -26,7 +26,10 @@ interface FollowPacks {
   readonly log: Log;
 }
 
-/** For as long as the connection lasts. @param clockSkewMs own wall clock minus the server's */
+/**
+ * Runs for the life of the connection.
+ * @param clockSkewMs the local wall clock minus the server's
+ */
 export function followPacks(
   link: ServerLink,
   clockSkewMs: number,

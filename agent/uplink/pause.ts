@@ -1,6 +1,6 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 
-/** A wait that can be ended from outside; one at a time. */
+/** An interruptible wait, for one waiter at a time. */
 export class Pause {
   readonly #clock: Clock;
   #wake: (() => void) | undefined;
@@ -19,7 +19,7 @@ export class Pause {
     cancel?.();
   }
 
-  /** Returns at once when it was woken since the last time, and after `delayMs` in any case. */
+  /** Waits at most `delayMs`. Returns immediately if woken since the last call. */
   async untilWoken(delayMs = Number.POSITIVE_INFINITY): Promise<void> {
     let cancel: Cancel | undefined;
     if (!this.#woken) {
@@ -31,7 +31,7 @@ export class Pause {
     this.#woken = false;
   }
 
-  /** Ends a wait for being woken, now or the next, but not one for time to pass. */
+  /** Ends the current or next `untilWoken`, but not a timed sleep. */
   endIfIdle(): void {
     this.#woken = true;
     if (this.#idle) this.#wake?.();

@@ -28,7 +28,7 @@ export interface ReconnectorOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** Of the session that begins now. */
+  /** The epoch for a new session. */
   readonly epoch: () => string;
   readonly startSession: (link: ServerLink, opened: Opened) => Promise<Session>;
 }
@@ -38,13 +38,13 @@ type LinkStatus = Pick<UplinkStatus, 'state' | 'reason' | 'sinceMs' | 'clockSkew
 interface ConnectionEnd {
   readonly refused: boolean;
   readonly connectedMs: number;
-  /** What the server asked for. */
+  /** The delay requested by the server. */
   readonly retryAfterMs: number | undefined;
 }
 
-/** Keeps one connection to the server, or the next one coming. */
+/** Maintains one connection to the server, reconnecting as needed. */
 export class Reconnector {
-  /** Which way to the server. */
+  /** Selects a direct or relayed connection. */
   readonly route: Route;
   readonly #options: ReconnectorOptions;
   readonly #directWatch: DirectWatch;
@@ -53,7 +53,7 @@ export class Reconnector {
   #status: LinkStatus;
   #link: ServerLink | undefined;
   #session: Session | undefined;
-  /** Of the present connection, or the last one. */
+  /** The relay of the current or last connection. */
   #way: Relay | undefined;
   #running: Promise<void> | undefined;
   #stopped = false;
@@ -80,7 +80,7 @@ export class Reconnector {
     return this.#session !== undefined;
   }
 
-  /** The relay that passes the present connection on; nothing for a direct one. */
+  /** The relay of the current connection; undefined for a direct one. */
   get way(): Relay | undefined {
     return this.#way;
   }
@@ -89,12 +89,12 @@ export class Reconnector {
     this.#running ??= this.#run();
   }
 
-  /** A report that is in the outbox; without a connection it waits there. */
+  /** Sends a report that is in the outbox. Without a connection, it waits there. */
   offer(report: Report): void {
     this.#session?.offer(report);
   }
 
-  /** @throws {AppError} UNREACHABLE without a connection; and what the server says */
+  /** @throws {AppError} UNREACHABLE without a connection, or the server's error */
   async askAlerts(request: AgentAlertRequest): Promise<unknown> {
     if (this.#session !== undefined && this.#link !== undefined)
       return this.#link.askAlerts(request);
@@ -102,12 +102,12 @@ export class Reconnector {
     throw new AppError('UNREACHABLE', `This agent is not connected to its server${why}`);
   }
 
-  /** Resolves when no live report is on its way. */
+  /** Resolves when no live report is in flight. */
   async drained(): Promise<void> {
     await this.#session?.drained();
   }
 
-  /** Ends the connection; the next one follows at once, for nothing is wrong with the server. */
+  /** Reconnects without backoff, because the server is healthy. */
   reconnect(reason: string): void {
     this.#link?.close(tryLater(reason, 0));
   }
@@ -129,13 +129,16 @@ export class Reconnector {
     }
   }
 
-  /** A relay that has not failed lately is worth a try at once, however long the direct way is cut. */
+  /**
+   * A relay without recent failures is tried immediately, however long the direct route has been
+   * down.
+   */
   #soonerByRelay(delayMs: number): number {
     if (this.route.next() === undefined) return delayMs;
     return Math.min(delayMs, this.#options.random.next() * RELAY_WAIT_MS_MAX);
   }
 
-  /** One connection from its beginning to its end. */
+  /** Runs one connection until it closes. */
   async #connectOnce(): Promise<ConnectionEnd> {
     const { url, clock, log } = this.#options;
     const way = this.route.next();

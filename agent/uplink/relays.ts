@@ -1,19 +1,19 @@
 import type { Duplex } from 'node:stream';
 
-/** A member of the cluster that passes connections on to its own server. */
+/** A cluster member that forwards connections to its server. */
 export interface Relay {
-  /** Of its node. */
+  /** Its node ID. */
   readonly id: string;
   readonly name: string;
 }
 
-/** Whom an agent may ask whose server does not answer it. */
+/** The relays available when the server is not directly reachable. */
 export interface Relays {
-  /** Those that are alive now, the best first, never this agent itself. */
+  /** Live relays, best first, excluding this agent. */
   list(): readonly Relay[];
   /**
-   * A stream to the server of that relay; what fails, fails on the stream.
-   * @param hops relays that it has come through already; 0 for an own connection
+   * Opens a stream to the relay's server. Errors are emitted on the stream.
+   * @param hops the relays traversed so far; 0 for this agent's own connection
    */
   dial(relay: Relay, hops: number): Duplex;
 }

@@ -3,8 +3,8 @@ import type { Report } from '@/common/protocol/report';
 const TRIES_MAX = 3;
 
 /**
- * Notices a report on which the server fails, or the connection ends, every time, so that one
- * such report does not hold up all behind it: it is left for later.
+ * Defers a report that repeatedly causes a server error or a disconnect, so that it does not block
+ * later ones.
  */
 export class RepeatGuard {
   #key = '';
@@ -18,12 +18,12 @@ export class RepeatGuard {
     return this.#tries <= TRIES_MAX;
   }
 
-  /** Whatever was left for later may be tried once more. */
+  /** Allows one more attempt for deferred reports. */
   allowOnce(): void {
     this.#tries = TRIES_MAX - 1;
   }
 
-  /** The last report that was tried did no harm. */
+  /** Records that the last report caused no failure. */
   passed(): void {
     this.#tries = 0;
   }

@@ -17,9 +17,12 @@ import type { EpochState } from './epoch-state';
 import type { AnnouncedSeries } from './outbox/series-file';
 import { ReportDraft } from './report-draft';
 
-/** All that a tick of the collectors brings within this time goes into one report. */
+/** Data that a collector tick produces within this window goes into one report. */
 const CLOSE_DELAY_MS = 1_000;
-/** What happened to a check or a member does not wait for the rest of the tick, only for its like. */
+/**
+ * Check and member events are batched only with each other, without waiting for the rest of the
+ * tick.
+ */
 const PROMPT_DELAY_MS = 100;
 const TEXT_LENGTH_MAX = 1_024;
 
@@ -32,11 +35,11 @@ export interface ReportCollectorOptions {
   readonly appliedRevision: () => number;
   /** Whether an empty report would serve as a heartbeat. */
   readonly isHeard: () => boolean;
-  /** @param series those that first appear in this report */
+  /** @param series the series that first appear in this report */
   readonly onReport: (report: Report, series: readonly AnnouncedSeries[]) => void;
 }
 
-/** Gathers what the agent learns into numbered reports. */
+/** Batches the agent's data into numbered reports. */
 export class ReportCollector implements ReportSink, SectionSink {
   readonly #options: ReportCollectorOptions;
   #epoch: EpochState;
@@ -56,7 +59,7 @@ export class ReportCollector implements ReportSink, SectionSink {
     this.#armIdle();
   }
 
-  /** Closes what there is; whatever comes later is dropped. */
+  /** Closes the current report. Later data is dropped. */
   stop(): void {
     if (!this.#draft.isEmpty) this.close();
     this.#stopped = true;
@@ -95,7 +98,7 @@ export class ReportCollector implements ReportSink, SectionSink {
     this.#armClose(SECTIONS[section].isPrompt ? PROMPT_DELAY_MS : CLOSE_DELAY_MS);
   }
 
-  /** Numbers what there is, even if it is nothing, and hands it on. */
+  /** Numbers and emits the current report, even if it is empty. */
   close(): void {
     this.#cancelClose?.();
     this.#cancelClose = undefined;

@@ -14,7 +14,7 @@ export interface ReportSenderOptions {
   readonly outbox: Outbox;
   readonly current: EpochState;
   readonly log: Log;
-  /** That the server speaks. */
+  /** The server's protocol version. */
   readonly protocol: number;
 }
 
@@ -37,15 +37,15 @@ export class ReportSender {
     this.#protocol = protocol;
   }
 
-  /** Announces all series that this epoch has by now. Both lanes may ask at the same time. */
+  /** Announces all current series of this epoch. Both lanes may call it concurrently. */
   announceCurrent(): Promise<void> {
     this.#announcing = this.#announcing.then(() => this.#announceNew());
     return this.#announcing;
   }
 
   /**
-   * Sends one report, and forgets it when the server has it or will never take it.
-   * @throws {AppError} when it could not be sent; the connection has ended then
+   * Sends one report, and removes it once it is accepted or permanently rejected.
+   * @throws {AppError} if sending fails; the connection is then closed
    */
   async send(report: Report): Promise<ReportResponse['kind']> {
     this.#outbox.hold(report);

@@ -3,12 +3,12 @@ import type { Relay, Relays } from './relays';
 
 /** Failed direct connections before a relay is used. */
 const DIRECT_TRIES = 3;
-/** How long a relay is left alone after it failed, so that the others and the direct way get their turn. */
+/** A failed relay's cooldown, so that other relays and the direct route are tried. */
 const REST_MS = 15_000;
 
 /**
- * Which way the next connection to the server takes: by itself as long as that works, else through
- * the relays in turn, with a direct try whenever all of them failed.
+ * Selects the route of the next connection: direct while that works, otherwise each relay in turn,
+ * with a direct attempt whenever all have failed.
  */
 export class Route {
   readonly #clock: Clock;
@@ -29,20 +29,20 @@ export class Route {
     this.#relays = relays;
   }
 
-  /** @returns nothing for the direct way */
+  /** @returns undefined for the direct route */
   next(): Relay | undefined {
     if (this.#directFailures < DIRECT_TRIES) return undefined;
     const awake = (this.#relays?.list() ?? []).filter(({ id }) => !this.#isResting(id));
     return awake.find(({ id }) => id === this.#good) ?? awake[0];
   }
 
-  /** A session was opened on it. */
+  /** Records that a session opened on this route. */
   reached(way: Relay | undefined): void {
     if (way === undefined) this.directAnswers();
     else this.#good = way.id;
   }
 
-  /** Nobody answered on it, or it broke. */
+  /** Records that this route did not respond or was disconnected. */
   failed(way: Relay | undefined): void {
     if (way === undefined) {
       this.#directFailures += 1;

@@ -21,19 +21,19 @@ const errorData = z.object({
   retryAfterMs: z.number().min(0).max(RETRY_AFTER_MS_MAX).nullish().catch(null),
 });
 
-/** The next connection may follow after that time, with nothing wrong: the server says when. */
+/** The server asks for a reconnect after the given delay. Nothing has failed. */
 export function tryLater(message: string, retryAfterMs: number, options?: ErrorOptions): AppError {
   return new AppError('BUSY', message, { ...options, retryAfterMs });
 }
 
-/** What the server said instead of an answer; `failed` is a fault of its own. */
+/** An error response. `failed` is an internal server error. */
 export interface ServerError {
   readonly code: ErrorCode | 'FAILED';
   readonly message: string;
   readonly retryAfterMs: number | undefined;
 }
 
-/** @returns nothing when it was not the server that said it, but the connection that ended. */
+/** @returns undefined if the error came from the connection instead of the server */
 export function serverErrorOf(error: unknown): ServerError | undefined {
   if (!(error instanceof TRPCClientError)) return undefined;
   const { data } = errorData.safeParse(error.data);
@@ -42,7 +42,7 @@ export function serverErrorOf(error: unknown): ServerError | undefined {
   return { code: codeOf(data), message: error.message, retryAfterMs };
 }
 
-/** As an `AppError`: a fault of the server's is a reason to come back later. */
+/** Converts to an `AppError`. Internal server errors are retryable. */
 export function asAppError(error: unknown): AppError {
   if (AppError.is(error)) return error;
   const said = serverErrorOf(error);

@@ -8,11 +8,11 @@ import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 const serverFile = z.strictObject({
   /** Such as `wss://host:port`. */
   server: z.string().max(512),
-  /** Fingerprints of the keys by which that server may prove itself. */
+  /** Fingerprints of the trusted server keys. */
   keys: z.array(z.string().regex(/^[\w-]{22}$/)).max(64),
 });
 
-/** The server that this node joined, and the keys that it believes; `identity/server.json`. */
+/** The joined server and its trusted keys, stored in `identity/server.json`. */
 export type ServerFile = z.infer<typeof serverFile>;
 
 /**

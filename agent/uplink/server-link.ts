@@ -29,55 +29,55 @@ import {
 } from './server-responses';
 
 /**
- * What became of a report. `busy`: send it again later. `failed`: likewise, and it may be the
- * report's own fault. `refused`: never send it again.
+ * A report's outcome. `busy`: retry later. `failed`: retry later, but the report may be the cause.
+ * `refused`: never retry.
  */
 export interface ReportResponse {
   readonly kind: 'taken' | 'busy' | 'failed' | 'refused';
-  /** The server's words, unless it took it. */
+  /** The server's message, unless the report was accepted. */
   readonly reason: string;
 }
 
-/** One connection to the server, from its opening to its end; nothing brings it back. */
+/** One connection to the server. It does not reconnect. */
 export interface ServerLink {
   /** Resolves when the socket is open; calls must wait for it. */
   readonly opened: Promise<void>;
-  /** Resolves with what ended the connection; calls in flight are rejected with the same. */
+  /** Resolves with the close reason. Calls in flight are rejected with the same error. */
   readonly ended: Promise<AppError>;
-  /** What the proofs on this connection are tied to; known once it is open. */
+  /** The channel binding for proofs, available once the connection is open. */
   channel(): Channel;
-  /** @throws {AppError} INVALID for a server of an older protocol */
+  /** @throws {AppError} INVALID if the server's protocol is too old */
   challenge(request: ChallengeRequest): Promise<Challenge>;
   enrol(request: EnrolmentRequest): Promise<Enrolled>;
   open(proof: SessionProof): Promise<SessionOpened>;
-  /** The ticket is on the disk. */
+  /** Confirms that the ticket is on disk. */
   confirm(confirmation: TicketConfirmation): Promise<void>;
   changeKey(proof: NewKeyProof): Promise<void>;
   announce(announcement: Announcement): Promise<void>;
   report(report: Report): Promise<ReportResponse>;
-  /** `onState` is given what the server says, unchecked, until the connection ends. */
+  /** `onState` receives the unvalidated desired state until the connection ends. */
   desired(onState: (state: unknown) => void): void;
   /** `onOrders` receives unvalidated zone configuration until the connection ends. */
   zones(self: GossipSelf, onOrders: (orders: unknown) => void): void;
-  /** What this agent has of that. */
+  /** Reports the applied zone configuration. */
   confirmZones(taken: ZonesApplied): Promise<void>;
   /** `onOrders` receives unvalidated alert configuration until the connection ends. */
   alerts(onOrders: (orders: unknown) => void): void;
   /** Reports notifications sent while the server was offline. */
   alertsTold(told: SavedAlerts): Promise<void>;
-  /** `onOrders` is given what the server says of packs, unchecked, until the connection ends. */
+  /** `onOrders` receives unvalidated pack deployments until the connection ends. */
   packs(onOrders: (orders: unknown) => void): void;
-  /** Of the first of these files, as many as the server gives at once. */
+  /** The contents of as many of these files as the server returns at once, in order. */
   packTexts(hashes: readonly string[]): Promise<readonly string[]>;
-  /** What this agent runs of its packs. */
+  /** Reports the applied pack revisions. */
   packsTaken(taken: PacksApplied): Promise<void>;
-  /** `onOrders` is given the kill switch and the waivers, unchecked, until the connection ends. */
+  /** `onOrders` receives the unvalidated kill switch and waivers until the connection ends. */
   enforcement(onOrders: (orders: unknown) => void): void;
-  /** This position of the switch is in force here. */
+  /** Reports the applied kill switch state. */
   confirmSwitch(held: SignedSwitch): Promise<void>;
-  /** `onQuestion` is given what the server asks, unchecked, until the connection ends. */
+  /** `onQuestion` receives unvalidated server requests until the connection ends. */
   questions(onQuestion: (asked: unknown) => void): void;
-  /** An answer that comes too late is refused, which harms nobody. */
+  /** A late response is rejected, which is harmless. */
   answer(answer: AgentResponse): Promise<void>;
   /** Forwards a local alert request. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
@@ -85,13 +85,13 @@ export interface ServerLink {
   close(reason: AppError): void;
 }
 
-/** @param dial the stream to use instead of a connection of its own; TLS is spoken on it to the end */
+/** @param dial supplies a stream instead of a direct connection; it carries end-to-end TLS */
 export type Connect = (url: string, clock: Clock, dial?: (() => Duplex) | undefined) => ServerLink;
 
 /**
- * Connects by tRPC over a WebSocket. tRPC's own client would reconnect and hold calls meanwhile;
- * the outbox does that better, so this one is thrown away with its socket. A call without an
- * answer for 10 s ends the connection: such a server, or such a path to it, is as good as gone.
+ * Connects with tRPC over a WebSocket. tRPC's client would reconnect and queue calls, but the
+ * outbox does that better, so the client is discarded with its socket. A call without a response
+ * for 10 s closes the connection, because the server or route is effectively down.
  */
 export const connectServer: Connect = (url, clock, dial) => {
   const connection = new Connection(url, clock, dial);

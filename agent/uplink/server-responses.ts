@@ -4,7 +4,7 @@ import { type Challenge, SERVER_KEYS_MAX } from '@/common/protocol/session';
 import { TICKET_BYTES } from '@/common/protocol/ticket';
 import { PROTOCOL_MIN } from '@/common/protocol/version';
 
-/** What the server answers, as far as an agent looks at it; more may be said by a newer one. */
+/** Schemas for the response fields that the agent uses. Newer servers may add fields. */
 
 const bytes = (...lengths: readonly number[]) =>
   z
@@ -32,8 +32,8 @@ const challengeAnswer = z.object({
 });
 
 /**
- * The protocol is looked at first: a server of an older one says the rest in another form.
- * @throws {AppError} INVALID for a protocol that this agent no longer speaks
+ * Checks the protocol version first, because older servers use another format.
+ * @throws {AppError} INVALID for a protocol that is no longer supported
  */
 export function parseChallenge(said: unknown): Challenge {
   const { protocol } = protocolAnswer.parse(said);

@@ -10,8 +10,8 @@ const SCHEMES: Record<string, string> = {
 };
 
 /**
- * Where agents connect, of the address that people type: `https://host:port`.
- * @throws {AppError} `INVALID` when it is no address of a server, or one in plain text elsewhere.
+ * The agent endpoint for a server URL such as `https://host:port`.
+ * @throws {AppError} INVALID for an invalid URL, or an unencrypted one that is not on loopback
  */
 export function agentSocketUrl(serverUrl: string): string {
   const url = URL.canParse(serverUrl) ? new URL(serverUrl) : undefined;
@@ -37,7 +37,10 @@ export function isLoopback(hostname: string): boolean {
   return /^(localhost|\[?::1\]?|127(?:\.\d{1,3}){3})$/.test(hostname);
 }
 
-/** The bare connection beneath; @param socketUrl as `agentSocketUrl` gives it */
+/**
+ * Opens the underlying TCP connection.
+ * @param socketUrl from `agentSocketUrl`
+ */
 export function connectTcp(socketUrl: string): Socket {
   const { hostname, port, protocol } = new URL(socketUrl);
   const usual = protocol === 'wss:' ? 443 : 80;

@@ -23,9 +23,9 @@ export interface Followers {
   readonly zones?: ZoneFollower;
   /** Receives the fallback alerting configuration. */
   readonly alerts?: AlertFollower;
-  /** Who takes the packs that it owns. */
+  /** Receives server-managed packs. */
   readonly packs?: PackFollower;
-  /** Who takes the kill switch and the waivers. */
+  /** Receives the kill switch and the waivers. */
   readonly enforcement?: EnforcementFollower;
 }
 
@@ -37,10 +37,10 @@ export interface SessionOptions extends Followers {
   readonly random: Random;
   readonly log: Log;
   readonly onDesired: (state: unknown) => void;
-  /** @returns nothing for what is no question */
+  /** @returns undefined for an invalid request */
   readonly onQuestion: HandleRequest;
   readonly onDrained: () => void;
-  /** Reports that the server took once and has no more. */
+  /** Receives the number of acknowledged reports that the server has lost. */
   readonly onMissing: (reports: number) => void;
   /** The server needs a full report of checks, groups and packs. */
   readonly onForgotten: () => void;
@@ -49,10 +49,13 @@ export interface SessionOptions extends Followers {
 /** The server's limit on listed ranges. A full list may be truncated. */
 const LISTED_RANGES_MAX = 1_000;
 
-/** @param asked what the server asks, unchecked @returns nothing for what is no question */
+/**
+ * @param asked the unvalidated server request
+ * @returns undefined for an invalid request
+ */
 export type HandleRequest = (asked: unknown) => Promise<AgentResponse | undefined>;
 
-/** A connection on which the server knows us: live reports on one lane, the backlog on another. */
+/** An authenticated connection, with one lane for live reports and one for the backlog. */
 export class Session {
   readonly #live: LiveLane;
   readonly #backlog: BacklogLane;
@@ -62,7 +65,10 @@ export class Session {
     this.#live = new LiveLane(sender, options.outbox, () => this.#backlog.wake());
   }
 
-  /** Drops what the server has, names the series, listens for desired state, and sends. */
+  /**
+   * Drops acknowledged reports, announces series, subscribes to the desired state and starts
+   * sending.
+   */
   static async start(link: ServerLink, opened: Opened, options: SessionOptions): Promise<Session> {
     const { outbox, epoch, log, onMissing, onForgotten } = options;
     for (const range of opened.received) outbox.acknowledge(range.epoch, range.first, range.last);
@@ -88,12 +94,12 @@ export class Session {
     return session;
   }
 
-  /** A report that was closed just now and is in the outbox. */
+  /** Sends a new report that is already in the outbox. */
   offer(report: Report): void {
     this.#live.offer(report);
   }
 
-  /** Resolves when no live report is on its way. */
+  /** Resolves when no live report is in flight. */
   drained(): Promise<void> {
     return this.#live.drained();
   }

@@ -21,8 +21,8 @@ export class SlotTable {
   }
 
   /**
-   * @returns `full` when the series is new and there is no slot left: time for a new epoch;
-   * `unfit` when no server would take it, such as for a label that is too long
+   * @returns `full` if no slot is left for a new series, which requires a new epoch; `unfit` if the
+   *   server would reject it, such as for an overlong label
    */
   slotOf(series: SeriesDescription): number | 'full' | 'unfit' {
     const known = this.#byObject.get(series) ?? this.#byKey.get(seriesKey(series));

@@ -5,7 +5,7 @@ import { AppError } from '@/common/base/errors';
 const BYTES_MAX = 1_024;
 const LETTERS_MAX = 200;
 
-/** What a server, or a proxy before it, answered instead of opening a WebSocket, in its own words. */
+/** The error that a server or proxy returned instead of a WebSocket upgrade. */
 export async function upgradeRefusal(response: IncomingMessage): Promise<AppError> {
   const { statusCode = 0 } = response;
   const why = plainText(response) ? firstLine(await beginningOf(response)) : '';
@@ -29,12 +29,12 @@ async function beginningOf(response: IncomingMessage): Promise<string> {
       if (sizeBytes >= BYTES_MAX) break;
     }
   } catch {
-    // What came until then says as much.
+    // The partial body is sufficient.
   }
   return Buffer.concat(parts).toString('utf8').slice(0, BYTES_MAX);
 }
 
-/** Without what moves a terminal's cursor or forges a line of a log. */
+/** Sanitises control characters that could affect a terminal or forge a log line. */
 function firstLine(text: string): string {
   const [line = ''] = text.split('\n', 1);
   return line.replace(/\p{C}/gu, ' ').trim().slice(0, LETTERS_MAX);

@@ -2,16 +2,16 @@
 export interface UplinkStatus {
   readonly serverUrl: string | null;
   readonly state: 'off' | 'connecting' | 'connected' | 'refused' | 'waiting';
-  /** What the server or the network last said when it is not connected; empty otherwise. */
+  /** The last server or network error while disconnected; otherwise empty. */
   readonly reason: string;
   readonly sinceMs: number;
-  /** Name of the relay that passes the connection on; null for a direct one, or none. */
+  /** The relay's name; null if the connection is direct or down. */
   readonly through: string | null;
   readonly outbox: {
     readonly reports: number;
     readonly bytes: number;
     readonly oldestMs: number | null;
-    /** Samples given up because the outbox was full or they were too old. */
+    /** Samples dropped because the outbox was full or they were too old. */
     readonly droppedSamples: number;
   };
   readonly desiredRevision: number;
@@ -19,12 +19,12 @@ export interface UplinkStatus {
   readonly clockSkewMs: number | null;
 }
 
-/** How its reason begins when the server knows the node and a person has to let it in. */
+/** The prefix of `reason` while the node awaits manual approval. */
 export const FOR_APPROVAL = 'Waiting for approval';
 
 /**
- * Whether there is nothing to wait for but a person: the server takes this node, refuses it or has yet
- * to let it in, or there is none.
+ * Whether the status is final without user action: accepted, rejected, awaiting approval, or no
+ * server configured.
  */
 export function isAnswered({ state, reason }: Pick<UplinkStatus, 'state' | 'reason'>): boolean {
   return state === 'waiting' ? reason.startsWith(FOR_APPROVAL) : state !== 'connecting';

@@ -35,7 +35,7 @@ export interface UplinkOptions extends Hello {
   readonly epoch: string;
   /** Such as `https://host:port`; `null` when this agent has no server. */
   readonly serverUrl: string | null;
-  /** Fingerprint of a key of the server that is believed besides those of `identity/server.json`. */
+  /** The fingerprint of a server key to trust besides those in `identity/server.json`. */
   readonly serverKey?: string;
   readonly dataDirectory: string;
   readonly clock: Clock;
@@ -45,25 +45,25 @@ export interface UplinkOptions extends Hello {
   readonly connect?: Connect;
 }
 
-/** The agent's side of the link: what it learns goes up, what is wanted of it comes down. */
+/** The agent's server link: sends reports and receives configuration and requests. */
 export interface Uplink {
   readonly nodeId: string;
   readonly publicKey: Uint8Array;
-  /** Takes everything at any time; without a server it takes it and forgets it. */
+  /** Always accepts data. Without a server, it discards it. */
   readonly sink: ReportSink & SectionSink;
   /** The last desired state, possibly from an earlier run. */
   readonly desired: DesiredState;
-  /** Calls at once with what is known from an earlier run, and with each that follows. */
+  /** Calls the listener immediately with the stored state, then on each update. */
   onDesired(apply: ApplyDesired): void;
-  /** Who answers what the server asks; without one, nobody does. */
+  /** Sets the handler of server requests. Without one, they get no response. */
   onQuestion(answer: HandleRequest): void;
   /** Calls the listener when the server needs a full report. */
   onForgotten(reportAll: () => void): void;
-  /** Calls when the key of this node is another, which the server knows by then. */
+  /** Calls the listener after a key rotation, once the server knows the new key. */
   onKeyChanged(changed: () => void): void;
   /** Adds configuration receivers, effective from the next session. */
   follow(followers: Followers): void;
-  /** Whom to ask when the server does not answer; without any, nobody is. */
+  /** Sets the relays to use when the server does not respond. Default: none. */
   setRelays(relays: Relays): void;
   /**
    * Connects to the server for a peer, over this agent's own route.
@@ -71,16 +71,16 @@ export interface Uplink {
    */
   dialServer(hops: number): Duplex;
   status(): UplinkStatus;
-  /** @throws {AppError} UNREACHABLE without a connection; and what the server says */
+  /** @throws {AppError} UNREACHABLE without a connection, or the server's error */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
-  /** Makes a new key for this node and connects with it; the node stays the same. */
+  /** Rotates this node's key and reconnects with it. The node ID is unchanged. */
   changeKey(): void;
   start(): void;
-  /** Sends what it can within a second; the rest is on the disk when this resolves. */
+  /** Keeps sending for up to a second. Unsent reports are on disk when this resolves. */
   stop(): Promise<void>;
 }
 
-/** @throws {AppError} `INVALID` for a server address that is none. */
+/** @throws {AppError} INVALID for an invalid server address */
 export function createUplink(options: UplinkOptions): Uplink {
   const log = options.log.part('uplink');
   const store = new DesiredStore(join(options.dataDirectory, 'desired-state.json'), log);
@@ -231,7 +231,9 @@ class LinkedUplink implements Uplink {
     await this.#outbox.close();
   }
 
-  /** The server learns how far our clock is off when a session is opened: a clock that was set asks for one. */
+  /**
+   * The server learns the clock skew when a session opens, so a clock step triggers a new session.
+   */
   #sinkOf(collector: ReportCollector): ReportSink & SectionSink {
     return {
       samples: (atMs, samples) => collector.samples(atMs, samples),
@@ -261,7 +263,7 @@ class LinkedUplink implements Uplink {
     this.#reconnector.offer(report);
   }
 
-  /** As if the agent had been restarted: a session of its own, the former reports a backlog. */
+  /** Acts like a restart: opens a new session, and earlier reports become backlog. */
   #nextEpoch(): EpochState {
     const { clock, random, log } = this.#options;
     this.#epoch = new EpochState(newEpoch(clock, random));
@@ -271,7 +273,7 @@ class LinkedUplink implements Uplink {
     return this.#epoch;
   }
 
-  /** One event for a burst of losses, once everything that was kept has been sent. */
+  /** Reports one event per burst of losses, after the remaining backlog is sent. */
   #reportLoss(): void {
     const loss = this.#outbox.unreportedLoss;
     if (loss === null || this.#stopping) return;

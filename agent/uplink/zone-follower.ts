@@ -9,8 +9,8 @@ export interface ZoneFollower {
   /** Sent to the server at the start of each session. */
   self(): GossipSelf;
   /**
-   * @param said unchecked
-   * @returns what this agent has now; nothing where it was not taken
+   * @param said the unvalidated configuration
+   * @returns the applied state; undefined if it was rejected
    */
   take(said: unknown): ZonesApplied | undefined;
   /** Calls the listener when the applied state must be reported again. */
@@ -22,7 +22,7 @@ interface FollowZones {
   readonly log: Log;
 }
 
-/** For as long as the connection lasts. */
+/** Runs for the life of the connection. */
 export function followZones(link: ServerLink, protocol: number, { zones, log }: FollowZones): void {
   if (zones === undefined) return;
   const confirm = (taken: ZonesApplied) => {

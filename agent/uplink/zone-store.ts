@@ -27,7 +27,7 @@ export interface ZoneStoreOptions {
   readonly log: Log;
   /** Sent before the server pushes its configuration. */
   readonly self: () => GossipSelf;
-  /** @param keyZones whose key files were written or removed */
+  /** @param keyZones the zones whose key files were written or removed */
   readonly onChange: (known: KnownZones, keyZones: readonly string[]) => void;
 }
 
@@ -64,7 +64,7 @@ export class ZoneStore implements ZoneFollower {
     const { log } = this.#options;
     const parsed = zoneConfig.safeParse(said);
     if (!parsed.success) {
-      // Not the parser's own words: what they are about is secret.
+      // Omit the parser's messages, because the values are secret.
       const places = parsed.error.issues.map(({ path }) => path.join('.'));
       log.error('invalid zones from the server', { places });
       return undefined;
@@ -101,7 +101,7 @@ export class ZoneStore implements ZoneFollower {
     return { held: [...(this.#held ?? [])], self };
   }
 
-  /** The list is written before a key goes and after a key comes: what it names is there. */
+  /** The list is written after adding keys and before removing them, so every listed key exists. */
   #keep({ rings, ...told }: ZoneConfig): void {
     const changed = rings.filter((ring) => this.#writeRing(ring)).map(({ zone }) => zone);
     const keyZones = rings.map(({ zone }) => zone);

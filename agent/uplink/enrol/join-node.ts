@@ -14,9 +14,9 @@ export interface JoinNodeOptions {
 }
 
 /**
- * Lets the node of a data directory into a server and writes down which one, and its keys. Cut
- * short anywhere it can be done again with the same join string: the server knows the key by then.
- * @throws {AppError} with the reason in words
+ * Enrols a data directory's node and stores the server's address and keys. After an interruption it
+ * can be repeated with the same join string, because the server already knows the key.
+ * @throws {AppError} with the reason
  */
 export async function joinNode(options: JoinNodeOptions): Promise<Omit<Joined, 'pins'>> {
   const { dataDirectory, clock } = options;

@@ -23,7 +23,7 @@ export interface JoinOptions {
 }
 
 export interface Joined extends Enrolled {
-  /** As it goes into `identity/server.json`. */
+  /** As stored in `identity/server.json`. */
   readonly server: string;
   readonly pins: readonly string[];
 }
@@ -57,7 +57,10 @@ async function joinAt(server: string, options: JoinOptions): Promise<Joined> {
   }
 }
 
-/** What the network says names no server: `connect ECONNREFUSED 192.0.2.7:7788`, or a code alone. */
+/**
+ * Adds the server's name, which errors such as `connect ECONNREFUSED 192.0.2.7:7788` or a bare code
+ * lack.
+ */
 function notReached(server: string, error: AppError): AppError {
   if (error.code !== 'UNREACHABLE') return error;
   return new AppError('UNREACHABLE', `Cannot reach the server ${server}: ${error.message}`, {
@@ -83,7 +86,7 @@ async function ask(
   return { ...enrolled, pins };
 }
 
-/** A server that listens on this machine alone speaks no TLS; its proof is asked for all the same. */
+/** A loopback-only server does not use TLS, but must still authenticate. */
 function isPlainText(error: unknown): boolean {
   return (
     AppError.is(error) && /wrong version number|packet length too long|EPROTO/i.test(error.message)

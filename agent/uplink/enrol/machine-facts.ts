@@ -4,7 +4,7 @@ import { firstLine, machineIds } from './machine-ids';
 
 const ADDRESSES_MAX = 16;
 
-/** What a person recognises this machine by. What cannot be read is left empty. */
+/** Facts that help an operator identify this host. Unreadable ones are empty. */
 export function machineFacts(host: Host): EnrolmentFacts {
   const outward = host
     .addresses()

@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Identity, identityDirectory, openIdentity } from '@/agent/cluster/identity';
 
-/** Of the node that this machine is a copy of, the key last: a cut short change is begun again. */
+/** The files of the clone's source. The key is last, so that an interrupted change starts over. */
 const FORMER = [
   'outbox',
   'desired-state.json',
@@ -16,7 +16,7 @@ const FORMER = [
 
 export interface NewIdentity {
   readonly identity: Identity;
-  /** Reports were waiting, and were given up. */
+  /** Pending reports were discarded. */
   readonly hadOutbox: boolean;
 }
 

@@ -5,8 +5,8 @@ import { type JoinString, parseJoinString } from '@/common/protocol/join-string'
 const LENGTH_MAX = 1_024;
 
 /**
- * A join string from a file, or from standard input up to its first line's end. Never from the
- * command line, where every user of the machine could read it.
+ * Reads a join string from a file or the first line of standard input. The command line is not an
+ * option, because all local users can read it.
  * @throws {AppError} INVALID
  */
 export async function readJoinString(file: string | undefined): Promise<JoinString> {

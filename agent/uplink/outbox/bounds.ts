@@ -17,7 +17,7 @@ export interface BoundsContext {
   readonly log: Log;
 }
 
-/** Gives up what is too old, then the oldest samples, then the oldest reports, until all fits. */
+/** Drops expired data, then the oldest samples, then the oldest reports, until the outbox fits. */
 export function enforceBounds(segments: readonly Segment[], context: BoundsContext): void {
   const { limits } = context;
   enforceOn(segments, 'disk', limits.bytes, context);
@@ -26,8 +26,8 @@ export function enforceBounds(segments: readonly Segment[], context: BoundsConte
 }
 
 /**
- * Leaves the disk to others when it gets short: the oldest samples go. States and events weigh
- * little and stay, and so does the segment that is being written.
+ * Drops the oldest samples when disk space is low. States and events are small and are kept, as is
+ * the active segment.
  */
 function enforceFloor(segments: readonly Segment[], context: BoundsContext): void {
   const written = segments.filter(({ place }) => place === 'disk').slice(0, -1);
@@ -57,7 +57,7 @@ function enforceOn(
   }
 }
 
-/** @returns whether the disk let us */
+/** @returns whether the disk operation succeeded */
 function giveUpSamples(segment: Segment, context: BoundsContext): boolean {
   context.seal(segment);
   try {
@@ -65,7 +65,7 @@ function giveUpSamples(segment: Segment, context: BoundsContext): boolean {
       context.isHeld(segment, sequence),
     );
     if (loss !== null) context.lose(segment.name, loss);
-    // A full disk has no room for the rest of a segment, but what has no rest needs none.
+    // A full disk has no room to rewrite a segment, but an empty one needs no rewrite.
     if (records.length === 0) segment.pending.clear();
     else segment.replace(records);
   } catch (error) {

@@ -1,6 +1,6 @@
 import { statfsSync } from 'node:fs';
 
-/** Of a file system, as far as this process may use it. */
+/** File system space available to this process. */
 export interface DiskSpace {
   readonly freeBytes: number;
   readonly totalBytes: number;
@@ -14,8 +14,8 @@ const FLOOR_BYTES_MIN = 16 * MEBIBYTE;
 const FLOOR_BYTES_MAX = 512 * MEBIBYTE;
 
 /**
- * How much the outbox leaves free: 5 % of the disk, at least 16 MiB for what else writes there, and
- * at most 512 MiB, since on a large disk 5 % is many times what an outbox ever takes.
+ * The space that the outbox leaves free: 5% of the disk, at least 16 MiB for other writers, and at
+ * most 512 MiB, since 5% of a large disk far exceeds any outbox.
  */
 export function floorBytes({ totalBytes }: DiskSpace): number {
   return Math.min(FLOOR_BYTES_MAX, Math.max(FLOOR_BYTES_MIN, totalBytes * FLOOR_SHARE));
@@ -31,7 +31,7 @@ export function missingBytes(read: ReadSpace, directory: string): number {
   }
 }
 
-/** Of the directory's file system; the outbox waits for that disk anyway. See statfs(2). */
+/** Reads the directory's file system, which the outbox blocks on anyway. See statfs(2). */
 export const readSpace: ReadSpace = (directory) => {
   const { bavail, blocks, bsize } = statfsSync(directory);
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };

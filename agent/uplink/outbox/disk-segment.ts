@@ -8,7 +8,7 @@ import { RangeSet } from './range-set';
 import { encodeRecord, type StoredRecord, scanRecords } from './record';
 import type { Segment } from './segment';
 
-/** A segment file. Only one that was made by this run of the agent is appended to. */
+/** A segment file. Only segments created by this run are appended to. */
 export class DiskSegment implements Segment {
   readonly epoch: string;
   readonly place = 'disk';
@@ -29,12 +29,12 @@ export class DiskSegment implements Segment {
     this.#file = file;
   }
 
-  /** @throws {Error} when the disk does not take a new file. */
+  /** @throws {Error} if the file cannot be created */
   static create(epoch: string, path: string, clock: Clock, log: Log): DiskSegment {
     return new DiskSegment(epoch, path, new DurableFile(path, clock, log));
   }
 
-  /** Opens what an earlier run has left, to be sent and removed. */
+  /** Opens an earlier run's segment, to send and then remove it. */
   static open(epoch: string, path: string): { segment: DiskSegment; damage: Loss | null } {
     const segment = new DiskSegment(epoch, path);
     const { records, damagedBytes } = scanRecords(readFileSync(path));
@@ -60,7 +60,7 @@ export class DiskSegment implements Segment {
     return this.#file === undefined;
   }
 
-  /** Forgets everything in it, when all of it was acknowledged, and goes on in the same file. */
+  /** Empties a fully acknowledged segment and reuses its file. */
   reuse(): void {
     this.#file?.truncate();
     this.bytes = 0;
@@ -78,7 +78,7 @@ export class DiskSegment implements Segment {
     this.version += 1;
   }
 
-  /** Nothing more is appended; resolves when it is on the disk. */
+  /** Ends appending. Resolves when the data is on disk. */
   async seal(): Promise<void> {
     const file = this.#file;
     this.#file = undefined;
@@ -99,7 +99,7 @@ export class DiskSegment implements Segment {
   }
 }
 
-/** How many reports are missing between those that are whole, at least one; and of which time. */
+/** The number (at least one) and time range of reports missing between intact records. */
 function damageIn(path: string, records: readonly StoredRecord[]): Loss {
   const first = records[0];
   const last = records[records.length - 1];

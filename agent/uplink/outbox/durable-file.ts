@@ -6,7 +6,7 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { syncDirectory, truncateAppended, writeWhole } from '@/common/node/atomic-file';
 
-/** With the sync itself, less than a second. */
+/** Under a second, including the fsync. */
 const SYNC_DELAY_MS = 750;
 const SYNC_BYTES = 256 * 1024;
 
@@ -14,9 +14,8 @@ const datasync = promisify(fdatasync);
 const closeFile = promisify(close);
 
 /**
- * A file that is only appended to. What `append` took survives the death of the process; within a
- * second, 256 KiB, or at once when urgent, also a power cut. The disk is waited for beside the
- * event loop, never in it.
+ * An append-only file. Appended data survives a process crash immediately, and a power failure
+ * after a second, after 256 KiB, or at once if urgent. The fsync never blocks the event loop.
  */
 export class DurableFile {
   readonly #fd: number;
@@ -32,7 +31,7 @@ export class DurableFile {
   #syncing: Promise<boolean> | undefined;
   #syncAgain = false;
 
-  /** Makes the file; one of that name must not be there yet. */
+  /** Creates the file, which must not exist. */
   constructor(path: string, clock: Clock, log: Log) {
     const { O_WRONLY, O_CREAT, O_EXCL, O_APPEND } = constants;
     this.#fd = openSync(path, O_WRONLY | O_CREAT | O_EXCL | O_APPEND, 0o600);
@@ -45,7 +44,7 @@ export class DurableFile {
     return this.#length;
   }
 
-  /** @throws {Error} when the disk does not take it; the file is then as it was before. */
+  /** @throws {Error} if the write fails; the file is then unchanged */
   append(bytes: Uint8Array, urgent: boolean): void {
     try {
       writeWhole(this.#fd, bytes);
@@ -59,7 +58,7 @@ export class DurableFile {
     else this.#cancelSync ??= this.#clock.after(SYNC_DELAY_MS, () => this.#syncAtOnce());
   }
 
-  /** Empties the file. What was never synced costs the disk nothing. */
+  /** Empties the file. Unsynced data then causes no disk I/O. */
   truncate(): void {
     truncateAppended(this.#fd, this.#path, 0);
     this.#length = 0;
@@ -67,7 +66,7 @@ export class DurableFile {
     this.#disarm();
   }
 
-  /** Resolves when everything that was appended is on the disk, or the disk has refused it. */
+  /** Resolves when all appended data is synced or the sync has failed. */
   async flush(): Promise<void> {
     this.#disarm();
     while (this.#syncing !== undefined || this.#settledBytes < this.#appendedBytes) {

@@ -5,9 +5,9 @@ import { epochsIn, removeEpochDirectory, segmentsIn } from './epoch-directory';
 import type { Loss } from './loss';
 
 /**
- * Opens what earlier runs of the agent have left, the oldest first. Damaged records are taken out
- * of their files, so that they are counted once. What cannot be read is said and left alone.
- * @param current the epoch of this run
+ * Opens the segments of earlier runs, oldest first. Damaged records are removed, so that they are
+ * counted once. Unreadable files are logged and left alone.
+ * @param current this run's epoch
  */
 export function openEarlierSegments(
   directory: string,

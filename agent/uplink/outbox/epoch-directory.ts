@@ -5,7 +5,7 @@ import { hasErrno } from '@/common/node/atomic-file';
 const EPOCH = /^[0-9a-z]{16,32}$/;
 const SEGMENT = /^(\d{8})\.seg$/;
 
-/** The epochs that have left something in an outbox, the oldest first: their names sort by age. */
+/** The epochs in an outbox, oldest first. Their names sort by age. */
 export function epochsIn(outboxDirectory: string): string[] {
   return namesIn(outboxDirectory)
     .filter((name) => EPOCH.test(name))
@@ -13,7 +13,7 @@ export function epochsIn(outboxDirectory: string): string[] {
     .sort();
 }
 
-/** The segment files of an epoch, the oldest first. */
+/** An epoch's segment files, oldest first. */
 export function segmentsIn(outboxDirectory: string, epoch: string): string[] {
   return namesIn(join(outboxDirectory, epoch))
     .filter((name) => SEGMENT.test(name))

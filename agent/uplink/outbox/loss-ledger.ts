@@ -45,7 +45,7 @@ export class LossLedger {
     return addLoss(this.#entries.earlier, this.#entries.last?.loss ?? null);
   }
 
-  /** @param cause names what is given up, such as a segment's path */
+  /** @param cause identifies the dropped data, such as a segment's path */
   enter(cause: string, entered: Loss): void {
     const { earlier, last } = this.#entries;
     const again = last?.cause === cause;
@@ -58,7 +58,7 @@ export class LossLedger {
     this.#guard('write', () => writeFileAtomic(this.#path, JSON.stringify(this.#entries)));
   }
 
-  /** The burst is in a report of its own now. */
+  /** Marks the burst as reported. */
   told(): void {
     this.#entries = { earlier: null, last: null };
     this.#guard('clear', () => unlinkIfThere(this.#path));

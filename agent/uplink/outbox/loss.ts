@@ -1,7 +1,7 @@
-/** What could not be kept, and of which time. */
+/** The amount and time range of lost data. */
 export interface Loss {
   readonly samples: number;
-  /** Reports lost whole, of which nobody can say what was in them. */
+  /** Entire reports lost, with unknown content. */
   readonly reports: number;
   readonly fromMs: number;
   readonly toMs: number;
@@ -26,7 +26,7 @@ export function describeLoss({ samples, reports, fromMs, toMs }: Loss): string {
   return `lost ${parts.join(' and ')} between ${range}: the outbox was full, they were too old, or the disk failed`;
 }
 
-/** Of what the server had acknowledged. */
+/** Describes the loss of reports that the server had acknowledged. */
 export function describeMissing(reports: number): string {
   const many = reports === 1 ? 'a report' : `${reports} reports`;
   return `had delivered ${many} that the server lost when it was restored from an earlier backup`;

@@ -2,7 +2,7 @@ import { RangeSet } from './range-set';
 import type { StoredRecord } from './record';
 import type { Segment } from './segment';
 
-/** Reports that the disk does not take at the moment. */
+/** Holds reports while disk writes fail. */
 export class MemorySegment implements Segment {
   readonly epoch: string;
   readonly place = 'memory';

@@ -1,12 +1,12 @@
-/** How much is kept for a server that is away. */
+/** Buffer limits while the server is offline. */
 export interface OutboxLimits {
-  /** On disk. More of it bridges a longer outage: about 8 KB every 10 s is 64 MiB a day. */
+  /** The disk limit. A larger one covers a longer outage: about 8 KB every 10 s is 64 MiB a day. */
   readonly bytes: number;
-  /** Samples older than this are given up. */
+  /** Older samples are dropped. */
   readonly ageMs: number;
-  /** In memory, while the disk takes nothing. */
+  /** The memory limit while disk writes fail. */
   readonly memoryBytes: number;
-  /** A segment is closed at this size: what is read, stripped and removed at a time. */
+  /** A segment is closed at this size. It is the unit of reading, stripping and removal. */
   readonly segmentBytes: number;
 }
 

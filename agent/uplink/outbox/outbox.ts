@@ -77,7 +77,7 @@ export class Outbox {
     this.#ledger.told();
   }
 
-  /** @param series those that first appear in this report */
+  /** @param series the series that first appear in this report */
   append(report: Report, series: readonly AnnouncedSeries[]): void {
     this.#lookAtSpace();
     const isUrgent = EVENT_SECTIONS.some((name) => report[name].length > 0);
@@ -85,7 +85,7 @@ export class Outbox {
     this.#enforce();
   }
 
-  /** Reports of an epoch from now on, the former one being full. */
+  /** Switches to a new epoch when the previous one is full. */
   async beginEpoch(epoch: string): Promise<void> {
     const former = this.#writer;
     this.#writer = this.#writerOf(epoch);
@@ -93,7 +93,7 @@ export class Outbox {
     this.#settleAcknowledged();
   }
 
-  /** The server has these. */
+  /** Records that the server has received these reports. */
   acknowledge(epoch: string, first: number, last: number): void {
     for (const segment of [...this.#segments]) {
       if (segment.epoch !== epoch) continue;
@@ -102,7 +102,7 @@ export class Outbox {
     }
   }
 
-  /** Keeps a report that is on its way out of `oldest` and from being stripped. */
+  /** Excludes an in-flight report from `oldest` and from stripping. */
   hold({ epoch, sequence }: Report): void {
     this.#held.add(`${epoch} ${sequence}`);
   }
@@ -112,8 +112,8 @@ export class Outbox {
   }
 
   /**
-   * The oldest report that waits and is not held.
-   * @throws {Error} when it cannot be read just now
+   * The oldest pending report that is not held.
+   * @throws {Error} if it is temporarily unreadable
    */
   oldest(): Report | undefined {
     for (const segment of [...this.#segments]) {
@@ -124,19 +124,19 @@ export class Outbox {
     return undefined;
   }
 
-  /** The server will never take this report. */
+  /** Drops a report that the server has permanently rejected. */
   giveUp(report: Report): void {
     const loss = samplesOf(report) ?? wholeReport(report.atMs, report.atMs, 1);
     this.#ledger.enter(`refused ${report.epoch} ${report.sequence}`, loss);
     this.acknowledge(report.epoch, report.sequence, report.sequence);
   }
 
-  /** Samples of a report that cannot be sent, the rest of it having been sent. */
+  /** Records the unsendable samples of an otherwise delivered report. */
   enterLoss(cause: string, loss: Loss): void {
     this.#ledger.enter(cause, loss);
   }
 
-  /** The series of an earlier epoch, as its run wrote them down. */
+  /** The stored series of an earlier epoch. */
   *announcements(epoch: string): Generator<Announcement> {
     try {
       yield* readSeriesFile(seriesPath(this.#options.directory, epoch), epoch);
@@ -164,7 +164,7 @@ export class Outbox {
     return new SegmentWriter({ ...this.#options, epoch, segments: this.#segments });
   }
 
-  /** Takes over what earlier runs have left. */
+  /** Loads the segments of earlier runs. */
   #openEarlier(): void {
     const { directory, log } = this.#options;
     const lose = (cause: string, loss: Loss) => this.#ledger.enter(cause, loss);
@@ -195,7 +195,7 @@ export class Outbox {
     }
   }
 
-  /** What was in the segment once and is not, and this one, which is no report. */
+  /** Drops this invalid record and any that are missing from the segment. */
   #dropMissing(segment: Segment, sequence: number): void {
     const missing = [...segment.pending.values()].filter(
       (value) => value === sequence || !this.#reader.holds(value),
@@ -237,7 +237,7 @@ export class Outbox {
     });
   }
 
-  /** Of a segment with nothing left to send. */
+  /** Cleans up a segment with nothing left to send. */
   #settle(segment: Segment): void {
     if (this.#writer.reuse(segment)) return;
     const at = this.#segments.indexOf(segment);

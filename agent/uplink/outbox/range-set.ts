@@ -1,4 +1,4 @@
-/** A set of whole numbers that mostly follow one another, such as the sequences of reports. */
+/** A set of mostly consecutive integers, such as report sequence numbers. */
 export class RangeSet {
   /** Closed ranges, ascending, neither touching nor overlapping. */
   readonly #ranges: [first: number, last: number][] = [];
@@ -24,7 +24,7 @@ export class RangeSet {
     this.#size += 1;
   }
 
-  /** @returns how many of `first` … `last` were there */
+  /** @returns the number of values removed */
   remove(first: number, last: number): number {
     const sizeBefore = this.#size;
     for (let at = this.#indexFrom(first); at < this.#ranges.length; ) {

@@ -1,10 +1,10 @@
 import { crc32 } from 'node:zlib';
 
-/** What the head of a record says, so that an outbox opens without decoding what it holds. */
+/** A record's header, which lets the outbox open without decoding payloads. */
 interface RecordHead {
-  /** Of the report; of a series, its slot. */
+  /** A report's sequence number, or a series' slot. */
   readonly sequence: number;
-  /** How many samples are lost with it. */
+  /** The sample count, for loss accounting. */
   readonly samples: number;
   readonly atMs: number;
 }
@@ -15,11 +15,11 @@ export interface StoredRecord extends RecordHead {
 
 export interface Scan {
   readonly records: StoredRecord[];
-  /** Bytes that belong to no whole record. */
+  /** Bytes outside any intact record. */
   readonly damagedBytes: number;
 }
 
-/** Marks where a record may begin, so that reading goes on behind a damaged one. */
+/** Marks the start of a record, so that reading can resume after a damaged one. */
 const MAGIC = Buffer.from('OBR1');
 const CRC_AT = 4;
 const LENGTH_AT = 8;
@@ -41,7 +41,7 @@ export function encodeRecord({ sequence, samples, atMs, payload }: StoredRecord)
   return record;
 }
 
-/** Finds every whole record, whatever lies between them; payloads are views of `bytes`. */
+/** Finds all intact records, skipping damage. Payloads are views of `bytes`. */
 export function scanRecords(bytes: Buffer): Scan {
   const records: StoredRecord[] = [];
   let damagedBytes = 0;

@@ -4,15 +4,15 @@ import type { StoredRecord } from './record';
 import type { Segment } from './segment';
 import { decodeReport } from './strip';
 
-/** Reads a backlog one segment at a time: no more than that is ever held. */
+/** Reads a backlog with at most one segment in memory. */
 export class SegmentReader {
   #segment: Segment | undefined;
   #version = 0;
   #records = new Map<number, StoredRecord>();
 
   /**
-   * @returns nothing when the report is not there, or damaged
-   * @throws {Error} when the file cannot be read
+   * @returns undefined if the report is missing or damaged
+   * @throws {Error} if the file is unreadable
    */
   read(segment: Segment, sequence: number): Report | undefined {
     const known = this.#segment === segment && this.#version === segment.version;
@@ -21,12 +21,12 @@ export class SegmentReader {
     return record === undefined ? undefined : decodeReport(record);
   }
 
-  /** Of the segment that was read last. */
+  /** Whether the last segment read contains this sequence number. */
   holds(sequence: number): boolean {
     return this.#records.has(sequence);
   }
 
-  /** Lets go of what was read. */
+  /** Releases the cached segment. */
   rest(): void {
     if (this.#segment === undefined) return;
     this.#segment = undefined;
@@ -40,7 +40,7 @@ export class SegmentReader {
   }
 }
 
-/** A file that is gone will not come back; any other failure may pass. */
+/** A missing file is permanent. Any other failure may be transient. */
 function recordsIn(segment: Segment): readonly StoredRecord[] {
   try {
     return segment.read();

@@ -17,20 +17,20 @@ export interface SegmentWriterOptions {
   readonly limits: OutboxLimits;
   readonly clock: Clock;
   readonly log: Log;
-  /** All segments of the outbox, the oldest first; the writer adds and takes out its own. */
+  /** All outbox segments, oldest first. The writer adds and removes its own. */
   readonly segments: Segment[];
 }
 
 interface AppendHow {
   /** To be synced at once. */
   readonly isUrgent: boolean;
-  /** The disk is short of space: what is left of it is for states and events. */
+  /** Disk space is low and reserved for states and events. */
   readonly isShort: boolean;
 }
 
 /**
- * Writes the reports of one epoch: to disk, and while the disk takes nothing, to memory, from
- * where they go to disk when it does again. Never throws for the disk's sake.
+ * Writes one epoch's reports to disk. While writes fail, it buffers them in memory and flushes them
+ * on recovery. Never throws disk errors.
  */
 export class SegmentWriter {
   readonly epoch: string;
@@ -48,7 +48,7 @@ export class SegmentWriter {
     this.#options = options;
   }
 
-  /** @param series those that first appear in this record */
+  /** @param series the series that first appear in this record */
   append(record: StoredRecord, series: readonly AnnouncedSeries[], how: AppendHow): void {
     for (const one of series) this.#unwrittenSeries.push(one);
     if (how.isShort && !how.isUrgent && record.samples > 0) {
@@ -71,7 +71,10 @@ export class SegmentWriter {
     }
   }
 
-  /** For a segment of which everything was acknowledged. @returns whether it stays in use */
+  /**
+   * Call for a fully acknowledged segment.
+   * @returns whether it stays in use
+   */
   reuse(segment: Segment): boolean {
     if (segment !== this.#active || this.#active === undefined) return false;
     try {
@@ -90,7 +93,7 @@ export class SegmentWriter {
     this.#active = undefined;
   }
 
-  /** Resolves when all that is on its way to the disk is there. Ends this epoch's writing. */
+  /** Ends writing for this epoch. Resolves when pending writes are on disk. */
   async close(): Promise<void> {
     this.#spillAtLast();
     if (this.#active !== undefined) this.seal(this.#active);
@@ -132,7 +135,7 @@ export class SegmentWriter {
     return made;
   }
 
-  /** Brings what waits in memory to the disk. */
+  /** Flushes the memory buffer to disk. */
   #spill(): void {
     for (const memory of this.#memorySegments()) {
       for (const record of memory.read()) {

@@ -8,16 +8,19 @@ import { encodeRecord, scanRecords } from './record';
 
 export type AnnouncedSeries = Announcement['series'][number];
 
-/** Which series are behind the slots of an epoch, for a later run that sends its reports. */
+/** Maps an epoch's slots to series, so that a later run can send its reports. */
 export class SeriesFile {
   readonly #file: DurableFile;
 
-  /** @throws {Error} when the disk does not take a new file. */
+  /** @throws {Error} if the file cannot be created */
   constructor(path: string, clock: Clock, log: Log) {
     this.#file = new DurableFile(path, clock, log);
   }
 
-  /** Durable at once: a sample without its series is worth nothing. A record for each series. */
+  /**
+   * Writes one record per series and syncs immediately, because samples are useless without their
+   * series.
+   */
   append(series: readonly AnnouncedSeries[]): void {
     const records = series.map((one) =>
       encodeRecord({ sequence: one.slot, samples: 0, atMs: 0, payload: wire.encode(one) }),
@@ -30,7 +33,7 @@ export class SeriesFile {
   }
 }
 
-/** The series of an earlier epoch, as many at a time as may be announced at once. */
+/** An earlier epoch's series, in batches that fit one announcement. */
 export function* readSeriesFile(path: string, epoch: string): Generator<Announcement> {
   let series: AnnouncedSeries[] = [];
   for (const { payload } of scanRecords(readFileSync(path)).records) {

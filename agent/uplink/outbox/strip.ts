@@ -11,9 +11,9 @@ export interface Stripped {
 }
 
 /**
- * What is left of a segment when its samples are given up: pending reports without their frames,
- * and only those that then still say something.
- * @param isHeld sequences that are on their way to the server just now; they stay whole
+ * Drops a segment's samples. Keeps the pending reports that still have content without their
+ * frames.
+ * @param isHeld selects in-flight reports, which stay intact
  */
 export function stripSegment(segment: Segment, isHeld: (sequence: number) => boolean): Stripped {
   const records: StoredRecord[] = [];
@@ -31,7 +31,7 @@ export function stripSegment(segment: Segment, isHeld: (sequence: number) => boo
   return { records, loss };
 }
 
-/** A report as it is kept. */
+/** Encodes a report for storage. */
 export function recordOf(stored: Report): StoredRecord {
   return {
     sequence: stored.sequence,
@@ -41,7 +41,9 @@ export function recordOf(stored: Report): StoredRecord {
   };
 }
 
-/** @returns nothing when it is whole and yet no report, as after a change of format. */
+/**
+ * @returns undefined for an intact record that is not a valid report, such as after a format change
+ */
 export function decodeReport(record: StoredRecord): Report | undefined {
   try {
     return report.safeParse(wire.decode(record.payload)).data;

@@ -7,14 +7,14 @@ import { levelOfScope, type PackDraft } from '@/common/packs/pack-revision';
 import { RevisionFolder } from './revision-folder';
 
 export interface DraftPlaces {
-  /** Of the revisions that are in force. */
+  /** The directory of the active revisions. */
   readonly directory: string;
   readonly packs: Pick<PackStore, 'draft'>;
 }
 
 /**
- * Reads the packs as they would be with a draft, and forgets it after its use.
- * @throws {AppError} CONFLICT where another revision runs than the draft was made from
+ * Loads the packs with a draft applied, and discards it after use.
+ * @throws {AppError} CONFLICT if the draft is not based on the active revision
  */
 export async function withDraft<Found>(
   { scope, base, changes }: PackDraft,
@@ -29,7 +29,7 @@ export async function withDraft<Found>(
     throw new AppError('CONFLICT', message);
   }
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  // Named as revisions are: what an end of the agent leaves of it goes with them.
+  // Named like a revision, so that leftovers from a crash are cleaned up with them.
   const folder = mkdtempSync(join(directory, `${level}.draft.`));
   try {
     const target = join(folder, REVISION_PACKS);
@@ -44,7 +44,7 @@ export async function withDraft<Found>(
       mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
       writeFileSync(file, text, { mode: 0o600 });
     }
-    // Templates are read when they are written.
+    // Templates are read at render time.
     return await use(packs.draft(level, folder));
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -7,7 +7,7 @@ import {
   type SignedPackDeployment,
 } from '@/common/protocol/pack-deployments';
 
-/** The topic of letters about packs. */
+/** The peer request topic for packs. */
 export const PACKS = 'packs';
 
 /** The number of rejected deployments remembered. */
@@ -15,16 +15,19 @@ export const REFUSED_MAX = 20;
 
 const revision = z.number().int().min(0);
 
-/** What an agent without a server asks another one of its zone. */
+/** Requests from an agent without a server to a peer in its zone. */
 export const packRequest = z.discriminatedUnion('ask', [
-  /** Answered with `availablePacks`: what is newer than what it runs, and none that it refused, by `deploymentHash`. */
+  /**
+   * The response is `availablePacks`: newer deployments, except rejected ones, identified by
+   * `deploymentHash`.
+   */
   z.object({
     ask: z.literal('orders'),
     global: revision,
     own: revision,
     refused: z.array(textHash).max(REFUSED_MAX).default([]),
   }),
-  /** Answered with the texts of the first of these, at least one. */
+  /** The response holds the contents for a non-empty prefix of these hashes. */
   z.object({ ask: z.literal('texts'), hashes: z.array(textHash).min(1).max(FILES_REQUESTED_MAX) }),
 ]);
 
@@ -48,7 +51,7 @@ export function storedDeploymentJson({ text, publicKey, signature }: SignedPackD
   return { text, publicKey: base64(publicKey), signature: base64(signature) };
 }
 
-/** Of all that it consists of: one with another signature is another order. */
+/** Covers all fields, so a different signature makes a different deployment. */
 export function deploymentHash(signed: SignedPackDeployment): string {
   return hashOfText(JSON.stringify(storedDeploymentJson(signed)));
 }

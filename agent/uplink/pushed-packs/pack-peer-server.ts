@@ -2,21 +2,24 @@ import { readFileSync } from 'node:fs';
 import { deploymentHash, packRequest, storedDeploymentJson } from './pack-peer-protocol';
 import { RevisionFolder } from './revision-folder';
 
-/** What goes into one letter. */
+/** The limit per response. */
 const TEXT_LENGTH_MAX = 300_000;
 
-/** Hands the packs that are in force here to other nodes of the zone: those that all may have. */
+/** Serves the active packs to peers in the zone, limited to those that all of them may have. */
 export class PackPeerServer {
   readonly #global: RevisionFolder;
   readonly #own: RevisionFolder;
 
-  /** @param directory where revisions lie */
+  /** @param directory the revisions directory */
   constructor(directory: string) {
     this.#global = new RevisionFolder(directory, 'global');
     this.#own = new RevisionFolder(directory, 'zone');
   }
 
-  /** @param body unchecked @returns nothing for what is no question, or texts that are not here */
+  /**
+   * @param body the unvalidated request
+   * @returns undefined for an invalid request or unavailable files
+   */
   answer(body: unknown): unknown {
     const read = packRequest.safeParse(body);
     if (!read.success) return undefined;

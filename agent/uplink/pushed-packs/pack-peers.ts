@@ -14,9 +14,9 @@ export interface PackPeersDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** Where revisions lie. */
+  /** The revisions directory. */
   readonly directory: string;
-  /** Gossip and its wire, while there are some. */
+  /** Membership and peer RPC, available while gossip is running. */
   readonly cluster: {
     readonly serverZone: string;
     readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
@@ -31,9 +31,10 @@ const LOOK_MS = 10_000;
 const ALONE_MS = 30_000;
 
 /**
- * Packs pass from node to node while no server answers, neither by itself nor through a relay: who was
- * away asks one member of its zone after the other. What it gets is signed by the server, so that
- * nobody has to be trusted. Who has a server hands on nothing: whom that refuses could ask here.
+ * Spreads packs between peers while no server is reachable, directly or through a relay. A node
+ * that was offline polls its zone's members in turn. Deployments are server-signed, so peers need
+ * not be trusted. A connected node serves nothing, or nodes that the server rejects could fetch
+ * from it.
  */
 export class PackPeers {
   readonly #deps: PackPeersDeps;
@@ -72,14 +73,14 @@ export class PackPeers {
     this.#cancel();
   }
 
-  /** No server has said a word for long enough; a refusal is one. */
+  /** No server has responded for long enough. A rejection counts as a response. */
   #isAlone(): boolean {
     const { clock, uplink } = this.#deps;
     if (isAnswered(uplink.status())) this.#answeredMs = clock.nowMs();
     return clock.nowMs() - this.#answeredMs >= ALONE_MS;
   }
 
-  /** Zones have packs of their own; who left or was sent away may still have the key of this one. */
+  /** Packs are specific to a zone, and a departed or evicted member may still hold its key. */
   #isNeighbour({ state, card }: MemberView): boolean {
     const self = this.#deps.cluster.membership?.self.card;
     return state === 'alive' && card.zone === self?.zone && card.id !== self.id;

@@ -28,18 +28,18 @@ import { type ActiveDeployment, hasSameFiles, verifiedDeployment } from './verif
 export interface PushedPacksDeps {
   readonly clock: Clock;
   readonly log: Log;
-  /** Where revisions lie. */
+  /** The revisions directory. */
   readonly directory: string;
   readonly packs: Pick<PackStore, 'change' | 'faultsWith'>;
-  /** Fingerprints of the server's keys that are believed now. */
+  /** Fingerprints of the currently trusted server keys. */
   readonly pins: () => readonly string[];
-  /** Takes back what the rules of a revision changed; never rejects. */
+  /** Reverts the changes of a revision's rules. Never rejects. */
   readonly undo: (undone: RolledBackRevision) => Promise<void>;
 }
 
-/** After a disk that was full, or a connection that broke. */
+/** The retry delay after a full disk or a broken connection. */
 const RETRY_MS = 30_000;
-/** In which another node has to hand over all that it offered. */
+/** The time limit for a peer to transfer all that it offered. */
 const OFFER_MS_MAX = 60_000;
 const LEVELS: readonly PushedLevel[] = ['global', 'zone'];
 const REPORTED_ERRORS_MAX = 3;
@@ -48,7 +48,7 @@ interface Wanted {
   readonly scope: string;
   readonly level: PushedLevel;
   readonly signed: SignedPackDeployment;
-  /** By another node. */
+  /** Received from a peer. */
   readonly isHandedOn: boolean;
 }
 
@@ -58,8 +58,8 @@ interface Said {
 }
 
 /**
- * Has in force what the server wants of the levels that it owns: a revision whole, or the one before.
- * One after another; of several that come meanwhile the last counts.
+ * Applies deployments to the server-managed levels. A revision is applied completely, or the
+ * previous one stays. Deployments run in sequence, and only the latest queued one is applied.
  */
 export class PushedPacks implements PackFollower {
   readonly #deps: PushedPacksDeps;
@@ -67,7 +67,7 @@ export class PushedPacks implements PackFollower {
   readonly #taken = new Map<PushedLevel, ScopeApplied>();
   readonly #refused: RejectedDeployments;
   #next: Said | undefined;
-  /** Ends what another node is handing over. */
+  /** Aborts a transfer from a peer. */
   #offer: AbortController | undefined;
   #working = false;
   #retry: Cancel | undefined;
@@ -98,7 +98,7 @@ export class PushedPacks implements PackFollower {
     };
   }
 
-  /** What is in force of each level; 0 for nothing. */
+  /** The active revision of each level; 0 for none. */
   running(): Readonly<Record<'global' | 'own', number>> {
     const of = (level: PushedLevel) => this.#folders[level].running()?.order.revision ?? 0;
     return { global: of('global'), own: of('zone') };
@@ -110,8 +110,8 @@ export class PushedPacks implements PackFollower {
   }
 
   /**
-   * Takes what another node has in force. The server has the last word: what is refused here is no
-   * concern of its own, and it need not wait for the other node.
+   * Applies a peer's active deployments. The server takes priority: it does not wait for the peer,
+   * and rejections here are not reported to it.
    */
   async offer({ zone, global, own }: PackDeployments, peer: PackServer): Promise<void> {
     if (this.#working) return;
@@ -174,7 +174,7 @@ export class PushedPacks implements PackFollower {
     });
   }
 
-  /** @returns whether there is nothing to try again */
+  /** @returns true if no retry is needed */
   async #followLevel(
     scope: string,
     signed: SignedPackDeployment | null,
@@ -187,7 +187,7 @@ export class PushedPacks implements PackFollower {
     let isDone = true;
     try {
       await this.#undo(folder);
-      // Of a zone that this node has left nothing holds any more.
+      // Drop the packs of a zone that this node has left.
       const before = folder.running();
       if (before !== undefined && before.order.scope !== scope) {
         await this.#deps.packs.change(() => folder.drop());
@@ -249,7 +249,7 @@ export class PushedPacks implements PackFollower {
     folder.forgetUndone();
   }
 
-  /** What stays takes space, and harms nobody. */
+  /** A failed cleanup only wastes space. */
   #clean(folder: RevisionFolder): void {
     try {
       folder.clean();
@@ -259,12 +259,15 @@ export class PushedPacks implements PackFollower {
   }
 }
 
-/** Another node may hand over the same order as it should: this one did not answer, or changed a file. */
+/**
+ * The peer did not respond or altered a file. Another peer may deliver the same deployment
+ * correctly.
+ */
 function isOfPeer(error: unknown): boolean {
   return AppError.is(error) && ['UNREACHABLE', 'BUSY', 'CONFLICT'].includes(error.code);
 }
 
-/** What runs, if the server took it back. */
+/** The active revision, if the server has rolled it back. */
 function undoneBy(
   { scope, undone = [], files }: PackDeployment,
   { order: running, sinceMs }: ActiveDeployment,
@@ -281,12 +284,12 @@ function revisionSaid({ text }: SignedPackDeployment): number {
   return Number(said);
 }
 
-/** The same source until `signal` ends it: what is on its way then is rejected with its reason. */
+/** Wraps a source so that aborting `signal` rejects pending calls with its reason. */
 function abortableSource(source: PackServer, signal: AbortSignal): PackServer {
   const ended = new Promise<never>((_, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
-  // It may end while nobody waits for anything.
+  // The signal may abort while no call is pending.
   ended.catch(() => undefined);
   return {
     nowMs: () => source.nowMs(),
@@ -298,9 +301,9 @@ function abortableSource(source: PackServer, signal: AbortSignal): PackServer {
 }
 
 /**
- * The texts of all files of a revision, by hash. What is here already is not fetched; what comes is
- * what was signed, or nothing is taken.
- * @throws {AppError} UNREACHABLE without an answer, CONFLICT for a text that is another
+ * The contents of a revision's files, by hash. Fetches only missing files, and fails unless all
+ * match their signed hashes.
+ * @throws {AppError} UNREACHABLE without a response; CONFLICT for a hash mismatch
  */
 async function fetchFiles(
   { files }: PackDeployment,

@@ -2,7 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import type { SignedPackDeployment } from '@/common/protocol/pack-deployments';
 import { deploymentHash, REFUSED_MAX } from './pack-peer-protocol';
 
-/** What was wrong may be right by then: the clock of this machine, its disk, its own packs. */
+/** By then the cause may be fixed: this host's clock, disk or local packs. */
 const KEPT_MS = 3_600_000;
 
 /**
@@ -11,7 +11,7 @@ const KEPT_MS = 3_600_000;
  */
 export class RejectedDeployments {
   readonly #clock: Clock;
-  /** When, by hash; the oldest first. */
+  /** Rejection times by hash, oldest first. */
   readonly #refusedMs = new Map<string, number>();
 
   constructor(clock: Clock) {
@@ -28,7 +28,7 @@ export class RejectedDeployments {
     return this.hashes().includes(deploymentHash(signed));
   }
 
-  /** Those of the last hour. */
+  /** The deployments rejected in the last hour. */
   hashes(): readonly string[] {
     const sinceMs = this.#clock.nowMs() - KEPT_MS;
     for (const [hash, atMs] of this.#refusedMs) if (atMs <= sinceMs) this.#refusedMs.delete(hash);

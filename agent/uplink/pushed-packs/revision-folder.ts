@@ -39,7 +39,7 @@ const orderFile = z.strictObject({
   text: z.string(),
   keyId: z.string(),
   sinceMs: z.number(),
-  /** With which others can check it; an agent of an earlier version did not keep them. */
+  /** Lets peers verify the deployment. Older agents did not store these fields. */
   publicKey: z.base64().optional(),
   signature: z.base64().optional(),
 });
@@ -48,28 +48,28 @@ export interface Staged {
   readonly signed: SignedPackDeployment;
   readonly order: PackDeployment;
   readonly nowMs: number;
-  /** The one before, where the server took it back. */
+  /** The previous revision, if the server rolled it back. */
   readonly undone: RolledBackRevision | undefined;
 }
 
 /**
- * The revisions of one level on the disk. Each is a folder of its own, written whole and synced
- * before a link leads to it; whatever ends the agent meanwhile leaves the link to the one before.
+ * One level's revisions on disk. Each is a directory, fully written and synced before a symlink
+ * points to it, so a crash leaves the previous revision active.
  */
 export class RevisionFolder {
-  /** A link to the folder in force. */
+  /** The symlink to the active revision. */
   readonly #link: string;
   readonly #root: string;
   readonly #level: PushedLevel;
 
-  /** @param root of all levels */
+  /** @param root the directory of all levels */
   constructor(root: string, level: PushedLevel) {
     this.#root = root;
     this.#level = level;
     this.#link = join(root, level);
   }
 
-  /** What is in force; nothing where there is none, or nobody can say what it is. */
+  /** The active deployment; undefined if there is none or it is unreadable. */
   running(): ActiveDeployment | undefined {
     try {
       const { text, keyId, sinceMs } = this.#orderFile();
@@ -79,7 +79,7 @@ export class RevisionFolder {
     }
   }
 
-  /** What is in force as it was signed last; nothing where nobody could check it any more. */
+  /** The active deployment with its latest signature; undefined if it can no longer be verified. */
   signed(): SignedPackDeployment | undefined {
     try {
       const { text, publicKey, signature } = this.#orderFile();
@@ -96,7 +96,7 @@ export class RevisionFolder {
     writeFileAtomic(join(this.#link, ORDER_FILE), orderText(signed, sinceMs));
   }
 
-  /** Whether the files in force are what was signed: none missing, changed or added. */
+  /** Whether the active files match the signed list: none missing, changed or added. */
   isWhole({ files }: PackDeployment): boolean {
     const packs = join(this.#link, REVISION_PACKS);
     try {
@@ -110,7 +110,7 @@ export class RevisionFolder {
     }
   }
 
-  /** The text of a file that is in force, if it is there and is this one. */
+  /** An active file's content, if it exists and matches the hash. */
   async textOf(path: string, sha256: string): Promise<string | undefined> {
     try {
       const text = await readFile(join(this.#link, REVISION_PACKS, path), 'utf8');
@@ -120,7 +120,7 @@ export class RevisionFolder {
     }
   }
 
-  /** Where the files that are in force lie, by the hashes of their texts. */
+  /** The paths of the active files, by content hash. */
   pathsByHash(): ReadonlyMap<string, string> {
     const packs = join(this.#link, REVISION_PACKS);
     const files = this.running()?.order.files ?? [];
@@ -128,10 +128,10 @@ export class RevisionFolder {
   }
 
   /**
-   * Writes a revision beside the one in force.
-   * @param texts by hash; all of them
-   * @returns its folder
-   * @throws what the disk says; nothing is left then
+   * Writes a revision beside the active one.
+   * @param texts all file contents, by hash
+   * @returns its directory
+   * @throws the disk error, after cleaning up
    */
   async stage(
     { signed, order, nowMs, undone }: Staged,
@@ -158,7 +158,10 @@ export class RevisionFolder {
     }
   }
 
-  /** From now on that one is in force. @param folder that was staged */
+  /**
+   * Activates a revision.
+   * @param folder a staged directory
+   */
   use(folder: string): void {
     // Windows cannot replace a link to a directory atomically. After a crash here, the server deploys again.
     if (isWindows) {
@@ -188,14 +191,14 @@ export class RevisionFolder {
     unlinkIfThere(join(this.#link, UNDONE_FILE));
   }
 
-  /** Nothing is in force from now on. */
+  /** Deactivates the current revision. */
   drop(): void {
     if (isWindows) rmSync(this.#link, { recursive: true, force: true, maxRetries: 5 });
     else unlinkIfThere(this.#link);
     fsyncDirectory(this.#root);
   }
 
-  /** Removes all but what is in force: what an end of the agent left, and what was replaced. */
+  /** Removes replaced revisions and crash leftovers. */
   clean(): void {
     if (!existsSync(this.#root)) return;
     const kept = this.#target();

@@ -4,9 +4,9 @@ import { z } from 'zod';
 export const rolledBackRevision = z.strictObject({
   scope: z.string(),
   revision: z.number(),
-  /** Since when it was in force here. */
+  /** When it became active on this node. */
   sinceMs: z.number(),
-  /** Whose files it changed. */
+  /** The packs whose files it changed. */
   packs: z.array(z.string()),
 });
 

@@ -8,32 +8,32 @@ import {
 } from '@/common/protocol/pack-deployments';
 
 export interface DeploymentContext {
-  /** Fingerprints of the server's keys that this agent believes. */
+  /** Fingerprints of the trusted server keys. */
   readonly pins: readonly string[];
-  /** Whose packs are expected. */
+  /** The expected deployment scope. */
   readonly scope: string;
   /** By the server's clock. */
   readonly nowMs: number;
   readonly running: ActiveDeployment | undefined;
-  /** Another node hands it on, and not the server. */
+  /** Received from a peer instead of the server. */
   readonly isHandedOn: boolean;
 }
 
-/** What is in force, as it was signed then. */
+/** The active deployment, as it was signed. */
 export interface ActiveDeployment {
   readonly order: PackDeployment;
   /** Fingerprint of the key. */
   readonly keyId: string;
-  /** Since when, by the clock of this machine. */
+  /** The activation time, by the local clock. */
   readonly sinceMs: number;
 }
 
-/** Two clocks are never quite the same. */
+/** The tolerated clock skew. */
 const AHEAD_MS_MAX = 600_000;
 
 /**
- * The order, if it is one that this agent may follow now, wherever it came from.
- * @throws {AppError} FORBIDDEN with what is wrong with it
+ * Returns the deployment if this agent may apply it now, regardless of its source.
+ * @throws {AppError} FORBIDDEN with the reason
  */
 export function verifiedDeployment(
   signed: SignedPackDeployment,
@@ -67,7 +67,7 @@ export function verifiedDeployment(
       `The deployment is for ${scope}, but ${before} is active here: only the server can change the scope.`,
     );
   }
-  // Another server, which this node joined since, counts from the start again, and so does each zone.
+  // Revision numbers restart with each zone and each newly joined server.
   if (before === scope && pins.includes(running.keyId)) checkNumber(order, running.order);
   return order;
 }

@@ -10,7 +10,7 @@ interface Found {
 }
 
 /**
- * @param name what people call it, its host name, or its id
+ * @param name a display name, host name or ID
  * @throws {AppError} NOT_FOUND
  */
 export async function nodeIdOf(name: string, call: CallServer): Promise<string> {

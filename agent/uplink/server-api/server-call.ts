@@ -2,7 +2,7 @@ import { isLoopback } from '@/common/alerting/channels/loopback';
 import { AppError, type ErrorCode } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
 
-/** A procedure of the server's API, with the rights of a token. */
+/** Calls a server API procedure with a token's permissions. */
 export type CallServer = <Answer>(
   type: 'query' | 'mutation',
   procedure: string,
@@ -12,8 +12,8 @@ export type CallServer = <Answer>(
 const ANSWER_MS_MAX = 15_000;
 
 /**
- * @param url where the server is; a token does not cross a network in the clear
- * @throws {AppError} INVALID for another address; the calls throw what the server says, or UNREACHABLE
+ * @param url the server's URL; a token is never sent unencrypted over a network
+ * @throws {AppError} INVALID for an unsuitable URL; calls throw the server's error or UNREACHABLE
  */
 export function serverCall(url: string, token: string): CallServer {
   const { protocol, hostname } = new URL(url);
@@ -51,7 +51,7 @@ async function ask(url: string, options: RequestInit): Promise<string> {
   }
 }
 
-/** As OpenSSL names what is wrong with a certificate, below the error of `fetch`. */
+/** Detects an OpenSSL certificate error in the cause of a `fetch` error. */
 function isDistrusted(error: unknown): boolean {
   const { cause } = error as { readonly cause?: { readonly code?: unknown } };
   return /CERT|SIGNATURE|ALTNAME/.test(String(cause?.code));
