@@ -15,7 +15,7 @@ export function collectorDetail(runner: CollectorRunner, name: string): Collecto
 }
 
 export interface CollectorDetail extends CollectorReport {
-  /** The last good data; null while there are none. */
+  /** The last good data; null if there is none. */
   readonly data: {
     readonly atMs: number;
     readonly samples: readonly { readonly series: SeriesDescription; readonly value: number }[];

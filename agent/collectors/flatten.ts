@@ -19,7 +19,7 @@ export interface Flattened {
   readonly factsJson: string;
 }
 
-/** @throws {Error} naming the path and what was expected, when data and spec do not agree. */
+/** @throws {Error} with the path and the expected value, if the data does not match the spec */
 export type Flatten = (data: unknown) => Flattened;
 
 /** More than a large host produces, but small enough for a report. */

@@ -40,7 +40,7 @@ export class ChangeBudget {
     this.#made = this.#stored.read()?.made ?? [];
   }
 
-  /** Why a change has to wait, as a sentence. */
+  /** Why a change has to wait. */
   refusal(change: Change, wallMs: number): string | undefined {
     const { changesMax } = this.#limits;
     if (this.#madeWithin(MINUTE_MS, wallMs).length >= changesMax) {

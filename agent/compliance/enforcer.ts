@@ -71,7 +71,7 @@ export class Enforcer {
     return { is: 'made', id: await this.#carryOut(change, by) };
   }
 
-  /** Why a change would not be made now, as a sentence. */
+  /** Why a change would be refused now. */
   refusal(change: Change, author: ChangeAuthor, ruleType: string | undefined): string | undefined {
     const { pause, ceiling, confinement, budget, fights, clock } = this.#deps;
     const paused = pause.reason();

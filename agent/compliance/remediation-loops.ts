@@ -59,7 +59,7 @@ export class RemediationLoops {
     this.#loops = new Map(Object.entries(fights));
   }
 
-  /** Why a rule may not change this, as a sentence. */
+  /** Why a rule may not change this object. */
   refusal(object: string, { rule, version }: ChangeAuthor, wallMs: number): string | undefined {
     const loop = this.#loops.get(object);
     if (loop?.versions[rule] !== version || !isFrozen(loop, wallMs)) return undefined;

@@ -117,9 +117,9 @@ export interface AgentConfig extends ModuleConfig {
   readonly zone: string;
   readonly gossip: GossipChoice;
   readonly alerts: AlertChoice;
-  /** Null for no bot. */
+  /** Null if the bot is disabled. */
   readonly slack: SlackChoice | null;
-  /** Null for no port. */
+  /** Null if the port is disabled. */
   readonly http: HttpChoice | null;
   readonly logLevel: LogLevel;
   readonly answers: RemoteAccess;

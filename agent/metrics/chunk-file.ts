@@ -8,10 +8,10 @@ import type { Samples } from '@/common/metrics/series/samples';
 /**
  * A file of compressed samples, written once:
  *
- *     chunks       one after another, see common/metrics/series/chunk-codec.ts; each with a checksum
- *     index        for each chunk its series, place and length, ascending in series
- *     foot         magic, CRC-32 of all from the index on but these two, chunks, start of the index,
- *                  time of the first and of the last sample
+ *     chunks       each with a checksum; see common/metrics/series/chunk-codec.ts
+ *     index        the series, offset and length of each chunk, in ascending series order
+ *     footer       magic, CRC-32 of the index and the following fields, chunk count, index offset,
+ *                  times of the first and last sample
  */
 
 const MAGIC = Buffer.from('OBC1');

@@ -6,7 +6,7 @@ export class SampleParts {
   readonly #toMs: number;
   readonly #parts = new Map<number, Samples[]>();
 
-  /** Only samples with `fromMs <= time < toMs` are taken. */
+  /** Keeps only samples with `fromMs <= time < toMs`. */
   constructor(fromMs: number, toMs: number) {
     this.#fromMs = fromMs;
     this.#toMs = toMs;

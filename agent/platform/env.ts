@@ -6,7 +6,7 @@ export interface Environment {
   readonly noColor: boolean;
 }
 
-/** The only place of the agent that reads the environment. */
+/** The agent reads the environment only in this module. */
 export function readEnvironment(): Environment {
   const opsbro: Record<string, string> = {};
   for (const [name, value] of Object.entries(process.env)) {

@@ -49,7 +49,7 @@ export class DirectWatch {
       await authenticateServer(link, pins(), clock);
       return true;
     } catch {
-      return false; // Why not was told when the direct way failed; the relay serves meanwhile.
+      return false; // The cause was reported when the direct route failed. Keep using the relay.
     } finally {
       link.close(new AppError('UNREACHABLE', 'Direct connection probe finished.'));
     }

@@ -15,7 +15,7 @@ export interface UplinkStatus {
     readonly droppedSamples: number;
   };
   readonly desiredRevision: number;
-  /** Own clock minus the server's at the last session; null before the first. */
+  /** The local clock minus the server's at the last session; null before the first. */
   readonly clockSkewMs: number | null;
 }
 

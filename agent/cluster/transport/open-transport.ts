@@ -57,9 +57,9 @@ export interface OpenTransport {
 }
 
 /**
- * Opens the sockets of gossip.
- * @throws {AppError} INVALID without a key beyond loopback, CONFLICT when the port is taken,
- *   UNREACHABLE when this machine does not have the address
+ * Opens the gossip sockets.
+ * @throws {AppError} INVALID for a non-loopback address without a key, CONFLICT if the port is
+ *   taken, UNREACHABLE if this host does not have the address
  */
 export async function openTransport(options: TransportOptions): Promise<OpenTransport> {
   const { listen, zone, keyring, clock } = options;

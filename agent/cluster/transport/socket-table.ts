@@ -55,7 +55,7 @@ function addressIn(name: string): SocketAddress {
   return { host: hostOf(bytes), port: Number.parseInt(port, 16) };
 }
 
-/** Only host-local IPv6 addresses are converted to their usual notation. */
+/** IPv6 addresses stay raw hexadecimal, except `::`, `::1` and IPv4-mapped ones. */
 function hostOf(bytes: Buffer): string {
   const hex = bytes.toString('hex');
   const isMapped = hex.startsWith('00000000000000000000ffff');

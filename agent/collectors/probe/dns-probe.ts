@@ -12,7 +12,7 @@ export interface DnsProbe {
   readonly type: RecordType;
   /** Such as `127.0.0.1:53`. Default: the system's name servers. */
   readonly server?: string | undefined;
-  /** All of these have to be among the answers. */
+  /** Records that must all be in the answer. */
   readonly expected: readonly string[];
   readonly timeoutMs: number;
 }

@@ -37,7 +37,7 @@ export interface TargetForm {
 export const TARGETS_MAX = 60;
 const NAME_LENGTH_MAX = 120;
 
-/** @throws {Error} naming the parameter, the target and what was expected */
+/** @throws {Error} with the parameter, the target and the expected format */
 export function readTargets(texts: readonly string[], form: TargetForm): ProbeTarget[] {
   if (texts.length > TARGETS_MAX) {
     throw new Error(`The parameter ${form.parameter} has more than ${TARGETS_MAX} targets.`);
@@ -117,7 +117,7 @@ function durationIn(
 
 /**
  * @param text such as `db.example:5432` or `[2001:db8::1]:5432`
- * @throws {Error} when it is something else, or has no port and there is no `portDefault`
+ * @throws {Error} if it is malformed, or has no port and there is no `portDefault`
  */
 export function hostAndPort(
   { target, fault }: Pick<ProbeTarget, 'target' | 'fault'>,

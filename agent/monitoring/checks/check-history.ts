@@ -2,7 +2,7 @@ import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 
 const ENTRIES_MAX = 1_000;
 
-/** The last changes of all checks, oldest first. */
+/** Recent changes of all checks, oldest first. */
 export class CheckHistory {
   #entries: readonly CheckHistoryEntry[] = [];
 

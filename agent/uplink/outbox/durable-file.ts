@@ -23,7 +23,7 @@ export class DurableFile {
   readonly #clock: Clock;
   readonly #log: Log;
   #length = 0;
-  /** All bytes ever appended, and how many of those need no fsync any more. */
+  /** Total bytes appended, and how many of them no longer need an fsync. */
   #appendedBytes = 0;
   #settledBytes = 0;
   #named = false;
