@@ -20,7 +20,7 @@ export function checkStateText(state: CheckState, out: Output): string {
   return out.paint(paint, `${shape} ${state}`);
 }
 
-/** `▲ 1 critical  ● 22 ok  1 not for this machine` */
+/** `▲ 1 critical  ● 22 ok  ○ 1 not applicable` */
 export function checkCountsText(checks: readonly CheckReport[], out: Output): string {
   const own = checks.filter(({ applies }) => applies);
   const parts = Object.entries(MARKS).flatMap(([state, { shape, paint }]) => {

@@ -14,7 +14,7 @@ export function detectorStateText(state: DetectorState, out: Output): string {
   return out.paint(paint, `${shape} ${state}`);
 }
 
-/** Why a node is in a group: `given on the server`, `detected by system.os`. */
+/** Why a node is in a group: `assigned on the server`, `detected by system.os`. */
 export function membershipText({
   source,
   detector,

@@ -53,7 +53,7 @@ export function namesOf(members: readonly MemberView[]): NameOf {
 
 const NAMED_MAX = 3;
 
-/** `web-1, web-3 did not reach it, asked db-1`; empty without suspicions. */
+/** `web-1, web-3 could not reach it, probed via db-1`; empty without suspicions. */
 export function evidenceText(
   { accusations, state }: Pick<MemberView, 'accusations'> & { readonly state?: MemberState },
   nameOf: NameOf,
@@ -78,7 +78,7 @@ const FAILURES: Record<SuspicionReport['failure'], string> = {
   judged: 'reported it for its zone',
 };
 
-/** `2026-01-01 12:00:00  web-1: no answer, asked db-1 and db-2` */
+/** `2026-01-01 12:00:00  web-1: no response, probed via db-1 and db-2` */
 export function suspicionText(
   { atMs, accuser, failure, helpers }: SuspicionReport,
   nameOf: NameOf,

@@ -54,7 +54,7 @@ export function downFor(problem: string): { readonly up: number; readonly proble
   return { up: 0, problem: problem.slice(0, PROBLEM_LENGTH_MAX) };
 }
 
-/** The names of the targets that are not up, with the reason: `shop (… nothing listens there)`. */
+/** The targets that are down, each as `name (reason)`. */
 export function downTargets(findings: ReadonlyMap<Pick<Probed, 'name'>, ProbeFinding>): string[] {
   return [...findings]
     .filter(([, { up }]) => up === 0)

@@ -70,7 +70,7 @@ function isMeant({ card, state }: MemberView, meant: Meant): boolean {
   return group === undefined || card.groups.includes(group);
 }
 
-/** `3 alive members in the group web` */
+/** `3 alive members in group web` */
 function describe({ name, displayName, group, zone, state, count }: Meant): string {
   const parts = [`${count} ${state} ${count === 1 ? 'member' : 'members'}`];
   const called = [name, displayName].filter((each) => each !== undefined);
