@@ -1,4 +1,4 @@
-/** What the page of mod_status says in its form for programs, see its `?auto`. */
+/** The machine-readable output of mod_status (`?auto`). */
 export interface ServerStatus {
   readonly version: string | undefined;
   readonly mpm: string | undefined;
@@ -15,7 +15,7 @@ export interface ServerStatus {
 
 export type WorkersByTask = Readonly<Record<(typeof TASKS)[keyof typeof TASKS], number>>;
 
-/** Signs of the scoreboard; `_` waits and `.` is a slot without a process. */
+/** Scoreboard characters. `_` is an idle worker and `.` is a slot without a process. */
 const TASKS = {
   S: 'starting',
   R: 'reading',

@@ -3,7 +3,7 @@ import { type DnsProbe, RECORD_TYPES, type RecordType } from '@/agent/collectors
 import { type ProbeTarget, readTargets } from '@/agent/collectors/probe/probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe/run-probes';
 
-/** The name of a `DnsTarget` is what it is called; what is asked is `question`. */
+/** `name` is the display name; `question` is the DNS query. */
 export interface DnsTarget {
   readonly name: string;
   readonly question: DnsProbe;
@@ -45,7 +45,7 @@ function typeOf({ option, fault }: ProbeTarget): RecordType {
   throw fault(`type=${text}: expected one of ${RECORD_TYPES.join(', ')}`);
 }
 
-/** By its address: whose name would have to be looked up first proves nothing about this server. */
+/** Requires an IP address, because resolving a hostname would depend on another DNS server. */
 function serverOf({ option, fault }: ProbeTarget): string | undefined {
   const text = option('server');
   if (text === undefined || isIP(text) !== 0) return text;

@@ -23,7 +23,7 @@ export const CONTAINER = group({
   sent_bytes_per_second: optional(gauge('bytes/s', 'Bytes sent on all networks.')),
 });
 
-/** What was asked of one container; what did not come in time is missing. */
+/** The responses for one container. Those that timed out are absent. */
 export interface KnownContainer {
   readonly listed: ListedContainer;
   readonly health: string;
@@ -67,7 +67,7 @@ function usageOf(
   };
 }
 
-/** As `docker stats` counts it, on either version of cgroups. */
+/** Matches `docker stats` on cgroup v1 and v2. */
 function memoryInUse({ usage, stats }: ContainerStats['memory_stats']): number | undefined {
   if (usage === undefined) return undefined;
   const cached = stats?.total_inactive_file ?? stats?.inactive_file ?? 0;
@@ -87,13 +87,13 @@ function speed(
   return rate(key, bytes);
 }
 
-/** The list has it in words for people alone. */
+/** The container list reports health only in its human-readable status. */
 export function healthOf({ Status }: Pick<ListedContainer, 'Status'>): string {
   const [, health] = /\((healthy|unhealthy|health: starting)\)/.exec(Status) ?? [];
   return health?.replace('health: ', '') ?? 'none';
 }
 
-/** `web` for `/web`; `/web/alias` are links of others to it. */
+/** Returns `web` for `/web`. Names such as `/web/alias` are links from other containers. */
 export function containerName({ Names, Id }: Pick<ListedContainer, 'Names' | 'Id'>): string {
   const own = Names?.find((name) => /^\/[^/]+$/.test(name));
   return own?.slice(1) ?? Id.slice(0, 12);

@@ -19,7 +19,7 @@ export const containerList = z
       Names: z.array(z.string().max(300)).nullish(),
       Image: z.string().max(1_000),
       State: z.string().max(50),
-      /** For people: `Up 3 hours (unhealthy)`. */
+      /** Human-readable, such as `Up 3 hours (unhealthy)`. */
       Status: z.string().max(300),
     }),
   )
@@ -53,7 +53,7 @@ export const containerStats = z.object({
 
 export type ContainerStats = z.infer<typeof containerStats>;
 
-/** Something in between does not let the question through. */
+/** A proxy blocked the request. */
 export class EngineRefusal extends Error {}
 
 const BYTES_MAX = 8_388_608;

@@ -15,7 +15,7 @@ export interface GrafanaApi {
   readonly signal: AbortSignal;
 }
 
-/** Grafana does not let us in. */
+/** Grafana denied access. */
 export class GrafanaRefusal extends Error {}
 
 /**

@@ -4,13 +4,13 @@ import type { Refusal } from '@/agent/collectors/listener/refusal';
 export interface GraphiteLine {
   readonly name: ReceivedName;
   readonly value: number;
-  /** Seconds since the epoch; `undefined` for a value of this moment. */
+  /** Seconds since the epoch; `undefined` means now. */
   readonly atSeconds: number | undefined;
 }
 
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 
-/** Reads `name;tag=value 42.5 1700000000`, as carbon has it. A time of -1, or none, is now. */
+/** Parses carbon's `name;tag=value 42.5 1700000000`. A missing timestamp or -1 means now. */
 export function readGraphiteLine(line: string): GraphiteLine | Refusal {
   const [path = '', said = '', time = '-1', ...more] = line.split(/\s+/);
   const value = numberOf(said);

@@ -14,7 +14,7 @@ interface Point {
   readonly value: number;
 }
 
-/** One series: its newest value, and what came since the flush before, by time. */
+/** A series' latest value and its points since the last flush, by time. */
 interface Track {
   readonly seriesCount: 1;
   readonly series: SeriesDescription;
@@ -22,20 +22,20 @@ interface Track {
   readonly news: Map<number, number>;
 }
 
-/** Both clocks: one to measure how long ago, one for times that others can read. */
+/** Monotonic time for durations, and wall-clock time for timestamps. */
 export interface Moment {
   readonly nowMs: number;
   readonly wallMs: number;
 }
 
-/** A relay that was cut off sends what it kept; what is older belongs to an import. */
+/** Allows the backlog of a reconnected relay. Older data should be imported. */
 const PAST_MS_MAX = 3_600_000;
-/** Clocks differ. */
+/** Tolerance for clock skew. */
 const FUTURE_MS_MAX = 60_000;
-/** Values of all series between two flushes. */
+/** Maximum points per flush interval, across all series. */
 const POINTS_MAX = 20_000;
 
-/** Gathers what is sent until it is flushed; each value keeps the time that it came with. */
+/** Buffers points until the next flush, preserving their timestamps. */
 export class GraphiteWindow {
   readonly #registry: ReceivedRegistry<Track>;
   #points = 0;
@@ -44,12 +44,12 @@ export class GraphiteWindow {
     this.#registry = new ReceivedRegistry(limits);
   }
 
-  /** @returns why the line is refused */
+  /** @returns the reason, if the line is rejected */
   take(text: string, source: string, { nowMs, wallMs }: Moment): Refusal | undefined {
     const line = readGraphiteLine(text);
     if (typeof line === 'string') return line;
     const { name, value, atSeconds = wallMs / 1_000 } = line;
-    // Whole seconds, as the protocol has them: values of one moment travel together.
+    // Whole seconds, as in the protocol, so that simultaneous values are batched.
     const atMs = Math.floor(atSeconds) * 1_000;
     if (atMs < wallMs - PAST_MS_MAX || atMs > wallMs + FUTURE_MS_MAX) return 'wrong_time';
     const track = this.#registry.entry(name.path, { source, nowMs }, () => ({
@@ -65,7 +65,7 @@ export class GraphiteWindow {
     return typeof track === 'string' ? track : this.#add(track, { atMs, value });
   }
 
-  /** What has come since the flush before, and the newest value of each series. */
+  /** Returns the points since the last flush and the latest value of each series. */
   flush(nowMs: number): Received {
     const standing: Sample[] = [];
     const news: Sample[] = [];
@@ -79,7 +79,7 @@ export class GraphiteWindow {
     return { standing, news };
   }
 
-  /** Of two values of one second the later counts, as in carbon. */
+  /** The last value within a second wins, as in carbon. */
   #add(track: Track, point: Point): Refusal | undefined {
     const { atMs, value } = point;
     if (!track.news.has(atMs)) {

@@ -1,10 +1,10 @@
-/** What `show info` says, by name; see the management guide of HAProxy, 9.3. */
+/** `show info` fields by name; see section 9.3 of the HAProxy management guide. */
 export interface ShowInfo {
   text(name: string): string | undefined;
   number(name: string): number | undefined;
 }
 
-/** @returns `undefined` for anything else than an answer to `show info`. */
+/** @returns `undefined` if the text is not `show info` output */
 export function parseShowInfo(text: string): ShowInfo | undefined {
   const fields = new Map<string, string>();
   for (const line of text.split('\n')) {
@@ -18,7 +18,7 @@ export function parseShowInfo(text: string): ShowInfo | undefined {
   };
 }
 
-/** An empty field is not zero: HAProxy leaves out what a proxy of this kind does not have. */
+/** An empty field is not zero: HAProxy omits fields that do not apply to the proxy type. */
 export function numberIn(field: string | undefined): number | undefined {
   return field !== undefined && /^\d+$/.test(field) ? Number(field) : undefined;
 }

@@ -4,7 +4,7 @@ import { numberIn } from './show-info';
 export interface StatLine {
   readonly kind: 'frontend' | 'backend' | 'server';
   readonly proxy: string;
-  /** FRONTEND and BACKEND for those. */
+  /** The server name, or FRONTEND or BACKEND. */
   readonly server: string;
   readonly status: string;
   number(column: string): number | undefined;
@@ -17,8 +17,8 @@ const KINDS: Readonly<Record<string, StatLine['kind']>> = {
 };
 
 /**
- * @param text CSV whose first line names the columns: `# pxname,svname,…`
- * @returns `undefined` for anything else than an answer to `show stat`
+ * @param text CSV with the header `# pxname,svname,…`
+ * @returns `undefined` if the text is not `show stat` output
  */
 export function parseShowStat(text: string): StatLine[] | undefined {
   const [heading = '', ...lines] = text.trim().split('\n');
@@ -39,7 +39,7 @@ function lineOf(
   return { kind, proxy, server, status, number: (column) => numberIn(field(column)) };
 }
 
-/** Messages of health checks may be quoted, with commas in them. */
+/** Health check messages may be quoted and contain commas. */
 function fieldsOf(line: string): string[] {
   if (!line.includes('"')) return line.split(',');
   return [...line.matchAll(/(?:^|,)(?:"((?:[^"]|"")*)"|([^,]*))/g)].map(

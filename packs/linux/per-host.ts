@@ -1,6 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
 
-/** What a collector remembers from one run to the next, apart for each host and gone with it. */
+/** Collector state that persists between runs, scoped to the lifetime of each host. */
 export function perHost<State>(create: () => State): (host: Host) => State {
   const states = new WeakMap<Host, State>();
   return (host) => {

@@ -42,7 +42,7 @@ function galeraData(status: Readings['status']) {
   return { wsrep_cluster_size: size, wsrep_ready: Number(status.get('wsrep_ready') === 'ON') };
 }
 
-/** Of all its sources the worst. */
+/** Reports the worst values across replication sources. */
 function replicaData(replicas: Readonly<Readings['replicas'] & object>) {
   if (replicas.length === 0) return {};
   const [first = {}] = replicas;
@@ -62,7 +62,7 @@ function replicaData(replicas: Readonly<Readings['replicas'] & object>) {
   };
 }
 
-/** By its name of today: older servers say slave and master. */
+/** Looks up a field by its current name, falling back to the older slave/master names. */
 function fieldOf(row: object, name: string): string | undefined {
   const old = name.replace('replica', 'slave').replace('source', 'master');
   const entry = Object.entries(row).find(([key]) => [name, old].includes(key.toLowerCase()));

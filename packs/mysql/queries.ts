@@ -1,10 +1,10 @@
 import type { Session } from './session';
 
-/** What is known of a server at one moment, by the server's own names in lower case. */
+/** A server snapshot, keyed by the server's variable names in lower case. */
 export interface Readings {
   readonly status: ReadonlyMap<string, string>;
   readonly variables: ReadonlyMap<string, string>;
-  /** One for each source that it replicates from; `undefined` when the user may not see that. */
+  /** One row per replication source; `undefined` if the user lacks the privilege. */
   readonly replicas: readonly Readonly<Record<string, unknown>>[] | undefined;
 }
 
@@ -65,12 +65,12 @@ async function replicaRows(session: Session, version: string) {
   }
 }
 
-/** To see replication takes a privilege of its own. */
+/** Replication status requires a separate privilege. */
 function isRefusal(error: unknown): boolean {
   return /ACCESS_DENIED/.test(String(Object(error).code));
 }
 
-/** The word changed in MariaDB 10.5.1 and in MySQL 8.0.22, which gave the old one up in 8.4. */
+/** The keyword changed in MariaDB 10.5.1 and MySQL 8.0.22. MySQL 8.4 removed the old one. */
 export function replicaQuery(version: string): string {
   const [major = 0, minor = 0, patch = 0] = version.split(/[.-]/).map(Number);
   const number = major * 1_000_000 + minor * 1_000 + patch;

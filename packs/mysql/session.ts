@@ -3,7 +3,7 @@ import { ServiceError, serviceError } from '@/agent/collectors/network/service-e
 import { untilAborted } from '@/agent/collectors/network/until-aborted';
 
 export interface SessionOptions {
-  /** For messages. */
+  /** The address, for error messages. */
   readonly where: string;
   readonly connection: {
     readonly user: string;
@@ -22,7 +22,7 @@ export interface Session {
   rows(sql: string): Promise<readonly Readonly<Record<string, unknown>>[]>;
 }
 
-/** The server lets this user in nowhere, or not to this. */
+/** The server denied the login or the operation. */
 export class Refusal extends Error {}
 
 /** Errors that need different parameters or grants. */
@@ -32,8 +32,7 @@ const UNAVAILABLE =
   /^ER_(?:CON_COUNT_ERROR|TOO_MANY_USER_CONNECTIONS|CANT_CREATE_THREAD|SERVER_SHUTDOWN)$/;
 
 /**
- * Works on a connection of its own, which is closed whatever happens. The library is loaded by the
- * first who has a server to ask.
+ * Uses a dedicated connection and always closes it. The driver is loaded on first use.
  * @throws {ServiceError} {@link Refusal}
  */
 export async function withSession<Value>(
@@ -79,7 +78,7 @@ function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
   if (REFUSED.test(code)) return new Refusal(message, { cause: error });
   if (UNAVAILABLE.test(code))
     return new ServiceError('broken', `${where} is not accepting connections: ${message}`);
-  // Errors of the server have their number, those of the network a negative one or none.
+  // Server errors have a positive errno. Network errors have a negative one or none.
   if (errno !== undefined && errno > 0) return new Error(`${where}: ${message}`, { cause: error });
   return serviceError(where, error, signal);
 }

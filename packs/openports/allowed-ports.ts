@@ -8,7 +8,7 @@ type Protocol = 'tcp' | 'udp';
 
 interface Rule {
   readonly protocol: Protocol | undefined;
-  /** Of ports, or the name of a process. */
+  /** A port range or a process name. */
   readonly what: { readonly from: number; readonly to: number } | string;
 }
 
@@ -16,7 +16,7 @@ interface Rule {
 export class AllowedPorts {
   readonly #rules: readonly Rule[];
 
-  /** @throws {Error} naming the text that is none of the forms that there are */
+  /** @throws {Error} naming the malformed entry */
   constructor(texts: readonly string[]) {
     this.#rules = texts.map(parseRule);
   }
@@ -46,7 +46,7 @@ function ruleOf(protocol: string | undefined, what: Rule['what']): Rule {
   return { protocol: protocol === undefined ? undefined : (protocol as Protocol), what };
 }
 
-/** Nobody but the machine itself reaches it. */
+/** Whether the address is reachable only from this host. */
 export function isLoopback(address: string): boolean {
   return /^(::ffff:)?127\./.test(address) || address === '::1';
 }

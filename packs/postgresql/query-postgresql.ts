@@ -9,7 +9,7 @@ import { addressOf, queryRows, Refusal, roleOf, watch } from './session';
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** Asks the server of this machine one statement. */
+/** Runs one statement on this host's server. */
 export function queryPostgresql<Data>(
   { host, parameters, signal }: Pick<CollectContext, 'host' | 'parameters' | 'signal'>,
   statement: string,

@@ -12,10 +12,10 @@ import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** The server does not let this role in. */
+/** The server denied access to this role. */
 export class Refusal extends Error {}
 
-/** Both collectors of the pack are for the same server. */
+/** Shared, because both collectors monitor the same server. */
 export const watch = new ServiceWatch({
   name: 'PostgreSQL',
   programs: ['postgres', 'postmaster'],
@@ -35,8 +35,8 @@ export function roleOf(host: Host, parameters: CollectorParameters): string {
 }
 
 /**
- * Asks one statement on a connection of its own, which is closed whatever happens. The library is
- * loaded by the first who has a server to ask.
+ * Runs one statement on a dedicated connection and always closes it. The driver is loaded on first
+ * use.
  * @throws {ServiceError} {@link Refusal}
  */
 export async function queryRows(
@@ -72,7 +72,7 @@ export async function queryRows(
   }
 }
 
-/** One that hangs would wait for ever to say goodbye. */
+/** A graceful close would wait forever on a hung server. */
 function close(
   client: { end(): Promise<void>; readonly connection?: unknown },
   signal: AbortSignal,
@@ -87,14 +87,14 @@ function close(
  * PostgreSQL manual.
  */
 const REFUSED = new Set(['28P01', '28000', '3D000', '42501']);
-/** Full, starting, stopping: it is there and serves nobody. */
+/** The server is running but rejects connections: full, starting or stopping. */
 const SERVES_NOBODY = new Set(['53300', '57P01', '57P02', '57P03']);
 
 function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
   const code = String(Object(error).code ?? '');
   const message = error instanceof Error ? error.message : String(error);
   if (signal.aborted) return serviceError(where, error, signal);
-  // It wants a password and was given none: the library says so by itself, without a code.
+  // The driver reports a missing password itself, without an error code.
   const wantsPassword = /^SASL: .*password must be a/.test(message);
   if (REFUSED.has(code) || wantsPassword) return new Refusal(message, { cause: error });
   if (SERVES_NOBODY.has(code)) {

@@ -128,7 +128,7 @@ function standbyData(row: Readonly<Record<string, unknown>>) {
   };
 }
 
-/** Large numbers come as texts. */
+/** The driver returns large numbers as strings. */
 function numberOf(value: unknown): number | undefined {
   const number = value === null || value === undefined ? Number.NaN : Number(value);
   return Number.isFinite(number) ? number : undefined;

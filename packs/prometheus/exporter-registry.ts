@@ -9,17 +9,17 @@ import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marke
 import { type ExposedSample, type Exposition, readSeries } from './exposition';
 import type { ScrapeTarget } from './scrape-targets';
 
-/** Why a line of an exporter does not become a sample. */
+/** Reasons for rejecting an exporter's line. */
 const REASONS = [
-  /** It does not have the form of the text format. */
+  /** Not valid in the text format. */
   'malformed',
-  /** A name or a label. */
+  /** A name or label is too long. */
   'too_long',
-  /** Its target, or all of them, have as many series as they may. */
+  /** The per-target or total series limit is reached. */
   'too_many_series',
   /** Always 0, since NaN and infinities are stored. Kept for existing checks and charts. */
   'not_finite',
-  /** It comes with a time that is not about now. */
+  /** The timestamp is too far from the current time. */
   'wrong_time',
 ] as const;
 
@@ -30,7 +30,7 @@ interface Track {
   readonly series: SeriesDescription;
 }
 
-/** Of all targets together. */
+/** Across all targets. */
 const SERIES_MAX = 4_500;
 const PAST_MS_MAX = 3_600_000;
 const FUTURE_MS_MAX = 60_000;
@@ -40,7 +40,7 @@ export interface Scrape {
   readonly exposition: Exposition;
 }
 
-/** The series of all exporters from run to run, and what of their answers was refused. */
+/** Tracks exporters' series and rejected lines across runs. */
 export class ExporterRegistry {
   readonly refused = Object.fromEntries(REASONS.map((why) => [why, 0])) as Record<Reason, number>;
   readonly #registry: ReceivedRegistry<Track>;
@@ -52,7 +52,7 @@ export class ExporterRegistry {
     this.#registry = new ReceivedRegistry({ ...limits, seriesMax: SERIES_MAX });
   }
 
-  /** What an answer holds; of two values of one series the later counts. */
+  /** Converts a scrape to samples. For duplicate series, the last value wins. */
   samples({ target, exposition }: Scrape, at: { nowMs: number; wallMs: number }): Sample[] {
     this.refused.malformed += exposition.malformedCount;
     const samples = new Map<SeriesDescription, Sample>();
@@ -92,7 +92,7 @@ export class ExporterRegistry {
       .map(([, series]) => ({ series, value: STALE_MARKER }));
   }
 
-  /** Lets go of what has not been seen for a day. */
+  /** Evicts series not seen for a day. */
   forget(nowMs: number): void {
     this.#registry.present(nowMs);
   }
@@ -119,10 +119,10 @@ export class ExporterRegistry {
   }
 }
 
-/** How the name of a family becomes that of a series. */
+/** Suffixes that turn a family name into a series name. */
 const ENDS = /_(?:total|bucket|count|sum|gcount|gsum|created|info)$/;
 
-/** As Prometheus has it: the target's labels win, and the exporter's own are kept beside them. */
+/** As in Prometheus, target labels win and conflicting exporter labels are renamed. */
 function describe(
   written: string,
   { target, exposition: { families } }: Scrape,

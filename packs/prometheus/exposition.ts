@@ -2,7 +2,7 @@ import type { MetricFamily, PrometheusSeries } from '@/common/metrics/promql/des
 
 /** One line with a value. */
 export interface ExposedSample {
-  /** The series as it is written: the same text is the same series. */
+  /** The raw series text, which serves as its identity. */
   readonly series: string;
   /** May be NaN or infinite. */
   readonly value: number;
@@ -13,7 +13,7 @@ export interface Exposition {
   readonly samples: readonly ExposedSample[];
   /** By the name that `# TYPE` and `# HELP` give. */
   readonly families: ReadonlyMap<string, MetricFamily>;
-  /** The first lines that are none. */
+  /** The first malformed lines. */
   readonly malformed: readonly string[];
   readonly malformedCount: number;
 }
@@ -21,7 +21,7 @@ export interface Exposition {
 const SHOWN_LINES_MAX = 3;
 const LINE_LENGTH_MAX = 16_384;
 
-/** Series, value, time; behind a `#` an exemplar, which is not kept. Each part has one way to be read. */
+/** Series, value, timestamp, and an ignored exemplar after `#`. Each part matches unambiguously. */
 const SAMPLE =
   /^([a-zA-Z_:][\w:]*(?:[ \t]*\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})?)[ \t]*(?<=[ \t}])([^\s#]+)(?:[ \t]+([^\s#]+))?(?:[ \t]+#.*)?[ \t]*$/;
 const COMMENT = /^#[ \t]+(HELP|TYPE)[ \t]+([a-zA-Z_:][\w:]*)(?:[ \t]+(.*))?$/;
@@ -76,7 +76,10 @@ function numberOf(text: string): number | undefined {
   return sign === '-' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
 }
 
-/** @param written `node_cpu_seconds_total{cpu="0",mode="idle"}` @returns `undefined` when it is none */
+/**
+ * @param written such as `node_cpu_seconds_total{cpu="0",mode="idle"}`
+ * @returns `undefined` if malformed
+ */
 export function readSeries(written: string): PrometheusSeries | undefined {
   const open = written.indexOf('{');
   if (open === -1) return { name: written, labels: [] };

@@ -3,10 +3,10 @@ import { downFor, type ProbeFinding, type ProbeRun } from '@/agent/collectors/pr
 import { type Exposition, readExposition } from './exposition';
 import type { ScrapeTarget } from './scrape-targets';
 
-/** What an exporter answered; without an exposition when it is not up. */
+/** A scrape result. It has no exposition if the exporter is down. */
 export interface ScrapeFinding extends ProbeFinding {
   readonly exposition?: Exposition;
-  /** Until the whole answer was there. */
+  /** Time until the response was complete. */
   readonly durationMs?: number;
 }
 
@@ -28,7 +28,7 @@ export async function scrape(
   if (status !== 200) return downFor(`returned HTTP ${status}`);
   const isOpenMetrics =
     headers['content-type']?.startsWith('application/openmetrics-text') === true;
-  // Part of an answer would be taken for all of it.
+  // Prevents a truncated response from being accepted as complete.
   if (isOpenMetrics && !/^# EOF\n?$/m.test(text.slice(-6))) {
     return downFor('truncated response: OpenMetrics must end with # EOF');
   }

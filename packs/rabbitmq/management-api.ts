@@ -3,7 +3,7 @@ import { fetchText } from '@/agent/collectors/network/fetch-text';
 import type { TlsTrust } from '@/agent/collectors/network/service-address';
 import { parseJson } from '@/common/base/json';
 
-/** Where the management plugin is, and who asks. */
+/** The management plugin's address and credentials. */
 export interface ManagementApi {
   /** `http://127.0.0.1:15672` */
   readonly origin: string;
@@ -13,7 +13,7 @@ export interface ManagementApi {
   readonly signal: AbortSignal;
 }
 
-/** It does not let this user in, or not to this. */
+/** The broker denied the login or the operation. */
 export class Refusal extends Error {}
 
 const count = z.number().catch(0);
@@ -49,7 +49,7 @@ const nodeForm = z.object({
   partitions: z.array(z.unknown()).catch([]),
 });
 
-/** Of a server that has just begun nothing is known, which Erlang writes as an empty list. */
+/** A newly started server has no statistics, which Erlang encodes as an empty list. */
 const youngNode = z.preprocess((value) => (Array.isArray(value) ? {} : value), nodeForm);
 
 const membersForm = z.array(z.object({ name: z.string(), running: optionalFlag }));

@@ -72,7 +72,7 @@ function flag(value: boolean | undefined): number | undefined {
   return value === undefined ? undefined : Number(value);
 }
 
-/** Those that come and go with one client are no series: there would be no end of them. */
+/** Omits transient per-client queues, which would create unbounded series. */
 function queueData(queues: ManagementReadings['queues']) {
   const lasting = queues.filter(
     ({ exclusive, auto_delete: isShort, name }) =>
@@ -91,7 +91,7 @@ function queueData(queues: ManagementReadings['queues']) {
   );
 }
 
-/** `orders`, or `shop/orders` outside of the virtual host that is there at first. */
+/** `orders`, or `shop/orders` outside the default virtual host. */
 function queueName({ name, vhost }: { readonly name: string; readonly vhost: string }): string {
   return vhost === '/' ? name : `${vhost}/${name}`;
 }

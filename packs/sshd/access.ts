@@ -1,6 +1,6 @@
 import type { SshdDirective } from '@/agent/collectors/service/sshd-config';
 
-/** What an SSH server with these settings does; the defaults are those of OpenSSH. */
+/** The effective access settings, using OpenSSH's defaults. */
 export function accessOf(settings: readonly SshdDirective[]) {
   const first = (keyword: string) =>
     settings.find((setting) => setting.keyword === keyword)?.values[0]?.toLowerCase();
@@ -35,7 +35,7 @@ function portsOf(settings: readonly SshdDirective[]): number[] {
   return [...new Set(bound.length === 0 ? ports : bound)];
 }
 
-/** These lines add up, unlike the others. */
+/** Unlike other directives, these accumulate. */
 function listOf(settings: readonly SshdDirective[], keyword: string): string[] {
   return settings
     .filter((setting) => setting.keyword === keyword)

@@ -6,8 +6,8 @@ const FILE = '/var/log/btmp';
 const RECORD_BYTES: Readonly<Record<string, number>> = { x86_64: 384, aarch64: 400 };
 
 /**
- * Logins that failed since the file was last rotated. Each is a record of fixed size, so that the
- * size of the file is the count and nobody needs to read the names that were tried.
+ * Failed logins since the last rotation. Records have a fixed size, so the file size gives the
+ * count without reading the attempted user names.
  */
 export function failedLogins(host: Host): number | undefined {
   const recordBytes = RECORD_BYTES[host.arch];

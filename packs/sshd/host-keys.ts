@@ -9,7 +9,7 @@ export type HostKeys = Readonly<Record<`host_${Kind}_key_pub`, string | undefine
 
 export type KeyFingerprint = { readonly type: string; readonly fingerprint: string };
 
-/** The public halves of the keys by which clients know this machine. */
+/** Reads the public host keys. */
 export function readHostKeys(host: Host): HostKeys {
   const read = (kind: Kind) =>
     parsePublicKey(host.tryText(`/etc/ssh/ssh_host_${kind}_key.pub`) ?? '');
@@ -23,7 +23,7 @@ export function readHostKeys(host: Host): HostKeys {
 
 /**
  * @param text such as `ssh-ed25519 AAAAC3Nz… root@host`
- * @returns type and key; `undefined` for anything that is not a public key, a private one above all.
+ * @returns the type and key; `undefined` for anything but a public key, notably a private key
  */
 export function parsePublicKey(text: string): string | undefined {
   const [line = ''] = text.trimStart().split('\n', 1);
@@ -32,7 +32,7 @@ export function parsePublicKey(text: string): string | undefined {
   return type === undefined ? undefined : `${type} ${key}`;
 }
 
-/** As `ssh-keygen -l` and a client that meets the machine for the first time show it. */
+/** Formatted as by `ssh-keygen -l` and the client's first-connection prompt. */
 export function fingerprintOf(publicKey: string): KeyFingerprint {
   const [type = '', key = ''] = publicKey.split(' ');
   const digest = createHash('sha256').update(Buffer.from(key, 'base64')).digest('base64');

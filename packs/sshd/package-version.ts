@@ -9,7 +9,7 @@ const memory = perHost<{ modifiedMs?: number | undefined; version?: string | und
   () => ({}),
 );
 
-/** Asking the server itself would leave a line in its log each time; dpkg knows as well. */
+/** Uses dpkg, because each connection to the server would be logged. */
 export async function packageVersion(host: Host): Promise<string | undefined> {
   const modifiedMs = host.modifiedMs(STATUS_FILE);
   const known = memory(host);

@@ -4,11 +4,11 @@ import type { Sample } from '@/agent/collectors/report-sink';
 import type { SeriesDescription, Unit } from '@/common/base/metric';
 import type { StatsdLine } from './statsd-line';
 
-/** What has been sent under one name since the flush before. */
+/** Aggregates one metric between flushes. */
 export interface Bucket {
-  /** How many series it makes. */
+  /** The number of series it produces. */
   readonly seriesCount: number;
-  /** @returns why it is refused */
+  /** @returns the reason, if the line is rejected */
   take(line: StatsdLine): Refusal | undefined;
   /**
    * Returns the aggregates and resets.
@@ -19,7 +19,7 @@ export interface Bucket {
 
 type Leaf = readonly [leaf: string, unit: Unit, help: string];
 
-/** Descriptions that stay the same objects from flush to flush, one for each last word of the path. */
+/** One description per path suffix. The objects are reused across flushes. */
 export function seriesOf(below: string, name: ReceivedName, leaves: readonly Leaf[]) {
   return leaves.map(([leaf, unit, help]) =>
     describeReceived(below, name, { leaf, unit, kind: 'gauge', help }),
@@ -50,7 +50,7 @@ export class CounterBucket implements Bucket {
   }
 }
 
-/** `gaugor:333|g`: a value that holds until the next; with a sign it changes the one before. */
+/** A gauge such as `gaugor:333|g`. It keeps its last value; a signed value is a delta. */
 export class GaugeBucket implements Bucket {
   readonly seriesCount = 1;
   readonly #series: SeriesDescription;
@@ -75,14 +75,14 @@ export class GaugeBucket implements Bucket {
   }
 }
 
-/** How many different members all sets together may have between two flushes. */
+/** The budget of distinct members per flush interval, shared by all sets. */
 export interface MemberRoom {
   left: number;
 }
 
 const MEMBER_LENGTH_MAX = 128;
 
-/** `uniques:765|s`: how many different ones there were. */
+/** A set such as `uniques:765|s`. Counts distinct values. */
 export class SetBucket implements Bucket {
   readonly seriesCount = 1;
   readonly #series: SeriesDescription;
@@ -103,7 +103,7 @@ export class SetBucket implements Bucket {
     if (this.#members.has(member)) return undefined;
     if (this.#room.left === 0) return 'too_many_values';
     this.#room.left -= 1;
-    // A text of its own: a piece of the line would keep all of that in memory.
+    // Copy the string, because a slice would retain the whole line.
     this.#members.add(Buffer.from(member).toString());
     return undefined;
   }

@@ -9,20 +9,20 @@ export interface StatsdLine {
   readonly type: StatsdType;
   /** Unparsed, because a gauge distinguishes `+4` from `4` and set members are text. */
   readonly values: readonly string[];
-  /** The share of events that is sent: a millionth to 1. */
+  /** The sample rate, from 0.000001 to 1. */
   readonly rate: number;
 }
 
 const TYPES: ReadonlySet<string> = new Set(['c', 'g', 'ms', 's', 'h', 'd'] satisfies StatsdType[]);
-/** Sums of numbers beyond it might not be numbers any more. */
+/** Sums of larger values could overflow. */
 const SIZE_MAX = 1e24;
 const RATE_MIN = 1e-6;
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 
 /**
- * Reads `name:value|type|@rate|#tag:value,tag`, as statsd and DogStatsD have it, where several values
- * may stand behind one name. Fields of DogStatsD that say nothing of the value are passed over.
- * Tags may stand in the name too, as `name;tag=value` (Graphite) or `name,tag=value` (Telegraf).
+ * Parses the statsd and DogStatsD format `name:value|type|@rate|#tag:value,tag`, with one or more
+ * values. Ignores DogStatsD fields unrelated to the value. Tags may also be part of the name:
+ * `name;tag=value` (Graphite) or `name,tag=value` (Telegraf).
  */
 export function readStatsdLine(line: string): StatsdLine | Refusal {
   if (line.startsWith('_e{') || line.startsWith('_sc|')) return 'not_supported';
@@ -58,7 +58,7 @@ function isValue(type: StatsdType, value: string): boolean {
   return type === 'ms' ? number >= 0 && number <= SIZE_MAX : Math.abs(number) <= SIZE_MAX;
 }
 
-/** 1 where none is given, `undefined` for one that makes no sense. */
+/** Returns 1 if the rate is absent, or `undefined` if it is invalid. */
 function rateOf(fields: readonly string[]): number | undefined {
   const field = fields.find((each) => each.startsWith('@'));
   if (field === undefined) return 1;

@@ -14,7 +14,7 @@ export interface StatsdWindowOptions extends RegistryLimits {
   readonly percentiles: readonly number[];
 }
 
-/** Where series of each type stand, as in statsd. */
+/** The path prefix of each type, as in statsd. */
 const PLACES = {
   c: 'counters',
   g: 'gauges',
@@ -28,10 +28,10 @@ type Place = (typeof PLACES)[StatsdType];
 
 export type StatsdFlush = Readonly<Record<Place, readonly Sample[]>>;
 
-/** Different members of all sets between two flushes. */
+/** Maximum distinct members per flush interval, across all sets. */
 const MEMBERS_MAX = 50_000;
 
-/** Gathers what is sent until it is flushed. */
+/** Aggregates measurements until the next flush. */
 export class StatsdWindow {
   readonly #percentiles: readonly number[];
   readonly #registry: ReceivedRegistry<Bucket & { readonly place: Place }>;
@@ -44,7 +44,7 @@ export class StatsdWindow {
     this.#flushedMs = nowMs;
   }
 
-  /** @returns why the line is refused */
+  /** @returns the reason, if the line is rejected */
   take(text: string, source: string, nowMs: number): Refusal | undefined {
     const refusals = splitMeasurements(text).map((each) => this.#record(each, source, nowMs));
     return refusals.find((refusal) => refusal !== undefined);
@@ -60,9 +60,9 @@ export class StatsdWindow {
     return typeof bucket === 'string' ? bucket : bucket.take(line);
   }
 
-  /** What has come since the flush before. */
+  /** Returns the aggregates since the last flush. */
   flush(nowMs: number): StatsdFlush {
-    // A flush right after another has no time to divide by.
+    // Avoids division by zero on back-to-back flushes.
     const seconds = Math.max(1, nowMs - this.#flushedMs) / 1_000;
     this.#flushedMs = nowMs;
     const flushed = { counters: [], gauges: [], timers: [], sets: [], histograms: [] } as Record<

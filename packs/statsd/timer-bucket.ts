@@ -14,8 +14,8 @@ export interface TimerOptions {
 }
 
 /**
- * `glork:320|ms`, and `h` and `d` of DogStatsD: how values were spread. Its words are those of statsd.
- * Lower, upper, mean and std are exact; median and percentiles come from a sketch.
+ * The distribution of a timer (`glork:320|ms`) or DogStatsD `h` or `d` metric, under statsd's
+ * names. Lower, upper, mean and std are exact; median and percentiles come from a sketch.
  */
 export class TimerBucket implements Bucket {
   readonly #series: readonly SeriesDescription[];
@@ -24,7 +24,7 @@ export class TimerBucket implements Bucket {
   #events = 0;
   #values = 0;
   #mean = 0;
-  /** Sum of the squares of all distances from the mean (Welford). */
+  /** Sum of squared deviations from the mean (Welford). */
   #spread = 0;
   #lower = Number.POSITIVE_INFINITY;
   #upper = Number.NEGATIVE_INFINITY;
@@ -88,7 +88,7 @@ export class TimerBucket implements Bucket {
     });
   }
 
-  /** The median, of an even number of values that between the two in the middle, and the percentiles. */
+  /** The median and percentiles. For an even count, the median averages the two middle values. */
   #middle(): number[] {
     const count = this.#values;
     const places = [Math.ceil(count / 2), Math.floor(count / 2) + 1];

@@ -1,19 +1,19 @@
-/** What is read from a sketch is off by no more than this share of itself. */
+/** Maximum relative error. */
 const ACCURACY = 0.01;
 
 const GROWTH = (1 + ACCURACY) / (1 - ACCURACY);
 const LOG_GROWTH = Math.log(GROWTH);
-/** What is nearer to zero than this counts as zero. */
+/** Smaller magnitudes count as zero. */
 const SMALLEST = 1e-6;
-/** What is farther from it counts as this; so a sketch has 4,900 bins at most. */
+/** Larger magnitudes are clamped, which limits a sketch to 4,900 bins. */
 const LARGEST = 1e15;
 
 /**
- * How values are spread, in bins that grow by two percent from one to the next: DDSketch (Masson,
- * Rim and Lee, VLDB 2019). Its size depends on how far values lie apart, not on how many they are.
+ * A DDSketch (Masson, Rim and Lee, VLDB 2019) with bins that grow by 2%. Its size depends on the
+ * range of the values, not on their count.
  */
 export class ValueSketch {
-  /** How many values each bin has; 0 is that of zero, and those of values below zero count backwards. */
+  /** Counts by bin. Bin 0 holds zero, and negative bins hold negative values. */
   readonly #bins = new Map<number, number>();
 
   add(value: number): void {
@@ -21,7 +21,7 @@ export class ValueSketch {
     this.#bins.set(bin, (this.#bins.get(bin) ?? 0) + 1);
   }
 
-  /** The values at these places of the sorted list, of which the first is 1. */
+  /** The values at the given 1-based ranks. */
   atRanks(ranks: readonly number[]): number[] {
     const bins = [...this.#bins].sort(([left], [right]) => left - right);
     return ranks.map((rank) => {
@@ -41,7 +41,7 @@ function binOf(value: number): number {
   return Math.sign(value) * (1 + Math.ceil(Math.log(size / SMALLEST) / LOG_GROWTH));
 }
 
-/** The middle of a bin, in the sense that both ends are off by the same share. */
+/** The value with equal relative error to both bounds of the bin. */
 function middleOf(bin: number): number {
   if (bin === 0) return 0;
   const upper = SMALLEST * GROWTH ** (Math.abs(bin) - 1);

@@ -1,10 +1,9 @@
 import type { Host } from '@/agent/collectors/host';
 
 /**
- * The whole block devices that keep data of this machine, as `/sys/block` names them: disks, and what
- * is made of them by LVM or encryption (`dm-0`) and RAID (`md0`). Left out are memory and files made
- * to look like a disk, the single paths to a disk that is listed under a name of its own, and what
- * has no size: an empty drive, a device that nothing is attached to.
+ * Whole block devices by `/sys/block` name: disks, LVM and encrypted volumes (`dm-0`), and RAID
+ * (`md0`). Excludes RAM disks, loop devices, individual paths of a multipath disk, and devices
+ * without a size, such as empty drives and unattached devices.
  */
 export function wholeDevices(host: Host): readonly string[] {
   return host
@@ -18,7 +17,7 @@ function isHidden(host: Host, name: string): boolean {
   return host.tryText(`/sys/block/${name}/hidden`)?.trim() === '1';
 }
 
-/** What the driver of optical drives says of one that it finds no disc in: 1 GiB less a sector. */
+/** The size reported for an empty optical drive: 1 GiB minus one sector. */
 const NO_DISC = String(0x1f_ffff);
 
 /** An unreadable size counts, so that its reader reports the error. */

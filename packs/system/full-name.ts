@@ -1,6 +1,6 @@
 /**
- * The name of the machine with its domain, by what the machine knows itself: no name server is asked.
- * @param hosts text of `/etc/hosts`, see hosts(5): where it has the host name with a domain.
+ * Determines the FQDN from local data, without DNS.
+ * @param hosts the content of `/etc/hosts`, searched for a qualified hostname; see hosts(5)
  */
 export function fullName(hostname: string, hosts: string): string {
   if (hostname.includes('.')) return hostname;

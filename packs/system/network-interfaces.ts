@@ -1,6 +1,6 @@
 /**
- * The loopback, and the outer ends of what leads into containers and virtual machines: Docker and
- * Podman, Calico, Cilium, libvirt, OpenStack, Proxmox.
+ * Loopback and the host-side interfaces of containers and VMs: Docker, Podman, Calico, Cilium,
+ * libvirt, OpenStack and Proxmox.
  */
 const NOT_OF_THE_MACHINE =
   /^(?:lo0?$|veth|cali|lxc[0-9a-f]{6}|vnet\d|tap[0-9a-f]{8}|tap\d+i\d|fw(?:br|ln|pr)\d)/;

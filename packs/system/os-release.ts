@@ -1,7 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
 
 export interface Distribution {
-  /** Its name in one lower-case word, such as `debian`. */
+  /** The lower-case ID, such as `debian`. */
   readonly distribution: string;
   /** Such as `12`, `22.04`; absent where it has none, as on Arch Linux and Debian unstable. */
   readonly version?: string;
@@ -9,11 +9,11 @@ export interface Distribution {
   readonly id?: string;
   readonly major_version?: number;
   readonly minor_version?: number;
-  /** For people, such as `Debian GNU/Linux 12 (bookworm)`. */
+  /** The display name, such as `Debian GNU/Linux 12 (bookworm)`. */
   readonly pretty_name?: string;
 }
 
-/** What `/etc/os-release` says, see os-release(5); where there is none, what older files say. */
+/** Reads `/etc/os-release`, falling back to legacy files. See os-release(5). */
 export function readDistribution(host: Host): Distribution | undefined {
   const text = host.tryText('/etc/os-release') ?? host.tryText('/usr/lib/os-release');
   if (text !== undefined) return distributionOf(parseOsRelease(text));
@@ -23,7 +23,7 @@ export function readDistribution(host: Host): Distribution | undefined {
   return debian === undefined ? undefined : { distribution: 'debian', ...versionOf(debian) };
 }
 
-/** The assignments of a file in the syntax of os-release(5); lines that are none are skipped. */
+/** Parses os-release(5) assignments and skips other lines. */
 export function parseOsRelease(text: string): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
   for (const line of text.split('\n')) {
@@ -67,7 +67,7 @@ function versionOf(version: string | undefined) {
   };
 }
 
-/** Takes off the quotes of a shell assignment, and the backslashes within double quotes. */
+/** Removes shell quotes, and backslash escapes within double quotes. */
 function unquoted(value: string): string {
   const quote = value[0];
   if ((quote !== '"' && quote !== "'") || !value.endsWith(quote) || value.length < 2) return value;

@@ -2,16 +2,15 @@ import { BlockList } from 'node:net';
 import type { InterfaceAddress } from '@/agent/collectors/host';
 
 export interface OwnAddresses {
-  /** An address of this machine that the whole Internet could reach. */
+  /** A globally routable address of this host. */
   readonly publicIp?: string;
-  /** The address that other machines of its network know. */
+  /** The host's address on the local network. */
   readonly localIp?: string;
 }
 
 /**
- * Picks from the machine's own addresses; asks nobody. A machine behind address translation does not
- * know its public address.
- * @param mainInterface the one that the default route leads through; its addresses go first.
+ * Selects among local addresses without network requests, so a host behind NAT has no public IP.
+ * @param mainInterface the interface of the default route, whose addresses are preferred
  */
 export function pickAddresses(
   addresses: readonly InterfaceAddress[],
@@ -57,11 +56,11 @@ function isGlobal({ address, family }: InterfaceAddress): boolean {
   return GLOBAL_UNICAST.check(address, 'ipv6') && !SPECIAL.check(address, 'ipv6');
 }
 
-/** What RFC 4291 gives out for addresses of the Internet. */
+/** The global unicast range of RFC 4291. */
 const GLOBAL_UNICAST = new BlockList();
 GLOBAL_UNICAST.addSubnet('2000::', 3, 'ipv6');
 
-/** Not reachable from everywhere, by the registries of RFC 6890: private, shared, documentation … */
+/** RFC 6890 ranges that are not globally routable, such as private, shared and documentation. */
 const SPECIAL = new BlockList();
 for (const [network, prefix] of [
   ['0.0.0.0', 8],

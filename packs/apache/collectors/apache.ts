@@ -14,7 +14,7 @@ import { parseServerStatus, type ServerStatus } from '../server-status';
 const NAMES = ['apache2', 'httpd'];
 const watch = new ServiceWatch({ name: 'Apache', programs: NAMES, services: NAMES });
 
-/** Source: the page of mod_status. Asking it counts as one request. */
+/** Source: the mod_status page. Each poll counts as one request. */
 export default defineCollector({
   name: 'apache',
   summary: 'Apache requests and workers from mod_status.',

@@ -11,7 +11,7 @@ import { slowTargets } from '@/agent/collectors/probe/slow-targets';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { readDnsTargets } from '../dns-targets';
 
-/** Asks servers of names themselves, past `/etc/hosts` and caches of this machine. */
+/** Queries DNS servers directly, bypassing `/etc/hosts` and local caches. */
 export default defineCollector({
   name: 'dns',
   summary: 'DNS query results and response times.',

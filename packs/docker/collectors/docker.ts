@@ -32,7 +32,7 @@ import {
 
 const watch = new ServiceWatch({ name: 'Docker', programs: ['dockerd'], services: ['docker'] });
 
-/** Source: the API of the engine, GET of `/info` and of what is below `/containers`. */
+/** Source: the Engine API, GET `/info` and paths under `/containers`. */
 export default defineCollector({
   name: 'docker',
   summary: 'Docker container states, health, restarts and resource usage.',
@@ -74,7 +74,7 @@ export default defineCollector({
     // The podman-docker package links docker.sock to podman.sock.
     const isAsleep = path !== undefined && (host.readLink(path) ?? path).endsWith('docker.sock');
     if (isAsleep && processesOf(host, ['dockerd']).length === 0) {
-      // The socket alone may be held by systemd: a question would start the engine.
+      // systemd may hold the socket, in which case a request would start the engine.
       const isMissed = watch.isExpected(host, api.address);
       if (!isMissed) return notEligible('Docker not found: dockerd is neither running nor enabled');
     }

@@ -8,7 +8,7 @@ import { readServiceUrl } from '@/agent/collectors/network/service-url';
 import { fact, gauge } from '@/agent/collectors/shape';
 import { dataSourcesOf, GrafanaRefusal, register } from '../data-sources';
 
-/** Writes to nothing but its own two data sources. */
+/** Modifies only its own two data sources. */
 export default defineCollector({
   name: 'grafana',
   summary: 'Registers OpsBro data sources in Grafana.',
@@ -31,7 +31,7 @@ export default defineCollector({
         `opsbro packs parameters set grafana ${missing} …`,
       );
     }
-    // New settings are written once, whatever Grafana says: it shows no password.
+    // New settings are always written once, because Grafana does not return passwords.
     const state = await keep(JSON.stringify(settings), async () => ({
       isFresh: true,
       close: () => undefined,

@@ -80,7 +80,9 @@ async function open(
   }
 }
 
-/** Pickle begins with its length in four bytes, of which the first is zero; no line does. */
+/**
+ * A pickle message starts with a four-byte length whose first byte is zero. Plaintext never does.
+ */
 function refusePickle(bytes: Buffer): string | undefined {
   if (bytes[0] !== 0) return undefined;
   return 'The pickle protocol is not supported. Send lines: name value time. In carbon-relay: DESTINATION_PROTOCOL = line.';

@@ -25,7 +25,7 @@ import { parseShowStat, type StatLine } from '../show-stat';
 
 const watch = new ServiceWatch({ name: 'HAProxy', programs: ['haproxy'], services: ['haproxy'] });
 
-/** Source: `show info` and `show stat` on the stats socket, which the lowest level may ask. */
+/** Source: `show info` and `show stat` on the stats socket. The lowest access level is enough. */
 export default defineCollector({
   name: 'haproxy',
   summary: 'HAProxy connections, frontends, backends and servers from the stats socket.',

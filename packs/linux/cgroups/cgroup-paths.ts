@@ -2,13 +2,13 @@ import { posix } from 'node:path';
 import type { Host } from '@/agent/collectors/host';
 import { type Mount, parseMountinfo } from '../mounts/mount-table';
 
-/** Where a controller's files of one cgroup lie, and in which version they are written. */
+/** The directory and version of a cgroup for one controller. */
 export interface CgroupFolder {
   readonly version: 1 | 2;
   readonly folder: string;
   /** The cgroup path as seen by the agent. */
   readonly path: string;
-  /** Whether it is the top of what can be seen, because that has a limit. */
+  /** Whether the visible root was selected because it has a limit. */
   readonly atTop: boolean;
 }
 
@@ -16,7 +16,7 @@ const CONTROLLERS = ['memory', 'cpu', 'cpuacct', 'pids'] as const;
 
 type Controller = (typeof CONTROLLERS)[number];
 
-/** For each controller the file that says what it is limited to, or that there is such a thing. */
+/** Per controller, the file that holds its limit or indicates its presence. */
 const LIMIT_FILE: Record<1 | 2, Record<Controller, string>> = {
   1: {
     memory: 'memory.limit_in_bytes',
@@ -30,9 +30,8 @@ const LIMIT_FILE: Record<1 | 2, Record<Controller, string>> = {
 export type BoundingCgroups = { readonly [Name in Controller]: CgroupFolder | undefined };
 
 /**
- * For each controller the cgroup that bounds this machine: the top of what can be seen when that has
- * a limit (the container's own cgroup), and otherwise the one in which the agent itself runs.
- * `undefined` where no hierarchy with this controller is mounted.
+ * The limiting cgroup of each controller: the visible root if it has a limit (the container's
+ * cgroup), otherwise the agent's cgroup. `undefined` if the controller is not mounted.
  */
 export function boundingCgroups(host: Host): BoundingCgroups {
   const mounts = parseMountinfo(host.tryText('/proc/self/mountinfo') ?? '');
@@ -51,12 +50,12 @@ export function boundingCgroups(host: Host): BoundingCgroups {
 interface Hierarchy {
   readonly version: 1 | 2;
   readonly mount: Mount;
-  /** The agent's own cgroup in it, when it has one. */
+  /** The agent's cgroup in this hierarchy, if any. */
   readonly path: string | undefined;
   readonly limitFile: string;
 }
 
-/** A controller is in one hierarchy only; version 2 is asked where no hierarchy of version 1 has it. */
+/** A controller belongs to one hierarchy. Falls back to v2 if no v1 hierarchy has it. */
 function hierarchiesOf(
   mounts: readonly Mount[],
   memberships: CgroupMemberships,
@@ -90,7 +89,7 @@ export function parseCgroupMemberships(text: string): CgroupMemberships {
   return { v1, v2 };
 }
 
-/** @param atTop whether to take the top; when not given, its having a limit decides. */
+/** @param atTop whether to select the root; by default, it is selected if it has a limit */
 function choose(host: Host, hierarchy: Hierarchy, atTop?: boolean): CgroupFolder | undefined {
   const { version, mount, path, limitFile } = hierarchy;
   const topLimit = host.tryText(`${mount.point}/${limitFile}`);
@@ -111,7 +110,7 @@ function folderOf(mount: Mount, path: string): string | undefined {
   return relative.startsWith('..') ? undefined : posix.join(mount.point, relative);
 }
 
-/** Version 1 writes "no limit" as the largest number of pages, or as -1; version 2 as `max`. */
+/** cgroup v1 represents "no limit" as the maximum page count or -1; v2 uses `max`. */
 export function parseLimit(text: string): number | undefined {
   const [first = ''] = text.trim().split(/\s+/, 1);
   const limit = /^\d+$/.test(first) ? Number(first) : undefined;

@@ -1,7 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
 import { type BoundingCgroups, type CgroupFolder, parseLimit } from './cgroup-paths';
 
-/** Memory of the bounding cgroup in bytes; a value that its kernel does not give is `undefined`. */
+/** The limiting cgroup's memory in bytes. Values that the kernel lacks are `undefined`. */
 export function readMemory(host: Host, cgroups: BoundingCgroups) {
   const cgroup = cgroups.memory;
   if (cgroup === undefined) return undefined;
@@ -41,7 +41,7 @@ export function readCpu(host: Host, cgroups: BoundingCgroups) {
   };
 }
 
-/** Tasks (threads count, too) of the bounding cgroup. */
+/** The limiting cgroup's tasks, including threads. */
 export function readPids(host: Host, cgroups: BoundingCgroups) {
   const cgroup = cgroups.pids;
   if (cgroup === undefined) return undefined;
@@ -52,13 +52,13 @@ export function readPids(host: Host, cgroups: BoundingCgroups) {
     : { cgroup, current, limit: parseLimit(read('pids.max')) };
 }
 
-/** @param text such as `200000 100000`, microseconds of each period, or `max 100000` */
+/** @param text quota and period in microseconds, such as `200000 100000` or `max 100000` */
 export function parseCpuMax(text: string): number | undefined {
   const [quota = '', period = ''] = text.trim().split(' ');
   return coresOf(quota, period);
 }
 
-/** @param text lines of a name and a whole number, such as `nr_throttled 12`; others are passed over. */
+/** @param text lines such as `nr_throttled 12`; other lines are skipped */
 export function parseFlatKeys(text: string): Map<string, number> {
   const pairs = [...text.matchAll(/^(\w+) (\d+)$/gm)];
   return new Map(pairs.map(([, key = '', value]) => [key, Number(value)]));
@@ -71,7 +71,7 @@ function coresOf(quota: string, period: string): number | undefined {
   return quotaMicros / periodMicros;
 }
 
-/** Version 1 counts the time in a controller of its own, in nanoseconds. */
+/** cgroup v1 accounts CPU time in a separate controller, in nanoseconds. */
 function accountedSeconds(host: Host, { cpuacct: cgroup }: BoundingCgroups) {
   if (cgroup?.version !== 1) return undefined;
   return scaled(numberOf(reader(host, cgroup)('cpuacct.usage')), 1e9);

@@ -59,7 +59,7 @@ export default defineCollector({
   },
 });
 
-/** @returns `undefined` for what is not there, no file, not for this agent, or too large */
+/** @returns `undefined` if the path is missing, not a file, unreadable or too large */
 function textOf(host: Host, path: string): string | undefined {
   const isSmall = (host.sizeBytes(path) ?? Infinity) <= SIZE_BYTES_MAX;
   return isSmall ? host.tryText(path) : undefined;

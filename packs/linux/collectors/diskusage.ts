@@ -18,8 +18,8 @@ interface Usage {
 }
 
 /**
- * Sources: `/proc/self/mountinfo` and statfs(2) on each mount, all at once. One that does not answer
- * says so with `unreachable` and costs the others nothing.
+ * Sources: `/proc/self/mountinfo` and concurrent statfs(2) calls. An unresponsive mount is reported
+ * as `unreachable` and does not delay the others.
  */
 export default defineOpenCollector({
   name: 'diskusage',
@@ -51,7 +51,7 @@ export default defineOpenCollector({
   },
 });
 
-/** Space as df(1) shows it. No entry for a file system without size, such as a fuse front end. */
+/** Usage as in df(1). Omits file systems without a size, such as FUSE front ends. */
 export function usageOf(space: FileSystemSpace) {
   const { totalBytes, freeBytes, availableBytes, files, freeFiles } = space;
   if (totalBytes <= 0) return undefined;
@@ -93,7 +93,7 @@ function megabytes(bytes: number): number {
   return Math.round(bytes / 1_048_576);
 }
 
-/** With one decimal, where df(1) rounds up to a whole number. */
+/** Keeps one decimal, whereas df(1) rounds up to an integer. */
 function percent(part: number, whole: number): number {
   if (whole <= 0) return 0;
   return Math.min(100, Math.max(0, Math.round((part / whole) * 1_000) / 10));

@@ -4,7 +4,7 @@ import { detectContainer } from '../virtualisation/container';
 import { detectHosting } from '../virtualisation/hosting';
 import { detectHypervisor } from '../virtualisation/hypervisor';
 
-/** Sources: DMI, `/sys/hypervisor`, device tree, clock sources, and the marks that containers leave. */
+/** Sources: DMI, `/sys/hypervisor`, the device tree, clock sources and container markers. */
 export default defineCollector({
   name: 'hypervisor',
   summary: 'Hypervisor, container type and hosting provider.',

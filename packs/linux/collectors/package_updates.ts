@@ -116,7 +116,7 @@ function debian(host: Host, found: PendingUpdates) {
   };
 }
 
-/** Reading the lists takes a second of processor time, so it is done when something has changed. */
+/** Cached until the files change, because parsing the lists takes a second of CPU time. */
 async function rememberedUpdates(host: Host, signal: AbortSignal): Promise<PendingUpdates> {
   const known = memory(host);
   const fingerprint = fingerprintOf(host);
@@ -132,7 +132,7 @@ function fingerprintOf(host: Host): string {
   return [STATUS_FILE, ...lists].map((path) => `${path} ${host.modifiedMs(path)}`).join('\n');
 }
 
-/** Files of updates that leave a running system behind; both names are one place on most machines. */
+/** Flag files left by updates that need a reboot. On most hosts both paths are the same file. */
 function rebootState(host: Host) {
   const flag = ['/run/reboot-required', '/var/run/reboot-required'].find((path) =>
     host.exists(path),
@@ -142,7 +142,7 @@ function rebootState(host: Host) {
   return { reboot_required: true, reboot_packages: [...new Set(packages)].slice(0, NAMES_MAX) };
 }
 
-/** apt gives its lists the date of the archive, so folders tell when it last fetched them. */
+/** apt sets a list's mtime to that of the archive, so the fetch time comes from directories. */
 function listAgeSeconds(host: Host): number | undefined {
   const stamps = [
     '/var/lib/apt/periodic/update-success-stamp',

@@ -6,12 +6,12 @@ import { perHost } from '../per-host';
 
 const APK_DATABASE = '/lib/apk/db/installed';
 
-/** Of all facts of a collector 64 KiB are taken; a package takes some 25 characters. */
+/** A collector's facts are limited to 64 KiB. A package needs about 25 characters. */
 const LENGTH_MAX = 48_000;
 
 /**
- * Sources: `/var/lib/dpkg/status`, or the database of apk. They are read when their date has changed:
- * so that two machines, or a machine and its past, can be compared.
+ * Lists packages for comparison across hosts and time. Sources: `/var/lib/dpkg/status` or the apk
+ * database, reread when the mtime changes.
  */
 export default defineCollector({
   name: 'packages',

@@ -68,7 +68,7 @@ interface Memory {
   absence?: NotEligible | MissingConfiguration;
 }
 
-/** What a kernel measures is decided when it boots. */
+/** PSI support is fixed at boot. */
 const memory = perHost<Memory>(() => ({}));
 
 function fileOf(resource: Resource): string {
@@ -87,7 +87,7 @@ function absenceOn(host: Host): NotEligible | MissingConfiguration {
   );
 }
 
-/** Older kernels have the files even when it is switched off, and answer with EOPNOTSUPP. */
+/** Older kernels expose the files even if PSI is disabled, and return EOPNOTSUPP. */
 function isRefused(host: Host): boolean {
   try {
     host.readText(fileOf('cpu'));
@@ -98,7 +98,7 @@ function isRefused(host: Host): boolean {
   }
 }
 
-/** Debian and Fedora, among others, keep with a kernel how it was built. */
+/** Debian, Fedora and others install the kernel's build configuration. */
 function isBuiltIn(host: Host): boolean {
   const configs = [`/boot/config-${host.release}`, `/lib/modules/${host.release}/config`];
   return configs.some((path) => /^CONFIG_PSI=y$/m.test(host.tryText(path) ?? ''));
@@ -126,7 +126,7 @@ export function parsePressure(text: string): { some?: PressureLine; full?: Press
   return lines;
 }
 
-/** A microsecond of waiting in each second is a ten-thousandth of a percent. */
+/** One microsecond of stall time per second is 0.0001%. */
 const PERCENT_PER_MICRO = 100 / 1_000_000;
 
 function withWait(

@@ -14,7 +14,7 @@ type TopProcess = {
   readonly user: string;
 };
 
-/** Sources: `/proc/<pid>/stat` of each process, its owner for the few at the top, `/proc/stat`. */
+/** Sources: `/proc/<pid>/stat`, `/proc/stat` and the owners of the top processes. */
 export default defineCollector({
   name: 'processes',
   summary: 'Process counts by state, and top processes by CPU and memory.',
@@ -69,7 +69,7 @@ const STATES = {
   I: 'idle',
 } as const;
 
-/** States of old kernels (waking, parked, dead) last for moments and are in the count only. */
+/** Transient states of old kernels (waking, parked, dead) count only towards the total. */
 export function countStates(processes: readonly KnownProcess[]) {
   const counts = { running: 0, sleeping: 0, blocked: 0, zombie: 0, stopped: 0, idle: 0 };
   let threads = 0;
@@ -83,7 +83,7 @@ export function countStates(processes: readonly KnownProcess[]) {
 
 const TOP = 5;
 
-/** The five with the largest score above zero, the largest first; equal ones by pid. */
+/** The top five with a positive score, in descending order. Ties are ordered by PID. */
 export function largest(
   processes: readonly KnownProcess[],
   score: (process: KnownProcess) => number,

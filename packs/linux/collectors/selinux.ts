@@ -3,7 +3,7 @@ import { fact, optional } from '@/agent/collectors/shape';
 
 type Mode = 'enforcing' | 'permissive' | 'disabled';
 
-/** Sources: `/sys/fs/selinux/enforce` for what is, `/etc/selinux/config` for the next boot. */
+/** Sources: `/sys/fs/selinux/enforce` (current mode) and `/etc/selinux/config` (next boot). */
 export default defineCollector({
   name: 'selinux',
   summary: 'Current and configured SELinux mode.',

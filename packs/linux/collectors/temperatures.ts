@@ -52,7 +52,7 @@ export interface Sensor {
 }
 
 const SENSORS_MAX = 128;
-/** Sensors come and go with drivers and disks; looking for them costs ten times the reading. */
+/** Sensors change only with drivers and disks. Discovery costs ten times as much as reading. */
 const SEARCH_EVERY_MS = 600_000;
 
 interface Memory {
@@ -81,7 +81,7 @@ function canMeasureItself(host: Host): boolean {
   return flags.includes('dtherm') && !flags.includes('hypervisor');
 }
 
-/** Every sensor, each under a name of its own, such as `coretemp_core_0` or `nvme_composite_2`. */
+/** Lists sensors with unique names, such as `coretemp_core_0` or `nvme_composite_2`. */
 export function findSensors(host: Host): Sensor[] {
   const chips = within(host, '/sys/class/hwmon', /^hwmon/).map((name) => {
     const folder = folderOfChip(host, `/sys/class/hwmon/${name}`);
@@ -93,13 +93,13 @@ export function findSensors(host: Host): Sensor[] {
   return distinct([...found, ...zones]).slice(0, SENSORS_MAX);
 }
 
-/** No more names than there may be sensors: what is left out later need not be read before. */
+/** Truncates at the sensor limit, to avoid reading entries that would be dropped. */
 function within(host: Host, folder: string, wanted: RegExp): string[] {
   const names = host.list(folder).filter((name) => wanted.test(name));
   return names.slice(0, SENSORS_MAX);
 }
 
-/** Before Linux 3.15 or so the files of a chip lay with its device. */
+/** Before about Linux 3.15, a chip's files were in its device directory. */
 function folderOfChip(host: Host, folder: string): string {
   const older = `${folder}/device`;
   return !host.exists(`${folder}/name`) && host.exists(`${older}/name`) ? older : folder;
@@ -149,7 +149,7 @@ export function parseCelsius(text: string): number | undefined {
   return /^-?\d{1,12}\n?$/.test(text) ? Number(text) / 1_000 : undefined;
 }
 
-/** Drivers answer -273.15 or 65261.85 for a sensor that is not wired. */
+/** Drivers report -273.15 or 65261.85 for an unconnected sensor. */
 function isPlausible(celsius: number): boolean {
   return celsius > -60 && celsius < 200;
 }

@@ -1,8 +1,6 @@
 /**
- * Which of two Debian versions is the later, see deb-version(7): a whole number before the colon
- * first, then the upstream version, then the revision behind the last hyphen.
- *
- * @returns below zero, zero or above zero, as a sort wants it.
+ * Compares Debian versions by epoch, upstream version and revision; see deb-version(7).
+ * @returns a negative number, zero or a positive number, as a sort comparator
  */
 export function compareDebVersions(a: string, b: string): number {
   if (a === b) return 0;
@@ -26,7 +24,7 @@ function partsOf(version: string) {
   };
 }
 
-/** Text without digits, then a number, then text, and so on until one differs or both are at their end. */
+/** Compares alternating non-digit and numeric runs until one differs or both strings end. */
 function compareParts(a: string, b: string): number {
   const left = { text: a, at: 0 };
   const right = { text: b, at: 0 };
@@ -50,7 +48,7 @@ function takeLetters(cursor: Cursor): string {
   return cursor.text.slice(start, cursor.at);
 }
 
-/** Without leading zeros, so that the longer is the larger. */
+/** Strips leading zeros, so that the longer number is the larger. */
 function takeDigits(cursor: Cursor): string {
   const start = cursor.at;
   while (cursor.at < cursor.text.length && isDigit(cursor.text, cursor.at)) cursor.at += 1;
@@ -70,7 +68,7 @@ function compareLetters(a: string, b: string): number {
   return 0;
 }
 
-/** A tilde before the end, the end before letters, letters before everything else. */
+/** Sort order: tilde, end of string, letters, other characters. */
 function weightAt(text: string, at: number): number {
   if (at >= text.length) return 0;
   const code = text.charCodeAt(at);

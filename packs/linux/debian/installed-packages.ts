@@ -6,14 +6,14 @@ export const STATUS_FILE = '/var/lib/dpkg/status';
 interface InstalledPackage {
   readonly name: string;
   readonly version: string;
-  /** An administrator asked for it to stay as it is (apt-mark hold). */
+  /** Held with `apt-mark hold`. */
   readonly held: boolean;
 }
 
 export interface InstalledPackages {
   /** By name and architecture, see `packageKey`. */
   readonly packages: ReadonlyMap<string, InstalledPackage>;
-  /** The architecture of the machine itself, which packages for `all` belong to. */
+  /** The native architecture, also used for `all` packages. */
   readonly architecture: string;
 }
 
@@ -31,7 +31,7 @@ export async function readInstalledPackages(host: Host): Promise<InstalledPackag
   return { packages, architecture };
 }
 
-/** @returns `undefined` for a package that is not, or not wholly, installed. */
+/** @returns `undefined` unless the package is fully installed */
 export function parseInstalled(stanza: string) {
   const [want, , state] = fieldOf(stanza, 'Status')?.split(' ') ?? [];
   const name = fieldOf(stanza, 'Package');
@@ -41,7 +41,7 @@ export function parseInstalled(stanza: string) {
   return { name, version, architecture, held: want === 'hold' };
 }
 
-/** A package may be installed for several architectures; one for `all` counts as the machine's own. */
+/** A package may be installed for several architectures. `all` counts as the native one. */
 export function packageKey(name: string, architecture: string, own: string): string {
   return `${name}:${architecture === 'all' ? own : architecture}`;
 }

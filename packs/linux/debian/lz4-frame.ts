@@ -1,13 +1,15 @@
-/** Of the LZ4 frame format, see lz4_Frame_format.md: what apt and lz4(1) write. Checksums are passed over. */
+/**
+ * The LZ4 frame format written by apt and lz4(1); see lz4_Frame_format.md. Checksums are skipped.
+ */
 const MAGIC = 0x184d2204;
 const BLOCK_BYTES = [0, 0, 0, 0, 65_536, 262_144, 1_048_576, 4_194_304];
-/** How far back a match may reach, over the border of a block, too. */
+/** Maximum match distance, including across blocks. */
 const WINDOW_BYTES = 65_536;
 
 /**
- * The text of an LZ4 frame, block by block, with one block and its window in memory. A piece is good
- * until the next one is asked for.
- * @throws {Error} when `pieces` is not a whole frame without dictionary.
+ * Decompresses an LZ4 frame, holding one block and its window in memory. Each chunk is valid until
+ * the next is requested.
+ * @throws {Error} unless `pieces` is a complete frame without a dictionary
  */
 export async function* unpackLz4(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const input = new ByteReader(pieces);
@@ -57,7 +59,7 @@ function blockSize(word: number, blockBytes: number): number {
   return size;
 }
 
-/** @returns where the next block begins: behind as much of what came before as a match may reach. */
+/** @returns the offset of the next block, after the retained match window */
 function slideWindow(buffer: Uint8Array, filled: number): number {
   if (filled <= WINDOW_BYTES) return filled;
   buffer.copyWithin(0, filled - WINDOW_BYTES, filled);
@@ -70,9 +72,9 @@ function copy(block: Uint8Array, buffer: Uint8Array, start: number): number {
   return start + block.length;
 }
 
-/** A copy of so few bytes is done sooner in a loop than by a call. */
+/** Up to this size, a loop copies faster than a call. */
 const LOOP_BYTES_MAX = 8;
-/** In half a token it means that bytes of the length follow. */
+/** The token nibble value indicating that more length bytes follow. */
 const LONG = 15;
 
 interface Source {
@@ -81,9 +83,9 @@ interface Source {
 }
 
 /**
- * Sequences of literals and matches, see lz4_Block_format.md. A list of packages has two million of
- * them, most of a few bytes, and this runs without an optimising compiler: hence few calls.
- * @returns where the block ends in `buffer`.
+ * Decodes literal and match sequences; see lz4_Block_format.md. Avoids calls, because a package
+ * list has two million mostly tiny sequences and this runs without an optimising compiler.
+ * @returns the block's end offset in `buffer`
  */
 export function unpackBlock(block: Uint8Array, buffer: Uint8Array, start: number): number {
   const source: Source = { block, at: 0 };
@@ -100,7 +102,7 @@ export function unpackBlock(block: Uint8Array, buffer: Uint8Array, start: number
   return end;
 }
 
-/** Bytes to be added up until one is not 255. */
+/** Sums bytes up to and including the first that is not 255. */
 function longLength(source: Source): number {
   let length = LONG;
   for (;;) {
@@ -123,7 +125,7 @@ function copyLiterals(source: Source, length: number, buffer: Uint8Array, end: n
   return to;
 }
 
-/** A match may reach into itself: that is how a run of equal bytes is written. */
+/** A match may overlap its own output, which encodes repeated bytes. */
 function copyMatch(buffer: Uint8Array, end: number, distance: number, length: number): number {
   let from = end - distance;
   const stop = end + length;
@@ -138,7 +140,7 @@ function copyMatch(buffer: Uint8Array, end: number, distance: number, length: nu
   return stop;
 }
 
-/** Takes bytes from pieces of any size. */
+/** Reads bytes from chunks of any size. */
 class ByteReader {
   readonly #pieces: AsyncIterator<Uint8Array>;
   #piece: Uint8Array = new Uint8Array(0);
@@ -149,7 +151,7 @@ class ByteReader {
     this.#pieces = pieces[Symbol.asyncIterator]();
   }
 
-  /** @returns so many bytes, which are good until the next call. */
+  /** @returns `count` bytes, valid until the next call */
   async take(count: number): Promise<Uint8Array> {
     if (count > this.#taken.length) this.#taken = new Uint8Array(count);
     let filled = 0;
@@ -163,13 +165,13 @@ class ByteReader {
     return this.#taken.subarray(0, count);
   }
 
-  /** Four bytes, the lowest first. */
+  /** Reads a little-endian 32-bit integer. */
   async word(): Promise<number> {
     const [a = 0, b = 0, c = 0, d = 0] = await this.take(4);
     return (a | (b << 8) | (c << 16) | (d << 24)) >>> 0;
   }
 
-  /** The end of a frame comes before the end of its file, which would stay open. */
+  /** Decoding stops before EOF, so the file must be closed explicitly. */
   async close(): Promise<void> {
     await this.#pieces.return?.();
   }

@@ -11,8 +11,8 @@ export interface PackageList {
   readonly path: string;
   readonly isSecurity: boolean;
   /**
-   * What apt does with its versions, see apt_preferences(5): `normal` ones replace older ones,
-   * `reluctant` ones (backports) only those that came from there, `manual` ones none.
+   * See apt_preferences(5). `normal` versions upgrade any older version, `reluctant` ones
+   * (backports) upgrade only packages from that archive, and `manual` ones upgrade nothing.
    */
   readonly priority: 'normal' | 'reluctant' | 'manual';
 }
@@ -50,8 +50,8 @@ export function parseArchive(header: string, name: string) {
 }
 
 /**
- * The list's text in pieces, each good until the next one is asked for.
- * @throws {Error} while iterating, when it is unreadable or damaged.
+ * Streams the list. Each chunk is valid until the next is requested.
+ * @throws {Error} during iteration, if the list is unreadable or corrupt
  */
 export function openPackageList(
   host: Host,
@@ -72,7 +72,7 @@ async function* unpackGzip(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Ui
   yield* source.pipe(target);
 }
 
-/** A stream reads ahead, and a piece is good until the next one is asked for. */
+/** Streams read ahead, but a chunk is valid only until the next is requested. */
 async function* copiesOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const piece of pieces) yield Uint8Array.from(piece);
 }

@@ -14,23 +14,22 @@ interface PendingUpdate {
 export interface PendingUpdates {
   readonly installed: number;
   readonly updates: readonly PendingUpdate[];
-  /** Newer versions of packages that an administrator holds back. */
+  /** The number of updates to held packages. */
   readonly held: number;
-  /** Lists whose updates are not in `updates`, and why. */
+  /** Lists excluded from `updates`, with reasons. */
   readonly leftOut: readonly string[];
-  /** How many lists there are; none when nobody has run `apt-get update`. */
+  /** The number of lists; zero if `apt-get update` has never run. */
   readonly lists: number;
   readonly readableLists: number;
 }
 
-/** Unpacked; the archives of a usual machine hold 50 to 150 MB. */
+/** Uncompressed size. A typical host has 50 to 150 MB. */
 const LIST_BYTES_MAX = 512 * 1024 * 1024;
 
 /**
- * Which installed packages have a newer version in the lists that apt fetched last, chosen as apt
- * does without pins of its own: see apt_preferences(5).
- *
- * @throws {HostFileError} when dpkg's status is unreadable.
+ * Finds upgrades in apt's cached lists, using default priorities without pins; see
+ * apt_preferences(5).
+ * @throws {HostFileError} if the dpkg status file is unreadable
  */
 export async function findPendingUpdates(host: Host, signal: AbortSignal): Promise<PendingUpdates> {
   const installed = await readInstalledPackages(host);
@@ -75,7 +74,7 @@ function pinFiles(host: Host): string[] {
   return paths.filter((path) => /^Pin-Priority:/im.test(host.tryText(path) ?? ''));
 }
 
-/** @returns how much was read, in bytes. */
+/** @returns the number of bytes read */
 async function readList(
   host: Host,
   list: PackageList,
@@ -127,7 +126,7 @@ class Candidates {
     return this.#names.has(name);
   }
 
-  /** @param stanza of a list of packages. */
+  /** @param stanza an entry of a package list */
   consider(stanza: string, { priority, isSecurity }: PackageList): void {
     if (priority === 'manual') return;
     const name = fieldOf(stanza, 'Package') ?? '';

@@ -1,4 +1,4 @@
-/** A control file may have one stanza of this size; what is longer is not a control file. */
+/** Maximum stanza size. Anything longer is not a control file. */
 const STANZA_BYTES_MAX = 1_048_576;
 const BUFFER_BYTES = 192 * 1024;
 
@@ -7,12 +7,11 @@ const NAME = Buffer.from('Package: ');
 const LINE_END = 0x0a;
 
 /**
- * The stanzas of a Debian control file, one after the other, with no more of it in memory than a
- * piece and a stanza. What is not wanted is passed over as bytes: a list has sixty thousand stanzas,
- * of which a machine has installed some hundreds.
- *
- * @param isWanted says by its name whether a package is of use; asked for stanzas that begin with it.
- * @throws {Error} for a stanza of more than a million bytes.
+ * Streams the stanzas of a Debian control file, holding one chunk and one stanza in memory.
+ * Unwanted stanzas are skipped without decoding: a list has 60,000 packages, of which a few hundred
+ * are installed.
+ * @param isWanted filters by package name; called for stanzas that start with the name
+ * @throws {Error} for a stanza over 1 MiB
  */
 export async function* stanzasOf(
   pieces: AsyncIterable<Uint8Array>,
@@ -39,12 +38,12 @@ function nameAt(bytes: Buffer, start: number): string | undefined {
   return bytes.toString('latin1', end, bytes.indexOf(LINE_END, end)).trim();
 }
 
-/** What is left of the pieces so far, in one buffer for all of them. */
+/** A reusable buffer for the unconsumed bytes of earlier chunks. */
 class Rest {
   #buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   #length = 0;
 
-  /** @returns what was left and the piece behind it; good until the next call. */
+  /** @returns the remainder followed by `piece`, valid until the next call */
   followedBy(piece: Uint8Array): Buffer {
     const length = this.#length + piece.length;
     if (length > this.#buffer.length) this.#grow(length);
@@ -71,7 +70,7 @@ class Rest {
   }
 }
 
-/** @returns the value of a field of one line; `undefined` when the stanza does not have it. */
+/** @returns the value of a single-line field, or `undefined` if it is absent */
 export function fieldOf(stanza: string, name: string): string | undefined {
   const heading = `${name}: `;
   const start = stanza.startsWith(heading) ? 0 : stanza.indexOf(`\n${heading}`) + 1;

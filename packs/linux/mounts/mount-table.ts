@@ -1,17 +1,17 @@
 /** One line of `/proc/self/mountinfo`, see proc_pid_mountinfo(5). */
 export interface Mount {
-  /** Where it is mounted, with the kernel's octal escapes undone. */
+  /** The mount point, with octal escapes decoded. */
   readonly point: string;
-  /** Which part of the file system is mounted there; not `/` for a bind mount or a subvolume. */
+  /** The mounted subtree. Differs from `/` for a bind mount or subvolume. */
   readonly root: string;
-  /** `major:minor`, the same for each place where one file system is mounted. */
+  /** `major:minor`, shared by all mounts of a file system. */
   readonly deviceNumber: string;
   readonly type: string;
   readonly source: string;
   readonly superOptions: readonly string[];
 }
 
-/** Lines that are cut off or malformed are passed over. */
+/** Skips truncated and malformed lines. */
 export function parseMountinfo(text: string): Mount[] {
   return text.split('\n').flatMap((line) => parseLine(line) ?? []);
 }

@@ -1,15 +1,14 @@
 import type { Mount } from './mount-table';
 
-/** No more than this many are asked, the shortest mount points first. */
+/** Maximum mounts to query. The shortest mount points take priority. */
 export const MOUNTS_MAX = 128;
 
 /**
- * The mounts whose space a person cares for: each file system once, under its shortest mount point.
- *
- * Left out are what the kernel makes up (`proc`, `cgroup` …), what is read-only by nature and always
- * full (`squashfs`, `iso9660`), the layers of containers, files that a container runtime mounts over
- * single files, and `tmpfs` other than `/` and `/tmp`. Where the root itself is a layer (we run in a
- * container) it stays. Network file systems come last, so that a dead one holds nobody up.
+ * The mounts to monitor: each file system once, under its shortest mount point.
+ * Excludes pseudo file systems (`proc`, `cgroup`), read-only images that are always full
+ * (`squashfs`, `iso9660`), container layers, single-file mounts of container runtimes, and `tmpfs`
+ * other than `/` and `/tmp`. Inside a container, the root layer is included. Network file systems
+ * come last, so that a dead one does not block the others.
  */
 export function realMounts(mounts: readonly Mount[]): Mount[] {
   const visible = new Map(mounts.map((mount) => [mount.point, mount]));

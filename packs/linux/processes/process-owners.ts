@@ -1,7 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
 import { parseAccountFile } from '@/common/base/account-file';
 
-/** Who is who in `/etc/passwd`, which is read again when it has changed. */
+/** Caches user names from `/etc/passwd` until the file changes. */
 class UserNames {
   #names = new Map<string, string>();
   #modifiedMs: number | undefined;
@@ -24,7 +24,7 @@ interface Owner {
   readonly readMs: number;
 }
 
-/** Who runs a process, for the few that are shown; asked again after a minute, since it may change. */
+/** Owners of the displayed processes, cached for a minute because they can change. */
 export class ProcessOwners {
   readonly #names = new UserNames();
   #known = new Map<string, Owner>();
@@ -53,7 +53,7 @@ export class ProcessOwners {
   }
 }
 
-/** @param text lines such as `root:x:0:0:root:/root:/bin/bash`; the first name of a number counts. */
+/** @param text lines such as `root:x:0:0:root:/root:/bin/bash`; the first name of a UID wins */
 export function parsePasswd(text: string): Map<string, string> {
   const names = new Map<string, string>();
   for (const { name, id } of parseAccountFile(text, 'user')) {

@@ -1,6 +1,6 @@
-/** What is used of `/proc/<pid>/stat`, see proc_pid_stat(5). */
+/** The fields used from `/proc/<pid>/stat`, see proc_pid_stat(5). */
 export interface ProcessStat {
-  /** At most 15 bytes, chosen by the process: spaces, parentheses and line ends may be in it. */
+  /** At most 15 bytes, set by the process. May contain spaces, parentheses and newlines. */
   readonly name: string;
   /** One letter: R running, S sleeping, D blocked, Z zombie, T or t stopped, I idle. */
   readonly state: string;
@@ -10,13 +10,13 @@ export interface ProcessStat {
   /** Start time in ticks since boot. With the PID, it identifies a process. */
   readonly startTicks: number;
   readonly residentPages: number;
-  /** A worker of the kernel: it has no memory of its own. */
+  /** A kernel thread, which has no address space. */
   readonly isKernel: boolean;
 }
 
 const PF_KTHREAD = 0x0020_0000;
 
-/** Positions behind the name; the numbers are those of the manual page. */
+/** Field positions after the name, numbered as in the manual page. */
 const FIELD = {
   flags: 9 - 3,
   utime: 14 - 3,
@@ -26,7 +26,7 @@ const FIELD = {
   resident: 24 - 3,
 };
 
-/** @returns `undefined` for text that is cut off or malformed. */
+/** @returns `undefined` for truncated or malformed text */
 export function parseProcessStat(text: string): ProcessStat | undefined {
   const open = text.indexOf('(');
   const close = text.lastIndexOf(') ');

@@ -9,36 +9,36 @@ export interface KnownProcess extends ProcessStat {
   readonly cpuPercent: number | undefined;
 }
 
-/** A reading costs some ten microseconds: this bounds what a run costs on a crowded machine. */
+/** Bounds the cost of a run on a busy host. Each read takes about ten microseconds. */
 export const READINGS_MAX = 2_000;
-/** After so many readings whatever else waits in the agent gets its turn. */
+/** Reads between yields to the event loop. */
 const READINGS_AT_ONCE = 250;
 
 /**
- * How seldom a process is read that does nothing: in one run of so many, and at the latest when the
- * last reading is so old. Most processes of a machine sleep for minutes, and reading them is nearly
- * all that this costs; one that wakes up is seen that much later.
+ * Polling policy for idle processes: once every `runs` runs, or after `ageMsMax`. Most processes
+ * sleep for minutes, and reading them dominates the cost. The trade-off is that a waking process is
+ * noticed later.
  */
 interface Rest {
   readonly runs: number;
   readonly ageMsMax: number;
 }
 
-/** Slept through the time between its last two readings. */
+/** Idle between its last two readings. */
 const ASLEEP: Rest = { runs: 3, ageMsMax: 25_000 };
-/** Workers of the kernel are half of all processes and seldom do anything. */
+/** Kernel threads make up half of all processes and are mostly idle. */
 const KERNEL_WORKER: Rest = { runs: 6, ageMsMax: 55_000 };
 
 /**
- * What is known of every process. With more than `READINGS_MAX` of them each run reads the next so
- * many in turn, and the others stay as they were last seen.
+ * Tracks all processes. Above `READINGS_MAX`, they are read in round-robin batches and the others
+ * keep their last values.
  */
 export class ProcessTable {
   #known = new Map<number, KnownProcess>();
   #next = 0;
   #run = 0;
 
-  /** @returns every process that is there now and could be read. */
+  /** @returns all current, readable processes */
   async update(host: Host): Promise<ReadonlyMap<number, KnownProcess>> {
     const pids = host.list('/proc').filter(isNumber).map(Number);
     this.#forgetOthers(new Set(pids));
@@ -60,7 +60,7 @@ export class ProcessTable {
     }
   }
 
-  /** Those that rest take turns by their number, so that no run has to read all of them. */
+  /** Staggers idle processes by PID, so that no run reads all of them. */
   #isDue(pid: number, nowMs: number): boolean {
     const known = this.#known.get(pid);
     const rest = known === undefined ? undefined : restOf(known);
@@ -75,7 +75,7 @@ export class ProcessTable {
     return [...pids.slice(start), ...pids.slice(0, start)].slice(0, READINGS_MAX);
   }
 
-  /** A process may end between the listing and the reading: then it is simply not there. */
+  /** A process that exits between listing and reading is omitted. */
   #read(host: Host, pid: number): void {
     const text = host.tryText(`/proc/${pid}/stat`);
     const stat = text === undefined ? undefined : parseProcessStat(text);

@@ -3,7 +3,7 @@ import { isBigEndian } from './socket-address';
 import { socketLines } from './socket-lines';
 import { LISTENING, parseSocketLine, stateOf } from './socket-table';
 
-/** The TCP ports that something listens on, at any address; costs what `socketLines` says. */
+/** Listening TCP ports on any address. See `socketLines` for the cost. */
 export async function listeningPorts(host: Host): Promise<ReadonlySet<number>> {
   const bigEndian = isBigEndian(host.arch);
   const isListening = (line: string) => stateOf(line) === LISTENING;

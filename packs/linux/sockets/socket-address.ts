@@ -1,16 +1,15 @@
-/** Machines that write the bytes of a number the other way round, as uname(1) names them. */
+/** Big-endian architectures, as named by uname(1). */
 const BIG_ENDIAN = /^(s390x?|ppc|ppc64|mips|mips64|sparc|sparc64|armeb|aarch64_be)$/;
 
-/** @param arch as `uname -m` says it. */
+/** @param arch the output of `uname -m` */
 export function isBigEndian(arch: string): boolean {
   return BIG_ENDIAN.test(arch);
 }
 
 /**
- * The address that the kernel prints as 32-bit words in hexadecimal, each in the machine's own order.
- *
- * @param hex eight digits for IPv4, such as `0100007F`, or 32 for IPv6.
- * @returns such as `127.0.0.1` or `2001:db8::1` (RFC 5952); `undefined` for anything else.
+ * Parses an address printed as hexadecimal 32-bit words in host byte order.
+ * @param hex eight digits for IPv4, such as `0100007F`, or 32 for IPv6
+ * @returns an address such as `127.0.0.1` or `2001:db8::1` (RFC 5952); `undefined` if invalid
  */
 export function parseAddress(hex: string, bigEndian: boolean): string | undefined {
   if (!/^([0-9A-Fa-f]{8}|[0-9A-Fa-f]{32})$/.test(hex)) return undefined;

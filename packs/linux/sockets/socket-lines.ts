@@ -1,16 +1,13 @@
 import type { Host } from '@/agent/collectors/host';
 
-/** So many lines of a table are read and no more. */
+/** Maximum lines read per table. */
 export const LINES_MAX = 4_000;
 
 /**
- * The lines of a table of `/proc/net`, as long as `belongs` holds: the kernel writes listening sockets
- * before all others, so that the rest of a hundred thousand need never be asked for. None where the
- * kernel has no such table.
- *
- * Reading is not free even when the table is empty: the kernel looks through all of its hash table,
- * which takes some milliseconds on a machine with much memory. Hence piece by piece, off the main
- * thread.
+ * Reads lines of a `/proc/net` table while `belongs` is true. The kernel lists listening sockets
+ * first, so up to 100,000 others can be skipped. A missing table has no lines.
+ * Reads in chunks off the main thread: the kernel scans its whole hash table even if it is empty,
+ * which takes milliseconds on hosts with a lot of memory.
  */
 export async function socketLines(
   host: Host,
@@ -26,7 +23,7 @@ export async function socketLines(
   return lines;
 }
 
-/** Without the heading, and without a last line that is cut off. */
+/** Skips the header and a truncated last line. */
 async function* linesOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = '';

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Host } from '@/agent/collectors/host';
 
-/** Open files looked at in one search; each costs some four microseconds. */
+/** Maximum file descriptors per scan. Each takes about four microseconds. */
 export const LINKS_MAX = 20_000;
-/** After so many of them whatever else waits in the agent gets its turn. */
+/** File descriptors between yields to the event loop. */
 const LINKS_AT_ONCE = 200;
-/** Of one process: who listens does so before it opens files by the thousand. */
+/** Per-process limit. Servers start listening before they open thousands of files. */
 export const LINKS_OF_PROCESS_MAX = 1_000;
 const SEARCH_MS_MIN = 60_000;
 const SEARCH_MS_MAX = 600_000;
@@ -20,7 +20,7 @@ export class SocketOwners {
   #searchedMs: number | undefined;
   #complete = true;
 
-  /** False when the last search left open files out, and sockets without a process. */
+  /** False if the last scan skipped descriptors and left sockets without an owner. */
   get complete(): boolean {
     return this.#complete;
   }
@@ -70,11 +70,11 @@ export function socketInode(link: string | undefined): string | undefined {
 interface OpenFile {
   readonly pid: string;
   readonly link: string | undefined;
-  /** The process has more, and they are left out. */
+  /** The process's remaining descriptors are skipped. */
   readonly isLast: boolean;
 }
 
-/** The first process comes last: it holds sockets on behalf of the services that it starts. */
+/** PID 1 comes last, because it holds sockets on behalf of the services it starts. */
 function* openFiles(host: Host): Generator<OpenFile> {
   const pids = host.list('/proc').filter((name) => /^\d+$/.test(name));
   const byAge = pids.toSorted((a, b) => Number(a) - Number(b));

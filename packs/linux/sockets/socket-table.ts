@@ -9,7 +9,7 @@ export interface SocketLine {
   readonly inode: string;
 }
 
-/** What the kernel's numbers mean, of those that are counted one by one. */
+/** Kernel codes of the states that are counted individually. */
 const TCP_STATES = {
   '01': 'established',
   '03': 'syn_recv',
@@ -34,12 +34,12 @@ export function parseSocketLine(line: string, bigEndian: boolean): SocketLine | 
   return { address, port: Number.parseInt(portHex, 16), state, inode };
 }
 
-/** The state alone, which is all that most lines are asked for. */
+/** Parses only the state, which is all that is needed from most lines. */
 export function stateOf(line: string): string | undefined {
   return /^\s*\d+: [0-9A-F]+:[0-9A-F]{4} [0-9A-F]+:[0-9A-F]{4} ([0-9A-F]{2}) /.exec(line)?.[1];
 }
 
-/** Connections of each state, over any number of tables. */
+/** Counts connections by state across any number of tables. */
 export function countTcpStates(lines: readonly string[]) {
   const counts = { established: 0, syn_recv: 0, time_wait: 0, close_wait: 0, listen: 0, other: 0 };
   for (const line of lines) {

@@ -24,7 +24,7 @@ export interface SocketTables {
 const READ_MS_MIN = 120_000;
 const READ_MS_MAX = 600_000;
 
-/** The tables as last read: again when the totals have changed, and else every ten minutes. */
+/** Caches the tables until the totals change, or for ten minutes. */
 export class RememberedTables {
   #tables: SocketTables | undefined;
   #totals = '';

@@ -4,10 +4,10 @@ import type { Host } from '@/agent/collectors/host';
 export interface SocketTotals {
   /** Sockets of every kind. */
   readonly used: number;
-  /** TCP of IPv4 and IPv6, listening ones included, those in time-wait not. */
+  /** IPv4 and IPv6 TCP sockets, including LISTEN and excluding TIME_WAIT. */
   readonly tcp: number;
   readonly tcpTimeWait: number;
-  /** Closed by their process, and not yet by the other side. */
+  /** Closed by the local process but not yet by the peer. */
   readonly tcpOrphaned: number;
   readonly udp: number;
 }

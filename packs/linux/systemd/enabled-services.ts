@@ -14,13 +14,11 @@ export function enabledServices(host: Host): string[] {
 }
 
 /**
- * Enabled services that ran since the machine started and have no process now: they failed, ended or
- * were stopped. Only systemd itself knows which of these, and it does not write it to a file.
- *
- * systemd removes a unit's link in `/run/systemd/units` when it stops, so links seen earlier are
- * remembered. Services of type `oneshot` are meant to end and are left out.
- *
- * @returns `undefined` where systemd is too old for these links (before version 236).
+ * Enabled services that have run since boot and now have no process. They failed, exited or were
+ * stopped; systemd does not record which in any file.
+ * systemd removes a unit's link in `/run/systemd/units` when it stops, so earlier links are
+ * remembered. `oneshot` services are expected to exit and are excluded.
+ * @returns `undefined` before systemd 236, which introduced these links
  */
 export function endedServices(
   host: Host,
@@ -37,18 +35,18 @@ export function endedServices(
   return enabled.filter((name) => ran.has(name) && !running.has(name) && isMeantToStay(host, name));
 }
 
-/** A unit whose file cannot be read may be of any type, and is not accused. */
+/** A unit with an unreadable file has an unknown type and is not reported. */
 function isMeantToStay(host: Host, name: string): boolean {
   const text = unitTexts(host, name).join('\n');
   return text.trim() !== '' && serviceType(text) !== 'oneshot';
 }
 
-/** @param text of a unit file with its drop-ins behind it; the last word counts. */
+/** @param text a unit file followed by its drop-ins; the last assignment wins */
 export function serviceType(text: string): string | undefined {
   return [...text.matchAll(/^\s*Type\s*=\s*(\w+)/gm)].at(-1)?.[1]?.toLowerCase();
 }
 
-/** The first folder that has the unit, or its template `name@.service`, and all drop-ins. */
+/** Reads the first matching unit file or `name@.service` template, and all drop-ins. */
 function unitTexts(host: Host, name: string): string[] {
   const names = [...new Set([name, name.replace(/@[^@]+\.service$/, '@.service')])];
   const places = names.flatMap((unit) => FOLDERS.map((folder) => `${folder}/${unit}`));

@@ -1,7 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
 import { parseMountinfo } from '../mounts/mount-table';
 
-/** Where the control groups of services lie; on version 1 each controller has a tree of its own. */
+/** The cgroup hierarchies of services. In v1, each controller has its own. */
 export interface ServiceTrees {
   /** The tree in which systemd keeps its units. */
   readonly units: string;
@@ -11,14 +11,14 @@ export interface ServiceTrees {
   readonly version: 1 | 2;
 }
 
-/** What a running service uses; a controller that is off for it leaves its value out. */
+/** A running service's resource usage. Values of disabled controllers are absent. */
 export interface ServiceUsage {
   readonly tasks: number | undefined;
   readonly memoryBytes: number | undefined;
   readonly cpuSeconds: number | undefined;
 }
 
-/** @returns `undefined` when no hierarchy is mounted in which systemd could keep its units. */
+/** @returns `undefined` if no systemd hierarchy is mounted */
 export function serviceTrees(host: Host): ServiceTrees | undefined {
   const mounts = parseMountinfo(host.tryText('/proc/self/mountinfo') ?? '');
   const tree = (option: string) =>
@@ -64,7 +64,7 @@ export function usageOfService(host: Host, trees: ServiceTrees, path: string): S
   };
 }
 
-/** Units of one template lie in a slice of their own, such as `system-getty.slice`. */
+/** Template instances have their own slice, such as `system-getty.slice`. */
 function servicesBelow(host: Host, tree: string, path: string, depth: number): string[] {
   return host.list(`${tree}${path}`).flatMap((name) => {
     if (name.endsWith('.service')) return [`${path}/${name}`];
@@ -73,7 +73,9 @@ function servicesBelow(host: Host, tree: string, path: string, depth: number): s
   });
 }
 
-/** A group of version 1 does not know of those below it, of which a service may have some. */
+/**
+ * A v1 cgroup does not list the processes of its children, and a service may have child cgroups.
+ */
 function isPopulated(host: Host, trees: ServiceTrees, path: string): boolean {
   const folder = `${trees.units}${path}`;
   if (trees.version === 2) {
@@ -85,7 +87,7 @@ function isPopulated(host: Host, trees: ServiceTrees, path: string): boolean {
   return inner.some((name) => hasProcess(`${folder}/${name}`));
 }
 
-/** systemd escapes what a path cannot hold as `\x2d`, and puts `_` before names that would clash. */
+/** systemd uses escapes such as `\x2d`, and prefixes conflicting names with `_`. */
 function unitName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1).replace(/^_/, '');
 }

@@ -2,8 +2,8 @@ import type { Host } from '@/agent/collectors/host';
 import { parseMountinfo } from '../mounts/mount-table';
 
 /**
- * In what kind of container this machine's first process runs, `none` outside of one.
- * What a runtime says of itself is believed before what can be guessed from the names of cgroups.
+ * The container type of PID 1, or `none`. The runtime's declaration takes precedence over guesses
+ * from cgroup names.
  */
 export function detectContainer(host: Host): string {
   if (isWholeMachine(host)) return 'none';
@@ -11,8 +11,8 @@ export function detectContainer(host: Host): string {
 }
 
 /**
- * Machines are made from the files of a container, too, and the runtime's marks are still in them.
- * Where the kernel's own threads can be seen and the root is a disk, it is no container.
+ * A machine built from a container image keeps the runtime's marker files. Visible kernel threads
+ * and a disk-backed root rule out a container.
  */
 function isWholeMachine(host: Host): boolean {
   if (host.tryText('/proc/2/comm')?.trim() !== 'kthreadd') return false;
@@ -21,7 +21,7 @@ function isWholeMachine(host: Host): boolean {
   return root !== undefined && root.root === '/' && root.source.startsWith('/dev/');
 }
 
-/** `/run/systemd/container` holds what the runtime put into `$container` of the first process. */
+/** `/run/systemd/container` holds the `$container` variable of PID 1. */
 function declaredContainer(host: Host): string | undefined {
   if (host.exists('/var/run/secrets/kubernetes.io/serviceaccount')) return 'kubernetes';
   if (host.exists('/run/.containerenv')) return 'podman';
@@ -32,7 +32,7 @@ function declaredContainer(host: Host): string | undefined {
   return declared === undefined || declared === '' ? undefined : declared.slice(0, 64);
 }
 
-/** @param environ variables with a NUL behind each, such as `container=lxc\0HOME=/\0` */
+/** @param environ NUL-terminated variables, such as `container=lxc\0HOME=/\0` */
 export function parseContainerVariable(environ: string): string | undefined {
   const variable = environ.split('\0').find((entry) => entry.startsWith('container='));
   return variable?.slice('container='.length);

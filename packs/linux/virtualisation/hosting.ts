@@ -1,13 +1,13 @@
 import type { Host } from '@/agent/collectors/host';
 
-/** Azure's mark; it stands for the words MSFT AZURE VM, as cloud-init looks for it. */
+/** Azure's asset tag, which encodes "MSFT AZURE VM". cloud-init uses the same test. */
 const AZURE_TAG = '7783-7084-3265-9085-8269-3286-77';
 
 type Field = 'sys_vendor' | 'product_name' | 'chassis_asset_tag' | 'board_vendor';
 
 /**
- * What the firmware of a hoster's machines says, as cloud-init's ds-identify and the hosters' own
- * manuals have it. The first that fits wins: what is built on OpenStack comes before OpenStack.
+ * Provider firmware signatures, from cloud-init's ds-identify and provider manuals. The first match
+ * wins, so OpenStack-based providers precede OpenStack.
  */
 const MARKS: readonly (readonly [Field, RegExp, string])[] = [
   ['sys_vendor', /^Amazon EC2$/, 'ec2'],
@@ -36,7 +36,7 @@ export function detectHosting(host: Host): string {
   for (const [field, mark, hosting] of MARKS) {
     if (mark.test(host.tryText(`/sys/class/dmi/id/${field}`)?.trim() ?? '')) return hosting;
   }
-  // The older machines of EC2, on Xen: their ids begin so.
+  // The UUID prefix of older, Xen-based EC2 instances.
   if (/^ec2/i.test(host.tryText('/sys/hypervisor/uuid') ?? '')) return 'ec2';
   if (host.exists('/etc/scw-release')) return 'scaleway';
   return host.exists('/etc/synoinfo.conf') ? 'synology' : 'none';

@@ -33,7 +33,7 @@ function dmiOf(host: Host): Dmi {
   };
 }
 
-/** Who made the machine, and which hypervisor that means. The first that fits wins. */
+/** Maps vendors to hypervisors. The first match wins. */
 const MAKERS: readonly (readonly [RegExp, string])[] = [
   [/amazon ec2.*\.metal/i, 'none'],
   [/vmware/i, 'vmware'],
@@ -50,7 +50,7 @@ const MAKERS: readonly (readonly [RegExp, string])[] = [
   [/kvm|rhev|ovirt|proxmox/i, 'kvm'],
 ];
 
-/** QEMU is left open here: whether KVM drives it shows in the clock sources. */
+/** QEMU is resolved later, because only the clock sources reveal KVM. */
 export function hypervisorOfDmi({ vendor, product, board, bios }: Dmi): string | undefined {
   const text = [vendor, product, board, bios].join(' ');
   return MAKERS.find(([pattern]) => pattern.test(text))?.[1];
@@ -69,7 +69,9 @@ function fromKernel(host: Host): string | undefined {
   return isFirecracker(host) ? 'firecracker' : undefined;
 }
 
-/** It has no DMI; its ACPI tables carry its mark, and newer ones a clock device of its maker. */
+/**
+ * Firecracker has no DMI. It is identified by its ACPI tables or, if newer, a vendor clock device.
+ */
 function isFirecracker(host: Host): boolean {
   if (host.exists('/sys/class/dmi/id')) return false;
   if (host.exists('/sys/bus/platform/devices/AMZNC10C:00')) return true;
@@ -87,7 +89,7 @@ function fromDeviceTree(host: Host): string | undefined {
   return machine.includes('dummy-virt') ? 'qemu' : undefined;
 }
 
-/** Guests take their time from the hypervisor, and name the clock after it. */
+/** A guest's clock source is named after its hypervisor. */
 function fromClockSources(host: Host): string | undefined {
   const path = '/sys/devices/system/clocksource/clocksource0/available_clocksource';
   const clocks = host.tryText(path) ?? '';

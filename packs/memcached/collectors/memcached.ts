@@ -108,7 +108,7 @@ function addressOf(parameters: CollectorParameters): ServiceAddress {
   return path === '' ? { host: parameters.text('host'), port: parameters.whole('port') } : { path };
 }
 
-/** In the text protocol a first `set` of any key is the login. */
+/** The text protocol authenticates with an initial `set` of any key. */
 function loginOf(parameters: CollectorParameters): string {
   const user = parameters.text('user');
   if (user === '') return '';

@@ -13,7 +13,7 @@ import { parseStubStatus, type StubStatus } from '../stub-status';
 
 const watch = new ServiceWatch({ name: 'nginx', programs: ['nginx'], services: ['nginx'] });
 
-/** Source: the page of ngx_http_stub_status_module. Asking it counts as one request. */
+/** Source: the ngx_http_stub_status_module page. Each poll counts as one request. */
 export default defineCollector({
   name: 'nginx',
   summary: 'Nginx requests and connections from stub_status.',

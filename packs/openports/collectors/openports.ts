@@ -13,8 +13,8 @@ import { readSocketTotals, type SocketTotals } from '../../linux/sockets/socket-
 import { AllowedPorts, isLoopback, type OpenPort } from '../allowed-ports';
 
 /**
- * Sources: `/proc/net/{tcp,tcp6,udp,udp6,sockstat,sockstat6}` and `/proc/<pid>/fd`. The totals are
- * new at each run; ports and connections by state at most every two minutes.
+ * Sources: `/proc/net/{tcp,tcp6,udp,udp6,sockstat,sockstat6}` and `/proc/<pid>/fd`. Totals refresh
+ * on every run; ports and connection states at most every two minutes.
  */
 export default defineCollector({
   name: 'openports',

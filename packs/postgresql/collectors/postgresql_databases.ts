@@ -2,7 +2,9 @@ import { defineCollector, notEligible } from '@/agent/collectors/define-collecto
 import { each, gauge, group } from '@/agent/collectors/shape';
 import { queryPostgresql } from '../query-postgresql';
 
-/** The server counts the files of a database for its size: seldom, since some have very many. */
+/**
+ * Runs infrequently, because the server computes a size by scanning all of the database's files.
+ */
 const SIZES = `
 SELECT datname AS name, pg_database_size(oid) AS size_bytes, age(datfrozenxid) AS xid_age
 FROM pg_database

@@ -21,7 +21,7 @@ interface Run {
   readonly problem?: string;
 }
 
-/** Numbers that nobody has written a collector for. */
+/** Collects custom metrics from the output of programs. */
 export default defineCollector({
   name: 'programs',
   summary: 'Metrics from custom programs and scripts.',
@@ -82,7 +82,7 @@ async function runOne(
   }
 }
 
-/** Of two numbers with one name the later counts. */
+/** For duplicate names, the last value wins. */
 function samplesOf(program: string, output: string): { samples: Sample[]; problems: string[] } {
   const problems: string[] = [];
   const values = readProgramOutput(output, VALUES_MAX + 1, (item) =>

@@ -10,7 +10,7 @@ import { readScrapeTargets } from '../scrape-targets';
 
 const MIB = 1_048_576;
 
-/** Asks nobody but the targets, and follows no redirection. */
+/** Contacts only the targets and does not follow redirects. */
 export default defineCollector({
   name: 'prometheus',
   summary: 'Metrics scraped from Prometheus exporters, such as node_exporter.',

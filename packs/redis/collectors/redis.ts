@@ -18,8 +18,8 @@ import { parseInfo } from '../protocol/info';
 import { commandText, parseReplies, type Reply } from '../protocol/resp';
 
 /**
- * Source: the command INFO, asked once a run on a connection of its own. Redis' protocol for one
- * command is a few lines; its client library would cost the agent ten megabytes.
+ * Source: INFO, sent once per run on a new connection. Implementing the protocol takes a few lines,
+ * whereas the client library would cost the agent 10 MB.
  */
 export default defineCollector({
   name: 'redis',
@@ -129,13 +129,13 @@ function loginOf(parameters: CollectorParameters): string {
   return user === '' ? commandText('AUTH', password) : commandText('AUTH', user, password);
 }
 
-/** Some refusals end the connection, whatever else was asked. */
+/** Some errors close the connection before the remaining replies. */
 function isEnd(replies: readonly Reply[], wanted: number): boolean {
   if (replies.length >= wanted) return true;
   return replies.some((reply) => 'refusal' in reply && /^(?:DENIED|ERR max)/.test(reply.refusal));
 }
 
-/** The first refusal is the one that explains the others. */
+/** The first error is the cause of the others. */
 export function refused(replies: readonly Reply[], hasPassword: boolean): MissingConfiguration {
   const first = replies.find((reply) => 'refusal' in reply);
   const refusal = first === undefined || !('refusal' in first) ? '' : first.refusal;

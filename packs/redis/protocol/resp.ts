@@ -1,13 +1,13 @@
-/** A reply of Redis: a text, or what it refuses, such as `WRONGPASS invalid username-password pair`. */
+/** A Redis reply: text, or an error such as `WRONGPASS invalid username-password pair`. */
 export type Reply = { readonly text: string } | { readonly refusal: string };
 
-/** A command as RESP2 writes it, so that a password may have any character in it. */
+/** Encodes a command as RESP2, so that passwords can contain any character. */
 export function commandText(...words: readonly string[]): string {
   const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
   return `*${words.length}\r\n${parts.join('')}`;
 }
 
-/** @returns the replies that are there whole, of the kinds that INFO and AUTH have. */
+/** @returns the complete replies; supports only the types used by INFO and AUTH */
 export function parseReplies(answer: Buffer): Reply[] {
   const replies: Reply[] = [];
   for (let next = replyAt(answer, 0); next !== undefined; next = replyAt(answer, next.endsAt)) {

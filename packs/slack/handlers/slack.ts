@@ -39,7 +39,7 @@ export default defineHandler({
   },
 });
 
-/** Slack's own names. */
+/** Slack's colour names. */
 const COLOURS: Readonly<Record<string, string>> = {
   ok: 'good',
   warning: 'warning',
@@ -56,7 +56,7 @@ function colourOf(happening: HandlerEvent): string {
   return happening.on === 'node' && happening.change.change === 'died' ? 'danger' : 'good';
 }
 
-/** What a machine says calls nobody by `<!channel>`. */
+/** Prevents host output from triggering mentions such as `<!channel>`. */
 function escaped(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

@@ -10,9 +10,9 @@ import { packageVersion } from '../package-version';
 import { readServerConfig } from '../server-config';
 
 /**
- * Sources: `/etc/ssh/ssh_host_*_key.pub` (public halves only), sshd_config(5) with its includes,
- * `/proc/net/tcp`, the status of dpkg, the size of `/var/log/btmp`. The server itself is not spoken
- * to: each connection would be a line in its log, and some day a ban.
+ * Sources: `/etc/ssh/ssh_host_*_key.pub` (public keys only), sshd_config(5) with its includes,
+ * `/proc/net/tcp`, the dpkg status and the size of `/var/log/btmp`. Never connects to the server,
+ * because connections are logged and could trigger a ban.
  */
 export default defineCollector({
   name: 'sshd',
@@ -72,7 +72,7 @@ export default defineCollector({
 
 const watch = new ServiceWatch({ name: 'sshd', programs: ['sshd'], services: ['ssh', 'sshd'] });
 
-/** A server that is installed, does not run and is not meant to is neither there nor missing. */
+/** A server that is installed but intentionally stopped is neither up nor down. */
 async function availability(host: Host, ports: readonly number[]): Promise<number | undefined> {
   const open = await listeningPorts(host);
   if (ports.some((port) => open.has(port))) {

@@ -47,7 +47,7 @@ function said(host: Host, path: string): string | undefined {
   return host.tryText(path)?.trim() || undefined;
 }
 
-/** Sectors of this file have 512 bytes, whatever the disk's own are. */
+/** This file always uses 512-byte sectors, regardless of the device. */
 const SECTOR_BYTES = 512;
 
 /**

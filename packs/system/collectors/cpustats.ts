@@ -96,7 +96,7 @@ function endOfLine(text: string, from: number): number {
   return end === -1 ? text.length : end;
 }
 
-/** Jiffies a second for each column; a column that went back is absent. */
+/** Jiffies per second by column. Omits counters that decreased. */
 function growth(cpu: string, jiffies: readonly number[], rate: CollectContext['rate']): CpuTimes {
   const grown: { [name in Column]?: number } = {};
   for (const [index, column] of COLUMNS.entries()) {

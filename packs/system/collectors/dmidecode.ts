@@ -3,7 +3,7 @@ import { each, fact } from '@/agent/collectors/shape';
 
 const DIRECTORY = '/sys/class/dmi/id';
 
-/** Source: `/sys/class/dmi/id`, what the firmware says of the machine (SMBIOS). */
+/** Source: the SMBIOS data in `/sys/class/dmi/id`. */
 export default defineOpenCollector({
   name: 'dmidecode',
   summary: 'Vendor, model, version and serial numbers of the system, mainboard and firmware.',
@@ -12,7 +12,7 @@ export default defineOpenCollector({
   async collect({ host }) {
     const fields: Record<string, string> = {};
     for (const name of host.list(DIRECTORY)) {
-      // Directories, and what only root may read, give no text.
+      // Directories and root-only files are unreadable.
       const value = name === 'uevent' ? undefined : host.tryText(`${DIRECTORY}/${name}`)?.trim();
       if (value !== undefined && value !== '') fields[name] = value;
     }

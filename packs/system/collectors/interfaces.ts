@@ -48,10 +48,10 @@ function describe(host: Host, name: string, addresses: readonly InterfaceAddress
   };
 }
 
-/** How drivers say that they do not know, in 16 and in 32 bits. */
+/** The 16-bit and 32-bit values for an unknown speed. */
 const SPEEDS_UNKNOWN = new Set([0xffff, 0xffff_ffff]);
 
-/** Not asked of what has no hardware: drivers answer through a lock of the whole network. */
+/** Skips virtual interfaces, because the query takes a global networking lock. */
 function speedOf(host: Host, directory: string): number | undefined {
   if (!host.exists(`${directory}/device`)) return undefined;
   const speed = numberIn(host, `${directory}/speed`);

@@ -46,7 +46,7 @@ export default defineOpenCollector({
   },
 });
 
-/** What a device is changes with the devices, or when something is put into a drive. */
+/** The list changes only when devices or media change. */
 const LOOK_EVERY_MS = 60_000;
 
 interface Disks {
@@ -57,7 +57,7 @@ interface Disks {
 
 const known = new WeakMap<Host, Disks>();
 
-/** The devices under the names of `/proc/diskstats`, which writes a slash where `/sys` cannot. */
+/** Devices by `/proc/diskstats` name, which can contain slashes, unlike names in `/sys`. */
 function rememberedDisks(host: Host): ReadonlySet<string> {
   const listed = host.list('/sys/block').join(' ');
   const nowMs = host.nowMs();
@@ -91,7 +91,7 @@ const COLUMNS = [
 
 const COLUMNS_MIN = 11;
 
-/** Sectors of this file have 512 bytes, whatever the disk's own are. */
+/** This file always uses 512-byte sectors, regardless of the device. */
 const SECTOR_BYTES = 512;
 
 interface DiskActivity {
@@ -132,7 +132,7 @@ export function parseDiskstats(text: string): Map<string, number[]> {
   return devices;
 }
 
-/** `undefined` on the first run, and when a counter went back: they have 32 bits on some kernels. */
+/** `undefined` on the first run or if a counter decreased. Some kernels use 32-bit counters. */
 function activityOf(
   disk: string,
   counters: readonly number[],

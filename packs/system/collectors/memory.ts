@@ -64,8 +64,8 @@ export function parseMeminfo(text: string): Record<string, number> {
 }
 
 /**
- * Kernels before 3.14 do not say what is available. Free memory and caches come close, but memory
- * shared between programs is counted as cache and cannot be given away.
+ * Kernels before 3.14 lack MemAvailable. Approximates it as free memory plus caches, minus shared
+ * memory, which counts as cache but is not reclaimable.
  */
 function estimateAvailable(meminfo: Record<string, number>): number {
   const { memfree = 0, buffers = 0, cached = 0, sreclaimable = 0, shmem = 0 } = meminfo;

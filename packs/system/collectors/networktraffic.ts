@@ -97,8 +97,8 @@ type InterfaceRates = { [column in `${(typeof RATES)[number]}/s`]?: number };
 type InterfaceTraffic = InterfaceCounters & InterfaceRates;
 
 /**
- * @returns the counters of each interface of the machine itself.
- * @throws {Error} when a line after the two of the heading is not a name, a colon and 16 numbers.
+ * @returns the counters of the host's own interfaces
+ * @throws {Error} if a line after the two header lines is not a name, a colon and 16 numbers
  */
 export function parseNetDev(text: string): Map<string, InterfaceCounters> {
   const interfaces = new Map<string, InterfaceCounters>();

@@ -37,7 +37,7 @@ function nameOf(host: Host): string | undefined {
   return debian || parseClock(host.tryText('/etc/sysconfig/clock') ?? '');
 }
 
-/** Below `zoneinfo` the same zones are there once more, with and without leap seconds. */
+/** `zoneinfo` has subdirectories that duplicate the zones with and without leap seconds. */
 function zoneName(path: string): string {
   return path.replace(/^(?:posix|right)\//, '');
 }
@@ -48,8 +48,8 @@ export function parseClock(text: string): string | undefined {
 }
 
 /**
- * The rule in the last line of a copied zone file, such as `CET-1CEST,M3.5.0,M10.5.0/3`: the file does
- * not say its name. See tzfile(5).
+ * A copied zone file has no name, so this returns the rule on its last line, such as
+ * `CET-1CEST,M3.5.0,M10.5.0/3`. See tzfile(5).
  */
 export function parseZoneFile(text: string): string | undefined {
   if (!text.startsWith('TZif')) return undefined;

@@ -2,7 +2,7 @@ import { definePackFunction } from '@/common/expression/pack-function';
 
 const DAY_MINUTES = 24 * 60;
 
-/** For checks and rules that mind the hour: `within_hours('22:00', '06:00')`. */
+/** For checks and rules that depend on the time of day: `within_hours('22:00', '06:00')`. */
 export default definePackFunction({
   name: 'within_hours',
   group: 'time',
