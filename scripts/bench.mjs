@@ -23,7 +23,7 @@ run(async () => {
   process.exit(status ?? 1);
 });
 
-/** Those files that are a benchmark, rather than a part of one: they say how they are run. */
+/** Benchmark entry points, recognised by their usage line. */
 function runnable() {
   const folder = join(root, 'tests/bench');
   return readdirSync(folder)

@@ -1,6 +1,6 @@
-// Builds the agent and its command into dist/agent, or the directory named: one entry, a chunk for
-// each command, the packs; and beside them what a server hands to machines that join. The program
-// runs without node_modules.
+// Builds the agent and its CLI into dist/agent or the given directory: one entry point, a chunk per
+// command, the packs, and the downloads that the server offers to enrolling hosts. The result runs
+// without node_modules.
 import { chmod, cp, mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -18,7 +18,7 @@ import { packAgent } from './lib/agent-manifest.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const target = resolve(process.argv[2] ?? join(root, 'dist', 'agent'));
-// Built beside and moved into place: an agent that runs from the old files keeps them till the end.
+// Build in a sibling directory and rename it, so that a running agent keeps its files meanwhile.
 const fresh = `${target}.new`;
 const started = performance.now();
 

@@ -1,5 +1,5 @@
-// Builds what scripts import as `opsbro/client` into dist/client, or the directory named: one file that
-// runs without node_modules, and types that need nothing else.
+// Builds `opsbro/client` into dist/client or the given directory: one file that runs without
+// node_modules, and self-contained types.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -10,7 +10,7 @@ import { clientTypes } from './lib/client-types.mjs';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const target = resolve(process.argv[2] ?? join(root, 'dist', 'client'));
 const fresh = `${target}.new`;
-/** Those whose types are as they stand in their sources. */
+/** Modules whose declarations are emitted directly from source. */
 const DECLARED = ['create-client', 'client-options', 'opsbro-error'];
 
 rmSync(fresh, { recursive: true, force: true });
@@ -32,7 +32,7 @@ writeManifest();
 rmSync(target, { recursive: true, force: true });
 renameSync(fresh, target);
 
-/** So that a script elsewhere can install this folder, or what `npm pack` makes of it, by itself. */
+/** Makes the directory, or its `npm pack` archive, installable on its own. */
 function writeManifest() {
   const { name, version, license, engines } = JSON.parse(
     readFileSync(join(root, 'package.json'), 'utf8'),
@@ -72,7 +72,7 @@ function declare() {
   } finally {
     rmSync(scratch, { recursive: true });
   }
-  // A reader with Node's own rules needs the whole name of a file.
+  // Node's module resolution requires file extensions.
   for (const name of [...DECLARED, 'client-api']) {
     const file = join(fresh, `${name}.d.mts`);
     const text = readFileSync(file, 'utf8');

@@ -1,6 +1,6 @@
-// Builds dist/agent/opsbro-<platform>, the agent as one file with this Node inside and its packs, for
-// machines that have no Node; the server then offers it to those that join. Run after the agent was
-// built. See https://nodejs.org/docs/latest-v20.x/api/single-executable-applications.html
+// Builds dist/agent/opsbro-<platform>, a single executable with the running Node.js binary and the
+// packs. The server offers it to enrolling hosts without Node.js. Build the agent first. See
+// https://nodejs.org/docs/latest-v20.x/api/single-executable-applications.html
 import { execFile } from 'node:child_process';
 import { chmod, copyFile, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ import {
 } from './lib/agent-bundle.mjs';
 import { packExecutable } from './lib/agent-manifest.mjs';
 
-/** Marks the place in Node's binary that says whether something was put inside. */
+/** The sentinel in the Node.js binary that indicates an injected application. */
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -53,15 +53,15 @@ async function bundle(outfile) {
     ...agentBundle,
     entryPoints: ['agent/executable.ts'],
     outfile,
-    // What is put inside Node is one script of the older kind.
+    // A single executable embeds one CommonJS script.
     format: 'cjs',
-    // Files of the project find themselves by it only where they are not inside.
+    // Project files use import.meta.url only outside the executable.
     define: { ...(await buildConstants(version)), 'import.meta.url': '"file:///"' },
     plugins: [builtInPacks(), ...slimming()],
   });
 }
 
-/** Fills in the table of packs that the program carries, which is empty in other builds. */
+/** Populates the table of embedded packs, which is empty in other builds. */
 function builtInPacks() {
   return {
     name: 'built-in-packs',

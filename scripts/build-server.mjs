@@ -1,13 +1,12 @@
-// Bundles the server's own code to dist/server, or the directory named; its packages stay in
-// node_modules. Beside it goes an empty database, so that the first start copies it instead of
-// waiting seconds for initdb.
+// Bundles the server into dist/server or the given directory; dependencies stay in node_modules.
+// Also creates an empty database, which the first start copies to save seconds of initdb.
 import { execFileSync } from 'node:child_process';
 import { renameSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { build } from 'esbuild';
 
 const target = resolve(process.argv[2] ?? 'dist/server');
-// Built beside and moved into place: a server that runs from the old files keeps them till the end.
+// Build in a sibling directory and rename it, so that a running server keeps its files meanwhile.
 const fresh = `${target}.new`;
 
 rmSync(fresh, { recursive: true, force: true });

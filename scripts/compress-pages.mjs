@@ -1,5 +1,5 @@
-// Compresses the scripts and styles of the pages once, as small as brotli makes them; the server sends
-// them as they are. What Next makes of them with each request is an eighth larger.
+// Precompresses UI scripts and styles at maximum Brotli quality, to be served unchanged. Next's
+// per-request compression gives files that are an eighth larger.
 import { readdirSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

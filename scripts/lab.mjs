@@ -14,7 +14,7 @@ run(async () => {
     cwd: root,
     stdio: 'inherit',
   });
-  // The lab comes to an end by itself, and looks at what there is by then.
+  // The lab handles SIGINT itself and evaluates the results so far.
   process.on('SIGINT', () => undefined);
   lab.on('exit', (code) => process.exit(code ?? 1));
 });

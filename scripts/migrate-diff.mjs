@@ -47,7 +47,7 @@ function readOptions() {
   }
 }
 
-/** The SQL that leads from what the migrations make to what the schema says; '' for none. */
+/** The SQL needed to bring the migrated database up to the schema; '' if they match. */
 async function diff() {
   const { SchemaEngine } = await loadEngine();
   const pglite = await PGlite.create('memory://');
@@ -67,8 +67,8 @@ async function diff() {
 }
 
 /**
- * The adapter does not wait for scripts, so a migration that fails would go unnoticed; and one
- * empty database serves as both, where it would make a second.
+ * The stock adapter does not await scripts, which would hide failed migrations. This also reuses
+ * the empty database as the shadow database instead of creating a second one.
  */
 function adapterFactory(pglite) {
   const factory = new PrismaPGlite(pglite);

@@ -1,5 +1,5 @@
-// npm run openapi: writes down what the API is, for scripts in any language. A test compares the
-// committed document with the router, so that no change of it goes unnoticed.
+// npm run openapi: writes the OpenAPI document. A test compares the committed document with the
+// router to detect API changes.
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { openApiText } from './api/openapi-text';

@@ -1,9 +1,8 @@
 #!/usr/bin/env node
 /**
- * Records the files of this machine that collectors read, for `tests/fixtures/hosts/`.
- * Needs Node 20 and nothing else; works without root (what cannot be read is left out).
- * Names, addresses, serial numbers, keys and UUIDs are replaced by fictional ones of the same form;
- * look through the result all the same before you share it.
+ * Records the host files that collectors read, for `tests/fixtures/hosts/`. Requires only Node 20.
+ * Without root, unreadable files are skipped. Names, addresses, serial numbers, keys and UUIDs are
+ * anonymised in the same format, but review the result before sharing it.
  */
 import { lstatSync, mkdirSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
@@ -55,7 +54,7 @@ const fiction = new Fiction({
 });
 const links = {};
 const modified = {};
-/** What was written, by the path on the machine. */
+/** Recorded content by host path. */
 const texts = new Map();
 const written = { files: 0, bytes: 0, unreadable: 0, beyondLimits: 0 };
 const recordedPids = (options.pids ?? '').split(',').filter((pid) => /^\d+$/.test(pid));
@@ -97,7 +96,7 @@ function isWelcome(path) {
   return !options.omit.some((text) => path.includes(text));
 }
 
-/** What would be written for a file, or `undefined` when it cannot be read. */
+/** The content to record, or `undefined` if the file is unreadable. */
 function textOf(path) {
   let text;
   try {
@@ -132,7 +131,7 @@ function record(path) {
   if (!/^\/(proc|sys)\//.test(real)) noteModified(real);
 }
 
-/** An empty directory whose mere existence says something; git keeps no empty directories. */
+/** Records a directory whose existence matters, since git does not track empty directories. */
 function recordMarker(path) {
   noteModified(path);
   const target = join(output, fixturePath(path));
@@ -145,8 +144,8 @@ function noteModified(path) {
 }
 
 /**
- * Where a path really lies; every link on the way is noted, the last too.
- * `/proc/self`, `/proc/net` and `/proc/mounts` stay as they are named.
+ * Resolves a path and records every symlink in it, including the last component. `/proc/self`,
+ * `/proc/net` and `/proc/mounts` are not resolved.
  */
 function realPathOf(path) {
   let real = '';
@@ -160,7 +159,7 @@ function realPathOf(path) {
   return real;
 }
 
-/** `/proc/<pid>/fd/7` points at `socket:[4711]`, which is no path. */
+/** `/proc/<pid>/fd/7` may point to `socket:[4711]`, which is not a path. */
 function isFileLike(target) {
   return !/^[a-z_]+:\[/.test(target);
 }
@@ -222,7 +221,7 @@ function within(timeoutMs, promise) {
   });
 }
 
-/** The counters once more, whole files as text. */
+/** Records a second snapshot of the counter files. */
 async function recordLater(wanted, startedMs) {
   await new Promise((wake) => setTimeout(wake, Number(options.later) * 1_000));
   const afterMs = Math.round(performance.now() - startedMs);

@@ -1,5 +1,5 @@
-// npm run simulate -- [kind of story] [arguments]: see tests/simulation/main.ts. Bundles the sources first: a
-// loader that compiles them as they are asked for costs each function that is made.
+// npm run simulate -- [scenario] [arguments]: see tests/simulation/main.ts. Bundles the sources
+// first, because an on-demand loader adds overhead to every function creation.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { run } from './lib/stages.mjs';
 
 run(async () => {
   checkNode();
-  // Within the tree, where what it imports is found.
+  // Inside the project, so that imports resolve.
   const outdir = mkdtempSync(join(root, 'node_modules/.simulate-'));
   try {
     await build({

@@ -2,7 +2,7 @@ import type { Host } from '@/agent/collectors/host';
 
 export interface Processors {
   readonly model: string;
-  /** The clock they are made for where the kernel knows it, else the clock at this moment. */
+  /** The rated frequency if the kernel reports it, otherwise the current frequency. */
   readonly mhz?: number;
 }
 
@@ -19,7 +19,7 @@ export function readProcessors(host: Host): Processors {
 
 const RATED_CLOCK_KHZ = '/sys/devices/system/cpu/cpu0/cpufreq/cpuinfo_max_freq';
 
-/** The words for the model: x86, older ARM, MIPS, POWER. Newer ARM has none. */
+/** The model keys of x86, older ARM, MIPS and POWER. Newer ARM has none. */
 const MODEL_KEYS = ['model name', 'Processor', 'cpu model', 'cpu'];
 const MHZ_KEYS = ['cpu MHz', 'clock'];
 
@@ -51,8 +51,8 @@ export function countProcessors(host: Host): number | undefined {
 }
 
 /**
- * @param text such as `0-3,8`, see cpuset(7), list format.
- * @returns how many numbers it names, `undefined` where it is no such list.
+ * @param text the list format of cpuset(7), such as `0-3,8`
+ * @returns the number of entries, or `undefined` if malformed
  */
 export function countInRanges(text: string): number | undefined {
   let count = 0;

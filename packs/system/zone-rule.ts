@@ -3,16 +3,15 @@ const OFFSET = '([+-]?\\d{1,3}(?::\\d\\d){0,2})';
 const RULE = new RegExp(`^${NAME}${OFFSET}(?:${NAME}${OFFSET}?(?:,([^,]+),([^,]+))?)?$`);
 
 /**
- * How far clocks are ahead of UTC at a moment, by a rule such as `CET-1CEST,M3.5.0,M10.5.0/3`: the
- * form of the variable TZ in POSIX, and of the last line of every zone file. See tzset(3).
- *
- * `Intl` knows this too, and takes eight megabytes and 20 ms for the first answer.
- * @returns seconds, `undefined` where `rule` is none.
+ * The UTC offset at a given time under a rule such as `CET-1CEST,M3.5.0,M10.5.0/3`, the format of
+ * POSIX TZ and of the last line of a zone file. See tzset(3).
+ * Avoids `Intl`, whose first call costs 8 MB and 20 ms.
+ * @returns seconds east of UTC, or `undefined` for an invalid rule
  */
 export function offsetSeconds(rule: string, atMs: number): number | undefined {
   const [matched, standard = '', summer, start, end] = RULE.exec(rule) ?? [];
   if (matched === undefined) return undefined;
-  // In these rules west is positive. Subtracted, because a minus before 0 would give -0.
+  // POSIX offsets are positive westwards. Subtract, because negating 0 gives -0.
   const standardSeconds = 0 - secondsIn(standard);
   if (start === undefined || end === undefined) return standardSeconds;
 
@@ -23,7 +22,7 @@ export function offsetSeconds(rule: string, atMs: number): number | undefined {
   if (startMs === undefined || endMs === undefined) return undefined;
   const begins = startMs - standardSeconds * 1_000;
   const ends = endMs - summerSeconds * 1_000;
-  // South of the equator, and in Ireland, the second half of the period lies in the next year.
+  // In the southern hemisphere and Ireland, the period spans the new year.
   const isSummer = begins < ends ? atMs >= begins && atMs < ends : atMs >= begins || atMs < ends;
   return isSummer ? summerSeconds : standardSeconds;
 }
@@ -35,7 +34,7 @@ function secondsIn(time: string): number {
   return time.startsWith('-') ? 0 - total : total;
 }
 
-/** Local time of the change as if it were UTC; at two in the morning unless the rule says when. */
+/** The transition's local time, expressed as UTC. Defaults to 02:00. */
 function changeMs(rule: string, year: number): number | undefined {
   const [day = '', time = '2'] = rule.split('/');
   const midnightMs = dayMs(day, year);
@@ -51,12 +50,12 @@ function dayMs(day: string, year: number): number | undefined {
   const [matched, julian, count] = /^(J?)(\d+)$/.exec(day) ?? [];
   if (matched === undefined) return undefined;
   if (julian === '') return Date.UTC(year, 0, 1) + Number(count) * DAY_MS;
-  // Such days skip February 29th: counted in a year that has none, then put into this one.
+  // These days skip February 29, so resolve the date in a non-leap year first.
   const plain = new Date(Date.UTC(2001, 0, Number(count)));
   return Date.UTC(year, plain.getUTCMonth(), plain.getUTCDate());
 }
 
-/** @param week 1 to 4; 5 is the last one, whichever that is. */
+/** @param week 1 to 4, or 5 for the last week */
 function weekdayMs(year: number, month: number, week: number, weekday: number): number {
   const first = new Date(Date.UTC(year, month - 1, 1)).getUTCDay();
   const days = new Date(Date.UTC(year, month, 0)).getUTCDate();

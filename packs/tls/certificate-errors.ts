@@ -10,7 +10,7 @@ export interface Patience {
   readonly criticalDays: number;
 }
 
-/** What is wrong with certificates, as sentences for the check: `shop expires in 2 days`. */
+/** Certificate problems for the check output, such as `shop expires in 2 days`. */
 export function certificateErrors(
   findings: ReadonlyMap<TlsTarget, TlsFinding | ProbeFinding>,
   patience: Patience,
@@ -23,7 +23,7 @@ export function certificateErrors(
     const daysLeft = (finding.validToMs - patience.wallMs) / DAY_MS;
     if (daysLeft < patience.criticalDays) bad.push(`${name} ${expiry(daysLeft)}`);
     else if (daysLeft < patience.warningDays) expiring.push(`${name} ${expiry(daysLeft)}`);
-    // That it has expired is said already.
+    // Expiry is already reported.
     if (needsTrust && finding.distrust !== undefined && daysLeft >= 0) {
       bad.push(`${name} is not trusted: ${finding.distrust}`);
     }

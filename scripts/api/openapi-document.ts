@@ -4,7 +4,7 @@ import type { Policy } from '@/server/platform/policy';
 import { type ProcedureTypes, readProcedures } from './read-procedures';
 import { type JsonSchema, SCHEMAS } from './type-schema';
 
-/** What tRPC keeps of a procedure at run time. */
+/** tRPC's runtime definition of a procedure. */
 interface Definition {
   readonly type: 'query' | 'mutation' | 'subscription';
   readonly inputs: readonly unknown[];
@@ -12,9 +12,9 @@ interface Definition {
 }
 
 /**
- * The OpenAPI 3.1 document of the router: inputs from the schemas that check them, answers from the
- * types that the compiler infers, rights from the policy that is enforced, words from the comments.
- * @param directory of the project
+ * Generates the router's OpenAPI 3.1 document: inputs from validation schemas, responses from
+ * inferred types, permissions from policies, and descriptions from comments.
+ * @param directory the project root
  */
 export function openApiDocument(directory: string, version: string) {
   const { procedures, schemas } = readProcedures(directory);
@@ -42,7 +42,7 @@ interface Described {
 }
 
 function definitionOf(path: string): Definition {
-  // By their paths; the type, which has them by area, says less of each than there is.
+  // Keyed by path at runtime, although the declared type is nested and less detailed.
   const procedures: unknown = appRouter._def.procedures;
   const found = (procedures as Readonly<Record<string, { _def: Definition } | undefined>>)[path];
   if (found === undefined) throw new Error(`Procedure ${path} not found in the router.`);
@@ -108,7 +108,7 @@ function policyOf({ meta }: Definition, path: string): Policy {
   return meta.policy;
 }
 
-/** The scope that a token needs; what no token may do asks for the session of a browser. */
+/** The required token scope, or a browser session if tokens are not allowed. */
 function securityOf(definition: Definition, path: string) {
   const { role, proven } = policyOf(definition, path);
   if (role === 'anyone') return [];
@@ -134,7 +134,7 @@ interface Nested {
   readonly [key: string]: JsonSchema | Nested;
 }
 
-/** Objects with one required member each, as the wire wraps what is said. */
+/** The wire envelope: nested objects with one required property each. */
 function envelope(content: Nested): JsonSchema {
   const [[key, inner] = ['', {}]] = Object.entries(content);
   const schema = key === 'json' ? (inner as JsonSchema) : envelope(inner as Nested);

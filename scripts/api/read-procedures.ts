@@ -1,7 +1,7 @@
 import { API, type Checker, type Type, type Symbol as TypeSymbol } from 'typescript/unstable/sync';
 import { type JsonSchema, TypeSchemas } from './type-schema';
 
-/** What only the compiler knows of a procedure. */
+/** Procedure information that is available only from the compiler. */
 export interface ProcedureTypes {
   /** `nodes.list` */
   readonly path: string;
@@ -12,7 +12,7 @@ export interface ProcedureTypes {
 
 const SHAPE_FILE = 'server/api/openapi/api-shape.ts';
 
-/** @returns every procedure of the router with the type of its answer */
+/** @returns every procedure with its response type */
 export function readProcedures(directory: string): {
   readonly procedures: readonly ProcedureTypes[];
   readonly schemas: Readonly<Record<string, JsonSchema>>;
@@ -52,7 +52,7 @@ function procedureOf(
   return { path, about, output: answerOf(checker, types, typeOf(checker, output), path) };
 }
 
-/** A subscription's answers come one by one; those that can be resumed after carry an id. */
+/** Subscriptions yield individual events. Resumable events carry an ID. */
 function answerOf(checker: Checker, types: TypeSchemas, type: Type, path: string): JsonSchema {
   const name = type.getSymbol()?.name ?? '';
   if (type.isTypeReference() && /^Async(Iterable|Generator)/.test(name)) {

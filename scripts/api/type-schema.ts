@@ -7,7 +7,7 @@ import {
   type Symbol as TypeSymbol,
 } from 'typescript/unstable/sync';
 
-/** What of JSON Schema (draft 2020-12) is used here. */
+/** The subset of JSON Schema (draft 2020-12) in use. */
 export interface JsonSchema {
   readonly type?: string;
   readonly enum?: readonly unknown[];
@@ -39,11 +39,11 @@ const PRIMITIVES: readonly (readonly [TypeFlags, JsonSchema])[] = [
 ];
 
 /**
- * Turns types of the checker into JSON Schema. What plain JSON cannot carry (a Date, bytes, a
- * bigint, a function) is refused: scripts in any language read these answers.
+ * Converts TypeScript types to JSON Schema. Rejects non-JSON types (Date, bytes, bigint,
+ * functions), because clients in any language must be able to read the responses.
  */
 export class TypeSchemas {
-  /** The named types that were met, by name. */
+  /** The named types encountered so far. */
   readonly named = new Map<string, JsonSchema>();
   readonly #namedIds = new Map<string, number>();
   readonly #checker: Checker;
@@ -155,7 +155,7 @@ export class TypeSchemas {
   }
 }
 
-/** Of an interface or alias of ours that is not generic. */
+/** The name of a non-generic interface or alias declared in the project. */
 function nameOf(type: Type): string | undefined {
   const alias = type.getAliasSymbol();
   if (alias !== undefined) {

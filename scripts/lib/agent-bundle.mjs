@@ -2,14 +2,14 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { NODE_MIN, root } from './set-up.mjs';
 
-/** What both builds of the agent have in common: for Node's loader, and as one executable file. */
+/** Options shared by the agent's module and single-executable builds. */
 export const agentBundle = {
   absWorkingDir: root,
   bundle: true,
   /** @type {'node'} */
   platform: 'node',
   target: 'node20',
-  // Names stay as they are written, so that a stack trace can be read.
+  // Identifiers are preserved for readable stack traces.
   minifySyntax: true,
   minifyWhitespace: true,
   /** @type {'none'} */
@@ -34,7 +34,7 @@ export async function buildConstants(version) {
   };
 }
 
-/** zod brings its messages in fifty languages, 300 kB that no agent ever says. */
+/** Drops zod's 50 unused locales (300 kB). */
 function withoutLocales() {
   return {
     name: 'without-locales',
@@ -47,20 +47,20 @@ function withoutLocales() {
   };
 }
 
-/** What mysql2 brings along and no agent asks for: 175 kB and 420 kB of a megabyte. */
+/** Unused data bundled with mysql2: 175 kB and 420 kB out of 1 MB. */
 const UNUSED_TABLES = [
   // The certificates of Amazon's databases, for `ssl: 'Amazon RDS'`.
   {
     filter: /[\\/]aws-ssl-profiles[\\/]lib[\\/]index\.js$/,
     contents: 'module.exports = { ca: [] }',
   },
-  // Two-byte encodings; its connections speak UTF-8.
+  // Double-byte encodings. The agent's connections use UTF-8.
   { filter: /[\\/]iconv-lite[\\/]encodings[\\/]dbcs-data\.js$/, contents: 'module.exports = {}' },
 ];
 
 /**
- * Native accelerators that ws and msgpackr try and can do without: on the machines of others they are
- * not there, and where they happen to lie nearby, loading them costs memory.
+ * Optional native accelerators of ws and msgpackr. Monitored hosts usually lack them, and loading
+ * them where present costs memory.
  */
 const ACCELERATORS = /^(?:bufferutil|utf-8-validate|msgpackr-extract)$/;
 
@@ -88,7 +88,7 @@ function withoutUnusedTables() {
     /** @param {import('esbuild').PluginBuild} build */
     setup({ onLoad }) {
       for (const { filter, contents } of UNUSED_TABLES) onLoad({ filter }, () => ({ contents }));
-      // Looks for a library that colours its debug output; the executable warns of such a look.
+      // Probes for a debug colouring library, which causes a warning in the single executable.
       onLoad({ filter: /[\\/]mysql2[\\/]lib[\\/]helpers\.js$/ }, async ({ path }) => ({
         contents: (await readFile(path, 'utf8')).replace(
           /require\(`cardinal.*?`\)\.highlight/,
@@ -99,7 +99,7 @@ function withoutUnusedTables() {
   };
 }
 
-/** Of `{ z }` esbuild keeps the whole library, 2 MB of memory; of `* as z` only what is used. */
+/** With `{ z }`, esbuild keeps all of zod (2 MB of memory). `* as z` allows tree shaking. */
 function shakenZod() {
   return {
     name: 'shaken-zod',
@@ -116,7 +116,7 @@ function shakenZod() {
   };
 }
 
-/** What both builds leave out or make smaller. */
+/** Size-reduction plugins for both builds. */
 export function slimming() {
   return [withoutLocales(), withoutUnusedTables(), withoutAccelerators(), shakenZod()];
 }
@@ -127,7 +127,7 @@ export async function packNames() {
   return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
 }
 
-/** What of a pack is code that the agent imports by its name. */
+/** Pack directories with code that the agent imports by name. */
 export const CODE_FOLDERS = /** @type {const} */ (['collectors', 'functions', 'handlers']);
 
 /**

@@ -1,8 +1,8 @@
-/** What programs take from the machine that they run on. */
+/** System variables that programs inherit from the host. */
 const OF_THE_MACHINE =
   /^(PATH|HOME|USER|LOGNAME|SHELL|LANG|LANGUAGE|LC_\w+|TZ|TERM|NO_COLOR|TMPDIR|TEMP|TMP|SystemRoot|NODE_OPTIONS|NODE_USE_(ENV_PROXY|SYSTEM_CA)|NODE_EXTRA_CA_CERTS|SSL_CERT_(FILE|DIR)|(HTTPS?|NO|ALL)_PROXY|(https?|no|all)_proxy)$/;
 
-/** What the agent reads, see agent/config/load-config.ts; its directory and server are flags. */
+/** The agent's variables; see agent/config/load-config.ts. Its directory and server are flags. */
 const OF_THE_AGENT =
   /^OPSBRO_(CONFIG|NAME|LOG_LEVEL|PACKS|OUTBOX_MAX_(BYTES|AGE)|COLLECTOR_\w+_(ENABLED|INTERVAL))$/;
 

@@ -41,7 +41,7 @@ export function launchOptions(words) {
   const { env } = process;
   const flags = parse(words);
   /** @type {(flag: string | undefined, variable: string | undefined, usual: string) => string} */
-  // A variable that is set to nothing says nothing.
+  // An empty variable counts as unset.
   const said = (flag, variable, usual) => flag ?? (variable || usual);
   const port = said(flags.port, env.OPSBRO_PORT, '7788');
   if (!/^\d{1,5}$/.test(port) || Number(port) > 65_535) {

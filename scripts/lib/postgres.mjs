@@ -31,7 +31,7 @@ export async function startPostgres() {
   };
 }
 
-/** The newest that Debian installed, or what is in the path. */
+/** Uses the newest Debian installation, or the PATH. */
 function findPrograms() {
   const versions = existsSync(DEBIAN) ? readdirSync(DEBIAN).map(Number) : [];
   const newest = versions.sort((a, b) => b - a)[0];
@@ -55,7 +55,7 @@ function asOwner(program, words) {
 
 /** @param {string} program @param {readonly string[]} words */
 function must(program, words) {
-  // What it starts keeps its output open, so nobody may wait for the end of that.
+  // The started server inherits the output, so waiting for EOF would hang.
   const { status, error } = spawnSync(program, words, {
     cwd: tmpdir(),
     stdio: ['ignore', 'ignore', 'inherit'],

@@ -37,7 +37,7 @@ export function startServerProcess({ port, host, data }, onStep) {
       OPSBRO_HOST: host,
       OPSBRO_DATA: data,
     },
-    // A group of its own, so that Ctrl-C reaches the launcher alone and it stops things in order.
+    // A separate process group, so that only the launcher gets Ctrl-C and can shut down in order.
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });

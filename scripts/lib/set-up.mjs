@@ -35,7 +35,7 @@ const packages = {
     const local = ['--global=false', '--location=project', '--dry-run=false', '--include=dev'];
     return command('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts', ...local], {
       cwd: root,
-      // Types and tools are needed to build, whatever the environment says.
+      // The build needs dev dependencies, regardless of the environment.
       env: { NODE_ENV: 'development' },
       failure: 'Failed to install dependencies (npm ci).',
     });
@@ -107,7 +107,7 @@ export function projectVersion() {
   return JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
 }
 
-/** Refuses a Node that is too old before it fails in a way that nobody understands. */
+/** Rejects an outdated Node.js before it causes obscure errors. */
 export function checkNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const [needMajor = 0, needMinor = 0] = NODE_MIN;

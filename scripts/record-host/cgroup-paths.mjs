@@ -1,7 +1,7 @@
-/** Which files of control groups, v1 and v2, collectors may ask for. */
+/** The cgroup v1 and v2 files that collectors may read. */
 import { text, within } from './look.mjs';
 
-/** Services recorded with all their files; of the others only whether they run. */
+/** Maximum services recorded in full. For the others, only the running state is recorded. */
 const WHOLE_SERVICES_MAX = 3;
 const SERVICES_MAX = 40;
 
@@ -14,7 +14,7 @@ const CGROUP_FILE = new RegExp(
   ].join('|')})$`,
 );
 
-/** Of every hierarchy: the root, our own group, and the services of systemd. */
+/** For each hierarchy: the root, this process's cgroup and the systemd services. */
 export function cgroupPaths() {
   const mounts = text('/proc/self/mountinfo')
     .split('\n')
@@ -42,13 +42,13 @@ export function cgroupPaths() {
   });
 }
 
-/** A group's path below the mount, whose own root may be a group of the host's. */
+/** A cgroup's path relative to the mount, whose root may itself be a host cgroup. */
 function relative(path, root) {
   if (root !== '/' && path.startsWith(root)) return path.slice(root.length) || '/';
   return path === '' ? '/' : path;
 }
 
-/** The services of the system, those in a slice of their own (instances of a template) too. */
+/** System services, including template instances in their own slices. */
 function services(point) {
   const top = `${point}/system.slice`;
   const slices = within(top, (name) => name.endsWith('.slice'));

@@ -1,14 +1,14 @@
-/** Of files that are long on every machine, the part that is worth keeping. */
+/** Extracts the relevant parts of large files. */
 import { readdirSync, readFileSync } from 'node:fs';
 
 const PACKAGES_MAX = 14;
 const SMAPS_LINES = 30;
 const ACPI_HEADER_BYTES = 36;
 const LISTS = '/var/lib/apt/lists';
-/** Recorded without content: that they are there says enough. */
+/** Recorded without content, because only their existence matters. */
 const COMPRESSED = /\.(lz4|gz|xz|zst)$/;
 
-/** The extract of a file, or `undefined` when the whole of it is wanted. */
+/** The file's extract, or `undefined` to record the whole file. */
 export function extractOf(path) {
   if (path.endsWith('/smaps')) return firstLines(readFileSync(path, 'utf8'), SMAPS_LINES);
   if (path === '/proc/cpuinfo') return shortFlags(readFileSync(path, 'utf8'));
@@ -21,7 +21,7 @@ export function extractOf(path) {
   return undefined;
 }
 
-/** The header of an ACPI table, which names its maker; bytes that are no text become dots. */
+/** The header of an ACPI table, which names its vendor. Non-printable bytes become dots. */
 function printableStart(path) {
   const header = readFileSync(path, 'latin1').slice(0, ACPI_HEADER_BYTES);
   return header.replace(/[^ -~]/g, '.');
@@ -43,7 +43,7 @@ function shortFlags(text) {
 
 let chosen;
 
-/** Installed packages: first those that an index offers in another version, then any. */
+/** Selects installed packages, preferring those with another version in an index. */
 function chosenPackages() {
   if (chosen !== undefined) return chosen;
   const installed = stanzasOf('/var/lib/dpkg/status');
@@ -76,7 +76,7 @@ function indexes() {
   }
 }
 
-/** Long fields that nobody asks for are left out. */
+/** Omits long, unused fields. */
 function stanzas(path, names) {
   const kept = stanzasOf(path)
     .filter((stanza) => names.has(fieldOf(stanza, 'Package')))

@@ -1,4 +1,4 @@
-/** Replaces what identifies a machine or its people by fiction of the same form, the same each time. */
+/** Deterministically anonymises host and user identifiers, preserving their format. */
 import { createHash } from 'node:crypto';
 import { FictionalAddresses, Numbers } from './fictional-addresses.mjs';
 
@@ -17,7 +17,7 @@ export class Fiction {
   #uuids = new Numbers();
   #people = new Numbers();
 
-  /** By what a path ends in: what is special about the file. The first that fits is used. */
+  /** File-specific rules by path suffix. The first match wins. */
   #rules = [
     [/hostname$/, () => `${this.#fictionalHostname}\n`],
     [/(serial|uuid|asset_tag)$/, (text) => blurLabel(text)],
@@ -39,14 +39,14 @@ export class Fiction {
     this.#replacements = replacements;
   }
 
-  /** What to write instead of the text of the file at `path`. */
+  /** Anonymises the content of the file at `path`. */
   tell(path, text) {
     const told = this.#general(text);
     const rule = this.#rules.find(([ending]) => ending.test(path));
     return rule === undefined ? told : rule[1](told);
   }
 
-  /** A path, or what a link points at. */
+  /** Anonymises a path or symlink target. */
   path(path) {
     return this.#general(path).replace(/^[0-9a-f]{32}$/, blurHex);
   }
@@ -66,7 +66,7 @@ export class Fiction {
   #general(text) {
     let told = text;
     for (const [from, to = ''] of this.#replacements) told = told.replaceAll(from, to);
-    // A short name such as `vm` is also a word of many files; those that hold it have a rule.
+    // A short hostname such as `vm` matches unrelated text, so only file-specific rules replace it.
     if (this.#hostname.length > 4) told = told.replaceAll(this.#hostname, this.#fictionalHostname);
     return told
       .replace(/(?<=\/home\/)[^/\s:"']+/g, (name) => this.#person(name))
@@ -100,7 +100,7 @@ export class Fiction {
       .replace(LONG_HEX, blurHex);
   }
 
-  /** Names, numbers, home and shell; no words about the person. */
+  /** Records names, IDs, home and shell, but not the GECOS field. */
   #passwd(text) {
     return text
       .split('\n')
@@ -124,19 +124,19 @@ function blurHex(hex) {
   return createHash('sha256').update(`fiction ${hex}`).digest('hex').slice(0, hex.length);
 }
 
-/** Letters become X and digits 0, so that the form stays; words that mean "none" stay. */
+/** Replaces letters with X and digits with 0. Placeholders that mean "none" are kept. */
 function blurLabel(text) {
   if (LABEL_OF_NOTHING.test(text)) return text;
   const blur = (label) => label.replace(/[a-z]/gi, 'X').replace(/\d/g, '0');
   return text.startsWith('LVM-') ? text.replace(LVM_UUID, blur) : blur(text);
 }
 
-/** People and groups that the configuration of the SSH server names; its keywords stay. */
+/** Anonymises users and groups in the sshd configuration, keeping the keywords. */
 function blurPeople(text) {
   return text.replace(/^(\s*#?\s*(?:Allow|Deny)(?:Users|Groups)\s+).*$/gim, '$1someone');
 }
 
-/** A public key whose type and lengths are the original's and whose numbers are nobody's. */
+/** A fake public key with the original's type and field lengths. */
 function blurKey(text, hostname) {
   const [type = '', encoded = ''] = text.trim().split(/\s+/);
   const fields = fieldsOf(Buffer.from(encoded, 'base64'));
@@ -155,7 +155,7 @@ function blurKey(text, hostname) {
   return `${type} ${Buffer.concat(framed).toString('base64')} root@${hostname}\n`;
 }
 
-/** The wire form of RFC 4251: each field after its length in four bytes. */
+/** The RFC 4251 wire format: each field has a four-byte length prefix. */
 function fieldsOf(blob) {
   const fields = [];
   let at = 0;

@@ -1,7 +1,7 @@
-/** Addresses replaced by others of the same kind, the same one each time, subnets kept together. */
+/** Anonymises addresses consistently, preserving their type and subnet grouping. */
 import { isIPv4, isIPv6 } from 'node:net';
 
-/** Networks reserved for documentation (RFC 5737); beyond them that for benchmarks (RFC 2544). */
+/** Documentation networks (RFC 5737). Further subnets use the benchmark range (RFC 2544). */
 const NETWORKS = ['192.0.2', '198.51.100', '203.0.113'];
 const KEPT_IPV4 = /^(0\.|127\.|2(2[4-9]|3\d)\.|255\.|192\.0\.2\.|198\.51\.100\.|203\.0\.113\.)/;
 const KEPT_IPV6 = /^0{31}[01]$|^ff/;
@@ -12,7 +12,7 @@ export class FictionalAddresses {
   #hosts = new Numbers();
   #cards = new Numbers();
 
-  /** An address as people write it, with or without a zone. */
+  /** A textual address with an optional zone. */
   text(address) {
     const [plain, ...zone] = address.split('%');
     if (isIPv4(plain)) return this.ipv4(plain);
@@ -20,7 +20,7 @@ export class FictionalAddresses {
     return [textOfHex(this.ipv6Hex(hexOfText(plain))), ...zone].join('%');
   }
 
-  /** Dotted; the last number stays. */
+  /** Dotted notation. The last octet is preserved. */
   ipv4(address) {
     if (KEPT_IPV4.test(address)) return address;
     const parts = address.split('.');
@@ -37,14 +37,14 @@ export class FictionalAddresses {
     return prefix.padEnd(32 - number.length, '0') + number;
   }
 
-  /** 8 or 32 digits whose 32-bit words have the machine's order of bytes, as in `/proc/net/tcp`. */
+  /** 8 or 32 hex digits as 32-bit words in host byte order, as in `/proc/net/tcp`. */
   kernelHex(hex) {
     const plain = swapWords(hex.toLowerCase());
     const told = plain.length === 8 ? this.#ipv4Hex(plain) : this.ipv6Hex(plain);
     return swapWords(told).toUpperCase();
   }
 
-  /** From the range for documentation (RFC 7042); "none" and "everyone" stay. */
+  /** Uses the documentation range (RFC 7042). Null and broadcast addresses are preserved. */
   mac(address) {
     if (/^(00:){5}00$|^(ff:){5}ff$/i.test(address)) return address;
     return `00:00:5e:00:53:${hexByte(this.#cards.of(address.toLowerCase()))}`;
@@ -55,7 +55,7 @@ export class FictionalAddresses {
   }
 }
 
-/** Numbers things from 1 in the order in which they are met. */
+/** Assigns numbers from 1 in order of first appearance. */
 export class Numbers {
   #known = new Map();
 

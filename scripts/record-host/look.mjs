@@ -1,4 +1,4 @@
-/** Looks at a machine without failing: what is missing or not readable is empty. */
+/** Host file readers that return empty results for missing or unreadable paths. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 export function targetOf(path) {

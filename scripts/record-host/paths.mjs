@@ -1,4 +1,4 @@
-/** Which files of a machine collectors may ask for, most needed first. */
+/** The host files that collectors may read, most important first. */
 import { cgroupPaths } from './cgroup-paths.mjs';
 import { isDirectory, list, targetOf, text, within } from './look.mjs';
 
@@ -81,7 +81,7 @@ const BLOCK_FILES = [
 const SENSOR_FILE =
   /^(name|type|temp|(temp|fan|in|power|curr)\d+_(input|label|max|min|crit|alarm|average)|trip_point_\d+_(temp|type))$/;
 
-/** What hypervisors put into a machine: clocks, generation counters, consoles, memory balloons. */
+/** Hypervisor devices: clocks, generation counters, consoles and memory balloons. */
 const VIRTUAL_PLATFORM_DEVICE =
   /^(AMZN|VMGENCTR|VMW|FCVM|QEMU|MSFT|VMBUS|PRL|LNRO0005|pvpanic|xen)[^/]*$/i;
 
@@ -110,7 +110,7 @@ export function wantedPaths(pids) {
   ];
 }
 
-/** Links that say something by where they point, or by being there. */
+/** Symlinks whose target or existence matters. */
 export function linkPaths(pids) {
   const wants = within('/etc/systemd/system', (name) => name.endsWith('.wants')).flatMap((path) =>
     within(path, () => true),
@@ -134,14 +134,14 @@ export function linkPaths(pids) {
   ];
 }
 
-/** Directories that may be empty and whose existence says something. */
+/** Directories whose existence matters even if they are empty. */
 export function markerDirectories() {
   return ['/run/systemd/system', '/proc/xen', '/proc/vz', '/sys/fs/selinux'].filter(
     (path) => isDirectory(path) && list(path).length === 0,
   );
 }
 
-/** Whether a file holds counters or levels that a second look finds changed. */
+/** Whether a file holds counters or gauges that change between snapshots. */
 export function changingPaths(path) {
   return /^\/proc\/(stat|diskstats|vmstat|uptime|loadavg|meminfo|net\/(dev|snmp|netstat|sockstat)|pressure\/.*|self\/stat|\d+\/stat|sys\/fs\/file-nr)$|^\/sys\/block\/[^/]+\/stat$|^\/sys\/fs\/cgroup\/.*(cpu\.stat|cpuacct\.usage|memory\.(current|usage_in_bytes)|\.pressure)$/.test(
     path,
@@ -165,7 +165,7 @@ function blockPaths() {
   });
 }
 
-/** Every disk, and of those that hold nothing (idle loop devices) the first only. */
+/** All disks, but only the first empty device (idle loop devices). */
 function blockDevices() {
   const names = list('/sys/block');
   const empty = names.filter((name) => text(`/sys/block/${name}/size`).trim() === '0');
@@ -212,14 +212,14 @@ function cpuPaths() {
   ];
 }
 
-/** The files of enabled units, a few. */
+/** The files of a few enabled units. */
 function unitPaths() {
   return within('/etc/systemd/system/multi-user.target.wants', (name) =>
     name.endsWith('.service'),
   ).slice(0, 6);
 }
 
-/** Ourselves, the first, two kernel threads, and those that hold most memory. */
+/** This process, PID 1, two kernel threads and the largest memory users. */
 function somePids() {
   const pids = list('/proc').filter((name) => /^\d+$/.test(name));
   const byMemory = pids

@@ -31,13 +31,13 @@ export interface AccessModuleDeps {
   readonly bus: Bus;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
   readonly origin: string;
   readonly oidc?: OidcConfig | undefined;
-  /** What a password's hash costs; the usual where it is not given. */
+  /** Overrides the default password hashing cost. */
   readonly passwordCost?: PasswordCost | undefined;
-  /** Those that a token can have. */
+  /** The available token scopes. */
   readonly scopes: readonly TokenScope[];
 }
 

@@ -8,18 +8,18 @@ const TAG_BYTES = 16;
 const NO_SALT = new Uint8Array();
 
 /**
- * Keeps passwords and tokens of channels unreadable in the database and its backups: the key lies in
- * a file. Each text is bound to its place, so that one cannot be put where another belongs.
+ * Encrypts channel passwords and tokens in the database and its backups, using a key file. Each
+ * ciphertext is bound to its location, so that it cannot be moved to another.
  */
 export interface AlertCipher {
-  /** Before there is anything that it seals: servers with a copy of the folder are to have it too. */
+  /** Creates the key before first use, so that copies of the key directory include it. */
   makeKey(): void;
   seal(place: string, value: unknown): Uint8Array<ArrayBuffer>;
-  /** @throws {AppError} CONFLICT where the key is missing or another one */
+  /** @throws {AppError} CONFLICT if the key is missing or different */
   open(place: string, sealed: Uint8Array): unknown;
 }
 
-/** @param directory the server's part of the data directory */
+/** @param directory the server's data directory */
 export function openAlertCipher(directory: string): AlertCipher {
   const purpose = 'which encrypts channel settings';
   const file = openSecretFile({ directory, name: 'alerts.secret', purpose });

@@ -23,7 +23,7 @@ export interface AlertDispatcherDeps {
   readonly source: MessageSource;
 }
 
-/** What may have changed since the last look. */
+/** Possible changes since the last evaluation. */
 export interface DispatchInput extends Changed {
   /** Routes, channels, silences, or the fleet. */
   readonly isSettings: boolean;
@@ -72,7 +72,7 @@ export class AlertDispatcher {
     });
   }
 
-  /** When to look again, by the wall clock, if nothing changes before. */
+  /** The wall-clock time of the next evaluation, unless something changes earlier. */
   get nextMs(): number | null {
     return this.#engine.nextMs;
   }
@@ -90,7 +90,7 @@ export class AlertDispatcher {
     return this.#feed.everything();
   }
 
-  /** @returns whether there is something to send */
+  /** @returns whether notifications were queued */
   async look(events: DispatchInput): Promise<boolean> {
     const { database, clock } = this.#deps;
     if (events.isSettings) await this.#configure();
@@ -121,7 +121,7 @@ export class AlertDispatcher {
     this.#engine.configure(settings, clock.wallMs());
   }
 
-  /** Thousands of problems take a while to explain, and a moment later it is the same. */
+  /** Throttled, because explaining thousands of problems is slow and the result rarely changes. */
   #explain(isChanged: boolean): void {
     const { clock } = this.#deps;
     const startMs = clock.nowMs();

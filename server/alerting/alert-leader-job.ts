@@ -8,18 +8,18 @@ import { PendingEvents, WATCHED_EVENTS } from './pending-events';
 
 export interface AlertLeaderJobDeps extends AlertDispatcherDeps {
   readonly log: Log;
-  /** There is something to send. */
+  /** Called when notifications are queued. */
   readonly onMessages: () => void;
 }
 
 /** Polled, because nodes become stale without an event. */
 const ROUND_MS = 2_000;
-/** What changes together is looked at together. */
+/** Batches changes into one evaluation. */
 const GATHER_MS = 50;
 /** After a longer gap between rounds, reports may have been missed too. */
 const DEAF_MS = 15_000;
 
-/** Has alerting done by the one server that holds the claim: from the first report to the queue. */
+/** Runs alerting, from reports to the notification queue, on the server that holds the claim. */
 export class AlertLeaderJob {
   readonly #deps: AlertLeaderJobDeps;
   readonly #stop = new AbortController();
@@ -32,7 +32,7 @@ export class AlertLeaderJob {
   #looking: Promise<void> = Promise.resolve();
   #cancel: Cancel = () => undefined;
   #dueMs = Number.POSITIVE_INFINITY;
-  /** By the last look: as much time passes until the next. */
+  /** The duration of the last evaluation, which is also the pause before the next. */
   #spentMs = 0;
 
   constructor(deps: AlertLeaderJobDeps) {
@@ -41,7 +41,7 @@ export class AlertLeaderJob {
     this.#notifiers = new NotifierReturn(deps.database, deps.clock);
   }
 
-  /** Null while another server does it, or none can. */
+  /** Null while this server is not the leader. */
   get lookedMs(): number | null {
     return this.#dispatcher === undefined ? null : this.#lookedMs;
   }
@@ -83,7 +83,7 @@ export class AlertLeaderJob {
       if (this.#deps.claim.isHeld) await this.#round(startMs);
       else this.#dispatcher = undefined;
     } catch (error) {
-      // What it holds is not what the database has: the next one goes on from there.
+      // Its state has diverged from the database, from which the next dispatcher resumes.
       this.#dispatcher = undefined;
       log.warn('failed to evaluate alerts', { reason: messageOf(error) });
     }

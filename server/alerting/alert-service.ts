@@ -31,10 +31,10 @@ export interface AlertServiceDeps {
   readonly clock: Clock;
 }
 
-/** Changes are gathered this long, so that a busy night costs one message and not one an incident. */
+/** Batches changes, so that a burst produces one message instead of one per incident. */
 const GATHER_MS = 500;
 
-/** Incidents as people see them, and what they do about them. */
+/** Incident queries and user actions. */
 export function createAlertService(deps: AlertServiceDeps) {
   return { ...alertReads(deps), ...alertChanges(deps) };
 }
@@ -48,7 +48,7 @@ function alertReads({ database, entries, samples, bus, clock }: AlertServiceDeps
     noise: (days: number) => reportNoise(database, days, clock.wallMs()),
     backtest: (request: BacktestRequest) => backtest({ database, samples, clock }, request),
 
-    /** The incidents that changed; none of them when it was something else, such as a silence. */
+    /** Yields the changed incidents, or an empty list for other changes such as silences. */
     async *watch(signal: AbortSignal | undefined): AsyncGenerator<readonly string[], void> {
       for await (const events of bus.follow('alerts', signal)) {
         const ids = events.flatMap(({ what, id }) => (what === 'incident' ? [id] : []));
@@ -94,7 +94,7 @@ function alertChanges({ database, entries, audit, bus, clock }: AlertServiceDeps
   }
 
   return {
-    /** @throws {AppError} NOT_FOUND for one that is over; INVALID for an end that is past */
+    /** @throws {AppError} NOT_FOUND for a resolved incident; INVALID for an end time in the past */
     async acknowledge({ id, untilMs, ...request }: AcknowledgeRequest, by: Actor): Promise<void> {
       const atMs = clock.wallMs();
       if (untilMs !== null && untilMs <= atMs) {
@@ -105,7 +105,7 @@ function alertChanges({ database, entries, audit, bus, clock }: AlertServiceDeps
       await take(id, ack, { by, action: 'incident.acknowledge', text: 'acknowledged' });
     },
 
-    /** @throws {AppError} NOT_FOUND for one that is over */
+    /** @throws {AppError} NOT_FOUND for a resolved incident */
     unacknowledge: (id: string, by: Actor): Promise<void> =>
       take(id, null, { by, action: 'incident.unacknowledge', text: 'unacknowledged' }),
 

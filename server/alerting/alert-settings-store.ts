@@ -84,7 +84,7 @@ export async function saveSetting(sql: Sql, name: string, encrypted: Uint8Array)
   );
 }
 
-/** Roles that need others, and those that are needed, with the nodes that play them. */
+/** Roles on either side of a dependency, with their nodes. */
 export async function findFleetRoles(sql: Sql): Promise<readonly FleetRole[]> {
   const { rows } = await sql.query<FleetRole>(
     `WITH card AS (

@@ -29,9 +29,9 @@ export interface AlertingModuleDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly claims: Claims;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
-  /** Where people reach this server. */
+  /** The server's public URL. */
   readonly origin: string;
   /** Programs that channels may run here; none by default. */
   readonly alertPrograms?: readonly string[] | undefined;
@@ -39,7 +39,7 @@ export interface AlertingModuleDeps {
 
 export type AlertingServices = Awaited<ReturnType<typeof openAlertingModule>>['services'];
 
-/** Without a look for so long, alerting does not work. */
+/** Alerting is considered down after this long without an evaluation. */
 const WORKING_MS = 60_000;
 
 /** Creates the alerting pipeline and its user-facing services. */
@@ -53,7 +53,7 @@ export async function openAlertingModule(deps: AlertingModuleDeps) {
   const worker = new DeliveryWorker({ ...deps, courier, claim, seal });
   const leaderJob = new AlertLeaderJob({ ...deps, claim, source, onMessages: () => worker.wake() });
 
-  /** Of several channels one is enough. */
+  /** One working channel is enough. */
   async function isWorking(): Promise<boolean> {
     const { lookedMs } = leaderJob;
     if (lookedMs === null || clock.nowMs() - lookedMs > WORKING_MS) return false;

@@ -24,7 +24,7 @@ export interface AlertmanagerServiceDeps {
 /** Alertmanager delays a repeat until the next `group_interval`, by default five minutes. */
 const REPEAT_DELAY_MS = 10 * 60_000;
 
-/** What people call their severities; everything else is a warning. */
+/** Common severity labels. Any other value is a warning. */
 const SEVERITIES: Readonly<Record<string, Severity>> = {
   critical: 'critical',
   page: 'critical',
@@ -71,7 +71,7 @@ export function createAlertmanagerService({
         if (group !== null && truncatedAlerts === 0)
           ended += await deleteUnlistedAlerts(sql, group, [...isFiring]);
         const added = await saveExternalAlerts(sql, JSON.stringify(firing));
-        // Alertmanager repeats itself for as long as something lasts: that changes nothing.
+        // Alertmanager resends firing alerts, which does not count as a change.
         const began = added.filter(({ isNew }) => isNew).length;
         if (began + ended === 0) return;
         const after = { began, ended };

@@ -22,7 +22,7 @@ export interface AvailabilityServiceDeps {
 const PAST_MS = Math.max(...AVAILABILITY_DAYS) * 86_400_000;
 
 export function createAvailabilityService({ database, checks, clock }: AvailabilityServiceDeps) {
-  /** What is known of some nodes over the whole time. */
+  /** The nodes' history over the whole period. */
   async function pastOf(nodeIds: readonly string[], nowMs: number) {
     const sinceMs = nowMs - PAST_MS;
     const [nodes, standings, silences] = await Promise.all([
@@ -53,7 +53,7 @@ export function createAvailabilityService({ database, checks, clock }: Availabil
       return availabilityOf({ node: past.node, maintenance: past.maintenanceOf() }, nowMs);
     },
 
-    /** On one node, or on all that have it, at most 500 of them, taken together. */
+    /** Availability on one node, or aggregated over up to 500 nodes that run the check. */
     async ofCheck(check: string, nodeId: string | undefined): Promise<readonly Availability[]> {
       const nowMs = clock.wallMs();
       const rows = await checks.having(check, nodeId);

@@ -12,7 +12,7 @@ import { slowTargets } from '@/agent/collectors/probe/slow-targets';
 import { probeTcp, type TcpFinding } from '@/agent/collectors/probe/tcp-probe';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 
-/** Connects and hangs up; nothing is sent. */
+/** Connects and disconnects without sending data. */
 export default defineCollector({
   name: 'tcp',
   summary: 'TCP port availability and connect time.',

@@ -13,7 +13,7 @@ import { readTlsTargets } from '../tls-targets';
 
 const DAY_MS = 86_400_000;
 
-/** Shakes hands and hangs up; nothing else is sent. */
+/** Performs only the TLS handshake. */
 export default defineCollector({
   name: 'tls',
   summary: 'TLS certificates presented by the targets.',

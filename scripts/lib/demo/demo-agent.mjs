@@ -54,13 +54,13 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
     kill: () => void child.kill('SIGKILL'),
     pause: () => void child.kill('SIGSTOP'),
     resume: () => void child.kill('SIGCONT'),
-    /** Off the server; its peers still reach it. */
+    /** Disconnects from the server but stays reachable by peers. */
     cut: () => line.cut(),
     mend: () => line.mend(),
     start() {
       if (child.exitCode !== null || child.signalCode !== null) child = begin();
     },
-    /** Says goodbye, as a person does before a machine is switched off. */
+    /** Leaves gracefully, as before a planned shutdown. */
     async leave() {
       const leaving = [bundle, 'gossip', 'leave', '--data', directory];
       await promisify(execFile)(process.execPath, leaving, { cwd: root, env: environment });

@@ -31,6 +31,6 @@ function makeKey(path) {
   const { privateKey } = generateKeyPairSync('ed25519');
   const pem = privateKey.export({ format: 'pem', type: 'pkcs8' });
   writeFileSync(path, pem, { mode: 0o600, flag: 'wx' });
-  // Not the key that was generated: see `newPrivateKey` in common/node/ed25519.ts.
+  // Re-import the generated key; see `newPrivateKey` in common/node/ed25519.ts.
   return createPrivateKey(pem);
 }

@@ -35,7 +35,7 @@ export async function openDemoLine(server) {
     for (const socket of sockets) socket.destroy();
   };
   return {
-    /** Where the agent finds its server. */
+    /** The server URL for the agent. */
     url: `${protocol}//127.0.0.1:${address.port}`,
     cut() {
       isCut = true;

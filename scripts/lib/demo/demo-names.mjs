@@ -3,7 +3,7 @@
  * @typedef {{ name: string, zone: string, groups: readonly string[] }} DemoName
  */
 
-/** Zones that stand in one another; this machine's own agent is in the one at the top. */
+/** Nested zones. The local agent is in the root zone. */
 export const DEMO_ZONES = [
   { name: 'default', note: '', parent: null },
   { name: 'paris', note: 'Primary site: shop and databases', parent: 'default' },
@@ -29,13 +29,13 @@ export function demoNames(count) {
   /** @type {Map<string, number>} */
   const used = new Map();
   return Array.from({ length: count }, (_, index) => {
-    // The lab is small: one in five.
+    // One node in five is in the lab zone.
     const zone = PLACES[index % 5 === 4 ? 2 : index % 2] ?? 'paris';
     const sort = SORTS[Math.floor(index / 2) % SORTS.length] ?? { word: 'web', groups: ['web'] };
     const stem = `${sort.word}-${zone}`;
     const number = (used.get(stem) ?? 0) + 1;
     used.set(stem, number);
-    // Also in a group that says on every page that it is a demonstration.
+    // The extra group identifies demo nodes on every page.
     return { name: `${stem}-${number}`, zone, groups: [...sort.groups, 'demo'] };
   });
 }

@@ -2,11 +2,11 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../set-up.mjs';
 
-/** What an agent of a demo collects; the others would only say the same of this machine again. */
+/** The collectors of a demo agent. Others would only duplicate this host's data. */
 const COLLECTED = new Set(['cpustats', 'memory', 'loadaverage', 'system', 'diskusage']);
 const INTERVAL = '20s';
 
-/** Role, its group, what it is for. */
+/** Role, group and description. */
 const ROLES = [
   ['website', 'web', 'Public website'],
   ['orders', 'shop | queue', 'Order processing'],

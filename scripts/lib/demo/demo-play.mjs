@@ -1,6 +1,6 @@
 import { INCIDENTS } from './demo-incidents.mjs';
 
-/** From one incident to the next. */
+/** The interval between incidents. */
 export const INCIDENT_MS = 60_000;
 
 /** @typedef {import('./demo-incidents.mjs').Victim} Victim */
@@ -48,7 +48,7 @@ export class DemoPlay {
     this.#show();
   }
 
-  /** What is under way stays as it is. */
+  /** Leaves ongoing incidents unchanged. */
   stop() {
     for (const cancel of this.#cancels) cancel();
     this.#cancels.clear();
@@ -85,10 +85,10 @@ export class DemoPlay {
     });
   }
 
-  /** Whose turn it is, of those to whom nothing happens just now. */
+  /** The next agent without an ongoing incident. */
   #nextAgent() {
     for (const _ of this.#agents) {
-      // The step is no divisor of usual numbers, so that all get their turn.
+      // The step is coprime to typical fleet sizes, so every agent is selected eventually.
       const agent = this.#agents[(this.#turn * 7) % this.#agents.length];
       this.#turn += 1;
       if (agent !== undefined && !this.#happening.has(agent)) return agent;

@@ -7,7 +7,7 @@ const OFFERED = INCIDENTS.map(({ name, title }) => ({ name, title }));
 
 /** @typedef {Omit<import('./demo-fleet.mjs').DemoFleetOptions, 'say'>} DemoOptions */
 
-/** `npm start -- --demo`: a fleet on this machine, and what happens to it, by itself or as people wish. */
+/** `npm start -- --demo`: a local fleet with automatic and on-demand incidents. */
 export class Demo {
   /** @type {import('./demo-fleet.mjs').DemoAgent[]} */
   #agents = [];

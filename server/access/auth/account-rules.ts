@@ -10,18 +10,18 @@ import type { SignInJournal } from './sign-in-journal';
 export interface AccountRulesDeps {
   readonly limiter: LoginLimiter;
   readonly journal: SignInJournal;
-  /** Who asks, by the session cookie, idle and disabled ones left out. */
+  /** Authenticates by session cookie, excluding idle sessions and disabled users. */
   readonly actorOf: (headers: Headers, address: string) => Promise<Actor | undefined>;
-  /** Whom a session belongs to, for one that was made just now. */
+  /** The owner of a newly created session. */
   readonly actorOfSession: (token: string, address: string) => Promise<Actor | undefined>;
-  /** Replaces a hash that costs less than today's. */
+  /** Upgrades a hash to the current cost. */
   readonly strengthen: (userId: string, password: string) => Promise<void>;
 }
 
 type Ask = Parameters<Parameters<typeof createAuthMiddleware>[0]>[0];
 type Rule = (ask: Ask, deps: AccountRulesDeps) => Promise<{ readonly context: object } | undefined>;
 
-/** What is asked of a request before the library looks at it. */
+/** Checks that run before the library handles a request. */
 const BEFORE: Readonly<Record<string, Rule>> = {
   async '/sign-in/email'({ body, headers }, { limiter }) {
     await limiter.take({ address: addressOf(headers), email: textOf(body?.email) });
@@ -48,7 +48,7 @@ const BEFORE: Readonly<Record<string, Rule>> = {
   },
 };
 
-/** What follows from what the library has done. */
+/** Hooks that run after the library has handled a request. */
 const AFTER: Readonly<Record<string, (ask: Ask, deps: AccountRulesDeps) => Promise<void>>> = {
   async '/sign-in/email'(ask, { journal, limiter, strengthen, ...deps }) {
     const email = textOf(ask.body?.email);
@@ -89,9 +89,9 @@ const AFTER: Readonly<Record<string, (ask: Ask, deps: AccountRulesDeps) => Promi
 };
 
 /**
- * Our rules around the library's own: tries are counted, easy passwords refused, codes taken once,
- * no device is trusted to go without its second factor, and everything is written down. To be the
- * last of the plugins: the one for second factors ends a session that must wait for its code.
+ * Adds rate limiting, weak password rejection, single-use codes and auditing to the library, and
+ * disables trusted devices. Must be the last plugin, because the two-factor plugin ends a session
+ * that still needs a code.
  */
 export function accountRules(deps: AccountRulesDeps): BetterAuthPlugin {
   return {
@@ -175,7 +175,7 @@ async function knownActor({ headers }: Ask, { actorOf }: AccountRulesDeps): Prom
   return actor;
 }
 
-/** Whom the library has let in just now; nobody while a code is still to come. */
+/** The user who just signed in; none while a second factor is pending. */
 async function newActor(
   { context, headers }: Ask,
   { actorOfSession }: Pick<AccountRulesDeps, 'actorOfSession'>,

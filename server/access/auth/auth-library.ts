@@ -45,14 +45,14 @@ export interface AuthLibraryDeps {
   readonly bus: Bus;
   /** Signs the session cookie; at least 32 characters, kept in a file that only the server reads. */
   readonly secret: string;
-  /** Where people reach the server. Behind `https` the cookie is `Secure`. */
+  /** The server's public URL. With `https`, the cookie is `Secure`. */
   readonly origin: string;
   readonly passwords: PasswordHash;
-  /** `undefined` where people sign in with passwords only. */
+  /** `undefined` for password-only sign-in. */
   readonly oidc: OidcConfig | undefined;
 }
 
-/** How we want better-auth: what it stores, how it hashes, and that nobody registers by himself. */
+/** Configures better-auth's storage and hashing, and disables self-registration. */
 export function authLibraryOptions(deps: AuthLibraryDeps) {
   const { database, clock, log, secret, origin } = deps;
   return {
@@ -89,9 +89,9 @@ export function authLibraryOptions(deps: AuthLibraryDeps) {
         },
       },
     },
-    // An admin wrote the address down; that its owner proves it to the provider is enough.
+    // An admin entered the address, so verification by the provider is sufficient.
     account: { accountLinking: { enabled: true, requireLocalEmailVerified: false } },
-    // Tries are counted by our own rules, for several servers together.
+    // The login limiter counts attempts instead, across all servers.
     rateLimit: { enabled: false },
     advanced: {
       cookiePrefix: 'opsbro',
@@ -100,7 +100,7 @@ export function authLibraryOptions(deps: AuthLibraryDeps) {
     },
     databaseHooks: databaseHooks(deps),
     plugins: [twoFactor({ issuer: `OpsBro ${new URL(origin).hostname}` })],
-    // What it does not expect comes to `answerSafely`.
+    // Unexpected errors go to `respondSafely`.
     onAPIError: { errorURL: `${origin}/login`, throw: true },
     logger: {
       level: 'warn',
@@ -111,7 +111,7 @@ export function authLibraryOptions(deps: AuthLibraryDeps) {
   } satisfies BetterAuthOptions;
 }
 
-/** An expected failure of ours as the library answers one. */
+/** Converts an expected application error to the library's error type. */
 export function asApiError(error: unknown): unknown {
   if (!AppError.is(error)) return error;
   const { code, message, retryAfterMs } = error;

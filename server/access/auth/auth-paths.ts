@@ -1,9 +1,9 @@
-/** The library's name for the company's sign-in service; part of the address people come back to. */
+/** The OIDC provider's ID in the library, which is part of the callback URL. */
 export const OIDC_PROVIDER = 'opsbro';
 
 /**
- * What of the authentication library can be reached from outside, and how. All of it is behind
- * pages of ours; the library has many more paths, which are not.
+ * The allowlist of library paths and methods, all used by the UI. The library's other paths are not
+ * exposed.
  */
 export const AUTH_PATHS: ReadonlyMap<string, 'GET' | 'POST'> = new Map([
   ['/api/auth/sign-in/email', 'POST'],

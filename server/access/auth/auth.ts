@@ -27,7 +27,7 @@ export interface AuthDeps extends AuthLibraryDeps {
 
 export type Auth = ReturnType<typeof createAuth>;
 
-/** Passwords, second factors, sessions and the company's sign-in service, by better-auth. */
+/** Passwords, second factors, sessions and single sign-on, using better-auth. */
 export function createAuth(deps: AuthDeps) {
   const { clock, database, oidc } = deps;
   const options = authLibraryOptions(deps);
@@ -86,15 +86,15 @@ export function createAuth(deps: AuthDeps) {
   }
 
   return {
-    /** Answers those paths of `/api/auth/` that `auth-paths.ts` lists. */
+    /** Serves the `/api/auth/` paths listed in `auth-paths.ts`. */
     handle: toNodeHandler(respondSafely(answer, deps.log)),
 
-    /** What a login page may offer. */
+    /** The available sign-in methods. */
     methods: () => ({ oidc: oidc === undefined ? null : { name: oidc.name }, twoFactor: true }),
 
-    /** Who sent a request, by its session cookie. */
+    /** Authenticates a request by its session cookie. */
     actorOf,
-    /** As `actorOf`, with how long it holds. */
+    /** Like `actorOf`, but includes the expiry. */
     recognise,
     /** A user's password hash; `undefined` for single sign-on users. */
     passwordHashOf: credentials.hashOf,
@@ -115,7 +115,7 @@ export function createAuth(deps: AuthDeps) {
   };
 }
 
-/** Encrypted; `undefined` for those who have none, or have not shown yet that it works. */
+/** The encrypted TOTP secret; `undefined` if absent or not yet verified. */
 async function secondFactorOf(database: Database, userId: string): Promise<string | undefined> {
   const factor = await database.prisma.twoFactor.findFirst({ where: { userId, verified: true } });
   return factor?.secret;
@@ -131,7 +131,7 @@ function credentialsIn(database: Database, passwords: PasswordHash) {
   return {
     hashOf,
 
-    /** Replaces a hash that costs less than one of today. */
+    /** Upgrades a hash to the current cost. */
     async strengthen(userId: string, password: string): Promise<void> {
       const known = await hashOf(userId);
       if (known === undefined || !passwords.isOutdated(known)) return;

@@ -17,8 +17,8 @@ interface AuthenticatorDeps {
 export function createAuthenticator({ auth, tokens, recentTokens }: AuthenticatorDeps) {
   return {
     /**
-     * By the `Authorization` header, else by the session cookie.
-     * @throws {AppError} UNAUTHENTICATED for a token that does not count
+     * Uses the `Authorization` header, or else the session cookie.
+     * @throws {AppError} UNAUTHENTICATED for an invalid token
      */
     async recognise(headers: Headers, address: string): Promise<AuthenticatedSession | undefined> {
       const given = headers.get('authorization');
@@ -27,7 +27,7 @@ export function createAuthenticator({ auth, tokens, recentTokens }: Authenticato
 
     byToken,
 
-    /** For what changes nothing; see `createRecentTokens`. */
+    /** For read-only requests; see `createRecentTokens`. */
     byRecentToken: (given: Authorization, address: string) => recentTokens(tokenIn(given), address),
   };
 
@@ -36,7 +36,7 @@ export function createAuthenticator({ auth, tokens, recentTokens }: Authenticato
   }
 }
 
-/** As the header says it: `Bearer opsk_…` */
+/** The header value: `Bearer opsk_…` */
 type Authorization = string | null | undefined;
 
 function tokenIn(given: Authorization): string {
@@ -46,8 +46,8 @@ function tokenIn(given: Authorization): string {
 }
 
 /**
- * Of those who came in before, the ones who could still come in. Whose rights have changed is not
- * among them: they come back with the new ones.
+ * The actors whose credentials are still valid. Excludes those whose permissions changed, so that
+ * they reconnect with the new ones.
  */
 export async function stillAllowed(
   database: Database,

@@ -4,7 +4,7 @@ export async function clearAddressAttempts(sql: Sql): Promise<void> {
   await sql.query(`DELETE FROM "LoginTry" WHERE key LIKE 'address:%' OR key LIKE 'token:%'`);
 }
 
-/** What the limiter asks for of a PostgreSQL client, with our statements under it. */
+/** Adapts the database to the PostgreSQL client interface that the limiter expects. */
 export function storeOptions(database: Database) {
   const storeClient = {
     async query({ text, values }: { text: string; values: readonly SqlValue[] }) {
@@ -13,7 +13,7 @@ export function storeOptions(database: Database) {
         values,
       );
       const plain = rows.map(({ points, expire }) => ({ points, expire: Number(expire) }));
-      // As node-postgres counts: of a SELECT, the rows that it gives.
+      // As in node-postgres, a SELECT counts the returned rows.
       return { rows: plain, rowCount: Math.max(rows.length, affected) };
     },
   };

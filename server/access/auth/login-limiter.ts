@@ -5,36 +5,36 @@ import type { Database } from '@/server/db/database';
 import { networkOf } from '@/server/platform/address-range';
 import { clearAddressAttempts, forgetExpired, storeOptions } from './login-attempt-store';
 
-/** A quarter of an hour, at whose end everything is forgotten. */
+/** Counters reset after this window. */
 const WINDOW_S = 15 * 60;
 const ACCOUNT_TRIES_MAX = 10;
-/** More than of one account: a whole office may come from one address. */
+/** Higher than the account limit, because a whole office may share an address. */
 const ADDRESS_TRIES_MAX = 60;
-/** A code of a second factor is good for about ninety seconds; it is taken once. */
+/** A TOTP code is valid for about 90 seconds and accepted only once. */
 const CODE_LIFE_S = 120;
 
-/** Of one whose token was replaced, and who asks on: apart from passwords, lest nobody can sign in. */
+/** Counted separately, so that a client retrying an old token cannot block password sign-in. */
 const TOKEN_TRIES_MAX = 60;
 
 interface Attempt {
   readonly address: string;
-  /** As it was typed, whether there is such an account or not. */
+  /** As entered, whether or not the account exists. */
   readonly email?: string;
 }
 
 export type LoginLimiter = ReturnType<typeof createLoginLimiter>;
 
 /**
- * Counts tries at passwords and codes, in the database, so that several servers count together.
- * Accounts that do not exist are counted like those that do.
+ * Counts password and code attempts in the database, so that all servers share the limits. Unknown
+ * accounts are counted like existing ones.
  */
 export function createLoginLimiter(database: Database) {
   const { accounts, addresses, tokens, refusals, codes } = countersOf(database);
 
   return {
     /**
-     * Counts one try, before anything is looked at.
-     * @throws {AppError} TOO_MANY with the wait in words when there were too many
+     * Counts an attempt before any verification.
+     * @throws {AppError} TOO_MANY with the wait time if the limit is exceeded
      */
     async take({ address, email }: Attempt): Promise<void> {
       const { isFirstInDuration } = await consume(
@@ -47,20 +47,23 @@ export function createLoginLimiter(database: Database) {
     },
 
     /**
-     * Counts a token that nobody knows.
-     * @throws {AppError} TOO_MANY with the wait in words when there were too many from there
+     * Counts an unknown token.
+     * @throws {AppError} TOO_MANY with the wait time if the address exceeds its limit
      */
     async takeToken(address: string): Promise<void> {
       const { isFirstInDuration } = await consume(tokens, networkOf(address), 'from your address');
       if (isFirstInDuration) await forgetExpired(database);
     },
 
-    /** Counts a try at an account that was refused. @returns which one it is */
+    /**
+     * Counts a failed attempt on an account.
+     * @returns the failure count
+     */
     async refuse(email: string): Promise<number> {
       return (await refusals.consume(accountKey(email))).consumedPoints;
     },
 
-    /** How many tries at an account are counted now. */
+    /** The account's current attempt count. */
     async triesOf(email: string): Promise<number> {
       return (await accounts.get(accountKey(email)))?.consumedPoints ?? 0;
     },
@@ -71,7 +74,7 @@ export function createLoginLimiter(database: Database) {
       await refusals.delete(accountKey(email));
     },
 
-    /** As `forget`, and lets every address try again: for admins, who are asked for help. */
+    /** Like `forget`, but also unblocks all addresses. For admins clearing a lockout. */
     async unlock(email: string): Promise<void> {
       await accounts.delete(accountKey(email));
       await clearAddressAttempts(database);
@@ -124,7 +127,7 @@ async function consume(
   }
 }
 
-/** People type passwords into the wrong field; so what was typed is not kept. */
+/** The input is not stored, because users type passwords into the wrong field. */
 function accountKey(email: string): string {
   return digest(email.trim().toLowerCase());
 }

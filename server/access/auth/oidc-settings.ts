@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { OidcConfig } from './oidc';
 
-/** What the environment says of the company's sign-in service; each is empty where it is not set. */
+/** OIDC settings from the environment. Unset values are empty. */
 export interface OidcSettings {
   readonly issuer: string;
   readonly clientId: string;
-  /** Holds the secret that the service has given this server, and nothing else. */
+  /** A file that contains only the client secret. */
   readonly clientSecretFile: string;
   readonly name: string;
   readonly askAgain: boolean;
@@ -15,8 +15,8 @@ export interface OidcSettings {
 const PREFIX = 'OPSBRO_OIDC';
 
 /**
- * @returns undefined where nothing is set, so that nobody is asked
- * @throws {AppError} INVALID naming what is missing or cannot be read
+ * @returns undefined if OIDC is not configured
+ * @throws {AppError} INVALID naming the missing or unreadable setting
  */
 export function openOidc(settings: OidcSettings): OidcConfig | undefined {
   const { issuer, clientId, clientSecretFile, name, askAgain } = settings;

@@ -2,13 +2,13 @@ import { genericOAuth } from 'better-auth/plugins';
 import { z } from 'zod';
 import { OIDC_PROVIDER } from './auth-paths';
 
-/** A sign-in service of the company's own, by OpenID Connect. */
+/** An OpenID Connect provider. */
 export interface OidcConfig {
-  /** `https://id.example.org/realms/ops`; its discovery document is found below it. */
+  /** The base URL for discovery, such as `https://id.example.org/realms/ops`. */
   readonly issuer: string;
   readonly clientId: string;
   readonly clientSecret: string;
-  /** What its button says. */
+  /** The label of the sign-in button. */
   readonly name: string;
   /**
    * Requires fresh authentication, proven by `auth_time`. Without it, the provider's browser

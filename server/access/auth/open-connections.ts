@@ -4,10 +4,10 @@ import type { Log } from '@/common/base/log';
 import type { Actor, ActorSource } from '@/server/platform/actor';
 import type { Bus, LiveEventOf } from '@/server/platform/live/bus';
 
-/** Something that goes on after it was let in: a socket, an answer that streams. */
+/** A long-lived authenticated connection: a socket or a streaming response. */
 export interface OpenConnection {
   readonly actor: Actor;
-  /** When its session or token runs out, wall clock. */
+  /** The wall-clock expiry of its session or token. */
   readonly untilMs: number;
   /** Ends it at once; nothing is sent afterwards. */
   close(): void;
@@ -17,19 +17,18 @@ export interface OpenConnectionsDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  /** Of doors, those that are still open to those who came through them, read from the database. */
+  /** Returns the actors whose credentials are still valid in the database. */
   readonly stillOpen: (actors: readonly Actor[]) => Promise<ReadonlySet<Actor>>;
 }
 
-/** The wall clock may be set: so even what runs out tomorrow is looked at soon. */
+/** Even distant expiries are polled, because the wall clock can jump. */
 const LOOK_EVERY_MS = 500;
-/** An event of another server may be lost with the connection that carries it. */
+/** Another server's event can be lost if the bus connection drops. */
 const ASK_EVERY_LOOKS = 30;
 
 /**
- * What is open under whose rights, so that it ends with them: at once when something is said on the
- * bus, on time when a session or a token runs out, and within fifteen seconds when
- * another server's word was lost unnoticed.
+ * Closes connections that lose their authorisation: immediately on a bus event, at the expiry of a
+ * session or token, and within 15 seconds if another server's event was lost.
  */
 export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnectionsDeps) {
   const open = new Set<OpenConnection>();
@@ -61,7 +60,7 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
     lookLater();
   }
 
-  /** Soon enough for whichever runs out first. */
+  /** Schedules the next check no later than the earliest expiry. */
   function lookLater(): void {
     cancel?.();
     cancel = undefined;
@@ -93,9 +92,9 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
     },
 
     /**
-     * @param changesBefore `changes` from before the actor was read. If it has moved on since, what
-     * was read may be stale.
-     * @returns to be called when it has ended by itself; `undefined` when it may not begin
+     * @param changesBefore the value of `changes` before the actor was read; if it differs now, the
+     *   actor may be stale
+     * @returns a callback for when the connection ends, or `undefined` if it is rejected
      */
     add(connection: OpenConnection, changesBefore: number): (() => void) | undefined {
       if (changesBefore !== changes) return undefined;
@@ -128,7 +127,7 @@ function concerns(event: LiveEventOf<'access'>, { user, door }: Actor): boolean 
   return event.sessionId === sessionIdOf(door) || event.tokenId === tokenIdOf(door);
 }
 
-/** Two that are both absent are not the same. */
+/** Two absent IDs must not compare equal. */
 function sessionIdOf(door: ActorSource): string | null {
   return door.kind === 'browser' ? door.sessionId : null;
 }

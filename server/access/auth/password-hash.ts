@@ -3,15 +3,15 @@ import { verifyPassword as verifyOldHash } from 'better-auth/crypto';
 import { createWorkQueue } from '@/server/platform/work-queue';
 
 /**
- * How passwords are kept: `scrypt$<log2 N>$<r>$<p>$<salt>$<key>`, the last two in base64url. The
- * cost is OWASP's for scrypt with 32 MiB a hash; the library's own (N = 2^14, r = 16, p = 1) costs
- * an attacker about half of that.
+ * The hash format is `scrypt$<log2 N>$<r>$<p>$<salt>$<key>`, with salt and key in base64url. This
+ * is OWASP's scrypt cost for 32 MiB per hash. The library's default (N = 2^14, r = 16, p = 1) costs
+ * an attacker about half as much.
  * @see https://cheatsheetseries.owasp.org/cheatsheets/Password_Storage_Cheat_Sheet.html
  */
 export const PASSWORD_COST: PasswordCost = { logN: 15, r: 8, p: 3 };
 const KEY_BYTES = 32;
 const SALT_BYTES = 16;
-/** Each takes a core and some 32 MiB. */
+/** Each hash uses one core and about 32 MiB. */
 const AT_ONCE = {
   runningMax: 2,
   waitingMax: 20,
@@ -19,7 +19,7 @@ const AT_ONCE = {
 };
 const FORM = /^scrypt\$(\d{1,2})\$(\d{1,2})\$(\d{1,2})\$([\w-]{22})\$([\w-]{43})$/;
 
-/** Of scrypt, RFC 7914: memory is 128 · 2^logN · r bytes, and `p` multiplies the time. */
+/** scrypt parameters (RFC 7914). Memory is 128 · 2^logN · r bytes; `p` multiplies the time. */
 export interface PasswordCost {
   readonly logN: number;
   readonly r: number;
@@ -41,7 +41,7 @@ export function createPasswordHash(cost = PASSWORD_COST) {
         return `${form}${salt.toString('base64url')}$${key.toString('base64url')}`;
       }),
 
-    /** @param hash as `hash` writes it, or as the library did before */
+    /** @param hash in the current format or the library's legacy format */
     verify: (hash: string, password: string): Promise<boolean> =>
       inTurn(async () => {
         const parts = FORM.exec(hash);
@@ -52,7 +52,7 @@ export function createPasswordHash(cost = PASSWORD_COST) {
         return timingSafeEqual(found, Buffer.from(key, 'base64url'));
       }),
 
-    /** Whether a hash costs another than a new one would; it is replaced at the next sign-in. */
+    /** Whether the hash's cost differs from the current one. It is replaced at the next sign-in. */
     isOutdated: (hash: string): boolean => !hash.startsWith(form),
   };
 }

@@ -7,16 +7,16 @@ interface Person {
 }
 
 const DISTINCT_MIN = 5;
-/** What must be left of a password once everything that is easy to guess is taken out. */
+/** Minimum length after removing easily guessed parts. */
 const LEFT_MIN = 6;
-/** Rows of keys and of letters, walked either way, and what heads every list of leaked passwords. */
+/** Keyboard and alphabet sequences in either direction, and the most common leaked passwords. */
 const WALKS = ['abcdefghijklmnopqrstuvwxyz', '01234567890', 'qwertyuiop', 'asdfghjkl', 'zxcvbnm'];
 const COMMON =
   /password|passwort|passw0rd|p@ssw0rd|letmein|welcome|iloveyou|admin|opsbro|changeme/g;
 
 /**
- * Refuses what guessers try first: repeats, walks over the keyboard, and one's own name.
- * @throws {AppError} INVALID saying what is wrong with it
+ * Rejects repetitions, keyboard sequences and the user's own name.
+ * @throws {AppError} INVALID with the reason
  */
 export function checkPassword(password: string, { name, email }: Person): void {
   if (password.length < PASSWORD_LENGTH_MIN) {
@@ -34,7 +34,7 @@ export function checkPassword(password: string, { name, email }: Person): void {
   if (isRepeated(plain)) throw refused('it repeats a short pattern');
 }
 
-/** Takes out stretches of four and more that lie next to one another on a keyboard. */
+/** Removes runs of four or more adjacent keys. */
 function withoutWalks(text: string): string {
   let left = '';
   let at = 0;

@@ -4,15 +4,15 @@ type Answer = (request: Request) => Promise<Response>;
 
 const START = '/api/auth/sign-in/oauth2';
 
-/** Whether a request is about signing in by the company's service. */
+/** Whether the path belongs to single sign-on. */
 export function isProviderPath(path: string): boolean {
   return path === START || path === `/api/auth/callback/${OIDC_PROVIDER}`;
 }
 
 /**
- * Begins with a body of our own, whatever the request's says: only where to go afterwards is taken
- * from it, and only if it is a place of ours.
- * @param answer undefined where no service is configured
+ * Starts sign-in with a server-built body. Only the redirect target is taken from the request, and
+ * only if it is local.
+ * @param answer undefined if no provider is configured
  */
 export async function handleProviderRequest(
   answer: Answer | undefined,
@@ -34,7 +34,7 @@ export async function handleProviderRequest(
   headers.delete('content-length');
   const begun = new Request(url, { method: 'POST', headers, body: JSON.stringify(body) });
   const answered = await answer(begun);
-  // The library has no provider until its discovery has succeeded; it asks again each time.
+  // The library has no provider until discovery succeeds, and retries on each request.
   return answered.status === 404 ? providerUnreachable() : answered;
 }
 

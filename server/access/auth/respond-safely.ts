@@ -8,8 +8,8 @@ const REASON_LENGTH_MAX = 300;
 const FRAMES_MAX = 8;
 
 /**
- * Answers when the library throws what it did not expect, instead of the library: that writes the
- * whole error to stderr and answers with nothing. What people are refused is no failure; all else is.
+ * Handles unexpected library errors, which the library would dump to stderr with an empty response.
+ * Rejected requests do not count as failures; all other errors do.
  */
 export function respondSafely(handler: Handler, log: Log): Handler {
   return async (request) => {

@@ -33,7 +33,7 @@ export function openSecret(directory: string): string {
   return found;
 }
 
-/** Earlier versions kept it beside the folder. */
+/** Migrates the secret from its legacy location outside the directory. */
 function takeOver(old: string, file: string): void {
   if (existsSync(old) && !existsSync(file)) renameSync(old, file);
 }

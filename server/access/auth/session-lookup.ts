@@ -11,7 +11,7 @@ export interface AuthenticatedSession {
   readonly untilMs: number;
 }
 
-/** What the library finds of a session; its types do not survive its options being made elsewhere. */
+/** The library's session result. Type inference fails because its options are built elsewhere. */
 export interface FoundSession {
   readonly session: {
     readonly id: string;
@@ -41,7 +41,7 @@ interface RecognitionDeps {
 
 /** Finds a session's user, and ends sessions that are idle or belong to a disabled account. */
 export function createSessionLookup({ clock, log, sessions }: RecognitionDeps) {
-  /** A disk that is full takes nothing, and still people may look. */
+  /** A write failure, such as a full disk, must not block read access. */
   async function seen(id: string, address: string, nowMs: number): Promise<void> {
     await sessions.seen(id, address, nowMs).catch((error: unknown) => {
       log.warn('failed to record session use', { reason: messageOf(error) });
@@ -60,7 +60,7 @@ export function createSessionLookup({ clock, log, sessions }: RecognitionDeps) {
   };
 }
 
-/** What is no role of ours is the least, and what is no grant of ours is none. */
+/** An unknown role becomes the least privileged one, and unknown grants are dropped. */
 export function userOf({ id, name, email, role, grants }: FoundUser): User {
   const given: readonly unknown[] = Array.isArray(grants) ? grants : [];
   return {

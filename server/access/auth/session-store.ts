@@ -1,11 +1,11 @@
 import type { SessionRow } from '@/common/admin/account';
 import type { Database, Sql } from '@/server/db/database';
 
-/** A session ends when it was not used for this long… */
+/** The session idle timeout. */
 export const SESSION_IDLE_MS_MAX = 12 * 3_600_000;
-/** …and after this long in any case. */
+/** The absolute session lifetime. */
 export const SESSION_LIFE_MS_MAX = 7 * 24 * 3_600_000;
-/** How exactly it is known when a session was used last; each time it is written down costs. */
+/** The resolution of the last-used time, which limits writes. */
 export const SEEN_EVERY_MS = 60_000;
 
 interface Row {
@@ -20,10 +20,10 @@ interface Row {
 
 export type SessionStore = ReturnType<typeof createSessionStore>;
 
-/** Who is signed in where. Rows are made by the authentication library; `updatedAt` is the last use. */
+/** Stores sessions. The authentication library creates the rows; `updatedAt` is the last use. */
 export function createSessionStore(database: Database) {
   return {
-    /** Of one person, used last first; without those that have run out. */
+    /** A user's unexpired sessions, most recently used first. */
     async list(userId: string, nowMs: number): Promise<Omit<SessionRow, 'current'>[]> {
       const { rows } = await database.query<Row>(
         `SELECT id, "ipAddress", "userAgent", "createdAt", "updatedAt", "expiresAt", "provenAt"
@@ -56,7 +56,7 @@ export function createSessionStore(database: Database) {
       ]);
     },
 
-    /** @returns whether there was one */
+    /** @returns whether the session existed */
     async end(sql: Sql, id: string, userId: string): Promise<boolean> {
       const { affected } = await sql.query(
         'DELETE FROM "Session" WHERE id = $1 AND "userId" = $2',
@@ -65,7 +65,7 @@ export function createSessionStore(database: Database) {
       return affected > 0;
     },
 
-    /** @returns the ids of those that were ended */
+    /** @returns the IDs of the ended sessions */
     async endAll(sql: Sql, userId: string, exceptId = ''): Promise<readonly string[]> {
       const { rows } = await sql.query<{ id: string }>(
         'DELETE FROM "Session" WHERE "userId" = $1 AND id <> $2 RETURNING id',

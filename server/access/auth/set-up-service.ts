@@ -48,8 +48,8 @@ export function createSetUpService(deps: SetUpServiceDeps) {
     },
 
     /**
-     * A new code, which replaces the one before; only ever shown on the console that started the
-     * server. `undefined` when there is an account already.
+     * Issues a code that replaces the previous one and is shown only on the server's console.
+     * `undefined` if an account already exists.
      */
     async issueCode(): Promise<string | undefined> {
       if (!(await isNeeded())) return undefined;
@@ -63,8 +63,8 @@ export function createSetUpService(deps: SetUpServiceDeps) {
     },
 
     /**
-     * @throws {AppError} CONFLICT when there is an account already; FORBIDDEN for a code that is
-     * wrong, used or expired; INVALID for a password that is too easy.
+     * @throws {AppError} CONFLICT if an account exists; FORBIDDEN for a wrong, used or expired
+     *   code; INVALID for a weak password
      */
     async createFirstAdmin(wanted: SetUpRequest, address: string): Promise<User> {
       if (!(await isNeeded())) throw taken();
@@ -74,7 +74,7 @@ export function createSetUpService(deps: SetUpServiceDeps) {
       const id = randomUUID();
       const email = wanted.email.toLowerCase();
       await database.transaction(async (sql) => {
-        // Else two who ask at the same moment would both see that there is nobody.
+        // Otherwise two concurrent requests could both find no users.
         await lockUserTable(sql);
         const affected = await addFirstAdmin(sql, id, wanted.name, email);
         if (affected === 0) throw taken();

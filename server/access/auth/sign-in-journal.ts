@@ -21,7 +21,7 @@ export type SignInBy = 'password' | 'password-and-code' | 'provider';
 
 export type SignInJournal = ReturnType<typeof createSignInJournal>;
 
-/** Of the refused tries at an account two are written down: the first, and the last one there is. */
+/** Only the first and the last permitted failed attempt on an account are audited. */
 const LAST_TRY = 10;
 
 /**
@@ -71,7 +71,7 @@ export function createSignInJournal(deps: SignInJournalDeps) {
         });
       }),
 
-    /** Whatever is open under the old password is closed. */
+    /** Closes connections authenticated with the old password. */
     async passwordChanged(by: Actor): Promise<void> {
       bus.publish({ kind: 'access', userId: by.user.id });
       await onAccount('user.password')(by);

@@ -2,7 +2,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 
 const PERIOD_MS = 30_000;
 const DIGITS = 6;
-/** Steps before and after the present one that count too, for clocks that do not agree. */
+/** Steps accepted before and after the current one, to allow for clock skew. */
 const DRIFT_STEPS = 1;
 
 /** @see https://www.rfc-editor.org/rfc/rfc6238 with SHA-1, six digits, thirty seconds */

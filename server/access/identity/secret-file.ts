@@ -7,16 +7,16 @@ import { openKeyDirectory } from './server-key-file';
 
 const SECRET_BYTES = 32;
 
-/** 32 random bytes beside the server's other keys: servers with a copy of that folder have the same. */
+/** 32 random bytes in the key directory, shared by servers that have a copy of it. */
 export interface SecretFile {
-  /** @throws {AppError} CONFLICT where it is missing, INVALID where it holds something else */
+  /** @throws {AppError} CONFLICT if the file is missing; INVALID if it is malformed */
   read(): Uint8Array;
-  /** For the first thing that a database has of it. */
+  /** Call before storing the first record that depends on the secret. */
   makeIfMissing(): void;
 }
 
 export interface SecretFileOptions {
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
   /** `zones.secret` */
   readonly name: string;

@@ -24,37 +24,38 @@ export interface ServerIdentityDeps {
   readonly entries: TimelineStore;
   readonly clock: Clock;
   readonly log: Log;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
 }
 
-/** Who this server is to its agents: an Ed25519 key, and the chain by which they came to know it. */
+/** The identity that agents verify: an Ed25519 key and its endorsement chain. */
 export interface ServerIdentity {
-  /** Of the key that signs now. */
+  /** The fingerprint of the current signing key. */
   readonly fingerprint: string;
-  /** Proves this server on one connection. */
+  /** Authenticates this server on one connection. */
   prove(nonces: SessionNonces): Promise<Pick<Challenge, 'keyId' | 'keys' | 'signature'>>;
-  /** What agents believe without a connection that proves it, wherever they have it from. */
+  /** Signs data so that agents can verify it regardless of how it reaches them. */
   sign(bytes: Uint8Array): {
     readonly publicKey: Uint8Array<ArrayBuffer>;
     readonly signature: Uint8Array<ArrayBuffer>;
   };
   keys(): Promise<readonly ServerKeyRow[]>;
   /**
-   * A new key, endorsed by the present one; agents that know that follow by themselves.
-   * @returns what the timeline gained
+   * Creates a key endorsed by the current one. Agents that trust the current key adopt it
+   * automatically.
+   * @returns the new timeline entries
    */
   rotate(by: Actor): Promise<readonly TimelineEntry[]>;
-  /** @throws {AppError} NOT_FOUND; CONFLICT for a key that this server, or another one, signs with */
+  /** @throws {AppError} NOT_FOUND; CONFLICT if any server still signs with the key */
   retire(keyId: string, by: Actor): Promise<void>;
 }
 
-/** Other servers of the same database may have changed keys since. */
+/** The cache lifetime, since other servers on the database may rotate keys. */
 const CHAIN_MS_MAX = 10_000;
 
 /**
- * Opens this server's key, or makes it at the first start of the first server of a database.
- * @throws {AppError} CONFLICT when the database belongs to servers with another key
+ * Loads the server's key, or creates it for the first server of a database.
+ * @throws {AppError} CONFLICT if the database belongs to servers with another key
  */
 export async function openServerIdentity(deps: ServerIdentityDeps): Promise<ServerIdentity> {
   const files = createServerKeyFile(deps.directory);
@@ -111,7 +112,7 @@ class KeptIdentity implements ServerIdentity {
     return this.#inTurn(() => this.#retire(keyId, by));
   }
 
-  /** One change after the other: each has files of its own until it is done. */
+  /** Serialises changes, which need exclusive use of the key files. */
   #inTurn<Result>(change: () => Promise<Result>): Promise<Result> {
     const turn = this.#changing.then(change);
     this.#changing = turn.then(
@@ -124,7 +125,7 @@ class KeptIdentity implements ServerIdentity {
   async #rotate(by: Actor): Promise<readonly TimelineEntry[]> {
     const { database, audit, entries, clock, log } = this.#deps;
     const old = this.#signer;
-    // One that is there already may be known to the database: the answer to its COMMIT was lost.
+    // An existing next key may already be in the database if the COMMIT response was lost.
     const next = this.#files.next() ?? this.#files.makeNext();
     const [before, after] = [old, next].map(({ publicKey }) => fingerprintOf(publicKey));
     const told = await database.transaction(async (sql) => {
@@ -180,7 +181,7 @@ class KeptIdentity implements ServerIdentity {
     this.#chain = undefined;
   }
 
-  /** Asked once for all who wait for it: a fleet that comes back asks at the same moment. */
+  /** Concurrent callers share one query, because a fleet reconnects all at once. */
   async #recentKeys(): Promise<readonly ServerKeyRow[]> {
     const nowMs = this.#deps.clock.nowMs();
     if (this.#chain !== undefined && nowMs - this.#chain.atMs <= CHAIN_MS_MAX) {
@@ -197,7 +198,7 @@ class KeptIdentity implements ServerIdentity {
   }
 }
 
-/** Finishes a change that was cut short, and makes sure that the database knows the key. */
+/** Completes an interrupted rotation and ensures that the key is in the database. */
 async function settle(
   sql: Sql,
   files: ServerKeyFile,
@@ -219,7 +220,7 @@ async function settle(
     await addServerKey(sql, first, clock.wallMs());
     return current;
   }
-  // A database restored from before the last change knows the key before this one.
+  // A database restored from before the last rotation has only the previous key.
   const previous = files.previous();
   if (previous !== undefined && isActive(previous) && !known.some((key) => isKeyOf(key, current))) {
     await addServerKey(sql, endorsed(current, previous), clock.wallMs());

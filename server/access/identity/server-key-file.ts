@@ -10,22 +10,22 @@ import {
 } from '@/common/node/atomic-file';
 import { newPrivateKey, type Signer, signerOf } from '@/common/node/ed25519';
 
-/** The private keys of a server: they lie in files alone, never in the database. */
+/** A server's private keys, stored only in files and never in the database. */
 export interface ServerKeyFile {
-  /** The key that signs; made at the first start. */
+  /** The signing key, created at first start. */
   current(): Signer;
-  /** The one before it, as long as it is not retired. */
+  /** The previous key, until it is retired. */
   previous(): Signer | undefined;
-  /** Made for a change that is not finished. */
+  /** The key of an unfinished rotation. */
   next(): Signer | undefined;
   makeNext(): Signer;
-  /** The next key is the current one from here on, which is kept as the previous. */
+  /** Promotes the next key, and keeps the current one as the previous key. */
   adoptNext(): Signer;
   dropNext(): void;
   dropPrevious(): void;
 }
 
-/** @param directory the server's part of the data directory; the files lie in `keys/` below it */
+/** @param directory the server's data directory, which contains `keys/` */
 export function createServerKeyFile(directory: string): ServerKeyFile {
   const keys = openKeyDirectory(directory);
   const path = (name: string) => join(keys, name);
@@ -48,7 +48,7 @@ export function createServerKeyFile(directory: string): ServerKeyFile {
   };
 }
 
-/** The folder of everything that is secret; servers on one database share a copy of it. */
+/** The directory of all secrets. Servers on one database need identical copies. */
 export function openKeyDirectory(directory: string): string {
   const keys = join(directory, 'keys');
   mkdirSync(keys, { recursive: true, mode: 0o700 });
@@ -68,7 +68,7 @@ function readKey(path: string): Signer | undefined {
   } catch (error) {
     if (hasErrno(error, 'ENOENT')) return undefined;
     if (hasErrno(error, 'EACCES', 'EPERM', 'EIO')) throw error;
-    // Said below: the parser's own words could quote the key.
+    // Reported below, because the parser's message could quote the key.
   }
   throw new AppError(
     'INVALID',

@@ -17,7 +17,7 @@ interface Row {
   readonly createdAt: Date;
 }
 
-/** The keys of this database's servers, the oldest first; of very many the newest. */
+/** The server keys, oldest first. Above the limit, only the newest are returned. */
 export async function serverKeys(sql: Sql): Promise<readonly ServerKeyRow[]> {
   const { rows } = await sql.query<Row>(
     `SELECT * FROM (SELECT * FROM "ServerKey" ORDER BY "createdAt" DESC, id LIMIT $1) AS newest
@@ -34,7 +34,7 @@ export async function serverKeys(sql: Sql): Promise<readonly ServerKeyRow[]> {
   }));
 }
 
-/** One server at a time looks at the keys and adds one. */
+/** Serialises reading and adding keys across servers. */
 export async function lockServerKeys(sql: Sql): Promise<void> {
   await sql.query('LOCK TABLE "ServerKey" IN EXCLUSIVE MODE');
 }
@@ -51,7 +51,7 @@ export async function addServerKey(
   );
 }
 
-/** @returns false when there is no such key, or it was retired before */
+/** @returns false if the key is unknown or already retired */
 export async function retireServerKey(sql: Sql, id: string, nowMs: number): Promise<boolean> {
   const { affected } = await sql.query(
     `UPDATE "ServerKey" SET state = 'retired', "retiredAt" = $2

@@ -29,7 +29,8 @@ export function createRecentTokens(deps: RecentTokensDeps): TokenLookup {
     if (clock.nowMs() - recent.sinceMs >= KEPT_MS || connections.changes !== recent.changes) {
       recent = begin();
     }
-    // Taken before it is read: what a change overtakes goes where nobody looks any more.
+    // Captured before the read, so that a result made stale by a change goes to the discarded
+    // cache.
     const { recognised } = recent;
     const key = `${address} ${text}`;
     const known = recognised.get(key);

@@ -2,7 +2,7 @@ import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 const FORM = /^opsk_([0-9a-f]{16})_([A-Za-z0-9_-]{43})$/;
 
-/** The two halves of `opsk_<id>_<secret>`: by the one it is found, by the other it is known. */
+/** The parts of `opsk_<id>_<secret>`: the ID for lookup and the secret for verification. */
 export interface TokenParts {
   readonly id: string;
   readonly secret: string;
@@ -16,7 +16,7 @@ export function formatToken({ id, secret }: TokenParts): string {
   return `opsk_${id}_${secret}`;
 }
 
-/** @returns undefined for what is no token of ours */
+/** @returns undefined for a malformed token */
 export function parseToken(text: string): TokenParts | undefined {
   const [, id, secret] = FORM.exec(text) ?? [];
   return id === undefined || secret === undefined ? undefined : { id, secret };
@@ -37,7 +37,7 @@ export function bearerOf(header: string | null | undefined): string | undefined 
   return /^Bearer +(\S{1,256}) *$/i.exec(header ?? '')?.[1];
 }
 
-/** The same for clients that know only names and passwords: the token is the password, any name will do. */
+/** Supports Basic authentication: the password is the token, and the user name is ignored. */
 export function asBearer(header: string | null): string | null {
   const [, encoded] = /^Basic +([A-Za-z0-9+/]{1,1024}={0,2}) *$/i.exec(header ?? '') ?? [];
   if (encoded === undefined) return header;

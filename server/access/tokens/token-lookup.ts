@@ -18,7 +18,7 @@ export interface TokenLookupDeps {
 
 export type TokenLookup = ReturnType<typeof createTokenLookup>;
 
-/** How exactly it is known when a token was used last; each time it is written down costs. */
+/** The resolution of the last-used time, which limits writes. */
 const USED_EVERY_MS = 60_000;
 
 /** Finds a token's owner. The token acts with the owner's current permissions. */
@@ -33,9 +33,9 @@ export function createTokenLookup(deps: TokenLookupDeps) {
   }
 
   /**
-   * @param text what came as a bearer token
-   * @throws {AppError} UNAUTHENTICATED saying why it does not count; TOO_MANY for an address from which
-   * too many came that nobody knows
+   * @param text the bearer token
+   * @throws {AppError} UNAUTHENTICATED with the reason; TOO_MANY if the address sent too many
+   *   unknown tokens
    */
   return async (text: string, address: string): Promise<AuthenticatedSession> => {
     const parts = parseToken(text);

@@ -1,7 +1,7 @@
 import type { TokenScope } from '@/common/admin/api-token';
 import type { Policy } from '@/server/platform/policy';
 
-/** Of a procedure, what decides which scope it asks for. */
+/** The properties of a procedure that determine its scope. */
 interface ScopedProcedure {
   readonly _def: {
     readonly type: 'query' | 'mutation' | 'subscription';
@@ -15,10 +15,9 @@ const EVERYTHING: readonly TokenScope[] = [
 ];
 
 /**
- * Which scopes there are: one for reading and one for changing in each area of the router, where a
- * token can do such a thing at all; and one for each extra permission that something asks for, which
- * is needed beside.
- * @param procedures of a router by path, `nodes.edit`; its type says that they are nested
+ * Lists the scopes: read and write for each router area that offers them to tokens, and an
+ * additional scope for each extra permission in use.
+ * @param procedures keyed by path, such as `nodes.edit`, although their declared type is nested
  */
 export function scopesOf(procedures: object): TokenScope[] {
   const verbs = new Map<string, string[]>();
@@ -39,7 +38,7 @@ export function scopesOf(procedures: object): TokenScope[] {
   return [...EVERYTHING, ...grants.values(), ...scopes];
 }
 
-/** What a procedure was declared with; undefined for one that has no policy. */
+/** A procedure's declared policy, if any. */
 export function policyOf(meta: unknown): Policy | undefined {
   if (typeof meta !== 'object' || meta === null || !('policy' in meta)) return undefined;
   return meta.policy as Policy;

@@ -20,20 +20,20 @@ export interface TokenServiceDeps {
   readonly audit: AuditService;
   readonly timeline: TimelineService;
   readonly bus: Bus;
-  /** Those that a token can have. */
+  /** The available token scopes. */
   readonly scopes: readonly TokenScope[];
 }
 
 const DAY_MS = 24 * 3_600_000;
 
-/** Keys for scripts, as their owners and admins look after them. */
+/** API token management for owners and admins. */
 export function createTokenService(deps: TokenServiceDeps) {
   const { database, clock, tokens, audit, timeline, bus, scopes } = deps;
 
   return {
     scopes: (): readonly TokenScope[] => scopes,
 
-    /** @throws {AppError} FORBIDDEN for others' tokens, unless an admin asks */
+    /** @throws {AppError} FORBIDDEN if a non-admin requests other users' tokens */
     async list({ user }: Actor, { all }: { all: boolean }): Promise<readonly TokenRow[]> {
       if (all && !mayActAs(user, 'admin')) {
         throw new AppError('FORBIDDEN', "Only admins can view other users' tokens.");

@@ -16,7 +16,7 @@ interface Row {
   readonly userName: string;
 }
 
-/** A token and its owner, as they are at this moment. */
+/** The current state of a token and its owner. */
 export interface FoundToken extends Row {
   readonly secretHash: Uint8Array;
   readonly email: string;
@@ -88,7 +88,7 @@ export function createTokenStore(database: Database) {
       );
     },
 
-    /** Several servers may write at once; one a minute is enough. */
+    /** Servers may write concurrently. One update per minute is enough. */
     async used(id: string, address: string, nowMs: number, everyMs: number): Promise<void> {
       await database.query(
         `UPDATE "ApiToken" SET "lastUsedAt" = $2, "lastAddress" = $3
@@ -99,7 +99,7 @@ export function createTokenStore(database: Database) {
   };
 }
 
-/** The owner, in the form in which sessions find theirs. */
+/** The token's owner, in the same shape as a session's user. */
 export function ownerOf({ userId, userName, email, role, grants }: FoundToken): FoundUser {
   return { id: userId, name: userName, email, role, grants };
 }

@@ -1,7 +1,7 @@
 import { accountName, identityProof, sessionTarget } from '@/common/admin/account';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
-/** One's own account. What sets cookies is HTTP, under `/api/auth/`. */
+/** The caller's account. Operations that set cookies are HTTP routes under `/api/auth/`. */
 export const accountRouter = router({
   /** Get the caller's account. */
   show: viewerProcedure.query(({ ctx }) => ctx.services.account.show(ctx.actor)),

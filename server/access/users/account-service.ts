@@ -23,7 +23,7 @@ export interface AccountServiceDeps {
   readonly bus: Bus;
 }
 
-/** One's own account: who one is, where one is signed in, and showing that one is still oneself. */
+/** The caller's profile, sessions and reauthentication. */
 export function createAccountService(deps: AccountServiceDeps) {
   return { ...accountQuestions(deps), ...accountChanges(deps), prove: proving(deps) };
 }
@@ -103,8 +103,8 @@ function proving({
   database,
 }: AccountServiceDeps) {
   /**
-   * Counts as a try at signing in.
-   * @throws {AppError} FORBIDDEN for a wrong password or code; TOO_MANY after too many tries
+   * Counts as a sign-in attempt.
+   * @throws {AppError} FORBIDDEN for a wrong password or code; TOO_MANY after too many attempts
    */
   return async ({ user, door, address }: Actor, proof: IdentityProof) => {
     if (door.kind !== 'browser') {

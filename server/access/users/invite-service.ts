@@ -28,7 +28,7 @@ export interface InviteState {
   readonly kind: LinkKind;
 }
 
-/** What happens at the other end of an invite or a reset link. */
+/** Redeems invitation and reset links. */
 export function createInviteService(deps: InviteServiceDeps) {
   const { database, clock, users, sessions, passwords, audit, bus } = deps;
 
@@ -51,10 +51,8 @@ export function createInviteService(deps: InviteServiceDeps) {
     },
 
     /**
-     * Sets the password and ends whatever was signed in with the old one. Signing in is a request
-     * of its own.
-     * @throws {AppError} FORBIDDEN for a code that is wrong, used or expired; INVALID for a password
-     * that is too easy
+     * Sets the password and ends existing sessions. Signing in is a separate request.
+     * @throws {AppError} FORBIDDEN for a wrong, used or expired code; INVALID for a weak password
      */
     async accept(address: string, { code, name, password }: LinkResponse): Promise<void> {
       const known = await ownerOf(database, await linkStore.find(database, code, clock.wallMs()));

@@ -6,7 +6,7 @@ export type LinkKind = 'invite' | 'reset';
 
 export const LINK_LIFE_MS = 72 * 3_600_000;
 
-/** One-time links, of which the database has the hash; nobody has more than one. */
+/** One-time links, stored as hashes. Each user has at most one. */
 export const linkStore = {
   /** @returns the code, 32 random bytes in base64url; it replaces the one before */
   async issue(sql: Sql, userId: string, kind: LinkKind, nowMs: number): Promise<string> {
@@ -28,7 +28,7 @@ export const linkStore = {
     return linkOf(rows[0]?.value);
   },
 
-  /** Of those who use it at the same time, one gets it. */
+  /** Consumes a link atomically, so that only one concurrent caller succeeds. */
   async take(sql: Sql, code: string, nowMs: number) {
     const { rows } = await sql.query<{ value: string }>(
       'DELETE FROM "Verification" WHERE identifier = $1 AND "expiresAt" > $2 RETURNING value',

@@ -21,7 +21,7 @@ export interface UserServiceDeps {
   readonly audit: AuditService;
   readonly timeline: TimelineService;
   readonly bus: Bus;
-  /** Where people reach the server, for the links. */
+  /** The server's public URL, for links. */
   readonly origin: string;
 }
 
@@ -44,7 +44,7 @@ export function createUserService(deps: UserServiceDeps) {
 
 type Desk = ReturnType<typeof createDesk>;
 
-/** What every change has in common. */
+/** Helpers shared by all account changes. */
 function createDesk({ database, clock, users, audit, timeline, origin }: UserServiceDeps) {
   return {
     /** Changes an account and writes its audit entry atomically. */
@@ -89,7 +89,7 @@ function linkChanges({ database, users, audit }: UserServiceDeps, { change, tell
       return made;
     },
 
-    /** A new password without the old one; the second factor stays. */
+    /** Creates a password reset link. The second factor is unchanged. */
     async resetLink(by: Actor, userId: string): Promise<OneTimeLink> {
       let made: OneTimeLink | undefined;
       await change(by, userId, async (sql, { lastSignInMs }) => {
@@ -104,7 +104,7 @@ function linkChanges({ database, users, audit }: UserServiceDeps, { change, tell
 function rightChanges(deps: UserServiceDeps, { change, tell }: Desk) {
   const { clock, users, sessions, bus } = deps;
   return {
-    /** @throws {AppError} NOT_FOUND; CONFLICT when nobody would be left to look after accounts */
+    /** @throws {AppError} NOT_FOUND; CONFLICT if no admin would remain */
     async edit(by: Actor, { userId, role, grants, disabled }: UserEdit): Promise<void> {
       const user = await change(by, userId, async (sql, before) => {
         if (role !== 'admin' || disabled) await keepAnAdmin(sql, users, userId);
@@ -117,7 +117,7 @@ function rightChanges(deps: UserServiceDeps, { change, tell }: Desk) {
       await tell(by, `${by.user.name} changed the permissions of ${user.name}`);
     },
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT when nobody would be left to look after accounts */
+    /** @throws {AppError} NOT_FOUND; CONFLICT if no admin would remain */
     async remove(by: Actor, userId: string): Promise<void> {
       const { name } = await change(by, userId, async (sql, { email, role }) => {
         await keepAnAdmin(sql, users, userId);
@@ -171,7 +171,7 @@ async function keepAnAdmin(sql: Sql, users: UserStore, withoutId: string): Promi
   );
 }
 
-/** Only what changed, before and after. */
+/** The old and new values of changed fields. */
 function difference(
   before: Pick<UserRow, 'role' | 'grants' | 'disabled'>,
   after: Pick<UserRow, 'role' | 'grants' | 'disabled'>,

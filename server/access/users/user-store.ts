@@ -24,7 +24,7 @@ const COLUMNS = `id, name, email, role, grants, "disabledAt", "twoFactorEnabled"
 
 export type UserStore = ReturnType<typeof createUserStore>;
 
-/** Accounts. Passwords and second factors are the authentication library's; see server/auth. */
+/** Stores accounts. The library in server/access/auth manages passwords and second factors. */
 export function createUserStore(database: Database) {
   return { ...userRows(database), ...credentials };
 }
@@ -77,8 +77,8 @@ function userRows(database: Database) {
     },
 
     /**
-     * Admins who can sign in: those who have not followed their invitation yet do not count. They
-     * are locked until the transaction ends, so that two who remove one another do so in turn.
+     * Locks the admins who can sign in, excluding pending invitations, until the transaction ends.
+     * This serialises two admins removing each other.
      */
     async lockAdmins(sql: Sql): Promise<readonly string[]> {
       const { rows } = await sql.query<{ id: string }>(
@@ -92,7 +92,7 @@ function userRows(database: Database) {
   };
 }
 
-/** What the authentication library reads, where we write it: links, and admins who help. */
+/** Direct writes to the authentication library's tables, for links and admin resets. */
 const credentials = {
   async setPassword(sql: Sql, id: string, accountId: string, hash: string): Promise<void> {
     const { affected } = await sql.query(

@@ -14,15 +14,15 @@ import type { CheckType } from '@/common/monitoring/check-definition';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import type { CheckPrograms } from '@/common/monitoring/evaluate-check';
 
-/** A check that can be evaluated on what is stored. */
+/** A check that can be evaluated against stored samples. */
 export interface CandidateCheck {
   readonly programs: CheckPrograms;
   readonly parameters: RootScope;
-  /** What it reads from collectors: `memory.phys_used`. */
+  /** The collector values it reads, such as `memory.phys_used`. */
   readonly reads: readonly Path[];
 }
 
-/** Why the past does not say what a check would have come to. */
+/** The reason a check cannot be backtested. */
 export interface Unavailable {
   readonly problem: string;
 }
@@ -30,9 +30,9 @@ export interface Unavailable {
 const LANGUAGE = { functions: functionTable(FUNCTIONS), roots: ROOTS };
 
 /**
- * A check as its node defines it, with other values.
- * @param pack with the values in force there
- * @throws {AppError} INVALID for a value that its parameter cannot have
+ * A node's check definition with the proposed parameter values.
+ * @param pack with the node's effective values
+ * @throws {AppError} INVALID for an invalid parameter value
  */
 export function candidateCheck(
   card: CheckDescriptor,
@@ -65,7 +65,7 @@ export function candidateCheck(
   }
 }
 
-/** Its conditions with the variables that they need: what it says, and whom it is for, is not asked. */
+/** Compiles the conditions and their variables, omitting output and applicability expressions. */
 function compile({ expressions, summary }: CheckDescriptor): CheckPrograms {
   const texts = new Map(expressions.map(({ key, text }) => [key, text]));
   const optional = (key: string) => {
@@ -77,7 +77,7 @@ function compile({ expressions, summary }: CheckDescriptor): CheckPrograms {
   const recoverIf = optional('recover_if');
   const variables: (readonly [name: string, value: Program])[] = [];
   const wanted = new Set([criticalIf, warningIf, recoverIf].flatMap(variablesOf));
-  // Each may use those before it alone.
+  // A variable can refer only to earlier ones.
   for (const [key, text] of [...texts].reverse()) {
     const name = key.startsWith('variables.') ? key.slice('variables.'.length) : '';
     if (!wanted.has(name)) continue;

@@ -4,7 +4,7 @@ import type { CheckRow } from '@/common/monitoring/check-view';
 import type { Sql } from '@/server/db/database';
 import { findSpans } from '@/server/monitoring/checks/check-history-queries';
 
-/** A check of one node in the past. */
+/** The history of one check on one node. */
 export interface BacktestSubject {
   readonly subject: AlertSubject;
   /** Each change, oldest first. */

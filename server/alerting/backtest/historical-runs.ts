@@ -12,20 +12,17 @@ import { type CheckEvaluation, evaluateCheck } from '@/common/monitoring/evaluat
 import type { CandidateCheck } from './candidate-check';
 import type { HistoricalSeries, HistoricalValues } from './historical-values';
 
-/** As an agent has it: after so many intervals without data, and no sooner than this, they say nothing. */
+/** As on the agent, data is stale after this many intervals, subject to a minimum duration. */
 const STALE_INTERVALS = 5;
 const STALE_MS_MIN = 60_000;
-/** A run goes on over a result or two that are missing. */
+/** A run continues across one or two missing results. */
 const GAP_INTERVALS = 3;
 /** Evaluations between yields to the event loop. */
 const AT_ONCE = 1_000;
 
 const REGEX = createRegex();
 
-/**
- * What a check would have come to at each of its turns, on stored values. Where something is missing
- * there is no result.
- */
+/** Evaluates a check at each interval against stored values. Missing data gives no result. */
 export async function findHistoricalRuns(
   check: CandidateCheck,
   { series, coversMs }: HistoricalValues,
@@ -37,7 +34,7 @@ export async function findHistoricalRuns(
   let dueMs = Number.NEGATIVE_INFINITY;
   let turns = 0;
   for (const atMs of leader?.times ?? []) {
-    // Collectors keep no exact time, and a check runs right after them.
+    // Collector timing varies, and a check runs immediately after its collectors.
     if (atMs < dueMs) continue;
     dueMs = atMs + intervalMs * 0.9;
     turns += 1;
@@ -50,7 +47,7 @@ export async function findHistoricalRuns(
   return runs;
 }
 
-/** Results that are alike go on as one. */
+/** Merges consecutive equal results. */
 function join(runs: BacktestRun[], run: BacktestRun, gapMs: number): void {
   const before = runs.at(-1);
   const goesOn =
@@ -61,7 +58,7 @@ function join(runs: BacktestRun[], run: BacktestRun, gapMs: number): void {
   else runs.push(run);
 }
 
-/** A check on the values of one moment after another. */
+/** Evaluates a check at successive timestamps. */
 class PastEvaluation {
   readonly #check: CandidateCheck;
   readonly #values: PastCollectors;
@@ -89,7 +86,7 @@ class PastEvaluation {
   };
 }
 
-/** `{{collector.NAME.…}}` as it was at a moment. */
+/** Resolves `{{collector.NAME.…}}` at a historical time. */
 class PastCollectors implements RootScope {
   readonly #cursors: ReadonlyMap<string, Cursor>;
   readonly #trees = new Map<string, CollectedTree>();
@@ -98,7 +95,7 @@ class PastCollectors implements RootScope {
     this.#cursors = new Map(cursors.map((cursor) => [cursor.series.path, cursor]));
   }
 
-  /** @returns whether any value is another one */
+  /** @returns whether any value changed */
   moveTo(atMs: number): boolean {
     let isChanged = false;
     for (const cursor of this.#cursors.values()) isChanged = cursor.moveTo(atMs) || isChanged;
@@ -146,7 +143,7 @@ class PastClock implements Clock {
   }
 }
 
-/** Walks along a series: the last value that an agent would still have gone by. */
+/** Iterates a series, tracking the latest value that an agent would not consider stale. */
 class Cursor {
   readonly series: HistoricalSeries;
   readonly #staleMs: number;
@@ -159,7 +156,7 @@ class Cursor {
     this.#staleMs = Math.max(STALE_MS_MIN, STALE_INTERVALS * gapMs);
   }
 
-  /** @returns whether the value is another one */
+  /** @returns whether the value changed */
   moveTo(atMs: number): boolean {
     const { times, values } = this.series;
     while ((times[this.#at + 1] ?? Number.POSITIVE_INFINITY) <= atMs) this.#at += 1;
@@ -171,7 +168,7 @@ class Cursor {
   }
 }
 
-/** Between two samples, in the middle of those of some first ones. */
+/** The median interval between the first samples. */
 function usualGap(times: Float64Array): number {
   const gaps = times.slice(1, 100).map((atMs, index) => atMs - (times[index] ?? atMs));
   return gaps.sort()[gaps.length >> 1] ?? 0;

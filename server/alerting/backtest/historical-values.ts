@@ -8,7 +8,7 @@ import { findSeriesOfCollectors, type StoredSeries } from '@/server/metrics/stor
 
 const HOUR_MS = 3_600_000;
 
-/** A series of one node with what is stored of it. */
+/** A node's series and its stored samples. */
 export interface HistoricalSeries extends Samples {
   readonly path: string;
   readonly labels: Labels;
@@ -23,7 +23,7 @@ export interface HistoricalValues {
 
 export interface ValueQuery {
   readonly nodeId: string;
-  /** What a check reads from collectors. */
+  /** The collector values that the check reads. */
   readonly reads: readonly Path[];
   /** Excludes the series of other mounts. */
   readonly mount: string | undefined;
@@ -32,8 +32,8 @@ export interface ValueQuery {
 }
 
 /**
- * What is stored of the values that a check reads, the older ones first: one an hour, its mean.
- * @returns the first that is not stored as numbers, by its name, where there is one
+ * The stored values that a check reads, starting with the older ones as hourly means.
+ * @returns the name of the first value that is not stored as numbers, if any
  */
 export async function findHistoricalValues(
   sql: Sql,
@@ -68,7 +68,7 @@ export async function findHistoricalValues(
   return [await hourly(samples, series, { nodeId, fromMs, untilMs: fineMs }), recent];
 }
 
-/** Whether a path names just this series: above it are facts too, which are not stored. */
+/** Whether a path names exactly this series. Parent paths include facts, which are not stored. */
 function names({ segments }: Path, series: readonly string[]): boolean {
   return (
     segments.length === series.length &&

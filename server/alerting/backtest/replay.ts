@@ -14,9 +14,9 @@ import { findHistoricalValues, type HistoricalValues } from './historical-values
 const GAP_INTERVALS = 3;
 
 export interface Replay {
-  /** The same check on the same node with the values that are tried. */
+  /** Replays the check on the same node with the proposed values. */
   (past: BacktestSubject): Promise<BacktestSubject | Unavailable>;
-  /** How exact what was found is, in sentences. */
+  /** Notes on the accuracy of the result. */
   notes(): readonly string[];
 }
 
@@ -64,7 +64,7 @@ export function createReplay(
 
   function waysOf({ intervalMs, attempts, ...card }: CheckDescriptor) {
     const staleAfterMs = GAP_INTERVALS * intervalMs;
-    // Who tries how long a problem must last tries it in place of a delay.
+    // A proposed minimum duration replaces the delay.
     const delay = forMs === undefined ? card.delay : null;
     const policy = { attempts, forMs: forMs ?? card.forMs, delay, staleAfterMs, ...FLAP_BOUNDS };
     return { policy, intervalMs };
@@ -77,7 +77,7 @@ export function createReplay(
     const againMs = card.retryMs ?? card.intervalMs;
     const waitedMs = Math.max(card.forMs, card.delay?.upMs ?? 0, (card.attempts - 1) * againMs);
     const isLonger = forMs !== undefined && forMs >= waitedMs;
-    // How long problems lasted is known better than any value.
+    // Recorded problem durations are more accurate than replayed samples.
     if (isLonger && Object.keys(parameters).length === 0) {
       return { subject, conditions: delayed(conditions, forMs - waitedMs, untilMs) };
     }

@@ -41,7 +41,7 @@ export interface ChannelServiceDeps {
 
 const CHANNELS_MAX = 200;
 
-/** Where messages go. What is secret of it goes in and is never shown again. */
+/** Manages notification channels. Secrets are write-only. */
 export function createChannelService(deps: ChannelServiceDeps) {
   const { database, seal } = deps;
   return {
@@ -75,7 +75,7 @@ function channelChanges(deps: ChannelServiceDeps) {
   const changed = (id: string) => bus.publish({ kind: 'alerts', what: 'settings', id });
 
   return {
-    /** @throws {AppError} INVALID with what is wrong; NOT_FOUND; CONFLICT for a name that is taken */
+    /** @throws {AppError} INVALID with the reason; NOT_FOUND; CONFLICT for a duplicate name */
     async save(edit: ChannelEdit, by: Actor): Promise<{ readonly id: string }> {
       const id = edit.id ?? randomUUID();
       const { name, kind, terms, isOn } = edit;
@@ -102,7 +102,7 @@ function channelChanges(deps: ChannelServiceDeps) {
       return { id };
     },
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT while a route names it */
+    /** @throws {AppError} NOT_FOUND; CONFLICT while a route uses it */
     async remove(id: string, by: Actor): Promise<void> {
       await database.transaction(async (sql) => {
         await lockRoutes(sql);

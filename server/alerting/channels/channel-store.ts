@@ -1,7 +1,7 @@
 import { type ChannelTerms, channelTerms } from '@/common/alerting/alert-route';
 import type { Sql } from '@/server/db/database';
 
-/** A channel as the database has it: its settings are sealed. */
+/** A channel row, with encrypted settings. */
 export interface StoredChannel {
   readonly id: string;
   readonly name: string;
@@ -9,7 +9,7 @@ export interface StoredChannel {
   readonly sealed: Uint8Array;
   readonly terms: ChannelTerms;
   readonly isOn: boolean;
-  /** When messages of the last hour were sent. */
+  /** Send times within the last hour. */
   readonly sentMs: readonly number[];
   readonly deliveredMs: number | null;
   readonly trouble: { readonly sinceMs: number; readonly reason: string } | null;
@@ -30,7 +30,7 @@ interface Row {
 
 const COLUMNS = 'id, name, kind, sealed, terms, "isOn", sent, "deliveredAt", "troubleAt", trouble';
 
-/** By name. */
+/** Sorted by name. */
 export async function listChannels(sql: Sql): Promise<readonly StoredChannel[]> {
   const { rows } = await sql.query<Row>(`SELECT ${COLUMNS} FROM "AlertChannel" ORDER BY name`);
   return rows.map(channelOf);
@@ -43,7 +43,7 @@ export async function findChannel(sql: Sql, id: string): Promise<StoredChannel |
   return rows.map(channelOf)[0];
 }
 
-/** What it is called, where it leads and what it takes; how it fares stays. */
+/** Saves the name, destination and filters, preserving the delivery status. */
 export async function saveChannel(
   sql: Sql,
   channel: Pick<StoredChannel, 'id' | 'name' | 'kind' | 'sealed' | 'terms' | 'isOn'>,
@@ -63,7 +63,7 @@ export async function removeChannel(sql: Sql, id: string): Promise<void> {
   await sql.query('DELETE FROM "AlertChannel" WHERE id = $1', [id]);
 }
 
-/** Something got through. */
+/** Records a successful delivery. */
 export async function noteDelivered(sql: Sql, id: string, nowMs: number): Promise<void> {
   await sql.query(
     `UPDATE "AlertChannel" SET "deliveredAt" = $2, "troubleAt" = NULL, trouble = '' WHERE id = $1`,
@@ -71,7 +71,7 @@ export async function noteDelivered(sql: Sql, id: string, nowMs: number): Promis
   );
 }
 
-/** Something did not; since when stays. */
+/** Records a failure, preserving the time at which failures began. */
 export async function recordDeliveryFailure(
   sql: Sql,
   id: string,

@@ -56,7 +56,10 @@ export function channelTests(deps: ChannelTestDeps) {
       return { isDelivered, response: outcome.response, durationMs: clock.nowMs() - startMs };
     },
 
-    /** The same message as this channel's templates write it. @throws what `test` throws */
+    /**
+     * Renders the test message with the channel's templates.
+     * @throws the same errors as `test`
+     */
     async preview({ incidentId, ...edit }: ChannelTest, by: Actor): Promise<ChannelPreview> {
       const { settings } = await editedChannel(database, seal, edit);
       const message = await triedMessage(deps, incidentId, by);
@@ -65,7 +68,7 @@ export function channelTests(deps: ChannelTestDeps) {
   };
 }
 
-/** @param incidentId a real alert; undefined for an invented one */
+/** @param incidentId a real alert; undefined for a sample */
 async function triedMessage(
   { database, entries, clock, source }: ChannelTestDeps,
   incidentId: string | undefined,

@@ -10,10 +10,10 @@ import type { Sql } from '@/server/db/database';
 import type { AlertCipher } from '../alert-cipher';
 import { findChannel, type StoredChannel } from './channel-store';
 
-/** Fields that say to whom a secret is shown. */
+/** Fields that determine where a secret is sent. */
 const PLACES = ['address', 'host', 'port', 'security', 'server'];
 
-/** @throws {AppError} CONFLICT where this server lacks the key */
+/** @throws {AppError} CONFLICT if this server lacks the key */
 export function decryptChannel(
   seal: AlertCipher,
   { id, sealed }: Pick<StoredChannel, 'id' | 'sealed'>,
@@ -60,8 +60,8 @@ function keptSecrets(values: ChannelValues, before: ChannelSettings): ChannelVal
 }
 
 /**
- * A channel as it would be after an edit.
- * @throws {AppError} what `settingsOf` throws; NOT_FOUND for a channel that is not there
+ * The channel with an edit applied.
+ * @throws {AppError} the errors of `settingsOf`; NOT_FOUND for an unknown channel
  */
 export async function editedChannel(sql: Sql, seal: AlertCipher, edit: ChannelEdit) {
   const before = edit.id === undefined ? undefined : await findChannel(sql, edit.id);
@@ -71,7 +71,7 @@ export async function editedChannel(sql: Sql, seal: AlertCipher, edit: ChannelEd
   return { before, settings: settingsOf(edit, old) };
 }
 
-/** @returns undefined where this server lacks the key */
+/** @returns undefined if this server lacks the key */
 export function tryDecryptChannel(
   seal: AlertCipher,
   channel: StoredChannel,

@@ -3,20 +3,20 @@ import type { OutgoingMessage } from '@/common/alerting/engine/alert-effects';
 import type { DeliveryRow, DeliveryState } from '@/common/alerting/incident';
 import type { Sql } from '@/server/db/database';
 
-/** A message that waits for its channel. */
+/** A queued notification. */
 export interface Waiting {
   readonly id: bigint;
   readonly message: AlertMessage;
   readonly createdMs: number;
   readonly attempts: number;
-  /** Not before. */
+  /** The earliest send time. */
   readonly dueMs: number;
 }
 
-/** Of one channel at once: more than wait there after a day without network. */
+/** The batch limit per channel, larger than the backlog of a day-long network outage. */
 const WAITING_MAX = 500;
 
-/** Puts messages into the queue; one that is there already stays as it is. */
+/** Enqueues notifications, ignoring duplicates. */
 export async function addDeliveries(
   sql: Sql,
   messages: readonly OutgoingMessage[],
@@ -43,14 +43,14 @@ export async function addDeliveries(
   }
 }
 
-/** What a list calls it: `linux.disks is critical on db-1, and 2 more`. */
+/** The list title, such as `linux.disks is critical on db-1, and 2 more`. */
 function titleOf({ incidents, leftOut }: AlertMessage): string {
   const [first] = incidents;
   const more = incidents.length - 1 + leftOut;
   return `${first?.title ?? 'a test'}${more > 0 ? `, and ${more} more` : ''}`;
 }
 
-/** How many wait for each channel. */
+/** The queue length of each channel. */
 export async function countWaiting(sql: Sql): Promise<ReadonlyMap<string, number>> {
   const { rows } = await sql.query<{ channelId: string; waiting: number }>(
     `SELECT "channelId", count(*)::int4 AS waiting FROM "AlertDelivery"
@@ -59,7 +59,7 @@ export async function countWaiting(sql: Sql): Promise<ReadonlyMap<string, number
   return new Map(rows.map(({ channelId, waiting }) => [channelId, waiting]));
 }
 
-/** In the order in which they came to be. */
+/** In creation order. */
 export async function findWaiting(sql: Sql, channelId: string): Promise<readonly Waiting[]> {
   const { rows } = await sql.query<{
     id: bigint;
@@ -78,7 +78,7 @@ export async function findWaiting(sql: Sql, channelId: string): Promise<readonly
   });
 }
 
-/** What an earlier version wrote, and could not deliver yet, said less of its nodes. */
+/** Upgrades messages queued by an earlier version, which stored fewer node details. */
 function asNow(message: AlertMessage): AlertMessage {
   const unsaid = { nodeId: null, zone: '', groups: [] };
   const incidents = message.incidents.map((incident) => {
@@ -87,7 +87,10 @@ function asNow(message: AlertMessage): AlertMessage {
   return { ...message, incidents };
 }
 
-/** Something is tried now. @returns false when it does not wait any more */
+/**
+ * Starts a delivery attempt.
+ * @returns false if the notification is no longer queued
+ */
 export async function beginAttempt(sql: Sql, id: bigint): Promise<boolean> {
   const { affected } = await sql.query(
     `UPDATE "AlertDelivery" SET attempts = attempts + 1 WHERE id = $1 AND state = 'waiting'`,
@@ -96,7 +99,10 @@ export async function beginAttempt(sql: Sql, id: bigint): Promise<boolean> {
   return affected === 1;
 }
 
-/** What came of an attempt. @param atMs when it is tried again, or when that was over */
+/**
+ * Records an attempt's result.
+ * @param atMs the retry time, or the completion time
+ */
 export async function endAttempt(
   sql: Sql,
   id: bigint,
@@ -108,7 +114,7 @@ export async function endAttempt(
   );
 }
 
-/** One message says from now on what several would have said. */
+/** Replaces several queued notifications with one. */
 export async function mergeWaiting(
   sql: Sql,
   merged: { readonly ids: readonly bigint[]; readonly into: bigint; readonly nowMs: number },
@@ -130,11 +136,11 @@ export async function mergeWaiting(
 interface Dropped {
   readonly reason: string;
   readonly nowMs: number;
-  /** Only what has waited since before then; all unless given. */
+  /** Only notifications queued before this time. Defaults to all. */
   readonly beforeMs?: number;
 }
 
-/** What waits for a channel that will not take it. */
+/** Drops a channel's undeliverable notifications. */
 export async function dropWaiting(
   sql: Sql,
   channelId: string,
@@ -176,7 +182,7 @@ export function deliveriesOfIncident(sql: Sql, id: bigint): Promise<readonly Del
   return findDeliveries(sql, `"incidentIds" @> ARRAY[$1::int8]`, id, OF_INCIDENT_MAX);
 }
 
-/** What went through it lately, newest first. */
+/** A channel's recent deliveries, newest first. */
 export function deliveriesOfChannel(sql: Sql, channelId: string): Promise<readonly DeliveryRow[]> {
   return findDeliveries(sql, '"channelId" = $1', channelId, OF_CHANNEL_MAX);
 }
