@@ -12,7 +12,7 @@ interface StoredState {
   readonly isFlapping: boolean;
 }
 
-/** Nodes with a check that is wrong. */
+/** Nodes with a failing check. */
 export async function findFailingNodes(sql: Sql): Promise<readonly string[]> {
   const { rows } = await sql.query<{ nodeId: string }>(
     `SELECT DISTINCT "nodeId" FROM "NodeCheck" WHERE applies AND (rank <= ${LAST_PROBLEM} OR "isFlapping")`,
@@ -21,9 +21,9 @@ export async function findFailingNodes(sql: Sql): Promise<readonly string[]> {
 }
 
 /**
- * What is wrong of the checks of some nodes, as their newest reports have it, and how those stand that
- * were wrong before. Of a check that is not there any more, or not for its node, nothing is found.
- * @param before keys of conditions
+ * The latest conditions of the nodes' failing and previously failing checks. Omits checks that were
+ * removed or no longer apply.
+ * @param before the keys of previously failing conditions
  */
 export async function findCheckConditions(
   sql: Sql,

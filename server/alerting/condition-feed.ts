@@ -15,21 +15,21 @@ import {
 } from './node-condition-queries';
 import { withCauses } from './shared-cause-queries';
 
-/** What is to be looked at again. */
+/** The inputs to re-evaluate. */
 export interface Changed {
-  /** Whose checks or groups changed. */
+  /** Nodes whose checks or groups changed. */
   readonly nodeIds: Iterable<string>;
-  /** What other monitors say, and how channels are. */
+  /** Whether external alerts or channel statuses changed. */
   readonly isOutside: boolean;
 }
 
 export interface ObservedConditions {
   readonly conditions: readonly Condition[];
-  /** Keys of what was wrong and is not watched any more. */
+  /** Keys of problems that are no longer monitored. */
   readonly gone: readonly string[];
 }
 
-/** Since when reports come in; before that silence says nothing. */
+/** When the server began receiving reports. Earlier gaps do not indicate stale nodes. */
 export interface Listening {
   readonly nowMs: number;
   readonly wallMs: number;
@@ -38,13 +38,13 @@ export interface Listening {
 export interface ConditionFeedDeps {
   readonly database: Database;
   readonly clock: Clock;
-  /** What an earlier one knew to be wrong. */
+  /** Problems known to the previous feed. */
   readonly known: readonly Condition[];
-  /** From now on, by default. */
+  /** Defaults to now. */
   readonly listening?: Listening | undefined;
 }
 
-/** Others have their turn at the database and the event loop in between. */
+/** The batch size. The database and event loop are released between batches. */
 const NODES_AT_ONCE = 100;
 
 /**
@@ -53,7 +53,7 @@ const NODES_AT_ONCE = 100;
  */
 export class ConditionFeed {
   readonly #deps: ConditionFeedDeps;
-  /** By node, then by key; what is about no node is under ''. */
+  /** By node, then by key. Conditions without a node are under ''. */
   readonly #wrong = new Map<string, Map<string, Condition>>();
   #listening: Listening;
 
@@ -72,14 +72,14 @@ export class ConditionFeed {
     return this.#listening;
   }
 
-  /** Everything that has to do with a problem, now or before. */
+  /** All inputs with a current or previous problem. */
   async everything(): Promise<Changed> {
     const failing = await findFailingNodes(this.#deps.database);
     const known = [...this.#wrong.keys()].filter((nodeId) => nodeId !== '');
     return { nodeIds: new Set([...failing, ...known]), isOutside: true };
   }
 
-  /** A part after the other, so that many changes hold up nobody. */
+  /** Yields batches, so that many changes do not block other work. */
   async *look({ nodeIds, isOutside }: Changed): AsyncGenerator<ObservedConditions> {
     const { database } = this.#deps;
     yield await this.#lookAtSilence();
@@ -97,7 +97,7 @@ export class ConditionFeed {
     }
   }
 
-  /** Nodes with something wrong that were removed, revoked or quarantined: nothing of them is watched. */
+  /** Nodes with problems that were removed, revoked or quarantined and are no longer monitored. */
   async #shutOut(): Promise<readonly string[]> {
     const known = [...this.#wrong.keys()].filter((nodeId) => nodeId !== '');
     if (known.length === 0) return [];
@@ -124,7 +124,7 @@ export class ConditionFeed {
     return this.#compared(found, before);
   }
 
-  /** Whether its silence is its own: not that of a server which was away, or of a full disk. */
+  /** Whether missing reports are due to the node, rather than a server outage or a full disk. */
   #isBelieved({ id, peers }: WatchedNode): boolean {
     if (this.#wrong.get(id)?.has(nodeKey(id))) return true;
     const { clock, database } = this.#deps;
@@ -151,7 +151,7 @@ export class ConditionFeed {
     return this.#compared([...told, ...(await withCauses(database, fresh))], before);
   }
 
-  /** @param before of the same subjects, those that were wrong */
+  /** @param before the previous problems of the same subjects */
   #compared(conditions: readonly Condition[], before: readonly Condition[]): ObservedConditions {
     const found = new Set(conditions.map(({ key }) => key));
     const gone = before.filter(({ key }) => !found.has(key));

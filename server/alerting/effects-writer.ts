@@ -27,18 +27,18 @@ export interface EffectsWriterDeps {
   readonly entries: TimelineStore;
   readonly bus: Bus;
   readonly clock: Clock;
-  /** Only the server that holds it writes. */
+  /** Only the claim holder writes. */
   readonly claim: Claim;
 }
 
-/** What else is known of the moment. */
+/** The context of an evaluation. */
 interface Moment {
   /** Acknowledgements that the engine has processed. */
   readonly acks: readonly AckRequest[];
   readonly holds: Suppressions;
 }
 
-/** Of one statement: others wait for the connection meanwhile. */
+/** Rows per statement, to limit how long the connection is held. */
 const MEMBERS_AT_ONCE = 500;
 
 /** Commits an evaluation's notification log and messages atomically. */
@@ -112,7 +112,7 @@ export class EffectsWriter {
   }
 }
 
-/** What people do is written down where they do it. */
+/** User actions are already recorded by the service that handles them. */
 function withoutDone(effects: AlertEffects, acks: readonly AckRequest[]): AlertEffects {
   const givenBack = new Set(acks.filter(({ ack }) => ack === null).map((one) => one.incidentId));
   const history = effects.history.filter(
@@ -129,7 +129,7 @@ function isNothing({ messages, incidents, told, history, endedSilenceIds }: Aler
 const WORDS = { opened: 'began', closed: 'resolved' } as const;
 const KINDS = { opened: 'incident-opened', closed: 'incident-closed' } as const;
 
-/** What of an incident is worth a line among all that happened. */
+/** The incident events that belong in the timeline. */
 function timelineOf(
   history: readonly IncidentLine[],
   find: (id: string) => Incident | undefined,
@@ -137,7 +137,7 @@ function timelineOf(
   return history.flatMap(({ incidentId, kind, atMs }) => {
     const incident = find(incidentId);
     if ((kind !== 'opened' && kind !== 'closed') || incident === undefined) return [];
-    // A node that was removed has no line any more.
+    // Removed nodes get no timeline entries.
     const nodeIds = new Set(
       incident.subjects.map(({ condition, isGone }) => (isGone ? null : condition.nodeId)),
     );

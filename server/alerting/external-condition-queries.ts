@@ -3,7 +3,7 @@ import type { Sql } from '@/server/db/database';
 import { findRollbacks } from '@/server/packs/rollouts/rollout-store';
 import { findNodesNamed, placeOf, type WatchedNode } from './node-condition-queries';
 
-/** Another monitor says again what lasts; of what it has not said for so long nothing is known. */
+/** External monitors resend firing alerts. One not resent within this time expires. */
 export const EXTERNAL_ALERT_TTL_MS = 3 * 86_400_000;
 /** Distinguishes the alerts of our rule files from those of Alertmanager. */
 export const RULE_FINGERPRINT_PREFIX = 'rule:';
@@ -62,14 +62,14 @@ async function findNotified(sql: Sql, nowMs: number): Promise<readonly Condition
   }));
 }
 
-/** Those that are nodes of ours: routes, silences and maintenance of a node go for what others say of it. */
+/** Maps external hosts to nodes, so that a node's routes, silences and maintenance apply. */
 async function findHosts(sql: Sql, told: readonly StoredExternal[]) {
   const names = [...new Set(told.map(hostOf))].filter(Boolean);
   const nodes = names.length === 0 ? [] : await findNodesNamed(sql, names);
   return new Map(
     names.flatMap((name) => {
       const [node, ...others] = nodes.filter((one) => isNamed(one, name));
-      // Of several that are called so, nobody knows which is meant.
+      // Skip ambiguous names.
       return node === undefined || others.length > 0 ? [] : [[name, placeOf(node)] as const];
     }),
   );
@@ -79,7 +79,7 @@ function isNamed({ name, hostname }: WatchedNode, wanted: string): boolean {
   return name.toLowerCase() === wanted || hostname.toLowerCase() === wanted;
 }
 
-/** `web-1` of `web-1:9100` */
+/** Returns `web-1` for `web-1:9100`. */
 function hostOf({ fingerprint, labels }: Pick<StoredExternal, 'fingerprint' | 'labels'>): string {
   // For remote write data, `node` is the name of the token, so `instance` comes first.
   if (isOfRule(fingerprint) && instanceOf(labels) === '') return (labels.node ?? '').toLowerCase();
@@ -118,7 +118,7 @@ export function aboutNoNode(key: string, check: string) {
   return { key, kind: 'external', ...place, check, isFlapping: false } as const;
 }
 
-/** As the name of a check can be, which routes and silences go by. */
+/** Converts to a valid check name, for matching by routes and silences. */
 function wordOf(name: string): string {
   return (
     name

@@ -11,7 +11,7 @@ export interface HeartbeatSenderDeps {
   readonly seal: AlertCipher;
   readonly clock: Clock;
   readonly log: Log;
-  /** Whether alerts are looked at here, and can get through. */
+  /** Whether this server evaluates alerts and can deliver them. */
   readonly isWorking: () => Promise<boolean>;
 }
 
@@ -46,7 +46,7 @@ export class HeartbeatSender {
     await this.#sending;
   }
 
-  /** Where it goes, without what in the address is secret. */
+  /** Shows the destination without the secret parts of the URL. */
   async show(): Promise<Heartbeat> {
     const url = await this.#url();
     return { host: url === undefined ? null : new URL(url).host, last: this.#last };
@@ -81,7 +81,7 @@ export class HeartbeatSender {
       await response.body?.cancel();
       this.#last = { atMs: clock.wallMs(), isTaken: response.ok, response: `${response.status}` };
     } catch {
-      // The error's own words may hold the address.
+      // The error message may contain the URL.
       this.#last = { atMs: clock.wallMs(), isTaken: false, response: 'no response' };
     } finally {
       cancel();

@@ -28,13 +28,13 @@ export async function findNodes(sql: Sql, nodeIds: readonly string[]) {
   return readNodes(sql, 'node.id = ANY($1::text[])', [nodeIds]);
 }
 
-/** By what they call themselves, or their machines; names in lower case. */
+/** Matches node names or hostnames. `names` must be in lower case. */
 export async function findNodesNamed(sql: Sql, names: readonly string[]) {
   const isNamed = '(lower(node.name) = ANY($1::text[]) OR lower(node.hostname) = ANY($1::text[]))';
   return readNodes(sql, `node.admission = 'active' AND ${isNamed}`, [names]);
 }
 
-/** Those that are let in and have reported once, but do not now. */
+/** Admitted nodes that have reported before but are now stale. */
 export async function findStaleNodes(sql: Sql, nowMs: number) {
   const isLive = isLiveSql({ node: 'node', staleBefore: '$1' });
   return readNodes(
@@ -74,12 +74,12 @@ const WORDS: Readonly<Record<NodeState, string>> = {
   pending: 'has not reported yet',
 };
 
-/** What was said of a node while it was so bad. */
+/** The output of a node alert at this severity. */
 export function nodeText(severity: Severity): string {
   return WORDS[severity === 'critical' ? 'down' : 'unreporting'];
 }
 
-/** Whether a node is up, by the one rule for that. */
+/** A node's condition, derived from the shared node status rule. */
 export function nodeCondition(node: WatchedNode, nowMs: number): Condition {
   const state = nodeState(node, nowMs);
   const severity = severityOfNode(state);
@@ -95,7 +95,7 @@ export function nodeCondition(node: WatchedNode, nowMs: number): Condition {
   };
 }
 
-/** What a condition says of the node that it is about. */
+/** The node fields of a condition. */
 export function placeOf({ id, name, zone, groups, roles }: WatchedNode) {
   return { nodeId: id, nodeName: name, zone, groups, roles };
 }

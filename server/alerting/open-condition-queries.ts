@@ -3,7 +3,7 @@ import type { Sql } from '@/server/db/database';
 
 const CONDITIONS_MAX = 10_000;
 
-/** All that is wrong now and belongs to an incident, worst first. */
+/** Current problems that belong to an incident, most severe first. */
 export async function findOpenConditions(sql: Sql): Promise<readonly Condition[]> {
   const { rows } = await sql.query<{ condition: Condition }>(
     `SELECT member.condition FROM "AlertMember" member

@@ -1,27 +1,27 @@
 import type { LiveEventOf } from '@/server/platform/live/bus';
 import type { DispatchInput } from './alert-dispatcher';
 
-/** What alerting listens for. */
+/** The events that alerting subscribes to. */
 export const WATCHED_EVENTS = ['checks', 'groups', 'alerts', 'resync'] as const;
 type Heard = LiveEventOf<(typeof WATCHED_EVENTS)[number]>;
 
 /** Refresh interval for fleet changes and missed events. */
 const SETTINGS_MS = 60_000;
 
-/** What comes of alerting itself, or is no matter of it. */
+/** Events that alerting emits itself or does not need. */
 const UNHEARD: readonly LiveEventOf<'alerts'>['what'][] = ['incident', 'delivery', 'tellers'];
 
 /** Events since the last evaluation. */
 export class PendingEvents {
   #nodeIds = new Set<string>();
-  /** Something may have been missed: everything is to be looked at. */
+  /** Events may have been missed, so everything needs evaluation. */
   isAll = true;
   #isTold = false;
   #isOutside = true;
   #isSettings = true;
   #settingsMs = 0;
 
-  /** @returns whether that is a reason to look */
+  /** @returns whether the event requires an evaluation */
   hear(event: Heard): boolean {
     if (event.kind === 'resync') this.isAll = true;
     else if (event.kind === 'alerts') return this.#hearOfAlerts(event);

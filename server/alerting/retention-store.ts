@@ -3,7 +3,7 @@ import type { Database } from '@/server/db/database';
 import { EXTERNAL_ALERT_TTL_MS } from './external-condition-queries';
 
 const DAY_MS = 86_400_000;
-/** How long it is known what went wrong, and what was sent. */
+/** Retention periods for incidents and deliveries. */
 const INCIDENTS_MS = 400 * DAY_MS;
 const DELIVERIES_MS = 90 * DAY_MS;
 const ROWS_AT_ONCE = 1_000;
@@ -51,7 +51,7 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
   });
 }
 
-/** Others have the connection in between. */
+/** Releases the connection between batches. */
 async function inTurns(
   database: Database,
   { text, before }: { readonly text: string; readonly before: Date },

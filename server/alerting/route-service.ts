@@ -114,7 +114,7 @@ function routeChanges({ database, audit, bus }: RouteServiceDeps) {
       });
     },
 
-    /** @throws {AppError} CONFLICT when these are not all there are */
+    /** @throws {AppError} CONFLICT unless `ids` lists all routes */
     async order(ids: readonly string[], by: Actor): Promise<void> {
       await changed(async (sql, routes) => {
         const before = routes.map(({ id }) => id);
@@ -130,7 +130,7 @@ function routeChanges({ database, audit, bus }: RouteServiceDeps) {
   };
 }
 
-/** @throws {AppError} INVALID for a group set or a time zone that is none */
+/** @throws {AppError} INVALID for an invalid group expression or time zone */
 function checkRoute({ matcher, hours }: Omit<RouteEdit, 'id'>): void {
   compileMatcher(matcher);
   if (hours !== null) shiftOf(hours, 0);
@@ -158,7 +158,7 @@ function withRoute(
   return routes.map((one) => (one.id === id ? { id, route } : one));
 }
 
-/** Ahead of a route that takes everything: behind it a new one would never be asked. */
+/** Inserts before a catch-all route, which would otherwise shadow the new one. */
 function withNew({ id, route }: StoredRoute, routes: readonly StoredRoute[]): readonly string[] {
   const ids = routes.map((one) => one.id);
   const isForAll = ({ matcher, hours }: StoredRoute['route']) =>

@@ -17,12 +17,12 @@ export async function listRoutes(sql: Sql): Promise<readonly StoredRoute[]> {
   });
 }
 
-/** One who changes routes or channels at a time. */
+/** Serialises changes to routes and channels. */
 export async function lockRoutes(sql: Sql): Promise<void> {
   await sql.query('LOCK TABLE "AlertRoute" IN EXCLUSIVE MODE');
 }
 
-/** Puts a new one at the end, and leaves another where it is. */
+/** Appends a new route, or updates an existing one in place. */
 export async function saveRoute(sql: Sql, { id, route }: StoredRoute): Promise<void> {
   await sql.query(
     `INSERT INTO "AlertRoute" (id, place, route)

@@ -3,10 +3,10 @@ import { CHANGE_LABELS, changeCauses } from '@/common/alerting/engine/cause';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 
-/** What goes wrong so soon after a change may have come from it. */
+/** A problem within this time after a change may have been caused by it. */
 const AFTER_MS = 600_000;
 const CHANGES_MAX = 1_000;
-/** An incident's cause has room for so many. */
+/** Maximum roles in an incident's cause. */
 const ROLES_MAX = 3;
 
 interface Change {
@@ -22,9 +22,9 @@ interface RoleCheck {
 }
 
 /**
- * The same conditions of checks, each with what it may have in common with others: a change of its node
- * in the ten minutes before, and the roles that look at it. Changes of one kind at about the same time
- * count as one; what happens to a node that is new is none.
+ * Adds possible shared causes to check conditions: a node change in the preceding ten minutes, and
+ * the roles that use the check. Near-simultaneous changes of one kind count as one. Changes to new
+ * nodes are ignored.
  */
 export async function withCauses(
   sql: Sql,

@@ -35,7 +35,7 @@ import { healthRouter } from './health/health-router';
 import { historyRouter } from './history/history-router';
 import { searchRouter } from './search/search-router';
 
-/** Everything that people and scripts may ask of a server. */
+/** The API for users and scripts. */
 export const appRouter = router({
   account: accountRouter,
   alertmanager: alertmanagerRouter,

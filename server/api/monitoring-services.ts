@@ -33,7 +33,7 @@ export interface MonitoringServicesDeps {
   readonly clock: Clock;
   readonly ask: AskNode;
   readonly audit: AuditService;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
 }
 

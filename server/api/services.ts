@@ -33,10 +33,10 @@ import type { MonitoringServices } from './monitoring-services';
 /** Authentication and account services. */
 type AccountServices = AccessModule['services'];
 
-/** How machines are let in; see `openEnrolmentPart`. */
+/** Enrolment services; see `openEnrolmentModule`. */
 type EnrolmentServices = EnrolmentModule['services'];
 
-/** What procedures and pages may use of this process. */
+/** The services available to procedures and pages. */
 export interface Services
   extends AccountServices,
     AlertingServices,
@@ -84,9 +84,9 @@ export function provideRuntime(runtime: Runtime): void {
 }
 
 /**
- * What pages use of the server that they run in. It hangs on `globalThis` because Next gives pages
- * and route handlers their own copies of every module, while the database tolerates one owner only.
- * @throws {Error} outside a running server, as in `next build`.
+ * The server runtime for pages. It lives on `globalThis` because Next gives pages and route
+ * handlers their own module copies, while the database allows only one owner.
+ * @throws {Error} outside a running server, as in `next build`
  */
 export function runtime(): Runtime {
   const found = shared[key];

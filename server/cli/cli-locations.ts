@@ -20,9 +20,9 @@ export interface LocationOptions {
 
 export type CliLocations = ReturnType<typeof createCliLocations>;
 
-/** Where the server is that a command is about, and its database. */
+/** Locates a command's server and database. */
 export function createCliLocations(environment: CliEnvironment, projectDirectory: string) {
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   function serverDirectory({ data }: LocationOptions): string {
     return join(resolve(data ?? environment.data ?? defaultServerData(projectDirectory)), 'server');
   }
@@ -42,7 +42,7 @@ export function createCliLocations(environment: CliEnvironment, projectDirectory
     serverDirectory,
     databaseUrl,
 
-    /** @throws {AppError} INVALID when no PostgreSQL is named. */
+    /** @throws {AppError} INVALID if no PostgreSQL URL is configured */
     neededUrl(options: LocationOptions): string {
       const url = databaseUrl(options);
       if (url !== undefined) return url;
@@ -53,8 +53,8 @@ export function createCliLocations(environment: CliEnvironment, projectDirectory
     },
 
     /**
-     * Work on the embedded database's directory, as the only one who has it.
-     * @throws {AppError} CONFLICT naming the process that has it; FORBIDDEN to another user.
+     * Runs with exclusive access to the embedded database's directory.
+     * @throws {AppError} CONFLICT naming the process that holds it; FORBIDDEN for another OS user
      */
     async withDirectory<Result>(
       options: LocationOptions,
@@ -71,7 +71,7 @@ export function createCliLocations(environment: CliEnvironment, projectDirectory
       }
     },
 
-    /** The database that the options name, for reading: PostgreSQL's, or the embedded one, alone. */
+    /** Opens the selected database for reading: PostgreSQL, or the embedded one exclusively. */
     async withDatabase<Result>(
       options: LocationOptions,
       work: (session: TransferSession) => Promise<Result>,
@@ -104,7 +104,7 @@ function nothingThere(directory: string): AppError {
   );
 }
 
-/** Files that root makes in another user's directory would keep that user's server from starting. */
+/** Root-owned files in another user's directory would prevent that user's server from starting. */
 function assertOwner(directory: string): void {
   const { uid } = userInfo();
   if (!existsSync(directory)) return;

@@ -1,16 +1,16 @@
 import { terminalCell, terminalJson, terminalText } from '@/common/base/terminal-text';
 
-/** Where a command's words go; what a terminal would obey in them is shown instead. */
+/** Command output. Terminal control characters are escaped. */
 export interface CliOutput {
   line(text?: string): void;
   json(value: unknown): void;
-  /** Columns as wide as they must be, without lines around them. */
+  /** Prints a borderless table with columns sized to fit. */
   table(columns: readonly string[], rows: readonly (readonly string[])[]): void;
-  /** To standard error: what went wrong, in a sentence. */
+  /** Prints an error to stderr. */
   error(sentence: string): void;
-  /** To standard error: what is waited for; over the last one on a terminal. */
+  /** Prints progress to stderr, overwriting the previous step on a terminal. */
   step(text: string): void;
-  /** Clears away the last step. */
+  /** Clears the progress line. */
   done(): void;
 }
 
@@ -26,7 +26,7 @@ export function createCliOutput({ stdout, stderr } = process): CliOutput {
   const line = (text = '') => void stdout.write(`${terminalText(text)}\n`);
 
   function step(text: string): void {
-    // Of `writing Series: 5000 rows` a file or a pipe gets the part that seldom changes.
+    // Files and pipes get only the stable prefix of a step such as `writing Series: 5000 rows`.
     const [what = ''] = text.split(':');
     if (stderr.isTTY) stderr.write(`\r\u001b[K${text.slice(0, (stderr.columns || 80) - 1)}`);
     else if (what !== shown) stderr.write(`${what}\n`);

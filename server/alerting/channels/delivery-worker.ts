@@ -37,7 +37,7 @@ export interface DeliveryWorkerDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  /** Only the server that holds it sends. */
+  /** Only the claim holder sends. */
   readonly claim: Claim;
 }
 
@@ -47,7 +47,7 @@ export interface DeliveryWorkerDeps {
  */
 const PATIENCE_MS = 7 * 24 * 3_600_000;
 const PAUSES_MS = [5, 15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds * 1_000);
-/** Another server may have died with its messages. */
+/** Polls for messages left behind by a failed server. */
 const LOOK_MS = 10_000;
 
 /**
@@ -57,7 +57,7 @@ const LOOK_MS = 10_000;
 export class DeliveryWorker {
   readonly #deps: DeliveryWorkerDeps;
   readonly #lanes = new Map<string, Promise<void>>();
-  /** Something may have come for them while they were closing. */
+  /** Channels that may have received messages while their worker was finishing. */
   readonly #again = new Set<string>();
   #cancel: Cancel = () => undefined;
   #dueMs = Number.POSITIVE_INFINITY;
@@ -77,7 +77,7 @@ export class DeliveryWorker {
     this.#arm(0);
   }
 
-  /** Waits for what is being sent. */
+  /** Waits for in-flight deliveries. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#cancel();
@@ -132,7 +132,7 @@ export class DeliveryWorker {
     this.#lanes.set(channelId, lane);
   }
 
-  /** Sends all that is due, until something has to be tried again later. */
+  /** Sends all due messages, stopping at the first that needs a retry. */
   async #empty(channelId: string): Promise<void> {
     const { database, clock } = this.#deps;
     while (!this.#isStopped) {
@@ -174,7 +174,7 @@ export class DeliveryWorker {
     const { hearsAll } = deliveryTerms(kind, terms);
     const messages = waiting.map((one) => one.message);
     const parts = mergeMessages(messages, hearsAll ? PART_MAX : undefined);
-    // The last ones stay, one for each part, and the first of them is sent now.
+    // Keep the last rows, one per part, and send the first of them now.
     const next = waiting.at(-parts.length);
     const [message] = parts;
     if (next === undefined || message === undefined) return first;
@@ -224,7 +224,7 @@ export class DeliveryWorker {
       const threads = await findThreads(database, id, incidentIds);
       return await courier({ id, settings, threads }, message);
     } catch (error) {
-      // Its key may come back; and a message must not be lost to a mistake of ours.
+      // Retry: the key may be restored, and an internal error must not lose a message.
       return { is: 'failed', response: AppError.is(error) ? error.message : 'Internal error' };
     }
   }
@@ -237,7 +237,7 @@ export class DeliveryWorker {
     bus.publish({ kind: 'alerts', what, id: channel.id });
   }
 
-  /** Unless another server has taken over. */
+  /** Writes unless another server has taken over. */
   #written<Result>(work: (sql: Sql) => Promise<Result>): Promise<Result> {
     const { database, claim } = this.#deps;
     return database.transaction(async (sql) => {

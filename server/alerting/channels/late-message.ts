@@ -21,7 +21,7 @@ export function mergeMessages(
   incidentsMax = Number.POSITIVE_INFINITY,
 ): readonly AlertMessage[] {
   const all = joined(messages.flatMap(({ incidents }) => incidents));
-  // Never more messages than there were.
+  // Merging never increases the number of messages.
   const lengthMax = Math.max(incidentsMax, Math.ceil(all.length / messages.length));
   const parts = chunked(all, Math.min(lengthMax, Math.max(1, all.length)));
   const leftOut = Math.max(...messages.map((one) => one.leftOut));
@@ -35,7 +35,7 @@ export function mergeMessages(
   });
 }
 
-/** Each incident once, as the last word has it. */
+/** Deduplicates incidents, keeping the latest status. */
 function joined(told: readonly MessageIncident[]): readonly MessageIncident[] {
   const incidents = new Map<string, MessageIncident>();
   for (const incident of told) {
@@ -70,14 +70,14 @@ function worstOf({ from, to }: MessageChange): Severity | 'ok' {
   return isWorse(to, from) ? to : from;
 }
 
-/** An incident that is over. */
+/** A resolved incident. */
 export interface EndedIncident {
-  /** What was wrong. */
+  /** Describes the original problem. */
   readonly title: string;
   readonly closedMs: number;
 }
 
-/** The same message, with what has ended since it was written. */
+/** Updates a message with the incidents resolved since it was created. */
 export function endMeanwhile(
   message: AlertMessage,
   ended: ReadonlyMap<string, EndedIncident>,
@@ -98,7 +98,7 @@ export function isLate({ createdMs }: AlertMessage, nowMs: number): boolean {
   return nowMs - createdMs > LATE_MS;
 }
 
-/** The same message, saying that it is late, and when what is over was wrong. */
+/** Marks a message as late and adds the periods of resolved problems. */
 export function markLate(message: AlertMessage, nowMs: number): AlertMessage {
   if (!isLate(message, nowMs)) return message;
   const spans = message.incidents
@@ -115,7 +115,7 @@ export function markLate(message: AlertMessage, nowMs: number): AlertMessage {
   return { ...message, notes: [late, ...spans, ...message.notes] };
 }
 
-/** `2026-01-31 02:10–02:31 UTC`; with both dates where it is not one day. */
+/** `2026-01-31 02:10–02:31 UTC`, with both dates if they differ. */
 function spanText(startMs: number, endMs: number): string {
   const [start, end] = [utcText(startMs), utcText(endMs)];
   const isOneDay = start.slice(0, 10) === end.slice(0, 10);

@@ -55,7 +55,7 @@ export function asTest(message: AlertMessage, by: string): AlertMessage {
     kind: 'test',
     incidents: message.incidents.map((incident) => ({
       ...incident,
-      // Under its own number a receiver would take it for the real one, and close that with the test.
+      // With the real ID, a receiver would close the real incident along with the test.
       id: `${incident.id}-test`,
       title: `a test: ${incident.title}`,
     })),

@@ -1,7 +1,7 @@
 import type { Threads } from '@/common/alerting/channels/channel-request';
 import type { Sql } from '@/server/db/database';
 
-/** Conversations that earlier messages of a channel have begun about these incidents. */
+/** The channel's existing threads for these incidents. */
 export async function findThreads(
   sql: Sql,
   channelId: string,
@@ -15,7 +15,7 @@ export async function findThreads(
   return Object.fromEntries(rows.map(({ id, thread }) => [id, thread]));
 }
 
-/** Further messages about these incidents go on there. */
+/** Saves threads for follow-up messages about these incidents. */
 export async function saveThreads(
   sql: Sql,
   channelId: string,
@@ -32,7 +32,7 @@ export async function saveThreads(
   );
 }
 
-/** The channel leads elsewhere by now, or is gone. */
+/** Call when a channel is deleted or its destination changes. */
 export async function dropThreads(sql: Sql, channelId: string): Promise<void> {
   await sql.query('DELETE FROM "AlertThread" WHERE "channelId" = $1', [channelId]);
 }

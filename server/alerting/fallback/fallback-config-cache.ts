@@ -27,7 +27,7 @@ export interface FallbackConfigCacheDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly seal: AlertCipher;
-  /** As messages call this server. */
+  /** The server's name in notifications. */
   readonly sourceName: string;
 }
 
@@ -49,13 +49,13 @@ interface Edition {
   readonly saved: SavedAlerts;
   /** Filled on demand. The key `undefined` is for nodes that do not notify. */
   readonly byZone: Map<string | undefined, WrittenOrders>;
-  /** Until the next is read. */
+  /** The minimum delay before the next read. */
   readonly restMs: number;
 }
 
 /**
- * An edition goes through all nodes, and each node that connects asks for a new one: of a large fleet those
- * that come within a while share one. Fewer than a hundred never wait.
+ * Each connecting node requests a rebuild, which scans all nodes. In large fleets, requests within
+ * this delay share one rebuild. Fleets under 100 nodes never wait.
  */
 const REST_MS_PER_HUNDRED_NODES = 50;
 
@@ -82,7 +82,7 @@ export class FallbackConfigCache {
     });
   }
 
-  /** @param sinceMs nothing that was read until then will do */
+  /** @param sinceMs the result must have been read after this time */
   async read(sinceMs: number): Promise<FallbackConfigOf> {
     const edition = await this.#editions.since(sinceMs);
     return (nodeId) => {
@@ -110,7 +110,7 @@ export class FallbackConfigCache {
         routes: fitting(routes, 'routes'),
         silences: fitting(own, 'silences'),
         channels: fitting(await this.#channels(), 'channels'),
-        // A role without some of its nodes would explain too much.
+        // A role with missing nodes would inhibit too many alerts.
         roles: fittingRoles.length === roles.length ? fittingRoles : [],
       },
       saved: await readSavedAlerts(database),
@@ -142,7 +142,7 @@ function ordersIn({ plan, saved }: Edition, zone: string | undefined): FallbackC
   return { sourceName, routes: [], silences: [], channels: [], roles: [], told: NOTHING_SAVED };
 }
 
-/** The first of them, as many as an agent takes. */
+/** Truncates the list to the agent's limit. */
 function fitting<Item>(items: readonly Item[], part: keyof typeof FALLBACK_CONFIG_MAX): Item[] {
   let bytes = 0;
   return items.slice(0, FALLBACK_CONFIG_MAX[part]).filter((item) => {

@@ -64,7 +64,7 @@ export class FallbackConfigFeed {
     }
   }
 
-  /** @returns false when it is to be tried again */
+  /** @returns false if a retry is needed */
   async #renew(changedMs: number): Promise<boolean> {
     try {
       const ordersOf = await this.#cache.read(changedMs);

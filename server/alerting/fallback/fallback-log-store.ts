@@ -7,13 +7,13 @@ import { ZONE_OF_NODE } from '@/server/db/node-sql';
 export interface FallbackLog {
   readonly nodeId: string;
   readonly nodeName: string;
-  /** Of which nodes its word counts: of its zone when it may speak for that, otherwise of itself. */
+  /** The nodes it is trusted for: its zone if it is a notifier, otherwise only itself. */
   readonly nodeIds: ReadonlySet<string>;
   readonly told: SavedAlerts;
   readonly at: Date;
 }
 
-/** Each word of an agent holds all of the one before. */
+/** An agent's logs are cumulative, so each replaces the previous one. */
 export async function saveFallbackLog(
   sql: Sql,
   { nodeId, told, atMs }: { readonly nodeId: string; readonly told: SavedAlerts; atMs: number },

@@ -22,7 +22,7 @@ export interface MergeFallbackLogDeps {
   readonly database: Database;
   readonly bus: Bus;
   readonly clock: Clock;
-  /** Only the server that holds it writes. */
+  /** Only the claim holder writes. */
   readonly claim: Claim;
 }
 

@@ -20,10 +20,10 @@ export interface NodeAlertsDeps {
 
 const ASKS_FOR_PERSON =
   'Only users can manage incidents. Set OPSBRO_TOKEN and OPSBRO_URL, or use the "Alerts" page.';
-/** So that a node gone wild fills no table. */
+/** Prevents a misbehaving node from filling the table. */
 const SILENCES_MAX = 20;
 
-/** What an agent may ask about alerts, with the rights of its node about itself. */
+/** Handles an agent's alert requests, with permissions limited to its own node. */
 export type NodeAlerts = (nodeId: string, request: AgentAlertRequest) => Promise<unknown>;
 
 export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps): NodeAlerts {
@@ -54,13 +54,13 @@ export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps):
     if (nodeId !== askedBy && !(await maySpeakFor(database, askedBy, nodeId, clock.wallMs()))) {
       throw new AppError('FORBIDDEN', `Only ${nodeId} can create its own silences.`);
     }
-    // Several say it, and people may have ended it since.
+    // Several nodes forward the same silence, and a user may have expired it since.
     if (await lockSilence(database, id)) return { id };
     const [found] = await findNodes(database, [nodeId]);
     try {
       return await silence({ nodeId, name: found?.name ?? nodeId, saidBy: askedBy }, wish, id);
     } catch (error) {
-      // Another may have said it just now.
+      // Another node may have forwarded it concurrently.
       if (await lockSilence(database, id)) return { id };
       throw error;
     }

@@ -35,7 +35,7 @@ export function savedOf(
   };
 }
 
-/** Of these subjects alone. */
+/** Restricted to these subjects. */
 function toldOf(
   notified: NotifiedIncident,
   keys: ReadonlySet<string>,
@@ -44,7 +44,7 @@ function toldOf(
   return subjects.length === 0 ? [] : [{ ...notified, subjects: Object.fromEntries(subjects) }];
 }
 
-/** As a frame takes it. */
+/** The encoded size in a frame. */
 export function bytesOf(part: unknown): number {
   return Buffer.byteLength(JSON.stringify(part));
 }

@@ -3,9 +3,9 @@ import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { Sql } from '@/server/db/database';
 import { findLastSeenTogether, findNotifiers, findNotSeenSince } from './notifier-store';
 
-/** No agent takes its server for gone earlier. */
+/** The minimum time before an agent considers its server offline. */
 const AWAY_MS_MIN = 5_000;
-/** Who was silent for longer before that was gone already. */
+/** A notifier that stopped reporting this much earlier was already down. */
 const TOGETHER_MS = 60_000;
 
 /** Fallback logs and local silences may arrive just after the first report. */
@@ -18,7 +18,7 @@ const WORD_MS = 4_000;
 export class NotifierReturn {
   readonly #sql: Sql;
   readonly #clock: Clock;
-  /** Those who are not back, as far as is known. */
+  /** Notifiers not yet known to have reconnected. */
   #awaited: readonly string[] | undefined;
   #overMs = 0;
   #beganAt = new Date(0);

@@ -5,7 +5,7 @@ import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 
 /** Notifiers per zone: one is active and the others are standbys. */
 const NOTIFIERS_MAX = 5;
-/** Who reported so much earlier than the last of its zone is passed over. */
+/** Skips nodes whose last report is this much older than the latest in their zone. */
 const BEHIND_SECONDS = 600;
 
 /**

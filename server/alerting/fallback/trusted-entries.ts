@@ -61,6 +61,6 @@ function ackOf({ ack, subjects }: Incident, known: Incident | undefined, nowMs: 
 
 function isOf({ key, nodeId }: Condition, nodeIds: ReadonlySet<string>): boolean {
   if (nodeId === null || !nodeIds.has(nodeId)) return false;
-  // What goes on in another incident has that one's number behind it.
+  // A subject that moved to another incident has that incident's number as a suffix.
   return key.startsWith(`check:${nodeId}:`) || key.split(' ', 1)[0] === `node:${nodeId}`;
 }

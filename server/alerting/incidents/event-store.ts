@@ -2,7 +2,7 @@ import type { IncidentLine } from '@/common/alerting/engine/alert-effects';
 import { storable } from '@/common/base/text';
 import type { Sql } from '@/server/db/database';
 
-/** A line of an incident's own history, as it is written. */
+/** A new entry in an incident's history. */
 export interface NewEvent {
   readonly incidentId: string;
   readonly atMs: number;

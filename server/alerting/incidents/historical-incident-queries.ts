@@ -6,7 +6,7 @@ import type { Sql } from '@/server/db/database';
 import { nodeText } from '../node-condition-queries';
 import { readIncident } from './incident-store';
 
-/** The server learns of a state after it began, by another clock. */
+/** Allows for reporting delay and clock skew between agent and server. */
 const LAG_MS = 60_000;
 
 /**
@@ -51,7 +51,7 @@ function atWorst(subject: IncidentSubject, { incident, outputs }: Known): Incide
   return { ...subject, isGone: false, condition: { ...condition, ...then } };
 }
 
-/** What checks said when they last were as bad as they got, by the keys of their subjects. */
+/** Each check's latest output at its worst severity, by subject key. */
 async function findOutputs(
   sql: Sql,
   subjects: readonly IncidentSubject[],

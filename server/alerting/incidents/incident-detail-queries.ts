@@ -41,7 +41,7 @@ interface StoredMember {
   readonly condition: Condition;
   readonly isGone: boolean;
   readonly hold: Suppression | null;
-  /** What its node says by now, where that is about the same. */
+  /** The node's current output, if it concerns the same problem. */
   readonly output: string | null;
   readonly toldTo: readonly string[] | null;
 }

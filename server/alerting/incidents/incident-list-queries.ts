@@ -12,7 +12,7 @@ import { INCIDENT_COLUMNS, incidentRow, type StoredRow } from './incident-row';
 
 type Filter = Pick<IncidentQuery, 'query' | 'group' | 'nodeId' | 'check' | 'severities'>;
 
-/** A statement's conditions on "AlertIncident" incident, with the values that they take. */
+/** WHERE conditions and parameters for "AlertIncident" aliased as `incident`. */
 class Conditions {
   readonly values: SqlValue[] = [];
   readonly #all: string[] = [];
@@ -30,7 +30,7 @@ class Conditions {
   }
 }
 
-/** Open ones: the worst first, then the newest. */
+/** Open incidents, most severe first, then newest. */
 export async function findOpenIncidents(sql: Sql, query: IncidentQuery): Promise<OpenIncidentPage> {
   const conditions = new Conditions();
   conditions.add('incident."closedAt" IS NULL');
@@ -67,7 +67,7 @@ export async function findOpenIncidents(sql: Sql, query: IncidentQuery): Promise
   };
 }
 
-/** Those that are over, the last that ended first. */
+/** Resolved incidents, most recently resolved first. */
 export async function findClosedIncidents(
   sql: Sql,
   query: IncidentHistoryQuery,
@@ -102,7 +102,7 @@ export async function findClosedIncidents(
   };
 }
 
-/** One more than asked for, if there is: then there is another page. */
+/** Fetches one extra row to detect a next page. */
 async function findRows(
   sql: Sql,
   conditions: Conditions,
@@ -116,7 +116,7 @@ async function findRows(
   return rows;
 }
 
-/** @param severity the column that severities are looked for in */
+/** @param severity the column for the severity filter */
 function addFilter(conditions: Conditions, filter: Filter, severity: 'severity' | 'worst'): void {
   const ofMember = (condition: string) =>
     `EXISTS (SELECT 1 FROM "AlertMember" member WHERE member."incidentId" = incident.id AND ${condition})`;
@@ -141,7 +141,7 @@ function addFilter(conditions: Conditions, filter: Filter, severity: 'severity' 
   }
 }
 
-/** @throws {AppError} INVALID for what no page has given out */
+/** @throws {AppError} INVALID for a malformed cursor */
 function placeOf(after: string, length: number): readonly string[] {
   const parts = after.split(' ');
   if (parts.length === length && parts.every((part) => /^\d{1,16}$/.test(part))) return parts;

@@ -4,7 +4,7 @@ import type { Incident, IncidentSubject } from '@/common/alerting/engine/inciden
 import { isIntentional, type Suppression } from '@/common/alerting/engine/suppression';
 import type { Json } from '@/common/base/json';
 
-/** A row of "AlertMember", as JSON names its columns. */
+/** A row of "AlertMember" as JSON, keyed by column name. */
 export interface MemberRow {
   readonly incidentId: string;
   readonly key: string;
@@ -58,7 +58,7 @@ interface Known {
   readonly members: Map<string, { readonly subject: IncidentSubject; readonly hold: string }>;
 }
 
-/** What the database has of incidents that are not settled, so that only what differs is written. */
+/** Mirrors the stored non-final incidents, so that only differences are written. */
 export class IncidentRecord {
   readonly #known = new Map<string, Known>();
 
@@ -75,7 +75,7 @@ export class IncidentRecord {
     return this.#known.get(incidentId)?.incident;
   }
 
-  /** @returns the rows that are not as they were, which count as written from now on */
+  /** @returns the changed rows, which are then considered written */
   changes(changed: readonly Incident[], holds: Suppressions) {
     const members: MemberRow[] = [];
     const incidents: IncidentColumns[] = [];

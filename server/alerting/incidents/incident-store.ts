@@ -60,12 +60,12 @@ export async function readSavedAlerts(
       subjects: members,
     })),
     channels: (await listChannels(sql)).map(({ id, sentMs }) => ({ channelId: id, sentMs })),
-    // They say so themselves.
+    // Each silence records its own end.
     endedSilenceIds: [],
   };
 }
 
-/** One with all that was ever wrong in it; undefined when there is none of this number. */
+/** An incident with all its past and present subjects; undefined if not found. */
 export async function readIncident(sql: Sql, id: string): Promise<Incident | undefined> {
   const [incident] = await readIncidents(sql, 'id = ANY($1::int8[])', [id]);
   return incident;
@@ -111,7 +111,7 @@ export async function findEnded(
   );
 }
 
-/** Numbers of agents are passed over, until this server has used up all that are below them. */
+/** Ignores agent-assigned numbers until the server has used all lower ones. */
 async function readLastNumber(sql: Sql): Promise<number> {
   const { rows } = await sql.query<{ own: bigint; any: bigint }>(
     `SELECT coalesce(max(id) FILTER (WHERE id < $1), 0) AS own, coalesce(max(id), 0) AS any
@@ -139,7 +139,7 @@ function subjectOf({ condition, changedAt, worst, isGone }: StoredMember): Incid
   return { condition, changedMs: changedAt.getTime(), worst, isGone };
 }
 
-/** These incidents have these members, and no others any more. */
+/** Replaces all members of these incidents. */
 export async function replaceMembers(
   sql: Sql,
   incidents: readonly Pick<Incident, 'id'>[],
@@ -152,8 +152,7 @@ export async function replaceMembers(
 }
 
 /**
- * Members are written ahead of their incident: those of one that never came to be would join the next of its
- * number.
+ * Members are written before their incident. Orphans would join the next incident with that number.
  */
 export async function dropStrayMembers(sql: Sql): Promise<void> {
   await sql.query(
@@ -162,7 +161,7 @@ export async function dropStrayMembers(sql: Sql): Promise<void> {
   );
 }
 
-/** What a JSON member is called is the column that it goes into. */
+/** JSON keys map to column names. */
 export async function writeMembers(sql: Sql, rows: readonly MemberRow[]): Promise<void> {
   await sql.query(
     `INSERT INTO "AlertMember" SELECT * FROM jsonb_populate_recordset(NULL::"AlertMember", $1::jsonb)

@@ -4,14 +4,14 @@ import type { Sql } from '@/server/db/database';
 
 const DAY_MS = 86_400_000;
 const ROWS_MAX = 20;
-/** What ends within this time ends by itself. */
+/** Problems shorter than this count as self-resolving. */
 const SHORT_MS = 300_000;
 /** A longer delay would report real problems too late. */
 const PATIENT_MS = 900_000;
-/** Fewer are bad luck, more are a habit. */
+/** Minimum occurrences for a recurring pattern. */
 const HABIT_MIN = 5;
 
-/** What alerted people most in the last days, and what would make it quieter. */
+/** The noisiest recent alerts, with suggestions for reducing them. */
 export async function reportNoise(sql: Sql, days: number, nowMs: number): Promise<NoiseReport> {
   const sinceMs = nowMs - days * DAY_MS;
   const since = new Date(sinceMs);
@@ -85,7 +85,7 @@ async function findFlappers(sql: Sql, since: Date): Promise<readonly Flapper[]> 
   return rows.map(({ mostMs, ...row }) => ({ ...row, advice: adviceForFlapper(mostMs) }));
 }
 
-/** @param mostMs what nine of ten of its problems last at most; null where none is over */
+/** @param mostMs the 90th percentile of problem duration; null if none is resolved */
 function adviceForFlapper(mostMs: number | null): string {
   if (mostMs === null) return '';
   const minutes = Math.floor(mostMs / 60_000) + 1;

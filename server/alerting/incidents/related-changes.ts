@@ -4,18 +4,18 @@ import type { TimelineEntry } from '@/common/fleet/timeline';
 import { CHANGE_KINDS } from '@/server/platform/timeline/change-kinds';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 
-/** Before something went wrong, and after. */
+/** The window before and after the start of an incident. */
 const AROUND_MS = 30 * 60_000;
 const SHOWN_MAX = 50;
 const TOLD_MAX = 3;
-/** Of more at once nobody reads what was before each. */
+/** Related changes are not useful for more incidents than this in one message. */
 const INCIDENTS_MAX = 20;
-/** Nodes that are asked for: of many at once the cause is rarely their own. */
+/** Maximum nodes queried. A widespread incident rarely has a node-specific cause. */
 const NODES_MAX = 100;
 
 type Entries = Pick<TimelineStore, 'within'>;
 
-/** What else happened to the nodes of an incident, or to all, around its beginning. */
+/** Events on an incident's nodes, or fleet-wide, around its start. */
 export function changesAround(entries: Entries, nodeIds: readonly string[], openedMs: number) {
   return entries.within({
     kinds: CHANGE_KINDS,
@@ -26,7 +26,7 @@ export function changesAround(entries: Entries, nodeIds: readonly string[], open
   });
 }
 
-/** The same message with what was changed shortly before each of its incidents. */
+/** Adds the changes made shortly before each incident to a message. */
 export async function withRelated(
   message: AlertMessage,
   entries: Entries,

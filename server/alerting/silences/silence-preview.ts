@@ -9,7 +9,7 @@ import { countHeld, countNodes, type StoredSilence } from './silence-store';
 
 const CONDITIONS_SHOWN = 50;
 
-/** Silences as people see them, with what each does now. */
+/** Silences for display, with their current effect. */
 export async function silenceRows(
   sql: Sql,
   silences: readonly StoredSilence[],
@@ -35,8 +35,8 @@ export async function silenceRows(
 }
 
 /**
- * What a silence would do.
- * @throws {AppError} INVALID for a recurrence or a group set that cannot be read
+ * Previews a silence's effect.
+ * @throws {AppError} INVALID for an invalid recurrence or group expression
  */
 export async function previewOf(
   sql: Sql,

@@ -29,16 +29,19 @@ export interface SilenceServiceDeps {
   readonly clock: Clock;
 }
 
-/** A node that silences itself, and may do so with nothing else. */
+/** A node as the actor. It may silence only itself. */
 export interface SilentNode {
   readonly nodeId: string;
   readonly name: string;
-  /** The node that said so, if it was another. */
+  /** The forwarding node, if any. */
   readonly saidBy?: string;
 }
 
 /** Availability looks back 90 days. */
-/** A node that is upgraded silences itself, and so may a fleet. Each is asked about every problem. */
+/**
+ * A whole fleet may silence itself during an upgrade. Every problem is matched against every
+ * silence.
+ */
 const SILENCES_MAX = 10_000;
 const FORMER_MAX = 100;
 const YEAR_MS = 366 * 86_400_000;
@@ -48,7 +51,7 @@ export type SilenceService = ReturnType<typeof createSilenceService>;
 export function createSilenceService(deps: SilenceServiceDeps) {
   const { database, clock } = deps;
   return {
-    /** Those that hold or will; with `all` also those of the last year. */
+    /** Active and scheduled silences. `all` adds those of the last year. */
     async list(all: boolean): Promise<readonly SilenceRow[]> {
       const nowMs = clock.wallMs();
       const found = await (all
@@ -58,7 +61,7 @@ export function createSilenceService(deps: SilenceServiceDeps) {
       return all ? rows : rows.filter(({ state }) => state !== 'over').sort(soonestFirst);
     },
 
-    /** @throws {AppError} INVALID for a recurrence or a group set that cannot be read */
+    /** @throws {AppError} INVALID for an invalid recurrence or group expression */
     preview: (edit: SilenceEdit): Promise<SilencePreview> =>
       previewOf(database, edit, clock.wallMs()),
 
@@ -70,7 +73,7 @@ function soonestFirst({ window: one }: SilenceRow, { window: other }: SilenceRow
   return (one?.endMs ?? 0) - (other?.endMs ?? 0);
 }
 
-/** Writes down who changed what, with the change itself. */
+/** Writes a change together with its audit entry. */
 function silenceWriter({ database, entries, audit, bus, clock }: SilenceServiceDeps) {
   return async (
     by: Actor | SilentNode,
@@ -90,7 +93,7 @@ function silenceWriter({ database, entries, audit, bus, clock }: SilenceServiceD
     });
     for (const entry of added) bus.publish({ kind: 'timeline', entry });
     bus.publish({ kind: 'alerts', what: 'settings', id: silence.id });
-    // Rows of nodes say whether they are in maintenance; others are shown again with their next report.
+    // Node rows show maintenance status. Nodes not matched by ID refresh on their next report.
     for (const node of silence.matcher.nodeIds) bus.publish({ kind: 'node', nodeId: node });
     return silence.id;
   };
@@ -105,7 +108,9 @@ function silenceChanges(deps: SilenceServiceDeps) {
   const { database, clock } = deps;
   const changed = silenceWriter(deps);
   return {
-    /** @throws {AppError} INVALID for one that would hold nothing back, ever; CONFLICT for an id that is taken */
+    /**
+     * @throws {AppError} INVALID if it could never suppress anything; CONFLICT for a duplicate ID
+     */
     async create(
       edit: SilenceEdit,
       by: Actor | SilentNode,
@@ -132,13 +137,13 @@ function silenceChanges(deps: SilenceServiceDeps) {
       return { id };
     },
 
-    /** @throws {AppError} NOT_FOUND; INVALID for an end that is past */
+    /** @throws {AppError} NOT_FOUND; INVALID for an end time in the past */
     async extend(id: string, untilMs: number, by: Actor | SilentNode): Promise<void> {
       const nowMs = clock.wallMs();
       await changed(by, 'extend', async (sql) => {
         const silence = await found(sql, id, by);
         const window = readCalendar(silence).next(nowMs);
-        // Times that touch are one window; each of them ends later by as much as the last one.
+        // Adjacent occurrences form one window. Each is extended by the same amount as the last.
         const durationMs = window === null ? 0 : silence.durationMs + untilMs - window.endMs;
         if (untilMs <= nowMs || durationMs < 60_000 || durationMs > YEAR_MS) {
           throw new AppError('INVALID', 'The end time must be in the future and within a year.');
@@ -149,7 +154,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
       });
     },
 
-    /** @throws {AppError} NOT_FOUND for one that is over */
+    /** @throws {AppError} NOT_FOUND for an expired silence */
     async end(id: string, by: Actor | SilentNode): Promise<void> {
       await changed(by, 'end', async (sql) => {
         const ended = { ...(await found(sql, id, by)), endedMs: clock.wallMs() };
@@ -160,7 +165,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
   };
 }
 
-/** A node finds its own alone. */
+/** A node can access only its own silences. */
 async function found(sql: Sql, id: string, by: Actor | SilentNode): Promise<StoredSilence> {
   const silence = await lockSilence(sql, id);
   const isTheirs = !('nodeId' in by) || silence?.createdById === `node:${by.nodeId}`;
@@ -168,11 +173,11 @@ async function found(sql: Sql, id: string, by: Actor | SilentNode): Promise<Stor
   throw new AppError('NOT_FOUND', `Active or scheduled silence ${id} not found.`);
 }
 
-/** What is past stays as long as it was: availability goes by it. */
+/** Past windows keep their duration, because availability is computed from them. */
 function formerlyOf(silence: StoredSilence, window: SilenceSpan | null) {
   const { formerly, durationMs, recurrence } = silence;
   const untilMs = window?.startMs ?? 0;
-  // The same time may be extended again: before it nothing changes by that.
+  // Extending the same window again does not affect earlier ones.
   if (recurrence === null || untilMs <= (formerly.at(-1)?.untilMs ?? 0)) return formerly;
   return [...formerly, { untilMs, durationMs }].slice(-FORMER_MAX);
 }

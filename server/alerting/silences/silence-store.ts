@@ -21,7 +21,7 @@ interface Row {
 }
 
 export interface StoredSilence extends Silence {
-  /** Who may end it, besides operators. */
+  /** The creator, who may expire it without being an operator. */
   readonly createdById: string;
   /** The oldest first. */
   readonly formerly: readonly FormerDuration[];
@@ -31,7 +31,7 @@ const storedEdit = silenceEdit.extend({ formerly: z.array(formerDuration).defaul
 
 const COLUMNS = 'id, silence, "createdBy", "createdById", "createdAt", "endedAt"';
 
-/** Those that hold or will, of one kind or of all, newest first. */
+/** Active and scheduled silences, optionally of one kind, newest first. */
 export async function findSilences(
   sql: Sql,
   nowMs: number,
@@ -47,7 +47,7 @@ export async function findSilences(
   return rows.flatMap(silenceOf);
 }
 
-/** How many hold or will. */
+/** Counts active and scheduled silences. */
 export async function countSilences(sql: Sql, nowMs: number): Promise<number> {
   const { rows } = await sql.query<{ count: number }>(
     `SELECT count(*)::int4 AS count FROM "AlertSilence"
@@ -57,7 +57,7 @@ export async function countSilences(sql: Sql, nowMs: number): Promise<number> {
   return rows[0]?.count ?? 0;
 }
 
-/** All that were made since then, newest first. */
+/** Silences created since the given time, newest first. */
 export async function findPastSilences(
   sql: Sql,
   sinceMs: number,
@@ -70,7 +70,7 @@ export async function findPastSilences(
   return rows.flatMap(silenceOf);
 }
 
-/** Maintenance that held since then, or holds. */
+/** Maintenance that has been active at any point since the given time. */
 export async function findPastMaintenance(
   sql: Sql,
   sinceMs: number,
@@ -84,7 +84,7 @@ export async function findPastMaintenance(
   return rows.flatMap(silenceOf);
 }
 
-/** Until the end of the transaction nobody else changes it. */
+/** Locks the silence until the transaction ends. */
 export async function lockSilence(sql: Sql, id: string): Promise<StoredSilence | undefined> {
   const { rows } = await sql.query<Row>(
     `SELECT ${COLUMNS} FROM "AlertSilence" WHERE id = $1 FOR UPDATE`,
@@ -93,7 +93,7 @@ export async function lockSilence(sql: Sql, id: string): Promise<StoredSilence |
   return rows.flatMap(silenceOf)[0];
 }
 
-/** @param overMs when the last of its times is over; null for one without an end */
+/** @param overMs the end of its last window; null if it never ends */
 export async function saveSilence(
   sql: Sql,
   silence: StoredSilence,
@@ -103,7 +103,10 @@ export async function saveSilence(
   await insertSilence(sql, silence, overMs, `UPDATE SET ${changes}`);
 }
 
-/** @param overMs as for `saveSilence` @returns false where there is one of this id, which stays as it is */
+/**
+ * @param overMs as for `saveSilence`
+ * @returns false if the ID exists, leaving that silence unchanged
+ */
 export async function addSilence(
   sql: Sql,
   silence: StoredSilence,
@@ -157,7 +160,7 @@ export async function endSilencesOf(
   );
 }
 
-/** One that a later version wrote, and this one cannot read, is left out. */
+/** Omits unreadable silences written by a newer version. */
 function silenceOf({ silence, createdAt, endedAt, ...row }: Row): StoredSilence[] {
   const edit = storedEdit.safeParse(silence);
   if (!edit.success) return [];
@@ -169,7 +172,7 @@ function at(ms: number | null): Date | null {
   return ms === null ? null : new Date(ms);
 }
 
-/** What each silence holds back now. */
+/** The current suppression count of each silence. */
 export async function countHeld(sql: Sql): Promise<ReadonlyMap<string, number>> {
   const { rows } = await sql.query<{ id: string; members: number }>(
     `SELECT member.hold->>'silenceId' AS id, count(*)::int4 AS members

@@ -31,7 +31,7 @@ type Words<Input> = undefined extends Input
   ? [input?: Readable<Input>, options?: CallOptions]
   : [input: Readable<Input>, options?: CallOptions];
 
-/** What is handed in is not changed, so it need not be changeable. */
+/** Inputs are never mutated, so readonly values are accepted. */
 type Readable<Value> = Value extends readonly (infer Item)[]
   ? readonly Readable<Item>[]
   : Value extends object

@@ -42,7 +42,7 @@ export function createClient(options: ClientOptions): Client {
   return named((name) => (name === 'close' ? close : area(name))) as Client;
 }
 
-/** An object with every name there could be. It is no promise, so that it can be awaited by mistake. */
+/** A proxy for any property name. It is not thenable, so awaiting it by accident is harmless. */
 function named(make: (name: string) => unknown): unknown {
   const isName = (key: string | symbol): key is string => typeof key === 'string' && key !== 'then';
   return new Proxy({}, { get: (_, key) => (isName(key) ? make(key) : undefined) });

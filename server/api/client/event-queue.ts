@@ -1,9 +1,9 @@
 import { OpsbroError } from './opsbro-error';
 
-/** What waits for a script that is slower than what arrives. */
+/** Maximum events buffered for a slow consumer. */
 const WAITING_MAX = 10_000;
 
-/** What arrives, until it is asked for. */
+/** Buffers events until they are consumed. */
 export function createEventQueue() {
   const waiting: unknown[] = [];
   let end: { readonly error: OpsbroError | undefined } | undefined;

@@ -5,7 +5,7 @@ import type { CallOptions } from './client-options';
 import { OpsbroError } from './opsbro-error';
 
 export interface HttpTarget {
-  /** Of the server, without a path. */
+  /** The server URL, without a path. */
   readonly origin: string;
   readonly token: string;
   readonly agent: Agent | undefined;
@@ -18,7 +18,7 @@ export interface HttpCall {
   readonly input: unknown;
 }
 
-/** Without a byte for so long, an answer does not come any more. */
+/** The idle timeout for a response. */
 const SILENCE_MS_MAX = 60_000;
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -100,7 +100,7 @@ function parsed(text: string): Answer | undefined {
   }
 }
 
-/** @param error as the server's error formatter makes it; anything else is no answer of OpsBro's */
+/** @param error the output of the server's error formatter; other shapes are not from OpsBro */
 function failure(error: unknown, status: number, url: URL): OpsbroError {
   const told = error as { message?: unknown; data?: { code?: unknown } } | undefined;
   const code = told?.data?.code;

@@ -23,8 +23,8 @@ export interface LiveTarget {
 const FRAME_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * Subscriptions, over one socket that is opened for the first and closed after the last. It comes
- * back by itself, and goes on after the last event, unless the server does not let it in.
+ * Runs subscriptions over one socket, open only while any is active. It reconnects and resumes
+ * after the last event, unless the server denies access.
  */
 export function createLiveSocket(target: LiveTarget) {
   const url = new URL('/ws', target.origin.replace(/^http/, 'ws'));
@@ -83,7 +83,7 @@ export function createLiveSocket(target: LiveTarget) {
   return { subscribe, close };
 }
 
-/** A token travels in a header, which a browser's WebSocket could not send. */
+/** Sends the token in a header, which the browser WebSocket API cannot do. */
 function authorisedSocket(
   { token, agent }: LiveTarget,
   onRefused: (error: Error, isFinal: boolean) => void,
@@ -103,7 +103,7 @@ function authorisedSocket(
       this.on('error', (error) => onRefused(error, false));
     }
   };
-  // It has what tRPC uses of a browser's.
+  // It implements the subset of the browser API that tRPC uses.
   return AuthorisedSocket as unknown as typeof globalThis.WebSocket;
 }
 

@@ -8,13 +8,12 @@ import type { ClientOptions } from './client-options';
 import { OpsbroError } from './opsbro-error';
 
 /**
- * Opens connections to the server that is meant and to no other. A token is sent only after that is
- * known.
- * @throws {OpsbroError} UNREACHABLE for a pin or a file that makes no sense
+ * Verifies the server's identity before any token is sent.
+ * @throws {OpsbroError} UNREACHABLE for an invalid pin or CA file
  */
 export function connectionsTo({ url, pin, caFile }: ClientOptions): HttpAgent | undefined {
   if (!url.startsWith('https:')) return undefined;
-  // A resumed session shows no certificate.
+  // A resumed session presents no certificate.
   const options: AgentOptions = { keepAlive: true, maxCachedSessions: 0 };
   if (pin !== undefined) return new PinnedAgent(pin, options);
   return new Agent(caFile === undefined ? options : { ...options, ca: readCertificates(caFile) });

@@ -9,9 +9,9 @@ import { CONSOLE_PATHS, CONSOLE_USER_HEADER } from './console-server';
 export type ConsoleClient = ReturnType<typeof createConsoleClient>;
 
 /**
- * The server of a data directory, as commands on its machine see it.
- * @param directory the server's part of the data directory
- * @param user who asks, for the audit log
+ * The client that local commands use to reach a data directory's server.
+ * @param directory the server's data directory
+ * @param user the caller, for the audit log
  */
 export function createConsoleClient(directory: string, user: string) {
   const socketPath = consolePath(directory);
@@ -30,25 +30,28 @@ export function createConsoleClient(directory: string, user: string) {
   return {
     api,
 
-    /** Any procedure but a subscription, by its name. */
+    /** Calls a query or mutation by path. */
     async call(path: string, input: unknown): Promise<unknown> {
       const untyped = getUntypedClient(api);
       try {
         return await untyped.query(path, input);
       } catch (error) {
-        // Nothing has been done then: a change is only ever posted.
+        // Safe to retry, because mutations run only on POST.
         if (!isMutation(error)) throw error;
         return await untyped.mutation(path, input);
       }
     },
 
-    /** Which process serves; `undefined` for none. @throws {AppError} FORBIDDEN to another user. */
+    /**
+     * The server's PID.
+     * @throws {AppError} FORBIDDEN for another OS user
+     */
     async pid(): Promise<number> {
       const { body } = await callConsole(socketPath, { path: CONSOLE_PATHS.pid });
       return Number(body);
     },
 
-    /** A link for the first account; `undefined` when there is one. */
+    /** The setup link for the first account; `undefined` if an account exists. */
     async setUpLink(): Promise<string | undefined> {
       const { status, body } = await callConsole(socketPath, {
         path: CONSOLE_PATHS.setUpLink,
@@ -65,7 +68,7 @@ function isMutation(error: unknown): boolean {
   return (error.data as { code?: string } | undefined)?.code === 'METHOD_NOT_SUPPORTED';
 }
 
-/** What a failed call says: the server's own sentence, or that there is no server. */
+/** Converts a failed call to the server's error message, or to a "no server" error. */
 export function consoleFailure(error: unknown): unknown {
   if (!(error instanceof TRPCClientError)) return error;
   if (AppError.is(error.cause)) return error.cause;

@@ -1,9 +1,12 @@
 import { join } from 'node:path';
 
-/** `sun_path` of unix(7) without its final zero; other systems have less room than Linux. */
+/** The size of `sun_path` in unix(7), excluding the NUL. It is smaller outside Linux. */
 export const SOCKET_PATH_BYTES_MAX = process.platform === 'linux' ? 107 : 103;
 
-/** Where a server answers its own machine. @param directory the server's part of the data directory */
+/**
+ * The path of the local console socket.
+ * @param directory the server's data directory
+ */
 export function consolePath(directory: string): string {
   return join(directory, 'control.sock');
 }

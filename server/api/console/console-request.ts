@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { AppError } from '@/common/base/errors';
 
-/** A backup of a large database takes its time, and so does a test restore. */
+/** Backups and test restores of large databases are slow. */
 const ANSWER_MS_MAX = 6 * 3_600_000;
 
 export interface ConsoleRequest {
@@ -18,7 +18,10 @@ export interface ConsoleResponse {
   readonly body: string;
 }
 
-/** One call to a server by its socket. @throws {AppError} UNREACHABLE, or FORBIDDEN to another user. */
+/**
+ * Calls the server over its console socket.
+ * @throws {AppError} UNREACHABLE, or FORBIDDEN for another OS user
+ */
 export async function callConsole(
   socketPath: string,
   { path, method = 'GET', body, headers = {}, timeoutMs = ANSWER_MS_MAX }: ConsoleRequest,
@@ -37,7 +40,7 @@ export async function callConsole(
   });
 }
 
-/** Whether there is no socket, or the process that made it is gone. */
+/** Whether the socket is missing or stale. */
 export function isNotListening(error: unknown): boolean {
   const cause = AppError.is(error) ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
   return cause?.code === 'ENOENT' || cause?.code === 'ECONNREFUSED';

@@ -16,10 +16,10 @@ import { callConsole, isNotListening } from './console-request';
 
 export interface ConsoleServerDeps {
   readonly services: Services;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
   readonly log: Log;
-  /** For the first account; nothing when there is one. */
+  /** The setup link for the first account; undefined if an account exists. */
   readonly setUpLink: () => Promise<string | undefined>;
 }
 
@@ -71,7 +71,7 @@ export async function openConsoleServer(deps: ConsoleServerDeps): Promise<Consol
     },
   );
   server.maxConnections = CONNECTIONS_MAX;
-  // A backup answers when it is written.
+  // A backup request responds only on completion.
   server.requestTimeout = 0;
   const release = await claimSocket(server, path, {
     holderOf: pidAt,

@@ -4,23 +4,23 @@ import { Mailbox } from '@/server/platform/live/mailbox';
 
 export type DemonstrationService = ReturnType<typeof createDemonstrationService>;
 
-/** Between the launcher, which plays a fleet, and the pages, which must say that it is played. */
+/** Connects the launcher, which simulates a fleet, to the UI, which must label it as a demo. */
 export function createDemonstrationService() {
   const watchers = new Set<(told: Demonstration) => void>();
   let shown: Demonstration | null = null;
   let grant: ((wish: DemonstrationRequest) => void) | undefined;
 
   return {
-    /** Null for a server whose nodes are what they seem. */
+    /** Null if no demo is running. */
     now: () => shown,
 
-    /** The launcher's word. */
+    /** Receives a status update from the launcher. */
     tell(told: Demonstration): void {
       shown = told;
       for (const watcher of watchers) watcher(told);
     },
 
-    /** From as it is now on. */
+    /** Yields the current status, then each change. */
     async *watch(signal: AbortSignal | undefined): AsyncGenerator<Demonstration | null, void> {
       using mailbox = new Mailbox<Demonstration>(signal);
       const watcher = (told: Demonstration) => mailbox.put('', told);
@@ -33,12 +33,12 @@ export function createDemonstrationService() {
       }
     },
 
-    /** @param how to have the launcher do what people want */
+    /** @param how forwards user requests to the launcher */
     onWish(how: (wish: DemonstrationRequest) => void): void {
       grant = how;
     },
 
-    /** @throws {AppError} CONFLICT where nothing is played; NOT_FOUND for an unknown incident */
+    /** @throws {AppError} CONFLICT if no demo is running; NOT_FOUND for an unknown incident */
     wish(wish: DemonstrationRequest): void {
       if (shown === null || grant === undefined) {
         throw new AppError('CONFLICT', 'Demo mode is off. Start it with: opsbro start --demo 25');

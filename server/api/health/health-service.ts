@@ -13,9 +13,9 @@ export interface HealthServiceDeps {
   readonly clock: Clock;
   readonly version: string;
   readonly dataDirectory: string;
-  /** What other parts have to say, one sentence each. */
+  /** Problems reported by other modules, one sentence each. */
   readonly problems?: () => readonly string[];
-  /** Open sockets, by who is at the other end. */
+  /** Open sockets by client type. */
   readonly connections: () => { readonly agents: number; readonly pages: number };
 }
 
@@ -68,7 +68,7 @@ export function createHealthService(deps: HealthServiceDeps) {
       };
     },
 
-    /** Samples that the store did not keep, by why. */
+    /** Rejected samples by reason. */
     refusedSamples: () => deps.samples.stats().refused,
   };
 }

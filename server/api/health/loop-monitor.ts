@@ -7,18 +7,21 @@ export interface LoopDelay {
   readonly maxMs: number;
 }
 
-/** Each look wakes the process, which is much of what an idle server takes. A stall may seem shorter by so much. */
+/**
+ * Each sample wakes the process, a large part of an idle server's CPU use. Stalls may be
+ * underestimated by this much.
+ */
 const RESOLUTION_MS = 100;
 const WINDOW_MS = 60_000;
 const NS_PER_MS = 1e6;
 
-/** How long the event loop kept others waiting, over the last full minute and the running one. */
+/** Measures event loop lag over the previous and current minute. */
 export function createLoopMonitor(clock: Clock) {
   const histogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   let last: LoopDelay | undefined;
   let cancel = () => {};
 
-  // What the histogram measures includes the timer's own period.
+  // The histogram includes the timer's own period.
   const ms = (ns: number) => Math.max(0, ns / NS_PER_MS - RESOLUTION_MS);
   const current = (): LoopDelay => {
     if (histogram.count === 0) return { meanMs: 0, p99Ms: 0, maxMs: 0 };

@@ -15,7 +15,7 @@ const NODES_MAX = 25;
 const COUNTED_MAX = 20;
 const EXAMPLES_MAX = 5;
 
-/** What became different on which nodes between two moments; only what was written meanwhile is read. */
+/** Node changes between two times. Reads only nodes and parts written in that period. */
 export async function fleetChanges(sql: Sql, fromMs: number, toMs: number): Promise<FleetChanges> {
   const touched = await mostTouched(sql, fromMs, toMs);
   const nodeIds = touched.slice(0, NODES_MAX);
@@ -64,7 +64,7 @@ function note(changed: Changed, part: SnapshotPart, differences: readonly Differ
   changed.examples.push(...sorted.slice(0, room).map((one) => ({ part, ...one })));
 }
 
-/** Nodes of which something was written down meanwhile, those with the most entries first. */
+/** Nodes with snapshots in the period, most entries first. */
 async function mostTouched(sql: Sql, fromMs: number, toMs: number): Promise<readonly string[]> {
   const { rows } = await sql.query<{ id: string }>(
     `SELECT node.id FROM unnest($3::text[]) AS wanted(part), "Node" node, LATERAL (
@@ -78,9 +78,11 @@ async function mostTouched(sql: Sql, fromMs: number, toMs: number): Promise<read
 
 interface Touched {
   readonly nodeId: string;
-  /** JSON of `SnapshotChanges`, oldest first: laid over one another they are the part at the first moment. */
+  /**
+   * `SnapshotChanges` as JSON, oldest first. Applied in order, they give the state at the start.
+   */
   readonly before: string;
-  /** The same of the second moment where `isWhole`, else what came after the first. */
+  /** The state at the end if `isWhole`, otherwise the changes since the start. */
   readonly after: string;
   readonly isWhole: boolean;
 }
@@ -91,7 +93,7 @@ interface Span {
   readonly nodeIds: readonly string[];
 }
 
-/** Those of the nodes of which a part was written down after the one moment, and known before. */
+/** The nodes with snapshots of this part from both before and after the start. */
 async function findChanged(sql: Sql, part: SnapshotPart, { fromMs, toMs, nodeIds }: Span) {
   const own = `FROM "NodePast" WHERE "nodeId" = node.id AND part = $1`;
   const { rows } = await sql.query<Touched>(

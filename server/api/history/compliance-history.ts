@@ -42,7 +42,7 @@ export async function rulesAt(
   return { counts: sumOfRules(rows), rows: await withTitles(sql, rows.sort(byNeed)) };
 }
 
-/** Of a time that no server saw the last word counts. */
+/** For periods without a running server, the last report applies. */
 function reported(status: PastStanding | undefined): boolean {
   return status === undefined || status === 'live' || status === 'unwatched';
 }

@@ -8,7 +8,7 @@ import { findSnapshots } from './snapshot-store';
 
 const NOTHING: SnapshotEntries = new Map();
 
-/** All nodes as they were at a moment, what needed people most first. */
+/** All nodes at a past time, most urgent first. */
 export async function nodesAt(sql: Sql, atMs: number): Promise<readonly PastNode[]> {
   const nodes = await findSnapshots(sql, 'node', atMs);
   const groups = await findSnapshots(sql, 'groups', atMs);

@@ -5,7 +5,7 @@ import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
 const at = z.strictObject({ atMs: moment });
 
-/** How things were, to the minute, for 400 days. */
+/** History at one-minute resolution, retained for 400 days. */
 export const historyRouter = router({
   /** Get a snapshot of all nodes at a past time. */
   fleet: viewerProcedure.input(at).query(({ ctx, input }) => ctx.services.past.fleet(input.atMs)),

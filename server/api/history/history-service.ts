@@ -26,7 +26,7 @@ export interface HistoryServiceDeps {
 
 export type HistoryService = ReturnType<typeof createHistoryService>;
 
-/** How nodes were, and what is different now, or there. */
+/** Node history and comparisons across time or nodes. */
 export function createHistoryService({ database, clock }: HistoryServiceDeps) {
   async function presentOf(nodeId: string) {
     const parts = new Map<SnapshotPart, SnapshotEntries>();
@@ -54,8 +54,8 @@ export function createHistoryService({ database, clock }: HistoryServiceDeps) {
 
   return {
     /**
-     * What is not the same on two nodes, or on one at two moments.
-     * @throws {AppError} NOT_FOUND for a node that there is not
+     * Compares two nodes, or one node at two times.
+     * @throws {AppError} NOT_FOUND for an unknown node
      */
     async compare(left: NodeMoment, right: NodeMoment): Promise<readonly PartDifference[]> {
       const [one, other] = [await partsOf(left), await partsOf(right)];
@@ -79,7 +79,10 @@ export function createHistoryService({ database, clock }: HistoryServiceDeps) {
       };
     },
 
-    /** What became different on which nodes. @param toMs now by default */
+    /**
+     * Lists changes by node.
+     * @param toMs defaults to now
+     */
     changes: (fromMs: number, toMs = clock.wallMs()): Promise<FleetChanges> =>
       fleetChanges(database, fromMs, toMs),
   };

@@ -23,7 +23,7 @@ export interface SnapshotRecorderDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Log;
-  /** Only the server that holds it writes. */
+  /** Only the claim holder writes. */
   readonly claim: Claim;
 }
 
@@ -33,25 +33,24 @@ export interface SnapshotRecorder {
   stop(): Promise<void>;
 }
 
-/** The past is known to the minute. */
+/** The resolution of the history. */
 const LOOK_MS = 60_000;
 
 /**
- * Facts may change with every run of their collector, and are the longest of all: each node has its turn
- * once in so many looks, and at once when it is new.
+ * Facts are the largest part and can change on every collector run, so each node's facts are
+ * recorded once per this many rounds, and immediately for a new node.
  */
 const FACTS_EVERY = 60;
 
-/** Nodes of one statement: others wait for the connection meanwhile. */
+/** Nodes per statement, to limit how long the connection is held. */
 const NODES_AT_ONCE = 50;
 
-/** Later than any row: a clock that was ahead once may have written some. */
+/** Later than any row, including rows written while the clock was ahead. */
 const LAST_MS = WALL_MS_MAX;
 
 /**
- * Writes down what became different on nodes, once a minute. It compares what the database holds with
- * what was written last, so that ingest has nothing to do with it, and a restart or another server
- * costs nothing but one longer look.
+ * Records node changes once a minute by comparing the database with the last snapshots. It is
+ * independent of ingest, and a restart or failover costs only one longer round.
  */
 export function startSnapshotRecorder(deps: SnapshotRecorderDeps): SnapshotRecorder {
   const { clock, log, database } = deps;
@@ -102,7 +101,7 @@ function mayWrite({ database, claim }: SnapshotRecorderDeps): boolean {
   return state === 'open' && !full && claim.isHeld;
 }
 
-/** Of all nodes, some at a time. */
+/** The stamps of all nodes, in batches. */
 async function* allStamps(database: Database): AsyncGenerator<readonly Stamps[], void> {
   for (let after = ''; ; ) {
     const stamps = await findStamps(database, after, NODES_AT_ONCE);
@@ -126,7 +125,7 @@ async function writeChanged(
   }
 }
 
-/** By which it is known what has to be read; nothing at first, so that all is. */
+/** Tracks which sources need reading. Initially empty, so everything is read. */
 class SeenStamps {
   readonly #stamps = new Map<string, string>();
 
@@ -136,7 +135,7 @@ class SeenStamps {
       .map(({ id }) => id);
   }
 
-  /** Whether the facts of a node are looked at this time. */
+  /** Whether a node's facts are due in this round. */
   isTurn(id: string, looks: number): boolean {
     const place = id.charCodeAt(0) * 32 + id.charCodeAt(1);
     return !this.#stamps.has(`facts ${id}`) || (place + looks) % FACTS_EVERY === 0;

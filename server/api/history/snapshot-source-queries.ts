@@ -6,7 +6,7 @@ import type { Sql } from '@/server/db/database';
 export const SNAPSHOT_SOURCES = ['node', 'checks', 'rules', 'packs', 'lists', 'facts'] as const;
 export type SnapshotSource = (typeof SNAPSHOT_SOURCES)[number];
 
-/** Characters of a key or a text, and of all of a part. */
+/** Character limits for a key or value, and for a whole part. */
 const TEXT_LENGTH = 300;
 const PART_LENGTH = 100_000;
 
@@ -14,7 +14,7 @@ type Parts = ReadonlyMap<SnapshotPart, SnapshotEntries>;
 type PartsOfNodes = ReadonlyMap<string, Parts>;
 type Read = (sql: Sql, nodeIds: readonly string[]) => Promise<PartsOfNodes>;
 
-/** How nodes are now, in the form in which their past is kept. */
+/** Readers of current node state in snapshot format. */
 export const PRESENT: Readonly<Record<SnapshotSource, Read>> = {
   async node(sql, nodeIds) {
     const { rows } = await sql.query<NodeFound>(
@@ -90,7 +90,7 @@ export const PRESENT: Readonly<Record<SnapshotSource, Read>> = {
   },
 };
 
-/** Collectors whose facts are lists, and parts of their own. */
+/** Collectors whose facts are lists, stored as separate parts. */
 const LISTING: readonly string[] = ['packages', 'configuration_files'];
 
 interface FactsFound {
@@ -156,7 +156,7 @@ function bounded(entries: readonly (readonly (string | null | undefined)[])[]): 
   return kept;
 }
 
-/** `detected by linux.os`; several where there are several. */
+/** The reasons for each group membership, such as `detected by linux.os`. */
 function groupReasons(memberships: unknown): ReadonlyMap<string, string> {
   const reasons = new Map<string, string>();
   if (!Array.isArray(memberships)) return reasons;
@@ -191,8 +191,9 @@ function pairsOf(facts: unknown, fact: string): [string, string][] {
 const DEPTH_MAX = 8;
 
 /**
- * A tree of facts as texts by their paths: `system.os.name` is `linux`. A list is one text, in its order.
- * @param place of the tree's root
+ * Flattens facts to strings by path, such as `system.os.name` = `linux`. A list becomes one string
+ * in its original order.
+ * @param place the path of the root
  */
 function flatFacts(place: string, facts: unknown, depth = 0): [string, string][] {
   if (typeof facts !== 'object' || facts === null || Array.isArray(facts) || depth === DEPTH_MAX) {
@@ -204,14 +205,14 @@ function flatFacts(place: string, facts: unknown, depth = 0): [string, string][]
   );
 }
 
-/** One text for each source, another as soon as anything of it is. */
+/** One stamp per source, which changes whenever the source does. */
 export interface Stamps extends Readonly<Record<SnapshotSource, string>> {
   readonly id: string;
 }
 
 /**
- * Whether anything of a node is new is asked without reading what it is: that is a hundred times more.
- * @param after the last id of the batch before; empty for the first
+ * Detects changes without reading the data, which is a hundred times larger.
+ * @param after the last ID of the previous batch; empty for the first
  */
 export async function findStamps(
   sql: Sql,

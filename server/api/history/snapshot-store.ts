@@ -8,18 +8,18 @@ import {
 } from '@/common/fleet/node-snapshot';
 import type { Database, Sql } from '@/server/db/database';
 
-/** After so many rows a whole one follows, so that reading stays cheap. */
+/** Maximum deltas between full snapshots, to keep reads cheap. */
 const CHANGES_MAX = 40;
 
-/** Of one part of one node; a bound for what changes all the time. */
+/** Maximum rows per node and part, to bound constantly changing data. */
 const ROWS_MAX = 10_000;
 
-/** A part of a node as it was written down last. */
+/** The last recorded state of a node's part. */
 export interface Recorded {
   readonly entries: SnapshotEntries;
   readonly wholeMs: number;
   readonly lastMs: number;
-  /** Rows since the whole one, and their length; that of the whole one. */
+  /** The number of rows since the full snapshot. */
   readonly rows: number;
   readonly changed: number;
   readonly whole: number;
@@ -30,20 +30,21 @@ interface Row {
   readonly lastAt: Date;
   readonly wholeAt: Date;
   readonly rows: number;
-  /** Bytes: of all of them, and of the whole one. */
+  /** Sizes in bytes: of all rows, and of the full snapshot. */
   readonly size: number;
   readonly whole: number;
   readonly changes: string;
 }
 
-/** Rows of "NodePast" as one JSON text: a row for each of them costs the embedded database far more. */
+/**
+ * Aggregates "NodePast" rows into one JSON string, which is much cheaper in the embedded database.
+ */
 export const CHANGES_JSON = `'[' || string_agg(changes, ',' ORDER BY at) || ']'`;
 
 /**
- * A part of nodes as it was at some moment; nodes of which nothing was known then are left out. What it
- * costs does not grow with the length of the history: one look into the index a node, and its rows
- * since the last whole one.
- * @param nodeIds all by default
+ * One part of each node at a past time, omitting nodes without data. The cost is independent of
+ * history length: one index lookup per node, plus its rows since the last full snapshot.
+ * @param nodeIds defaults to all nodes
  */
 export async function findSnapshots(
   sql: Sql,
@@ -82,14 +83,14 @@ export interface NewSnapshot {
   readonly nodeId: string;
   readonly part: SnapshotPart;
   readonly atMs: number;
-  /** What has to be laid over what is known. */
+  /** The delta from the recorded state. */
   readonly changes: SnapshotChanges;
-  /** All of it, as it is now. */
+  /** The full current state. */
   readonly entries: SnapshotEntries;
   readonly before: Recorded | undefined;
 }
 
-/** Writes changes down; or all, where the changes have grown as long as that. */
+/** Writes deltas, or a full snapshot once the deltas have reached its size. */
 export async function addSnapshots(sql: Sql, news: readonly NewSnapshot[]): Promise<void> {
   if (news.length === 0) return;
   await sql.query(
@@ -108,7 +109,7 @@ export async function addSnapshots(sql: Sql, news: readonly NewSnapshot[]): Prom
   );
 }
 
-/** What `findSnapshots` finds after it was written. */
+/** The result that `findSnapshots` returns after the write. */
 export function recordedAfter(news: NewSnapshot): Recorded {
   const { before, entries, atMs, changes } = news;
   if (before === undefined || isWhole(news)) {
@@ -140,7 +141,7 @@ export async function expireSnapshots(database: Database, nowMs: number): Promis
   }
 }
 
-/** Since when anything is known of any node. */
+/** The time of the earliest snapshot. */
 export async function firstMoment(sql: Sql): Promise<number | null> {
   const { rows } = await sql.query<{ at: Date | null }>(
     `SELECT min(first.at) AS at FROM "Node" node, LATERAL (

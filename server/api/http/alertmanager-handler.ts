@@ -9,12 +9,14 @@ import { readBody } from './read-body';
 import { headersOf } from './request-headers';
 import { sendJson } from './responses';
 
-/** Some ten thousand alerts: those of a group come together, and never again when they are refused. */
+/**
+ * Room for roughly 10,000 alerts. A group arrives in one request and is not retried if rejected.
+ */
 const BODY_MIB_MAX = 16;
 
 /**
- * `POST /api/alertmanager`: what Alertmanager's webhook sends, with a token as its credentials. The
- * same as the procedure `alertmanager.receive`, whose scope the token needs.
+ * `POST /api/alertmanager`: receives Alertmanager webhooks, authenticated by token. Equivalent to
+ * `alertmanager.receive`, and requires its scope.
  */
 export function createAlertmanagerHandler(services: Services): Handler {
   return async (request, response) => {
@@ -24,7 +26,7 @@ export function createAlertmanagerHandler(services: Services): Handler {
     try {
       const headers = headersOf(request);
       const address = headers.get(CLIENT_ADDRESS_HEADER) ?? '';
-      // Nobody's body is read before it is known whose it is.
+      // Authenticate before reading the body.
       const { actor } = await services.doorkeeper.byToken(headers.get('authorization'), address);
       const body = parseJson(await readBody(request, BODY_MIB_MAX));
       const caller = createCaller({ actor, address, services });

@@ -1,4 +1,4 @@
-/** Next looks for a configuration that is ready made in one place only. */
+/** The only way to pass Next a prebuilt configuration. */
 export function giveNextItsConfiguration(json: string): void {
   process.env.__NEXT_PRIVATE_STANDALONE_CONFIG = json;
 }

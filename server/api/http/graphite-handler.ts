@@ -6,8 +6,8 @@ import { admitTo, parametersOf } from './metric-request';
 import { sendJson, sendText } from './responses';
 
 /**
- * Below `/api/graphite/`: what Graphite answers to Grafana, for a token that may read metrics, as
- * Bearer or as the password of basic authentication.
+ * The Graphite API for Grafana under `/api/graphite/`. Requires a token that can read metrics, as
+ * Bearer or as the Basic password.
  */
 export function createGraphiteHandler(services: Services): Handler {
   const { graphite, clock } = services;

@@ -18,7 +18,7 @@ export interface HandlersDeps {
   readonly install: Handler;
 }
 
-/** What answers at the port once everything is open. */
+/** The HTTP handlers used once startup is complete. */
 export function createHandlers({
   services,
   database,

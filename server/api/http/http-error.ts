@@ -3,7 +3,7 @@ import { getHTTPStatusCodeFromError } from '@trpc/server/http';
 import { asTrpcError } from '@/server/platform/trpc/error-codes';
 import { inputErrors } from '@/server/platform/trpc/input-errors';
 
-/** What a handler says of something that was thrown; undefined for what is a bug. */
+/** Maps an error to an HTTP response; undefined for unexpected errors. */
 export function httpErrorOf(
   thrown: unknown,
 ): { readonly status: number; readonly message: string } | undefined {

@@ -16,24 +16,24 @@ import { sendWaitingPage } from './waiting-page';
 
 export type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void> | void;
 
-/** What answers once the database is open. */
+/** The handlers available once the database is open. */
 export interface Handlers {
   readonly pages: Handler;
   readonly trpc: Handler;
   readonly auth: Handler;
-  /** Alerts of another monitor. */
+  /** External alerts. */
   readonly alertmanager: Handler;
   /** Heartbeat monitors. */
   readonly heartbeat?: Handler;
-  /** Metrics as Graphite answers for them. */
+  /** The Graphite-compatible API. */
   readonly graphite: Handler;
-  /** And as Prometheus does. */
+  /** The Prometheus-compatible API. */
   readonly prometheus: Handler;
-  /** The agent for machines that join. */
+  /** Agent downloads for enrolling hosts. */
   readonly install: Handler;
   /** Prometheus text. */
   readonly metrics: Handler;
-  /** Whether the server can do its work now; a sentence if not. */
+  /** Whether the server is ready, with the reason if not. */
   readonly readiness: () => { readonly ready: boolean; readonly step: string };
 }
 
@@ -49,7 +49,7 @@ export interface HttpServerDeps {
 
 const AUTH_BODY_BYTES_MAX = 4_096;
 
-/** Dropped from what comes in: our own, and those by which Next was talked past its checks before. */
+/** Stripped from requests: internal headers, and those used in past bypasses of Next's checks. */
 const OWN_HEADERS = [
   'x-nonce',
   'content-security-policy',
@@ -68,7 +68,7 @@ export interface HttpServer {
   serve(handlers: Handlers): void;
 }
 
-/** The one port of a server: answers from its first moment, if only with what it is waiting for. */
+/** The server's single port. During startup it responds with the current step. */
 export function createHttpServer(deps: HttpServerDeps): HttpServer {
   const { hosts, addressOf = createClientAddress([]), isStrict = false, development, log } = deps;
   let handlers: Handlers | undefined;
@@ -189,8 +189,10 @@ function refuseHost(request: IncomingMessage, response: ServerResponse): void {
   );
 }
 
-/** `http://elsewhere/` is what a proxy is asked, and `//elsewhere` is a host to some. */
-/** Nor may it have a `%` with no two digits of a character behind it, at which pages fall over. */
+/**
+ * Rejects proxy requests (`http://elsewhere/`), paths that can be parsed as a host (`//elsewhere`),
+ * and invalid percent-encoding, which breaks page rendering.
+ */
 function isOwnPath(path: string): boolean {
   if (!path.startsWith('/') || path.startsWith('//')) return false;
   try {

@@ -4,9 +4,9 @@ import { hasErrno } from '@/common/node/atomic-file';
 import { ownerOfPort } from '@/common/node/port-owner.mjs';
 
 /**
- * @returns the port that is listened on, which is another than asked for when 0 was asked for
- * @throws {AppError} CONFLICT naming the process that has the port; INVALID for an address that is
- * not this machine's or a port that needs root
+ * @returns the bound port, which the OS selects if `port` is 0
+ * @throws {AppError} CONFLICT naming the process that uses the port; INVALID for a non-local
+ *   address or a privileged port
  */
 export function listen(server: NetServer, host: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
@@ -16,9 +16,9 @@ export function listen(server: NetServer, host: string, port: number): Promise<n
 }
 
 /**
- * Opens the same port on 127.0.0.1 for the agent of this machine, where the server listens on
- * another address only: an agent does not speak in plain text over a network, not even to itself.
- * @returns `undefined` when the address that is listened on includes 127.0.0.1
+ * Also binds 127.0.0.1 for the local agent, because agents refuse plaintext to non-loopback
+ * addresses, even those of their own host.
+ * @returns `undefined` if the listen address already includes 127.0.0.1
  */
 export async function listenLocally(
   server: NetServer,

@@ -27,7 +27,10 @@ export async function admitTo(
     : authorise({ role: 'operator' }, actor, { path, type: 'mutation' }, clock.wallMs());
 }
 
-/** Those of the address, and of a form if one is sent. @throws {AppError} INVALID */
+/**
+ * The query string and form parameters.
+ * @throws {AppError} INVALID
+ */
 export async function parametersOf(request: IncomingMessage): Promise<URLSearchParams> {
   const given = new URL(request.url ?? '/', 'http://localhost').searchParams;
   if (request.method === 'GET' || request.method === 'HEAD') return given;

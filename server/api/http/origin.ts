@@ -3,14 +3,13 @@ import { isIP } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
 /**
- * Which names a browser may know this server by. A page of another site can have its name resolve
- * to our address (DNS rebinding) but cannot change the `Host` that the browser then sends; an
- * address needs no resolving, so addresses are safe.
+ * The allowed host names. A DNS rebinding attack can point another site's name at this server but
+ * cannot change the `Host` header. IP addresses involve no DNS and are safe.
  */
 export interface HostRule {
   /** @param host the `Host` header, with or without a port */
   allows(host: string | undefined): boolean;
-  /** Whether the page that asks is one of ours. */
+  /** Whether the request comes from this server's UI. */
   isOwnPage(request: Pick<IncomingMessage, 'headers' | 'socket'>): boolean;
 }
 

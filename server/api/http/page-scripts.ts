@@ -14,9 +14,9 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Sends scripts and styles of pages as the build compressed them, to browsers that take brotli: those do
- * over TLS and on their own machine. Everything else is for `pages`.
- * @param directory the folder that holds `.next/`
+ * Serves precompressed scripts and styles to browsers that accept Brotli, which they do over TLS
+ * and on localhost. Other requests go to `pages`.
+ * @param directory the directory that contains `.next/`
  */
 export function sendCompressed(directory: string, pages: Handler): Handler {
   const folder = join(directory, '.next/static/chunks');
@@ -31,7 +31,7 @@ export function sendCompressed(directory: string, pages: Handler): Handler {
       'content-type': TYPES[extname(name)],
       'content-encoding': 'br',
       'content-length': body.length,
-      // The name holds a hash of what is in it.
+      // The file name contains a content hash.
       'cache-control': `public, max-age=${YEAR_S}, immutable`,
       vary: 'Accept-Encoding',
     });

@@ -9,16 +9,16 @@ import { sendCompressed } from './page-scripts';
 
 export interface Pages {
   readonly handle: Handler;
-  /** Where Next listens for upgrades of its development tools. */
+  /** Receives WebSocket upgrades for Next's development tools. */
   readonly upgrades: Server;
   close(): Promise<void>;
 }
 
 /**
- * The pages, by Next. It ends every WebSocket that matches one of its routes, so it is given a
- * server of its own that never listens.
- * @param directory the folder that holds `app/` and `.next/`
- * @throws {AppError} NOT_FOUND when the pages were not built
+ * Serves the UI with Next. Next closes any WebSocket that matches its routes, so it gets a separate
+ * server that never listens.
+ * @param directory the directory that contains `app/` and `.next/`
+ * @throws {AppError} NOT_FOUND if the UI has not been built
  */
 export async function openPages(directory: string, development: boolean): Promise<Pages> {
   if (!development) takeBuiltConfiguration(directory);
@@ -34,8 +34,8 @@ export async function openPages(directory: string, development: boolean): Promis
 }
 
 /**
- * Hands Next the configuration that the build wrote down. Reading next.config.ts again would load
- * the compiler into this process, and try to download it where it is not installed.
+ * Passes Next the configuration saved by the build. Rereading next.config.ts would load the
+ * compiler, or try to download it if it is missing.
  */
 function takeBuiltConfiguration(directory: string): void {
   const file = join(directory, '.next/required-server-files.json');

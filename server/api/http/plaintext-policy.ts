@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { type AddressRange, isWithin, parseAddress } from '@/server/platform/address-range';
 
-/** Whether nobody on the way can read along what comes over a request's connection. */
+/** Whether a request's connection is safe from eavesdropping. */
 export type PlaintextPolicy = (request: IncomingMessage) => boolean;
 
 /**
@@ -21,7 +21,7 @@ export function createPlaintextPolicy(trusted: readonly AddressRange[]): Plainte
   };
 }
 
-/** Of several proxies in a row each may have added a word. */
+/** Each proxy in a chain may append a value. */
 function saysHttps(proto: string | readonly string[] | undefined): boolean {
   const words = String(proto ?? '').split(',');
   return words.every((word) => /^(https|wss)$/i.test(word.trim()));

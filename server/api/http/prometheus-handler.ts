@@ -8,8 +8,8 @@ import { admitTo, parametersOf } from './metric-request';
 import { sendJson, sendJsonText } from './responses';
 
 /**
- * Below `/api/prometheus/api/v1/`: what Prometheus answers to Grafana, for a token that may read
- * metrics, as Bearer or as the password of basic authentication.
+ * The Prometheus API for Grafana under `/api/prometheus/api/v1/`. Requires a token that can read
+ * metrics, as Bearer or as the Basic password.
  */
 export function createPrometheusHandler(services: Services): Handler {
   const { prometheus, queryRules, clock } = services;

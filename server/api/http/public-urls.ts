@@ -20,12 +20,12 @@ export function publicUrlsOf({ host, port, origin, names, isEncrypted }: PublicU
   const outward = names[0] ?? (isAny ? (outwardAddress() ?? 'localhost') : host);
   return {
     url: origin ?? at(isLoopbackHost(host) ? host : outward),
-    /** For the agent of this machine. */
+    /** For the local agent. */
     agentUrl: `${isEncrypted ? 'wss' : 'ws'}://127.0.0.1:${port}`,
   };
 }
 
-/** The first address that others may know this machine by, IPv4 before IPv6. */
+/** The host's first external address, preferring IPv4. */
 function outwardAddress(): string | undefined {
   const found = Object.values(networkInterfaces())
     .flatMap((list) => list ?? [])

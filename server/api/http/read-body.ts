@@ -3,12 +3,12 @@ import { AppError } from '@/common/base/errors';
 
 const MIB = 1024 * 1024;
 
-/** @throws {AppError} INVALID for one that is too long */
+/** @throws {AppError} INVALID if the body is too large */
 export async function readBody(request: IncomingMessage, mibMax = 1): Promise<string> {
   return (await readBytes(request, mibMax)).toString('utf8');
 }
 
-/** @throws {AppError} INVALID for one that is too long */
+/** @throws {AppError} INVALID if the body is too large */
 export async function readBytes(request: IncomingMessage, mibMax: number): Promise<Buffer> {
   const parts: Buffer[] = [];
   let bytes = 0;

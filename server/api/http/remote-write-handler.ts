@@ -13,10 +13,7 @@ const BODY_MIB_MAX = 8;
 
 export const REMOTE_WRITE_PATH = '/api/prometheus/api/v1/write';
 
-/**
- * Remote write 1.0 of Prometheus, and of what speaks like it. A status of 4xx means that the same
- * will never be taken, 5xx that it is to be sent again.
- */
+/** Prometheus remote write 1.0. A 4xx status is a permanent rejection; 5xx requests a retry. */
 export function createRemoteWriteHandler(services: Services): Handler {
   return async (request, response) => {
     try {

@@ -12,7 +12,7 @@ export function sendJson(response: ServerResponse, status: number, body: object 
   sendJsonText(response, JSON.stringify(body), status);
 }
 
-/** For what is written as JSON already. */
+/** Sends already serialised JSON. */
 export function sendJsonText(response: ServerResponse, text: string, status = 200): void {
   response.writeHead(status, {
     'content-type': 'application/json; charset=utf-8',

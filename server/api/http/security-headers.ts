@@ -17,12 +17,12 @@ const FIXED: Readonly<Record<string, string>> = {
 export interface SecurityRules {
   /** Lets Next's development tools evaluate code; never in production. */
   readonly development: boolean;
-  /** The certificate is one that browsers trust: they never come in plain text again (RFC 6797). */
+  /** Enables HSTS (RFC 6797), for a certificate that browsers trust. */
   readonly isStrict: boolean;
 }
 
 /**
- * Puts the security headers on an answer, and the nonce of this request where pages find it.
+ * Sets the response's security headers and passes the request's nonce to the pages.
  * @see https://www.w3.org/TR/CSP3/
  */
 export function secure(

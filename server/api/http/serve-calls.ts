@@ -4,7 +4,7 @@ import { WebSocket, type WebSocketServer } from 'ws';
 
 type Encoder = NonNullable<WSSHandlerOptions<AnyRouter>['experimental_encoder']>;
 
-/** Calls of one socket that are worked on; of one that asks for more nothing is read meanwhile. */
+/** Maximum concurrent calls per socket. Reading pauses at the limit. */
 const UNDER_WAY_MAX = 32;
 const METHODS: ReadonlySet<unknown> = new Set(['query', 'mutation', 'subscription']);
 
@@ -32,8 +32,8 @@ export function serveCalls<Router extends AnyRouter>(
 }
 
 /**
- * Counts calls as they come in and their first answers as they go out; a subscription is answered
- * when it begins. What tRPC refuses as a whole frame stays counted: nothing that means well sends it.
+ * Counts incoming calls and their first responses; a subscription responds when it starts. Frames
+ * that tRPC rejects entirely stay counted, since well-behaved clients never send them.
  */
 function countingWire(wire: Encoder, socket: Pick<WebSocket, 'pause' | 'resume'>): Encoder {
   const underWay = new Map<unknown, number>();

@@ -8,19 +8,19 @@ import {
 import { AppError } from '@/common/base/errors';
 import { parseAddress } from '@/server/platform/address-range';
 
-/** A certificate with its key, checked: the one belongs to the other. */
+/** A certificate and its verified matching key. */
 export interface TlsCertificate {
   readonly mode: 'own' | 'given';
   /** PEM. */
   readonly key: string;
-  /** PEM; the server's own first, then whatever lies between it and an authority. */
+  /** PEM: the leaf certificate followed by intermediates. */
   readonly cert: string;
   /** SHA-256 of the public key's SubjectPublicKeyInfo, base64 (RFC 7469). */
   readonly spkiPin: string;
   /** SHA-256 of the certificate, as browsers show it: `AB:CD:…`. */
   readonly fingerprint: string;
   readonly notAfterMs: number;
-  /** Host names and addresses that it is made out to. */
+  /** The subject alternative names and addresses. */
   readonly names: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export interface PemPair {
   readonly mode: TlsCertificate['mode'];
   readonly key: string;
   readonly cert: string;
-  /** As a person knows them, for what is said when something is wrong. */
+  /** File names for error messages. */
   readonly keyFile: string;
   readonly certFile: string;
 }
@@ -66,7 +66,7 @@ function parseKey({ key, keyFile }: PemPair): KeyObject {
   try {
     return createPrivateKey(key);
   } catch {
-    // The parser's own words could quote the key.
+    // The parser's message could quote the key.
     throw new AppError(
       'INVALID',
       `${keyFile} contains no unencrypted PEM private key. Passphrases are not supported.`,

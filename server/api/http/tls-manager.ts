@@ -14,25 +14,25 @@ export interface TlsFiles {
 }
 
 export interface TlsManagerDeps {
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
   /** The configured certificate. Default: a self-signed one. */
   readonly given: TlsFiles | undefined;
-  /** Names by which people know the server, besides those of the machine. */
+  /** Additional server names, besides the host's own. */
   readonly names: readonly string[];
   readonly clock: Clock;
   readonly log: Log;
 }
 
-/** The certificate that the server shows, kept current. */
+/** Keeps the served certificate up to date. */
 export interface TlsManager {
   readonly options: SecureContextOptions;
   view(): TlsView;
-  /** SHA-256 of a certificate of the server's own making, as browsers show it: `AB:CD:…`. */
+  /** The SHA-256 fingerprint of the self-signed certificate, as browsers show it: `AB:CD:…`. */
   ownFingerprint(): string | undefined;
   /** Called with the next options whenever the certificate changes. */
   onChange(take: (options: SecureContextOptions) => void): void;
-  /** Looks at the files again, as after SIGHUP. */
+  /** Reloads the files, for example on SIGHUP. */
   reload(): Promise<void>;
   stop(): void;
 }
@@ -55,7 +55,7 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
   let cancel = clock.after(LOOK_INTERVAL_MS, () => void look());
   let isStopped = false;
 
-  /** Once for each thing that is wrong. */
+  /** Reports each problem once. */
   function reportProblem(): void {
     const [found = ''] = tlsProblems(certificate, clock.wallMs());
     if (found !== '' && found !== problem) log.error(found);
@@ -81,7 +81,7 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
 
   async function look(): Promise<void> {
     const found = stampOf(deps.given);
-    // One of our own making is renewed by looking at it.
+    // Reloading renews a self-signed certificate.
     if (deps.given === undefined || found !== stamp) await reload();
     stamp = found;
     reportProblem();

@@ -8,7 +8,7 @@ import type { HostRule } from './origin';
 import type { TlsManager } from './tls-manager';
 
 export interface TlsPortDeps {
-  /** Answers what comes in encrypted; never listens itself. */
+  /** Handles decrypted connections and never listens itself. */
   readonly http: HttpServer;
   readonly tls: TlsManager;
   readonly hosts: HostRule;
@@ -37,7 +37,7 @@ export function createTlsPort({ http, tls, hosts, clock, log }: TlsPortDeps): Se
     socket.destroy();
   });
 
-  // A server of Node's looks for slow clients from when it listens, and these two never do.
+  // Node starts its slow-client checks on `listening`, which these servers never emit themselves.
   for (const server of [http, redirect]) server.emit('listening');
 
   return createServer((socket) => {
@@ -55,7 +55,7 @@ export function createTlsPort({ http, tls, hosts, clock, log }: TlsPortDeps): Se
   });
 }
 
-/** Agents are refused: an address in plain text is a mistake in their configuration. */
+/** Agents are rejected, because a plaintext URL is a configuration error. */
 function createRedirect(hosts: HostRule): HttpServer {
   const server = createHttpServer((request, response) => {
     const { host } = request.headers;

@@ -3,10 +3,10 @@ import type { TlsView } from '@/common/fleet/enrolment';
 type Ending = Pick<TlsView, 'mode' | 'notAfterMs'>;
 
 const DAY_MS = 86_400_000;
-/** By then whatever renews certificates has failed for weeks. */
+/** By this point, automatic renewal has been failing for weeks. */
 const SOON_MS = 7 * DAY_MS;
 
-/** What is wrong with the certificate, one sentence each; one of our own making renews itself. */
+/** Certificate problems, one sentence each. Self-signed certificates renew automatically. */
 export function tlsProblems(tls: Ending, nowMs: number): string[] {
   const { mode, notAfterMs } = tls;
   if (mode !== 'given' || notAfterMs === null || notAfterMs - nowMs > SOON_MS) return [];

@@ -17,8 +17,8 @@ const BACKDATED_MS = DAY_MS;
 const NAMES_MAX = 64;
 
 /**
- * The certificate of a server that was given none, `keys/tls.crt`: made when it is missing, about to
- * end, or lacks a name that the machine has by now. The key stays, and so does the pin.
+ * The default self-signed certificate, `keys/tls.crt`. It is regenerated if it is missing, is about
+ * to expire or lacks a current host name. The key, and therefore the pin, is preserved.
  */
 export async function openSelfSignedCertificate(
   directory: string,
@@ -44,7 +44,7 @@ function usable(check: () => TlsCertificate): TlsCertificate | undefined {
   try {
     return check();
   } catch {
-    // Whatever is wrong with a certificate of our own making, another one is made.
+    // An invalid self-signed certificate is regenerated.
     return undefined;
   }
 }
@@ -58,13 +58,13 @@ function makeKey(path: string): string {
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 
-/** Signed by its own key. The library is loaded for this alone. */
+/** Creates a self-signed certificate, loading the library on demand. */
 async function makeCertificate(
   keyPem: string,
   names: readonly string[],
   nowMs: number,
 ): Promise<string> {
-  // What the library's container asks for must be there before it is imported.
+  // The library's dependency injection container needs this polyfill before import.
   await import('reflect-metadata');
   const { cryptoProvider, ...x509 } = await import('@peculiar/x509');
   const subtle = webcrypto.subtle;
@@ -95,7 +95,7 @@ async function makeCertificate(
   return certificate.toString('pem');
 }
 
-/** Whatever this machine may be called: browsers ask for the very name that was typed. */
+/** All names of this host, because browsers require an exact match. */
 function ownNames(names: readonly string[]): readonly string[] {
   const addresses = Object.values(networkInterfaces())
     .flatMap((list) => list ?? [])

@@ -17,7 +17,7 @@ export interface UpgradeDeps {
   readonly hosts: HostRule;
   /** Resolves the client behind trusted proxies. Default: the socket's peer. */
   readonly addressOf?: ClientAddress;
-  /** Without it, plain text is for this machine alone. */
+  /** By default, plaintext is allowed only locally. */
   readonly isPrivate?: PlaintextPolicy;
   readonly people: WebSocketServer;
   readonly agents: WebSocketServer;
@@ -27,15 +27,14 @@ export interface UpgradeDeps {
   readonly log: Log;
 }
 
-/** A reader that lets this much pile up is too slow: it is sent away and comes back for the rest. */
+/** A client with this much buffered output is disconnected, and resumes after reconnecting. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
 const LOOK_INTERVAL_MS = 5_000;
 
 /**
- * Lets in two kinds of socket and no other. A page's must come from a page of ours, a script's has a
- * token; an agent is no browser, so one that names an origin is a page of another site trying to be
- * an agent.
- * @returns stops looking for slow readers
+ * Accepts only user and agent sockets. Browsers must be same-origin and scripts need a token.
+ * Agents never send `Origin`, so an agent socket with one is a cross-site page.
+ * @returns a function that stops the slow-client checks
  */
 export function acceptUpgrades(server: Server, deps: UpgradeDeps): () => void {
   const { addressOf = createClientAddress([]) } = deps;
@@ -80,8 +79,8 @@ const NOT_PRIVATE =
   'agents must connect over TLS, either directly or through a trusted proxy that sets X-Forwarded-Proto';
 
 /**
- * A script has no origin, and is let in with a token only: in the header, or in the first message,
- * as tRPC's clients send it. Whether it counts is found out by `createPeopleApi`.
+ * Scripts have no origin and must supply a token in the header or, as tRPC clients do, in the first
+ * message. `createUserApi` validates it.
  */
 function announcesToken({ headers, url = '' }: IncomingMessage): boolean {
   if (bearerOf(headers.authorization) !== undefined) return true;

@@ -25,7 +25,7 @@ const MESSAGES_AT_ONCE_MAX = 256;
 export const userWire = {
   encode: (message: unknown): string => JSON.stringify(message),
 
-  /** @throws {Error} for what is no JSON, or too many messages in one */
+  /** @throws {Error} for invalid JSON or an oversized batch */
   decode(text: string | ArrayBuffer | Uint8Array): unknown {
     if (typeof text !== 'string') throw new Error('expected a text frame, found binary');
     const message: unknown = JSON.parse(text);
@@ -39,7 +39,7 @@ export const userWire = {
 /** Far above what pages send. Bodies are parsed before authentication. */
 const BODY_BYTES_MAX = 64 * 1024;
 const BASE_PATH = '/api/trpc/';
-/** Those that bring whole packs or values; who may not call them is refused before anything is unpacked. */
+/** Calls that carry whole packs or values. Unauthorised callers are rejected before unpacking. */
 const LARGE_CALLS = new Set([
   'kv.put',
   'packs.check',
@@ -47,18 +47,18 @@ const LARGE_CALLS = new Set([
   'packs.preview',
   'packs.push',
 ]);
-/** A page that comes back asks again for all that it shows. */
+/** A reconnecting page repeats all its requests. */
 const FRAME_BYTES_MAX = 256 * 1024;
-/** A script's socket has its token in its first message, which must come soon. */
+/** The deadline for a script's first message, which carries its token. */
 const TOKEN_WAIT_MS = 5_000;
-/** Sockets of which nobody knows yet whose they are. */
+/** Maximum unauthenticated sockets. */
 const WAITING_MAX = 256;
 /** Close code for changed permissions. The client reconnects to learn them. */
 const CLOSE_RIGHTS = 4401;
 
-/** The router for people and scripts: over HTTP at `/api/trpc`, over WebSocket at `/ws`. */
+/** The router for users and scripts: over HTTP at `/api/trpc`, over WebSocket at `/ws`. */
 export function createUserApi(services: Services, log: Log) {
-  // What is no AppError is a bug: the caller reads "Internal error", the log has the rest.
+  // Errors other than AppError are bugs. They are logged, and the caller sees "Internal error".
   const onError = ({ error, path }: { error: TRPCError; path: string | undefined }) => {
     if (error.code === 'INTERNAL_SERVER_ERROR') {
       log.error('procedure failed', { path, reason: error.message, error: error.cause ?? error });
@@ -107,7 +107,7 @@ function isLarge(request: IncomingMessage): boolean {
   return calls.every((call) => LARGE_CALLS.has(call));
 }
 
-/** Of several calls in one request, until all of them may go well. */
+/** The longest retry delay among a batch of calls. */
 function waitOf(errors: readonly TRPCError[]): number | undefined {
   const waits = errors.flatMap(({ cause }) =>
     AppError.is(cause) ? (cause.retryAfterMs ?? []) : [],
@@ -115,7 +115,7 @@ function waitOf(errors: readonly TRPCError[]): number | undefined {
   return waits.length === 0 ? undefined : Math.max(...waits);
 }
 
-/** A request is over when it is answered; only a subscription goes on, and ends with its rights. */
+/** Only subscriptions outlive the initial response. They close when their permissions end. */
 async function httpContext(
   services: Services,
   request: IncomingMessage,
@@ -192,7 +192,7 @@ async function keep(
   }
 }
 
-/** What is thrown before there is a procedure passes no middleware that would translate it. */
+/** Errors thrown before a procedure is selected bypass the translating middleware. */
 async function translated<Result>(work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();

@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
 
 /**
- * What a browser gets while the database is opened or created: what is being waited for, and a
- * script that looks each half second and then loads the page that was asked for.
+ * The page shown while the database is opened or created. It displays the current step, polls every
+ * 500 ms, and then loads the requested page.
  */
 export function sendWaitingPage(response: ServerResponse, step: string, nonce: string): void {
   response.writeHead(503, {

@@ -19,23 +19,23 @@ const manifest = z.object({
   executables: z.array(download.extend({ platform: z.string().regex(/^[a-z0-9-]{1,32}$/) })),
 });
 
-/** A file that machines fetch; its name changes with its content. */
+/** A downloadable file, whose name changes with its content. */
 export type Download = z.infer<typeof download>;
 export type AgentManifest = z.infer<typeof manifest>;
 
-/** What the build left for machines that join. */
+/** Build artifacts for enrolling hosts. */
 export interface AgentFiles {
   readonly manifest: AgentManifest;
-  /** As the build wrote it. */
+  /** The unmodified manifest. */
   readonly manifestText: string;
-  /** The script that installs, with `@name@` where the server fills something in. */
+  /** The install script template, with `@name@` placeholders. */
   readonly script: string;
   /** Absolute path of a file that the manifest names. */
   pathOf(download: Download): string;
 }
 
 /**
- * Reads what the build left, and again when a new build has replaced it under a running server.
+ * Loads the build artifacts, and reloads them after a rebuild.
  * @param directory `dist/agent`
  */
 export function createAgentFiles(directory: string): () => AgentFiles {

@@ -11,15 +11,15 @@ import { type InstallEndpoint, installScript } from './install-script';
 
 export interface InstallHandlerDeps {
   readonly files: () => AgentFiles;
-  /** As it is now: certificates are renewed. */
+  /** A function, because certificates are renewed. */
   readonly door: () => InstallEndpoint;
 }
 
 const YEAR_S = 31_536_000;
 
 /**
- * What a new machine fetches: `/install.sh`, `/agent/manifest.json` and the files that it names.
- * Public by design, as there is no secret in any of them.
+ * Serves `/install.sh`, `/agent/manifest.json` and the files it lists. They contain no secrets and
+ * are intentionally public.
  */
 export function createInstallHandler({ files, door }: InstallHandlerDeps): Handler {
   return async (request, response) => {
@@ -57,7 +57,7 @@ interface Answering {
   readonly response: ServerResponse;
 }
 
-/** Asked for again each time, and sent only when it is another. */
+/** Clients revalidate each time, and the body is sent only if it changed. */
 function sendBuilt({ request, response }: Answering, type: string, text: string): void {
   const etag = `"${createHash('sha256').update(text).digest('hex')}"`;
   response.setHeader('cache-control', 'no-cache');
@@ -69,7 +69,7 @@ function sendBuilt({ request, response }: Answering, type: string, text: string)
   response.end(request.method === 'HEAD' ? undefined : text);
 }
 
-/** The name holds the start of the checksum, so what was fetched once is good for ever. */
+/** The name contains a checksum prefix, so the file can be cached indefinitely. */
 async function sendFile(answering: Answering, path: string, download: Download): Promise<void> {
   const { request, response } = answering;
   response.setHeader('cache-control', `public, max-age=${YEAR_S}, immutable`);

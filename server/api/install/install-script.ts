@@ -2,9 +2,9 @@ import type { AgentManifest, Download } from './agent-files';
 
 /** How a new machine reaches this server. */
 export interface InstallEndpoint {
-  /** Whether TLS is spoken on the port that people and agents use, here or at a proxy before it. */
+  /** Whether the public port uses TLS, directly or through a proxy. */
   readonly isEncrypted: boolean;
-  /** SHA-256 of the certificate's public key in base64, where no public authority vouches for it. */
+  /** The base64 SHA-256 of the public key, if no public CA signed the certificate. */
   readonly spkiPin: string | null;
 }
 
@@ -35,7 +35,7 @@ export function installScript(
   return template.replace(/'@(\w+)@'/g, (_, name: string) => `'${plain(values[name], name)}'`);
 }
 
-/** Room for what is fetched and what comes out of it, both rounded up to whole blocks. */
+/** Disk space for the archive and its contents, each rounded up to whole blocks. */
 function kilobytes({ sizeBytes, unpackedBytes }: Download): number {
   return Math.ceil(((sizeBytes + unpackedBytes) * 1.1) / 1_024) + 1_024;
 }

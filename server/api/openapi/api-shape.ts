@@ -3,7 +3,7 @@ import type { AppRouter } from '../app-router';
 
 type Area = keyof AppRouter['_def']['record'];
 
-/** What each procedure takes and gives, for the tools that describe the API to others. */
+/** The input and output types of each procedure, for the API generators. */
 export type ApiShape = {
   [Name in Area]: {
     [Verb in keyof AppRouter['_def']['record'][Name]]: {

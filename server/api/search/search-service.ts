@@ -2,13 +2,13 @@ import type { SearchHit, SearchQuery } from '@/common/admin/search';
 import { type Findable, findAll, queryWords } from '@/common/base/fuzzy';
 import type { NamedDocument, SearchStore } from './search-store';
 
-/** Of each kind; the nearest of them are shown. */
+/** Candidates per kind, from which the best matches are shown. */
 const CANDIDATES = 50;
 
-/** Finds whatever has a name: nodes, checks, groups, roles, packs. */
+/** Searches nodes, checks, groups, roles and packs by name. */
 export function createSearchService(store: SearchStore) {
   return {
-    /** The nearest of each kind, kind by kind; nothing for an empty query. */
+    /** The best matches grouped by kind. An empty query has no results. */
     async find({ query, limit }: SearchQuery): Promise<SearchHit[]> {
       const words = queryWords(query);
       if (words.length === 0) return [];
@@ -36,7 +36,7 @@ export function createSearchService(store: SearchStore) {
   };
 }
 
-/** The database lets letters stand anywhere in a name; what is too far from the query goes. */
+/** The database matches any subsequence, so poor matches are dropped here. */
 function nearest<T>(
   candidates: readonly T[],
   query: string,

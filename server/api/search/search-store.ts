@@ -5,16 +5,16 @@ import type { Database } from '@/server/db/database';
 import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
 import { signColumns } from '@/server/fleet/nodes/status-sql';
 
-/** What a word may stand for, and how many candidates of a kind are wanted at most. */
+/** The search terms and the candidate limit per kind. */
 export interface Wanted {
-  /** In small letters; each must be there, letter after letter. */
+  /** In lower case. Each must match as a subsequence. */
   readonly words: readonly string[];
   readonly limit: number;
 }
 
 export type SearchStore = ReturnType<typeof createSearchStore>;
 
-/** Candidates by name, those that have the first word in one piece first. Bounded by SQL. */
+/** Finds candidates by name, with substring matches of the first word first. Limited in SQL. */
 export function createSearchStore(database: Database) {
   return {
     async nodes(wanted: Wanted): Promise<SearchHit[]> {
@@ -39,7 +39,7 @@ export function createSearchStore(database: Database) {
       return rows.map(({ name, nodes }) => hit('group', name, '', nodes));
     },
 
-    /** Names of checks, roles or packs, each once, however many nodes have it. */
+    /** Distinct check, role or pack names across all nodes. */
     async keys(kind: NamedDocument, wanted: Wanted): Promise<string[]> {
       const { rows } = await database.query<{ key: string }>(KEYS_FOUND, [
         ...parametersOf(wanted),
@@ -49,7 +49,7 @@ export function createSearchStore(database: Database) {
       return rows.map(({ key }) => key);
     },
 
-    /** What there is to say of some of them, in their order. */
+    /** The details for the given keys, in the same order. */
     async documents(kind: NamedDocument, keys: readonly string[]): Promise<SearchHit[]> {
       if (keys.length === 0) return [];
       const { rows } = await database.query<{ key: string; nodes: number; summary: string | null }>(
@@ -68,10 +68,7 @@ export function createSearchStore(database: Database) {
 
 export type NamedDocument = Extract<DocumentKind, 'check' | 'role' | 'pack'>;
 
-/**
- * There are as many documents as nodes times checks, and few different keys among them: each step
- * takes the next key from the index, instead of reading all of them.
- */
+/** Uses a loose index scan, because there are nodes × checks documents but few distinct keys. */
 const KEYS_FOUND = `
   WITH RECURSIVE step(key) AS (
     (SELECT key FROM "NodeDocument" WHERE kind = $4 ORDER BY key LIMIT 1)
@@ -87,7 +84,7 @@ function parametersOf({ words, limit }: Wanted) {
   return [words.map(patternOf), words[0] ?? '', limit];
 }
 
-/** Letter after letter with anything between; `%` and `_` stand for themselves. */
+/** A LIKE pattern for a subsequence match, with `%` and `_` escaped. */
 function patternOf(word: string): string {
   const letters = Array.from(word, (letter) => letter.replace(/[\\%_]/, '\\$&'));
   return `%${letters.join('%')}%`;
