@@ -39,9 +39,9 @@ const schema = z.object({
   /** The public origin behind a proxy, such as `https://ops.example.org`. */
   OPSBRO_ORIGIN: z.url({ protocol: /^https?$/ }).optional(),
   OPSBRO_LOG_LEVEL: z.enum(['debug', 'info', 'warn', 'error']).default('info'),
-  /** A PostgreSQL instead of the embedded database; the name that others give it too. */
+  /** Selects PostgreSQL instead of the embedded database, using the conventional name. */
   DATABASE_URL: z.string().min(1).optional(),
-  /** Proxies whose X-Forwarded-For is believed: addresses or ranges, separated by commas. */
+  /** Proxies whose X-Forwarded-For is trusted, as comma-separated addresses or ranges. */
   OPSBRO_TRUSTED_PROXY: z
     .string()
     .transform((text) =>
@@ -53,11 +53,11 @@ const schema = z.object({
     .transform((texts) => texts.map(parseAddressRange))
     .pipe(z.array(z.custom<AddressRange>((range) => range !== undefined)))
     .default([]),
-  /** Files of a certificate and its key, both in PEM; without them the server makes its own. */
+  /** PEM certificate and key files. Default: a self-signed certificate. */
   OPSBRO_TLS_CERT: z.string().min(1).optional(),
   OPSBRO_TLS_KEY: z.string().min(1).optional(),
   OPSBRO_BACKUP_DIRECTORY: z.string().min(1).optional(),
-  /** Between two rolling backups; 0s for none. */
+  /** The interval of rolling backups; 0s disables them. */
   OPSBRO_BACKUP_INTERVAL: z
     .string()
     .default('6h')
@@ -69,19 +69,19 @@ const schema = z.object({
     .default('8')
     .transform(Number)
     .pipe(z.number().min(1)),
-  /** Programs that channels for alerts may run here, separated by commas; no page can add one. */
+  /** Comma-separated programs that alert channels may run. The UI cannot add any. */
   OPSBRO_ALERTS_PROGRAMS: z
     .string()
     .default('')
     .transform((text) => text.split(',').map((path) => path.trim()))
     .transform((paths) => paths.filter((path) => path !== ''))
     .pipe(z.array(z.string().startsWith('/'))),
-  /** How long samples are kept, and what is left of each of their hours; a size may follow. */
+  /** Retention of raw samples and of hourly rollups, each with an optional size limit. */
   OPSBRO_KEEP_SAMPLES: keeping('7d', RETENTION_MS_MIN),
   OPSBRO_KEEP_ROLL_UPS: keeping('400d'),
-  /** Where lines of Graphite are taken in; nowhere unless given. */
+  /** The Graphite plaintext listener; off by default. */
   OPSBRO_LISTEN_GRAPHITE: z.string().regex(HOST_AND_PORT).optional(),
-  /** Stores that get what nodes report too: one that takes lines of Graphite, one with remote write. */
+  /** Forwarding targets for node samples: Graphite plaintext and Prometheus remote write. */
   OPSBRO_FORWARD_GRAPHITE: z.string().regex(HOST_AND_PORT).optional(),
   OPSBRO_FORWARD_WRITE: z
     .url({ protocol: /^https?$/ })
@@ -100,25 +100,25 @@ export interface ServerConfig {
   readonly host: string;
   /** 0 lets the kernel choose. */
   readonly port: number;
-  /** Absolute; the server's own part lies in `server/` below it. */
+  /** An absolute path. The server uses its `server/` subdirectory. */
   readonly dataDirectory: string;
   readonly names: readonly string[];
   readonly origin: string | undefined;
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error';
-  /** A connection string with a password: for nothing but `openDatabase`, which checks it. */
+  /** Contains a password. Pass it only to `openDatabase`, which validates it. */
   readonly databaseUrl: string | undefined;
   readonly backup: BackupConfig;
-  /** Where the server is reached from elsewhere; `undefined` lets it make its own certificate. */
+  /** The certificate for remote access; `undefined` selects a self-signed one. */
   readonly tls: { readonly certFile: string; readonly keyFile: string } | undefined;
   readonly trustedProxies: readonly AddressRange[];
-  /** Whole paths of those that channels for alerts may run. */
+  /** Absolute paths of the programs that alert channels may run. */
   readonly alertPrograms: readonly string[];
   readonly retention: Retention;
   /** The Graphite listener; off by default. */
   readonly lines: ListenAddress | undefined;
   /** Sample forwarding; off by default. */
   readonly forward: ForwardConfig;
-  /** The company's sign-in service; see `openOidc`. */
+  /** Single sign-on; see `openOidc`. */
   readonly oidc: OidcSettings;
   readonly development: boolean;
 }
@@ -147,8 +147,8 @@ const FORMS: Readonly<Record<string, string>> = {
 };
 
 /**
- * What the environment says, read once at the start.
- * @throws {AppError} INVALID naming the variable and the form that was expected
+ * Reads the configuration from the environment, once at startup.
+ * @throws {AppError} INVALID naming the variable and the expected format
  */
 export function serverConfig(
   environment: Readonly<Record<string, string | undefined>> = process.env,

@@ -5,14 +5,14 @@ import type { Actor } from '@/server/platform/actor';
 import type { CliLocations, LocationOptions } from './cli-locations';
 import type { CliOutput } from './cli-output';
 
-/** What every command may use; it never prints or exits by itself. */
+/** Dependencies of all commands, which never print or exit directly. */
 export interface CliTools {
   readonly out: CliOutput;
   readonly places: CliLocations;
   readonly clock: Clock;
   /** The caller, as named in the audit log. */
   readonly actor: Actor;
-  /** The running server of the data directory that the options name. */
+  /** A client for the server of the selected data directory. */
   client(options: LocationOptions): ConsoleClient;
 }
 
@@ -20,7 +20,7 @@ export interface JsonOption {
   readonly json?: boolean;
 }
 
-/** A command with the options that all of them have. */
+/** Creates a command with the common options. */
 export function commandOf(program: Command, path: string, summary: string): Command {
   return program
     .command(path)
@@ -29,7 +29,7 @@ export function commandOf(program: Command, path: string, summary: string): Comm
     .option('--json', 'Print JSON, for scripts.');
 }
 
-/** A topic, such as `users`, with commands of its own. */
+/** Creates a command group, such as `users`. */
 export function topicOf(program: Command, name: string, summary: string): Command {
   return program.command(name).description(summary);
 }

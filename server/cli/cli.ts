@@ -6,7 +6,7 @@ import { createCliOutput } from './cli-output';
 import { readCliEnvironment } from './env';
 import { runServerProgram } from './program';
 
-// PGlite sets an exit code of its own, and leaves nothing that would need to be waited for.
+// Exit explicitly, because PGlite sets its own exit code. No work is pending.
 process.exit(
   await runServerProgram(process.argv.slice(2), {
     out: createCliOutput(),

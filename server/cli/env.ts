@@ -3,10 +3,10 @@ import { env } from 'node:process';
 import { userDataDirectory } from '@/common/node/install-layout.mjs';
 
 export interface CliEnvironment {
-  /** The data directory that is meant when none is named. */
+  /** The default data directory. */
   readonly data: string | undefined;
   readonly databaseUrl: string | undefined;
-  /** Who asks, also behind sudo; for the audit log. */
+  /** The invoking user, even under sudo, for the audit log. */
   readonly user: string;
 }
 

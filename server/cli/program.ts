@@ -21,7 +21,7 @@ import type { CliEnvironment } from './env';
 export interface ServerProgramDeps {
   readonly out: CliOutput;
   readonly environment: CliEnvironment;
-  /** The folder of the installation, with `prisma/`. */
+  /** The installation directory, which contains `prisma/`. */
   readonly projectDirectory: string;
   readonly clock: Clock;
 }
@@ -37,9 +37,9 @@ const EXIT_MISUSE = 2;
 const EXIT_CONFIGURATION = 78;
 
 /**
- * `opsbro server …`: finds the command, runs it, and says in a sentence what went wrong.
- * @param words the command line behind `opsbro server`
- * @returns the exit code: 0 done, 1 failed, 2 misuse, 78 wrong configuration
+ * Runs an `opsbro server …` command and prints any error.
+ * @param words the arguments after `opsbro server`
+ * @returns the exit code: 0 success, 1 failure, 2 usage error, 78 configuration error
  */
 export async function runServerProgram(
   words: readonly string[],
@@ -80,7 +80,7 @@ export function createProgram({
     .exitOverride()
     .configureOutput({
       outputError: () => undefined,
-      // The help of a topic that was called without a verb.
+      // The help of a command group invoked without a subcommand.
       writeErr: (text) => out.line(text.trimEnd()),
       writeOut: (text) => out.line(text.trimEnd()),
     });
@@ -102,7 +102,7 @@ function allOf(command: Command): Command[] {
   return command.commands.flatMap((inner) => [inner, ...allOf(inner)]);
 }
 
-/** The command that was meant, as far as the words name one: `opsbro server users list`. */
+/** The longest command path that the arguments match, such as `opsbro server users list`. */
 function pathOf(program: Command, words: readonly string[]): string {
   let command = program;
   for (const word of words) {
@@ -115,7 +115,7 @@ function pathOf(program: Command, words: readonly string[]): string {
   return names.join(' ');
 }
 
-/** commander says `error: unknown option '--x'\n(Did you mean --y?)`. */
+/** Reformats commander's `error: unknown option '--x'\n(Did you mean --y?)`. */
 function misuse({ code, message }: CommanderError, out: CliOutput, path: string): number {
   if (/^commander\.(helpDisplayed|version)$/.test(code)) return 0;
   if (code === 'commander.help') return EXIT_MISUSE;
@@ -127,7 +127,7 @@ function misuse({ code, message }: CommanderError, out: CliOutput, path: string)
   return EXIT_MISUSE;
 }
 
-/** The environment's fault: a connection string that is none, and the like. */
+/** Whether it is a configuration error, such as an invalid connection string. */
 function isConfiguration(error: unknown): boolean {
   return AppError.is(error) && error.code === 'INVALID' && error.message.startsWith('DATABASE_URL');
 }

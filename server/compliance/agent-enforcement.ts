@@ -15,7 +15,7 @@ type OrdersOf = (nodeId: string) => EnforcementConfig;
 /** Pushes change restrictions to agents and receives their kill switch state. */
 export class AgentEnforcement {
   readonly #deps: AgentEnforcementDeps;
-  /** One read and one signature for all agents that an event wakes: a pause waits for no more. */
+  /** Agents woken by an event share one read and signature, so that a pause propagates quickly. */
   readonly #reads = new WeakMap<LiveEvent, Promise<OrdersOf>>();
 
   constructor(deps: AgentEnforcementDeps) {
@@ -39,8 +39,8 @@ export class AgentEnforcement {
   }
 
   /**
-   * A node that holds a later position than the database shows that this was restored. The switch is
-   * then set above it, and to a pause if either says so: no node can lift one this way.
+   * A node with a higher serial than the database indicates a restore. The serial is then raised
+   * above it, and the switch is paused if either side is, so a node cannot end a pause this way.
    */
   async confirm(nodeId: string, signed: SignedSwitch): Promise<void> {
     const { database, identity } = this.#deps;
@@ -48,7 +48,7 @@ export class AgentEnforcement {
     if (signed.text === JSON.stringify(own)) return saveConfirmed(database, nodeId, own);
     const keyIds = (await identity.keys()).flatMap(({ id, isRetired }) => (isRetired ? [] : [id]));
     const held = verifiedSwitch(signed, keyIds);
-    // Else a stolen key could use up all numbers, and outlast its retirement.
+    // Otherwise a stolen key could exhaust the serials, with effects that outlast its retirement.
     if (held === undefined || held.serial > Number.MAX_SAFE_INTEGER / 2) return;
     await saveConfirmed(database, nodeId, held);
     if (held.serial <= own.serial) return;
@@ -57,7 +57,7 @@ export class AgentEnforcement {
     );
   }
 
-  /** @param only the one node that is asked for; any by default */
+  /** @param only restricts the read to one node */
   async #read(only?: string): Promise<OrdersOf> {
     const { database, identity, clock } = this.#deps;
     const order = await findSwitch(database);

@@ -44,7 +44,7 @@ export interface ComplianceServiceDeps {
   readonly timeline: Pick<TimelineService, 'record'>;
 }
 
-/** Whether nodes are as their rules want them, and who answers for those that are not. */
+/** Compliance status and waivers. */
 export function createComplianceService(deps: ComplianceServiceDeps) {
   return {
     ...complianceReads(deps),
@@ -73,7 +73,7 @@ function complianceReads(deps: ComplianceServiceDeps) {
       };
     },
 
-    /** The least kept first. */
+    /** Least compliant first. */
     async groups(by: ComplianceGrouping): Promise<ComplianceGroupRow[]> {
       const nowMs = clock.wallMs();
       const counts = await countRules(database, by, nowMs);
@@ -119,7 +119,9 @@ function complianceReads(deps: ComplianceServiceDeps) {
 
 function waiverChanges({ database, audit, clock, bus }: ComplianceServiceDeps) {
   return {
-    /** @throws {AppError} INVALID for one that is over already, or never ends; CONFLICT for too many */
+    /**
+     * @throws {AppError} INVALID for a past or unbounded end time; CONFLICT for too many waivers
+     */
     async waive(edit: WaiverEdit, by: Actor): Promise<{ readonly id: string }> {
       const nowMs = clock.wallMs();
       if (edit.expiresMs <= nowMs || edit.expiresMs > nowMs + WAIVER_MS_MAX) {

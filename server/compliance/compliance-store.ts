@@ -23,7 +23,7 @@ const detail = rulesDescriptor.shape.rules.element;
 /** Reads rule status. Ingest writes it; see `saveRules`. */
 export function createComplianceStore(database: Database) {
   return {
-    /** Each rule over all nodes, in the order of their names. */
+    /** Fleet-wide status of each rule, sorted by name. */
     async rules(nowMs: number): Promise<RuleRow[]> {
       const { rows } = await database.query<{
         rules: string;
@@ -42,7 +42,7 @@ export function createComplianceStore(database: Database) {
       });
     },
 
-    /** What files of rules are about. */
+    /** The descriptions of rule files. */
     async heads(): Promise<RulesHead[]> {
       const { rows } = await database.query<RulesHead>(
         `SELECT DISTINCT ON (key) key AS id, json ->> 'pack' AS pack,
@@ -52,7 +52,7 @@ export function createComplianceStore(database: Database) {
       return [...rows];
     },
 
-    /** What a rule asks, as most nodes have it; `undefined` for one that no node has. */
+    /** A rule's most common definition; `undefined` if no node has it. */
     async definition(
       rules: string,
       rule: string,

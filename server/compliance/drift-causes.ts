@@ -10,7 +10,7 @@ export interface DriftCausesDeps {
   readonly ask: AskNode;
 }
 
-/** What a person did may take a while to show: a service that is restarted, a job of the night. */
+/** A manual change may take effect later, such as on a service restart or in a nightly job. */
 const BEFORE_MS = 3_600_000;
 const ENTRIES_MAX = 50;
 
@@ -26,10 +26,10 @@ export function driftCauses(
       throw new AppError('NOT_FOUND', `Rule ${rule} in ${rules} not found on node ${nodeId}.`);
     }
     const untilMs = look.sinceMs;
-    // When it was last looked at it was still as it had been.
+    // The state was still unchanged at the previous audit.
     const fromMs = untilMs - look.intervalMs - BEFORE_MS;
     const span = { kinds: CHANGE_KINDS, nodeIds: [nodeId], fromMs, untilMs, limit: ENTRIES_MAX };
-    // Asked apart, lest a busy generator crowd out the one push.
+    // Queried separately, so that a busy generator cannot crowd out a push.
     const runs = await entries.within({ ...span, kinds: RUN_KINDS });
     const known = [...(await entries.within(span)), ...runs].map(
       ({ atMs, text, actor }): DriftCause => {

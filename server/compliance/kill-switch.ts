@@ -18,7 +18,7 @@ export interface KillSwitchDeps {
   readonly entries: Pick<TimelineStore, 'add'>;
 }
 
-/** Stops all changes by rules on all nodes. To stop is made easy, and to go on is not. */
+/** Pauses remediation on all nodes. Pausing is deliberately easier than resuming. */
 export function killSwitch(deps: KillSwitchDeps) {
   const { database, clock } = deps;
   return {
@@ -57,7 +57,7 @@ export async function moveSwitch(
     if (wanted === undefined) return undefined;
     const { pause } = wanted;
     const atMs = clock.wallMs();
-    // By the clock, so that it is also above those that a restored database has forgotten.
+    // Time-based, so that it also exceeds serials lost in a database restore.
     await saveSwitch(sql, Math.max(wanted.serial + 1, Math.floor(atMs)), pause);
     if (pause === present.pause) return [];
     await audit.record(sql, {

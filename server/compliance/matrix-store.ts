@@ -6,7 +6,7 @@ import { timesOf } from './score-store';
 const NODES_MAX = 300;
 const RULES_MAX = 1_000;
 
-/** Nodes with most that is wrong come first where there are more than can be shown. */
+/** Above the display limit, the least compliant nodes take priority. */
 export async function findMatrix(sql: Sql, nowMs: number): Promise<ComplianceMatrix> {
   const nodes = await sql.query<{ id: string; name: string; total: number }>(
     `SELECT "nodeId" AS id, min(name) AS name, (count(*) OVER ())::int4 AS total

@@ -21,23 +21,23 @@ export interface RemediationDeps {
   readonly timeline: Pick<TimelineService, 'record'>;
 }
 
-/** An agent answers after 45 s at the latest; what it began goes on after that. */
+/** An agent responds within 45 s, even if the run continues. */
 const ENFORCE_MS = 48_000;
 
-/** Of what came of it, on the timeline. */
+/** Maximum length of the outcome in the timeline. */
 const OUTCOME_LENGTH = 300;
 
-/** What rules would change on a node, and the word to do it now. */
+/** Previews and runs remediation on a node. */
 export function remediation({ ask, audit, clock, timeline }: RemediationDeps) {
   return {
-    /** @throws {AppError} NOT_FOUND, or whatever keeps the node from answering */
+    /** @throws {AppError} NOT_FOUND, or the failure of the node request */
     async plan(nodeId: string, rules: string): Promise<ReportedPlan> {
       const answer = reportedPlan.safeParse(await ask(nodeId, { ask: 'plan-rules', rules }));
       if (answer.success) return answer.data;
       throw notUnderstood();
     },
 
-    /** @throws {AppError} NOT_FOUND, or whatever keeps the node from answering */
+    /** @throws {AppError} NOT_FOUND, or the failure of the node request */
     async change(nodeId: string, id: string): Promise<ReportedChange> {
       const answer = reportedChange.safeParse(await ask(nodeId, { ask: 'made-change', id }));
       if (answer.success) return answer.data;

@@ -5,10 +5,9 @@ import type { Database, Sql, SqlValue } from '@/server/db/database';
 
 const DAY_MS = 86_400_000;
 
-/** How long it is known what happened to rules. */
 export const RULE_EVENTS_RETENTION_MS = 90 * DAY_MS;
 
-/** Rows of one statement: others wait for the connection meanwhile. */
+/** Rows per statement, to limit how long the connection is held. */
 const ROWS_AT_ONCE = 2_000;
 
 export async function addRuleEvents(
@@ -48,14 +47,14 @@ export interface RuleHistoryQuery {
   readonly rules?: string | undefined;
   readonly rule?: string | undefined;
   readonly nodeId?: string | undefined;
-  /** The id of the last row that is shown already. */
+  /** The last ID of the previous page. */
   readonly before?: string | undefined;
   readonly limit: number;
 }
 
 type Row = Omit<RuleHistoryRow, 'id' | 'atMs'> & { readonly id: bigint; readonly at: Date };
 
-/** What happened to rules, newest first. */
+/** Rule events, newest first. */
 export async function findRuleEvents(
   sql: Sql,
   { before, limit, ...wanted }: RuleHistoryQuery,

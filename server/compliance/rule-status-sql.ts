@@ -4,9 +4,8 @@ import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 const WAIVABLE = WAIVABLE_STATES.map((state) => `'${state}'`).join(', ');
 
 /**
- * Every rule of every node that is let in, as SQL, with its `RuleStanding`. `$1` is the time before
- * which a last report is too old, `$2` is now. Which nodes report, and which waivers hold, is asked
- * once and not for each of their rules.
+ * SQL for the status of every rule on every admitted node. `$1` is the staleness cutoff and `$2` is
+ * now. Reporting nodes and active waivers are computed once rather than per rule.
  */
 export const RULE_STATUS_SQL = `(
   WITH told AS MATERIALIZED (
@@ -25,7 +24,7 @@ export const RULE_STATUS_SQL = `(
          ELSE one.state END AS standing
   FROM "NodeRule" one JOIN told ON told.id = one."nodeId") standing_rules`;
 
-/** The place of a standing in `RULE_STATUSES`, as SQL. */
+/** SQL for a status's position in `RULE_STATUSES`. */
 export function rankOf(status: string): string {
   const ranks = RULE_STATUSES.map((one, rank) => `WHEN '${one}' THEN ${rank}`);
   return `CASE ${status} ${ranks.join(' ')} END`;

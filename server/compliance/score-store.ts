@@ -12,12 +12,12 @@ import type { Sql } from '@/server/db/database';
 import { RULE_STATUS_SQL } from './rule-status-sql';
 
 const DAY_MS = 86_400_000;
-/** A year and its comparison. */
+/** Allows a year-over-year comparison. */
 const DAYS_KEPT = 400;
 
 type By = 'all' | ComplianceGrouping;
 
-/** Of a rule's row: what it is added up by. */
+/** The grouping expressions for rule rows. */
 const KEYS: Readonly<Record<By, string>> = {
   all: `''`,
   pack: `split_part(rules, '.', 1)`,
@@ -30,7 +30,7 @@ export function timesOf(nowMs: number): readonly [Date, Date] {
   return [new Date(nowMs - STALE_AFTER_MS), new Date(nowMs)];
 }
 
-/** How many rules stand how, for each of what they have in common. */
+/** Counts rules by status within each grouping key. */
 export async function countRules(
   sql: Sql,
   by: By,
@@ -77,7 +77,7 @@ export async function recordScores(sql: Sql, nowMs: number): Promise<void> {
   await sql.query('DELETE FROM "ComplianceDay" WHERE day < $1', [day - DAYS_KEPT]);
 }
 
-/** Of each key, oldest first. */
+/** Scores by key, oldest first. */
 export async function findScores(
   sql: Sql,
   by: By,

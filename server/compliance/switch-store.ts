@@ -12,7 +12,7 @@ export async function findSwitch(sql: Sql): Promise<SwitchPosition> {
   return rows[0] ?? { serial: 0, pause: null };
 }
 
-/** The same, and nobody else moves it until the transaction ends. */
+/** Reads the kill switch and locks it until the transaction ends. */
 export async function lockSwitch(sql: Sql): Promise<SwitchPosition> {
   await sql.query('LOCK TABLE "FleetSwitch" IN EXCLUSIVE MODE');
   return findSwitch(sql);
@@ -26,7 +26,7 @@ export async function saveSwitch(sql: Sql, serial: number, pause: FleetPause | n
   );
 }
 
-/** Keeps what a node says that it holds, unless it has said something later. */
+/** Saves a node's confirmed state, unless it has confirmed a newer one. */
 export async function saveConfirmed(sql: Sql, nodeId: string, { serial, pause }: SwitchPosition) {
   await sql.query(
     `INSERT INTO "NodeSwitch" ("nodeId", serial, "isPaused")

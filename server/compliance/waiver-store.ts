@@ -8,7 +8,10 @@ type Row = Omit<Waiver, 'createdMs' | 'expiresMs'> & {
   readonly expiresAt: Date;
 };
 
-/** Those that hold, the next to end first. @param rules of one file; of all by default */
+/**
+ * Active waivers by end time.
+ * @param rules restricts the result to one rule file
+ */
 export async function findWaivers(sql: Sql, nowMs: number, rules?: string): Promise<Waiver[]> {
   const { rows } = await sql.query<Row>(
     `SELECT waiver.id, waiver.rules, waiver.rule, waiver."nodeId", waiver."group", waiver.reason, waiver.owner,
@@ -63,7 +66,7 @@ export async function addWaiver(sql: Sql, waiver: Omit<Waiver, 'nodeName'>): Pro
   );
 }
 
-/** @returns of which rule it was; `undefined` for one that does not hold any more */
+/** @returns the waived rule; `undefined` if the waiver is no longer active */
 export async function endWaiver(
   sql: Sql,
   id: string,

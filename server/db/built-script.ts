@@ -4,10 +4,9 @@ import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /**
- * A script of the server's for a thread or a process of its own: beside the built server, or made
- * now when that runs from sources.
- *
- * @param source `server/db/pglite-worker.ts`; `scripts/build-server.mjs` builds the same ones
+ * Locates a worker or child process script next to the built server, or bundles it on demand when
+ * running from source.
+ * @param source such as `server/db/pglite-worker.ts`; also built by `scripts/build-server.mjs`
  */
 export async function builtScript(source: string): Promise<URL> {
   const name = basename(source, '.ts');
@@ -21,10 +20,7 @@ const bundled = new Map<string, Promise<URL>>();
 
 const ROOT = new URL('../../', import.meta.url);
 
-/**
- * On Node 20 a TypeScript loader given to the process does not reach its threads, and one loaded in
- * each thread takes a second.
- */
+/** On Node 20, threads do not inherit the TypeScript loader, and loading it takes a second each. */
 async function bundle(source: string, name: string): Promise<URL> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({

@@ -12,9 +12,9 @@ export interface Follower {
 export interface OtherServer {
   /** See `Channel.id`. */
   readonly id: string;
-  /** From where it reaches the database; empty for a socket of the database's own machine. */
+  /** Its client address at the database; empty for a Unix socket. */
   readonly address: string;
-  /** When it came, or came back, by the clock of the database. */
+  /** When it last connected, by the database clock. */
   readonly sinceMs: number;
   /** Its signing key's fingerprint; empty until announced. */
   readonly keyId: string;
@@ -27,9 +27,9 @@ export interface OtherServer {
 export interface Channel {
   /** Whether other servers may work on the same database. */
   readonly isShared: boolean;
-  /** This server among them, another one at each start. */
+  /** This server's ID, regenerated at each start. */
   readonly id: string;
-  /** The other servers, as of some seconds ago; the longest there first. */
+  /** The other servers, longest connected first. May be a few seconds old. */
   readonly others: readonly OtherServer[];
   /** Announces this server's key to the others while it runs. */
   showKey(keyId: string): Promise<void>;

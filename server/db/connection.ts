@@ -1,37 +1,37 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { StatementResult } from './thread-message';
 
-/** A connection for as long as one turn. */
+/** Exclusive use of a connection. */
 export interface Session {
   query(text: string, values: readonly unknown[], limitMs?: number): Promise<StatementResult>;
-  /** Any number of statements without parameters; the answer is that of the last. */
+  /** Runs statements without parameters and returns the last result. */
   script(text: string, limitMs?: number): Promise<StatementResult>;
 }
 
-/** A session that must be ended, or nobody else has a turn again. */
+/** A session that must be ended to release the connection. */
 export interface OpenSession extends Session {
   end(): void;
 }
 
-/** The way to the database: turns at its one connection, or at one of several. */
+/** Provides sessions on a single connection or a pool. */
 export interface Connection {
-  /** Turns waited for at this moment. */
+  /** The number of callers waiting for a session. */
   readonly waiting: number;
   /**
-   * @throws {Error} within a transaction, which would wait for itself.
-   * @throws {AppError} BUSY while the database cannot be reached.
+   * @throws {Error} inside a transaction, where it would deadlock
+   * @throws {AppError} BUSY while the database is unreachable
    */
   begin(): Promise<OpenSession>;
   run<Result>(work: (session: Session) => Promise<Result>): Promise<Result>;
-  /** Runs `work` so that it cannot ask for another turn while it holds this one. */
+  /** Runs `work` and prevents it from requesting a second session. */
   guarded<Result>(work: () => Promise<Result>): Promise<Result>;
 }
 
-/** Notices code that asks for another turn within the transaction that holds one. */
+/** Detects requests for another session from inside a transaction. */
 export class TransactionScope {
   readonly #scope = new AsyncLocalStorage<{ open: boolean }>();
 
-  /** @throws {Error} within `run`, as long as its work is not over. */
+  /** @throws {Error} if called from unfinished work inside `run` */
   assertOutside(): void {
     if (this.#scope.getStore()?.open) throw new Error(WOULD_WAIT_FOR_ITSELF);
   }
@@ -46,7 +46,7 @@ export class TransactionScope {
   }
 }
 
-/** One turn around `work`. */
+/** Runs `work` in a session. */
 export async function withSession<Result>(
   connection: Pick<Connection, 'begin'>,
   work: (session: Session) => Promise<Result>,

@@ -5,7 +5,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Connection } from './connection';
 
 export interface CopyFilesDeps {
-  /** Of the embedded database. */
+  /** The embedded database's directory. */
   readonly directory: string;
   readonly connection: Connection;
   readonly clock: Clock;
@@ -46,12 +46,14 @@ export async function copyFiles(
 interface Copy {
   readonly source: string;
   readonly target: string;
-  /** Marks of what is there already: a file that is written while it is copied has another one afterwards. */
+  /**
+   * Stamps of the copied files. A file modified during its copy has a different stamp afterwards.
+   */
   readonly copied: Map<string, string>;
   readonly clock: Clock;
 }
 
-/** Brings a folder of `target` to what it is in `source`; `''` is all of it. */
+/** Syncs a directory from `source` to `target`; `''` is the root. */
 async function copyChanged({ source, target, copied, clock }: Copy, folder: string): Promise<void> {
   const listedMs = clock.wallMs();
   const found = new Map(await list(source, folder));
@@ -71,7 +73,10 @@ async function copyChanged({ source, target, copied, clock }: Copy, folder: stri
 
 type Listed = readonly [path: string, facts: BigIntStats];
 
-/** Folders before what is in them. All at once: on a busy server each step waits for a turn of the event loop. */
+/**
+ * Lists directories before their contents. Runs concurrently, because on a busy server each
+ * sequential step would wait for the event loop.
+ */
 async function list(root: string, folder: string): Promise<Listed[]> {
   const entries = (await readdir(join(root, folder))).map(async (name): Promise<Listed[]> => {
     const path = join(folder, name);
@@ -82,7 +87,7 @@ async function list(root: string, folder: string): Promise<Listed[]> {
   return (await Promise.all(entries)).flat();
 }
 
-/** PostgreSQL removes files of its own while it works. */
+/** PostgreSQL may delete files during the copy. */
 async function copyIfThere(source: string, target: string): Promise<boolean> {
   try {
     await copyFile(source, target, constants.COPYFILE_FICLONE);
@@ -98,8 +103,8 @@ function markOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
 }
 
 /**
- * The times of a file move in ticks of some milliseconds: one that was written just now may be
- * written again within the same tick, and is taken for changed in any case.
+ * File timestamps have a granularity of several milliseconds. A recently written file could change
+ * again within the same tick, so it always counts as changed.
  */
 function isSettled({ ctimeNs }: BigIntStats, wallMs: number): boolean {
   return BigInt(Math.floor(wallMs)) - ctimeNs / 1_000_000n > TICK_MS;

@@ -16,8 +16,8 @@ import { DurableNodeFS, syncDirectory } from './durable-node-fs';
 import { openPglite } from './pglite-open';
 
 /**
- * Makes the files of a new database. They appear under `directory` all at once and on the disk, so
- * that neither a power cut nor another process that does the same leaves half of one.
+ * Creates a database in `directory` atomically and durably, so that neither a power loss nor a
+ * concurrent process leaves a partial one.
  */
 export async function createDataDirectory(directory: string): Promise<void> {
   const draft = newDraft(directory);
@@ -29,7 +29,7 @@ export async function createDataDirectory(directory: string): Promise<void> {
   publish(draft, directory);
 }
 
-/** The same from an empty database that was made before, which takes a moment instead of seconds. */
+/** Creates a database from an empty template, which saves several seconds. */
 export function copyDataDirectory(template: string, directory: string): void {
   const draft = newDraft(directory);
   copyTemplate(template, draft);
@@ -83,7 +83,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** Brings everything under a directory to the disk. */
+/** Recursively fsyncs a directory. */
 export function syncTree(directory: string): void {
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     const path = join(directory, entry.name);

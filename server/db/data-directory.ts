@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync 
 import { basename, dirname, join, resolve } from 'node:path';
 import { AppError } from '@/common/base/errors';
 
-/** The major version of the PostgreSQL in PGlite; a directory made by another does not open. */
+/** PGlite's PostgreSQL major version. It cannot open a directory of another version. */
 export const POSTGRESQL_MAJOR = '18';
 
-/** One spelling for one directory, whatever links lead to it. Makes the directories above it. */
+/** Returns the canonical path, resolving symlinks and creating parent directories. */
 export function resolveDataDirectory(directory: string): string {
   const path = resolve(directory);
   if (existsSync(path)) return realpathSync(path);
@@ -13,17 +13,16 @@ export function resolveDataDirectory(directory: string): string {
   return join(realpathSync(dirname(path)), basename(path));
 }
 
-/** Which PostgreSQL made a database; `undefined` where there is none. */
+/** The PostgreSQL major version of a data directory; `undefined` if it has no database. */
 export function dataDirectoryMajor(directory: string): string | undefined {
   const path = join(directory, 'PG_VERSION');
   return existsSync(path) ? readFileSync(path, 'utf8').trim() : undefined;
 }
 
 /**
- * Looks, and touches nothing.
- *
- * @returns `missing` when a database is yet to be made there.
- * @throws {AppError} CONFLICT when something else is there, or a database of another version.
+ * Inspects a data directory without modifying it.
+ * @returns `missing` if the database must still be created
+ * @throws {AppError} CONFLICT for unrelated content or a database of another version
  */
 export function inspectDataDirectory(directory: string): 'missing' | 'present' {
   if (!existsSync(directory)) return 'missing';
@@ -36,14 +35,14 @@ export function inspectDataDirectory(directory: string): 'missing' | 'present' {
 }
 
 /**
- * Clears away the pid file of a PostgreSQL that is gone. Its pid is always -42, so it says nothing,
- * and one that a power cut left empty keeps PostgreSQL from starting. Only for the lock's holder.
+ * Removes a stale PID file; requires the directory lock. The PID is always -42, so it is
+ * meaningless, and a file left empty by a power loss prevents PostgreSQL from starting.
  */
 export function removeStalePidFile(directory: string): void {
   rmSync(join(directory, PID_FILE), { force: true });
 }
 
-/** PostgreSQL was not closed the last time: it will replay its WAL. */
+/** Whether the last shutdown was unclean, so that PostgreSQL will replay its WAL. */
 export function wasLeftOpen(directory: string): boolean {
   return existsSync(join(directory, PID_FILE));
 }

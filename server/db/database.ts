@@ -12,8 +12,8 @@ export type SqlValue =
   | readonly SqlValue[];
 
 /**
- * Raw SQL for the hot paths. Timestamps are `timestamptz`, byte arrays `bytea`, int8 as bigint. A list of
- * byte arrays is no parameter: PGlite would want it as text.
+ * Raw SQL for hot paths. Timestamps map to `timestamptz`, byte arrays to `bytea` and bigint to
+ * int8. Lists of byte arrays are unsupported as parameters, because PGlite needs them as text.
  */
 export interface Sql {
   /** One statement with `$1 …` parameters. */
@@ -26,13 +26,13 @@ export interface SqlResult<Row> {
   readonly affected: number;
 }
 
-/** The one database of a server. Entities go through `prisma`, hot paths through `sql`. */
+/** The server's database. Entities go through `prisma`, hot paths through `sql`. */
 export interface Database extends Sql {
   readonly kind: 'pglite' | 'postgres';
   readonly prisma: PrismaClient;
-  /** To the other servers on this database. */
+  /** Messaging with other servers on this database. */
   readonly channel: Channel;
-  /** All or nothing, durable when it returns. Keep it short: the embedded database has one connection. */
+  /** Atomic, and durable on return. Keep it short: the embedded database has one connection. */
   transaction<Result>(work: (sql: Sql) => Promise<Result>): Promise<Result>;
   health(): DatabaseHealth;
   /**
@@ -41,7 +41,7 @@ export interface Database extends Sql {
    * @returns how long other statements were blocked
    */
   copyFiles?(target: string): Promise<{ readonly pauseMs: number }>;
-  /** Waits for what is under way, checkpoints and closes. */
+  /** Waits for pending work, checkpoints and closes. */
   close(): Promise<void>;
 }
 
@@ -50,12 +50,12 @@ export interface DatabaseHealth {
   /** `PostgreSQL 18.6 (PGlite 0.5.16)`, `PostgreSQL 15.18`. */
   readonly version: string;
   readonly sizeBytes: number | null;
-  /** Free space of the disk that holds it; null when it is elsewhere. */
+  /** Free space on the database's disk; null for an external database. */
   readonly freeBytes: number | null;
-  /** Set while writes are refused because free space is under the floor. */
+  /** Set while writes are rejected because free space is below the minimum. */
   readonly full: boolean;
   /** Statements waiting for a connection. */
   readonly waiting: number;
-  /** Times that the database was lost and came back: a worker that had to be ended, a fail-over. */
+  /** Recoveries from a lost database, such as a killed worker or a failover. */
   readonly restarts: number;
 }

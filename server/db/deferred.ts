@@ -1,4 +1,4 @@
-/** A promise and the two ways to settle it; `Promise.withResolvers` begins with Node 22. */
+/** A substitute for `Promise.withResolvers`, which requires Node 22. */
 export interface Deferred<Value> {
   readonly promise: Promise<Value>;
   readonly resolve: (value: Value) => void;

@@ -10,18 +10,15 @@ export interface DirectoryLock {
 }
 
 /**
- * Makes this process the only one that may open `directory`.
- *
- * PGlite takes no lock of its own, and two openers lose one another's rows. Each process that wants
- * the directory listens on a socket of its own in `<directory>.lock/`, and only then looks whether
- * another one answers there: of two that come at once at most one stays. The kernel closes the
- * socket with its process, however that ends, so a socket that refuses is dead for good and is
- * removed, and a process that is merely stopped still holds its lock. A socket in the file system is
- * seen from every container that shares the directory, unlike an abstract one; two machines that
- * share it over a network do not see each other's.
- *
- * @param directory resolved, see `resolveDataDirectory`.
- * @throws {AppError} CONFLICT, naming the process that holds it.
+ * Locks `directory` exclusively. PGlite has no lock, and two processes would lose each other's
+ * rows.
+ * Each contender listens on its own socket in `<directory>.lock/` before probing the others, so at
+ * most one wins a race. The kernel closes a socket however its process exits: a socket that refuses
+ * connections is stale and is removed, while a suspended process keeps its lock.
+ * Unlike abstract sockets, socket files work across containers that share the directory. They do
+ * not work across hosts on a network file system.
+ * @param directory resolved with `resolveDataDirectory`
+ * @throws {AppError} CONFLICT naming the lock holder
  */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const folder = `${directory}.lock`;
@@ -52,7 +49,7 @@ async function listen(folder: string, name: string): Promise<Server> {
   return server;
 }
 
-/** Whatever is not a clear refusal counts as alive: a lock is never taken from a live process. */
+/** Anything but a definite refusal counts as alive, so a live process never loses its lock. */
 function isAlive(folder: string, name: string): Promise<boolean> {
   return atShortPath(folder, name, (path) => {
     return new Promise<boolean>((resolve) => {
@@ -68,7 +65,7 @@ function isAlive(folder: string, name: string): Promise<boolean> {
   });
 }
 
-/** A socket's path has at most 107 bytes (103 on macOS): a longer one goes through a link. */
+/** Socket paths are limited to 107 bytes (103 on macOS), so longer ones use a symlink. */
 async function atShortPath<Result>(
   folder: string,
   name: string,

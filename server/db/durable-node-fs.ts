@@ -10,7 +10,7 @@ import { NodeFS } from '@electric-sql/pglite/nodefs';
 export class DurableNodeFS extends NodeFS {
   #syncs = 0;
 
-  /** Files and directories brought to the disk so far. */
+  /** The number of files and directories synced so far. */
   get syncs(): number {
     return this.#syncs;
   }
@@ -39,7 +39,7 @@ export class DurableNodeFS extends NodeFS {
   }
 }
 
-/** Brings the names in a directory to the disk, as fsync(2) does for the contents of a file. */
+/** Makes a directory's entries durable with fsync(2). */
 export function syncDirectory(path: string): void {
   const descriptor = openSync(path, 'r');
   try {
@@ -49,7 +49,7 @@ export function syncDirectory(path: string): void {
   }
 }
 
-/** `EIO` as WASI numbers it; PostgreSQL answers it with a PANIC, as it must. */
+/** WASI's number for `EIO`. PostgreSQL correctly responds with a PANIC. */
 const EIO = 29;
 
 /** The parts of PGlite's Emscripten module that its types leave out. */
@@ -67,5 +67,5 @@ interface NodeFsStream {
   readonly node: unknown;
 }
 
-/** The type that PGlite's options want; here so that its shape is checked in one place. */
+/** The file system type of PGlite's options, declared here to check its shape in one place. */
 export type PgliteFileSystem = NonNullable<PGliteOptions['fs']>;

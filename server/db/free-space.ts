@@ -8,9 +8,9 @@ export interface FreeSpaceOptions {
   readonly floorBytes: number;
   readonly clock: Clock;
   readonly log: Log;
-  /** It is not, or no longer, under the floor: called after each read. */
+  /** Called after each reading at or above the minimum. */
   readonly onSpace?: () => void;
-  /** There is next to nothing left: called after each read. */
+  /** Called after each reading that finds almost no free space. */
   readonly onNothing?: () => void;
   readonly readFreeBytes?: (directory: string) => Promise<number>;
 }
@@ -22,7 +22,7 @@ export interface FreeSpaceOptions {
 export class FreeSpace {
   /** Null until first read, and while it cannot be read. */
   bytes: number | null = null;
-  /** Free space is under the floor. */
+  /** Whether free space is below the minimum. */
   full = false;
 
   readonly #options: FreeSpaceOptions;
@@ -64,12 +64,12 @@ export class FreeSpace {
   }
 }
 
-/** What a process without root's reserve may still write. */
+/** Free space excluding the blocks reserved for root. */
 async function freeBytes(directory: string): Promise<number> {
   const { bavail, bsize } = await statfs(directory);
   return bavail * bsize;
 }
 
 const PERIOD_MS = 10_000;
-/** Less than a segment of the WAL: the next that is needed could not be written. */
+/** Below this, the next WAL segment cannot be written. */
 const NOTHING_BYTES = 16 * 1024 * 1024;

@@ -1,6 +1,6 @@
 import { deferred } from './deferred';
 
-/** Turns at something that only one may use at a time, in the order of asking. */
+/** A FIFO mutex. */
 export class LockQueue {
   readonly #waiting: (() => void)[] = [];
   #taken = false;
@@ -26,7 +26,7 @@ export class LockQueue {
     else next();
   }
 
-  /** One turn around `work`. */
+  /** Runs `work` under the lock. */
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
     await this.begin();
     try {

@@ -3,9 +3,9 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 
 export interface MaintenanceOptions {
-  /** One statement, alone, that may take `limitMs`. */
+  /** Runs one standalone statement with a timeout of `limitMs`. */
   readonly ask: <Row>(text: string, limitMs: number) => Promise<readonly Row[]>;
-  /** How many others wait for the connection. */
+  /** The number of callers waiting for the connection. */
   readonly waiting: () => number;
   /** Whether the disk has space for maintenance. A failed write stops PostgreSQL. */
   readonly hasSpace: () => boolean;
@@ -14,12 +14,12 @@ export interface MaintenanceOptions {
 }
 
 /**
- * What PostgreSQL's background processes would do, which PGlite does not have: checkpoints, since
- * the WAL grows and recovery with it, VACUUM, since updated rows leave their old versions behind, and ANALYZE.
- * Looks every `PERIOD_MS`, one statement at a time, and lets others go first for a while.
+ * Replaces the PostgreSQL background processes that PGlite lacks: checkpoints to bound WAL size and
+ * recovery time, VACUUM to remove dead rows, and ANALYZE. Runs every `PERIOD_MS`, one statement at
+ * a time, and defers to other queries for a limited time.
  */
 export class Maintenance {
-  /** Tables, indexes and WAL as of the last look. */
+  /** The last measured size of tables, indexes and WAL. */
   sizeBytes: number | null = null;
 
   readonly #options: MaintenanceOptions;
@@ -33,7 +33,7 @@ export class Maintenance {
     for (const { name } of TASKS) this.#doneMs.set(name, options.clock.nowMs());
   }
 
-  /** Looks once, then periodically until stopped. */
+  /** Runs once, then periodically until stopped. */
   async start(): Promise<void> {
     try {
       await this.#look();
@@ -63,7 +63,7 @@ export class Maintenance {
     }
   }
 
-  /** What was written since the last checkpoint; and now and then the size of it all. */
+  /** Returns the WAL written since the last checkpoint, and occasionally updates the total size. */
   async #measure(): Promise<number> {
     const { ask, clock } = this.#options;
     if (clock.nowMs() >= this.#sizeDueMs) {
@@ -119,10 +119,10 @@ const TASK_LIMIT_MS = 5 * MINUTE_MS;
 const QUIET_DELAY_MS = 100;
 const QUIET_TRIES_MAX = 50;
 
-/** Small tables whose rows are updated, or deleted soon, all the time. */
+/** Small tables with frequent updates or short-lived rows. */
 const HOT_TABLES = ['Node', 'AgentEpoch', 'NodeCollector', 'NodeCheck', 'SampleJournal'];
 
-/** A checkpoint writes some hundred bytes itself: less than this is nobody's work. */
+/** A checkpoint itself writes a few hundred bytes, so less than this counts as idle. */
 const WAL_BYTES_IDLE = 4096;
 
 const TASKS: readonly Task[] = [

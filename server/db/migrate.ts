@@ -7,19 +7,17 @@ import type { Session } from './connection';
 import { inTransaction } from './transaction';
 import { toObjects } from './values';
 
-/** From the sources (`server/db`) and from the build (`dist/server`) alike. */
+/** Resolves from both the source (`server/db`) and the build (`dist/server`). */
 export const MIGRATIONS_DIRECTORY = fileURLToPath(
   new URL('../../prisma/migrations', import.meta.url),
 );
 
 /**
- * Brings the database to what `directory` describes, one transaction a migration, so that a failure
- * leaves no half of one. Uses the table, the checksums and the lock of `prisma migrate deploy`, so
- * either may be used on the same database.
- *
- * @throws {AppError} CONFLICT when the database has a migration that failed, that was edited since,
- *   or that this program does not know; INVALID when one fails now.
- * @param through the last one to apply, by name
+ * Applies the migrations in `directory`, each in its own transaction. Uses the table, checksums and
+ * lock of `prisma migrate deploy`, so both can be used on the same database.
+ * @param through the name of the last migration to apply
+ * @throws {AppError} CONFLICT if the database has a failed, edited or unknown migration; INVALID if
+ *   a migration fails
  */
 export async function migrate(
   session: Session,
@@ -43,7 +41,7 @@ export async function migrate(
   }
 }
 
-/** Behind every name of a migration. */
+/** Sorts after every migration name. */
 const LAST = '\uffff';
 
 export interface Migration {
@@ -59,7 +57,7 @@ interface AppliedMigration {
   readonly finished: boolean;
 }
 
-/** Those that this program knows, in their order. */
+/** The migrations of this version, in order. */
 export function readMigrations(directory: string): Migration[] {
   return readdirSync(directory)
     .filter((name) => existsSync(join(directory, name, 'migration.sql')))

@@ -2,9 +2,9 @@ import type { GroupSet } from '@/common/expression/group-set/group-set';
 import type { SqlValue } from './database';
 
 /**
- * A condition on rows of "Node". Each group is a question of its own to the GIN index on
- * `"memberOf"`; PostgreSQL joins their answers.
- * @param parameters of the statement so far; the names of the groups are added to them
+ * A WHERE condition on "Node". Each group is a separate lookup in the GIN index on `"memberOf"`,
+ * and PostgreSQL combines the results.
+ * @param parameters the statement's parameters, to which the group names are appended
  */
 export function groupSetSql(set: GroupSet, parameters: SqlValue[]): string {
   switch (set.is) {

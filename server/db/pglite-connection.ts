@@ -12,8 +12,8 @@ import type { ThreadRequest } from './thread-message';
 import { toMessage } from './values';
 
 /**
- * The embedded database's one connection, shared by turns: a statement, or all of a transaction.
- * `statementLimitMs` is the longest a statement may take.
+ * Serialises statements and transactions on the embedded database's single connection.
+ * `statementLimitMs` is the statement timeout.
  */
 export class PgliteConnection implements Connection {
   readonly #engine: PgliteEngine;
@@ -69,7 +69,7 @@ export class PgliteConnection implements Connection {
   }
 }
 
-/** The thread that held the transaction is gone, and the transaction with it. */
+/** The error for a transaction lost with its thread. */
 function lost(): AppError {
   return new AppError('BUSY', 'the transaction was lost when the database reopened; try again');
 }

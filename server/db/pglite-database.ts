@@ -34,7 +34,7 @@ import { runTransaction } from './transaction';
 import { finishSwap } from './transfer/directory-swap';
 import { type Parsers, toArrays, toObjects, withPrismaParsers } from './values';
 
-/** pglite-prisma-adapter over something that has no more of PGlite than `query`. */
+/** Runs pglite-prisma-adapter on a PGlite stub that implements only `query`. */
 const prismaOverPglite: Translate = (run) => {
   const pglite = {
     async query(text: string, values: unknown[], { parsers }: { parsers: Parsers }) {
@@ -50,31 +50,30 @@ const prismaOverPglite: Translate = (run) => {
 };
 
 export interface PgliteDatabaseOptions {
-  /** Made when it is missing. PostgreSQL's alone: other things go beside it. */
+  /** Created if missing. Reserved for PostgreSQL; other files go in sibling paths. */
   readonly directory: string;
   readonly clock: Clock;
   readonly log: Log;
-  /** What the caller waits for, such as `applying migration 0001_init`. */
+  /** Reports progress, such as `applying migration 0001_init`. */
   readonly onProgress?: (step: string) => void;
-  /** The database failed again and again and is closed for good: the process should end. */
+  /** Called when repeated failures close the database permanently. The process should exit. */
   readonly onFatal?: (error: AppError) => void;
-  /** A statement that takes longer is ended. Default 30 s. */
+  /** The statement timeout. Default 30 s. */
   readonly statementLimitMs?: number;
   /** A transaction that takes longer is rolled back. Default 60 s. */
   readonly transactionLimitMs?: number;
-  /** Free space under which `health().full` says so. Default 256 MiB. */
+  /** `health().full` is set below this much free space. Default 256 MiB. */
   readonly freeBytesFloor?: number;
-  /** Given up when the disk is full to the last byte, so that the database lives on. Default none. */
+  /** Reserved space, released on a full disk to keep the database running. Default none. */
   readonly reserveBytes?: number;
   readonly readFreeBytes?: (directory: string) => Promise<number>;
   readonly migrationsDirectory?: string;
 }
 
 /**
- * Opens the embedded database, making and migrating it as needed, for this process alone.
- *
- * @throws {AppError} CONFLICT when another process has it, when it was made by another PostgreSQL or
- *   a newer program; UNREACHABLE when PostgreSQL does not start; INVALID when a migration fails.
+ * Opens the embedded database exclusively, creating and migrating it as needed.
+ * @throws {AppError} CONFLICT if it is locked or comes from another PostgreSQL major or a newer
+ *   OpsBro; UNREACHABLE if PostgreSQL does not start; INVALID if a migration fails
  */
 export async function openPgliteDatabase(options: PgliteDatabaseOptions): Promise<Database> {
   const directory = resolveDataDirectory(options.directory);
@@ -151,7 +150,7 @@ async function assemble(
   const space = new FreeSpace({
     ...{ directory, floorBytes, clock, log, ...seam },
     onSpace: () => void reserve.keep(),
-    // So that people can still sign in, which writes a little, and free the disk.
+    // Lets users sign in, which needs a small write, and free disk space.
     onNothing: () => void reserve.release(),
   });
   await Promise.all([space.start(), maintenance.start()]);
@@ -192,7 +191,7 @@ async function assemble(
   };
 }
 
-/** After what is under way; a transaction that does not come to its end is not waited for. */
+/** Waits for pending work, but not for a stuck transaction. */
 async function endEngine(engine: PgliteEngine, connection: PgliteConnection, clock: Clock) {
   const turn = connection.begin();
   const patience = deferred<void>();
@@ -207,17 +206,16 @@ const CLOSE_PATIENCE_MS = 10_000;
 const STATEMENT_LIMIT_MS = 30_000;
 const TRANSACTION_LIMIT_MS = 60_000;
 const FREE_BYTES_FLOOR = 256 * 1024 * 1024;
-/** More than a segment of the WAL, since a checkpoint may have to begin one. */
+/** More than one WAL segment, because a checkpoint may need a new one. */
 const MAINTENANCE_BYTES_MIN = 24 * 1024 * 1024;
 
-/** An empty database beside the built worker, made by the build with the very same PGlite. */
+/** An empty database next to the built worker, created by the same PGlite version. */
 const TEMPLATE = './empty-database/';
 
 /**
- * Makes a new database: a copy of the build's where there is one, else by `initdb` in a process of
- * its own, which takes 800 MB for some seconds; a thread would leave 120 MB of that behind.
- *
- * @throws {AppError} UNREACHABLE with the reason.
+ * Creates a database from the build's template, or else with `initdb` in a child process. That
+ * needs 800 MB for a few seconds, of which a thread would retain 120 MB.
+ * @throws {AppError} UNREACHABLE with the reason
  */
 async function createDatabase(directory: string): Promise<void> {
   const worker = await workerUrl();

@@ -8,24 +8,26 @@ export interface EngineOptions {
   readonly directory: string;
   readonly clock: Clock;
   readonly log: Log;
-  /** Before each start of PostgreSQL: what the last one left behind is to be cleared away. */
+  /** Cleans up after the previous instance before each PostgreSQL start. */
   readonly prepare: () => void;
-  /** The disk is full. @returns whether something was given up, so that there is space now */
+  /**
+   * Called on a full disk.
+   * @returns whether space was freed
+   */
   readonly makeSpace: () => boolean;
-  /** The database is closed for good: it failed again and again. */
+  /** Called when repeated failures close the database permanently. */
   readonly onFatal: (error: AppError) => void;
 }
 
 /**
- * Keeps one thread with PostgreSQL running. A statement that takes too long, and a PostgreSQL that
- * crashed, end with their thread; another opens the directory, which loses nothing that was
- * committed. When that happens too often the engine closes for good (fail-stop).
- *
- * Statements are asked one at a time: `Connection` sees to it.
+ * Supervises the PostgreSQL thread. After a statement timeout or crash, a new thread reopens the
+ * directory without losing committed data. Too many restarts close the engine permanently
+ * (fail-stop).
+ * `Connection` ensures that only one statement runs at a time.
  */
 export class PgliteEngine {
   state: 'recovering' | 'open' | 'closed' = 'recovering';
-  /** Counts the threads there have been; a transaction does not outlive the one it began on. */
+  /** Incremented for each new thread. A transaction cannot span generations. */
   generation = 0;
   restarts = 0;
   version = '';
@@ -59,10 +61,10 @@ export class PgliteEngine {
   }
 
   /**
-   * @param limitMs ends the statement, and its thread with it, when it has no answer by then.
-   * @throws {messages.DatabaseError} when PostgreSQL refuses the statement.
-   * @throws {AppError} BUSY when it was ended; whether it took effect is then not known. BUSY too
-   *   where files of the database are damaged, so that agents keep what they have.
+   * @param limitMs the timeout, after which the thread is terminated
+   * @throws {messages.DatabaseError} if PostgreSQL rejects the statement
+   * @throws {AppError} BUSY if it was terminated, with an unknown outcome. Also BUSY for corrupt
+   *   database files, so that agents retain their data.
    */
   async ask(request: ThreadRequest, limitMs: number): Promise<StatementResult> {
     const thread = this.#thread;
@@ -147,7 +149,7 @@ export class PgliteEngine {
     this.#options.log.info('database reopened', { tookMs, restarts: this.restarts });
   }
 
-  /** @returns how long to wait if it fails again; `undefined` when it has failed too often */
+  /** @returns the delay after another failure; `undefined` after too many failures */
   #delayAfter(failure: string): number | undefined {
     if (isNoSpace(failure)) {
       this.#options.makeSpace();
@@ -196,7 +198,7 @@ export class PgliteEngine {
   }
 }
 
-/** What PostgreSQL and the system say of a full disk (ENOSPC); it passes, unlike other failures. */
+/** Detects ENOSPC from PostgreSQL or the OS. Unlike other failures, it is temporary. */
 function isNoSpace(failure: unknown): boolean {
   return /no space left on device|ENOSPC/i.test(messageOf(failure));
 }
@@ -210,7 +212,7 @@ function openFailed(directory: string, cause: unknown): AppError {
   );
 }
 
-/** PostgreSQL's `data_corrupted` and `index_corrupted`: a page with a wrong checksum, or that is gone. */
+/** PostgreSQL's `data_corrupted` and `index_corrupted`: a missing page or a bad checksum. */
 const DAMAGED = new Set(['XX001', 'XX002']);
 
 function damageOf(error: unknown, directory: string): AppError | undefined {
@@ -227,7 +229,7 @@ function closed(directory: string): AppError {
   return new AppError('UNREACHABLE', `the database in ${directory} is closed`);
 }
 
-/** `PostgreSQL 18.6 (PGlite 0.5.16) on wasm32…` without where it was built. */
+/** Strips the build platform from `PostgreSQL 18.6 (PGlite 0.5.16) on wasm32…`. */
 function shortVersion(version: string): string {
   return version.split(' on ')[0] ?? version;
 }

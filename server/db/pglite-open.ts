@@ -4,14 +4,13 @@ import type { DurableNodeFS, PgliteFileSystem } from './durable-node-fs';
 export interface OpenPgliteOptions {
   /** `pglite.wasm`, compiled. */
   readonly wasm: WebAssembly.Module;
-  /** Gets what PostgreSQL writes to its log: FATAL and PANIC only. */
+  /** Receives PostgreSQL's FATAL and PANIC log lines. */
   readonly onLog: (line: string) => void;
 }
 
 /**
- * Starts PostgreSQL in this thread on the files of `fileSystem`, making them when there are none.
- *
- * @throws {Error} with the last line of PostgreSQL's log when it does not start.
+ * Starts PostgreSQL in this thread on `fileSystem`, initialising it if it is empty.
+ * @throws {Error} with PostgreSQL's last log line if it does not start
  */
 export async function openPglite(
   fileSystem: PgliteFileSystem,
@@ -58,8 +57,8 @@ export async function assertDurable(
 }
 
 /**
- * Watches for what PGlite itself would swallow: a trap, an abort, a stack that overflowed. After
- * one of those it goes on to answer, with empty results and no error, even to an INSERT.
+ * Detects traps, aborts and stack overflows. PGlite swallows them and then returns empty results
+ * without an error, even for INSERT.
  */
 export function onCrash(pglite: PGlite, crashed: (reason: string) => void): void {
   const module = pglite.Module;
@@ -74,7 +73,7 @@ export function onCrash(pglite: PGlite, crashed: (reason: string) => void): void
   };
 }
 
-/** PostgreSQL's own `siglongjmp` to its main loop, which every refused statement takes. */
+/** PostgreSQL's `siglongjmp` to its main loop, which follows every rejected statement. */
 function isOrdinaryError(thrown: unknown): boolean {
   return typeof thrown === 'object' && thrown !== null && 'status' in thrown
     ? thrown.status === LONGJMP
@@ -102,14 +101,14 @@ const START = [
   ...[
     'fsync=on',
     'full_page_writes=on',
-    // Less would keep some changes out of the WAL, from which `copyFiles` takes them.
+    // A lower level would omit changes that `copyFiles` needs from the WAL.
     'wal_level=replica',
     'wal_sync_method=fsync',
     'shared_buffers=16MB',
     'wal_buffers=1MB',
     'max_wal_size=64MB',
     'min_wal_size=32MB',
-    // ANALYZE reads 300 rows for each of these, while all others wait.
+    // ANALYZE samples 300 rows per unit and blocks all other queries.
     'default_statistics_target=25',
     'log_min_messages=fatal',
     'log_min_error_statement=panic',

@@ -3,18 +3,18 @@ import { affectedRows, type StatementResult } from './thread-message';
 
 const { serialize } = protocol;
 
-/** What PostgreSQL said of a statement when it was first sent. */
+/** A statement's description from when it was prepared. */
 interface Described {
-  /** Under which it keeps statement and plan. */
+  /** The prepared statement's name. */
   readonly name: string;
-  /** Of its parameters, OIDs in `pg_type`. */
+  /** The parameter types, as OIDs in `pg_type`. */
   readonly types: readonly number[];
 }
 
-/** Beyond so many, the statement that was used longest ago is let go; a plan takes some ten kilobytes. */
+/** The LRU cache size. A plan takes on the order of 10 kB. */
 const KEPT_MAX = 200;
 
-/** After these a statement may have other columns or parameters than before. */
+/** Commands that can change a prepared statement's columns or parameters. */
 const REDEFINES = /^(ALTER|CREATE|DEALLOCATE|DISCARD|DO|DROP)\b/;
 
 /**
@@ -23,7 +23,7 @@ const REDEFINES = /^(ALTER|CREATE|DEALLOCATE|DISCARD|DO|DROP)\b/;
  */
 export class PgliteStatements {
   readonly #pglite: PGlite;
-  /** By text, the one used last at the end. */
+  /** Keyed by SQL text, most recently used last. */
   readonly #kept = new Map<string, Described>();
   #named = 0;
 
@@ -32,9 +32,9 @@ export class PgliteStatements {
   }
 
   /**
-   * One statement with `$1 …` parameters.
-   * @returns nothing for an empty text
-   * @throws {messages.DatabaseError} when PostgreSQL refuses it
+   * Runs one statement with `$1 …` parameters.
+   * @returns undefined for empty SQL
+   * @throws {messages.DatabaseError} if PostgreSQL rejects it
    */
   async query(text: string, values: readonly unknown[]): Promise<StatementResult | undefined> {
     const { name, types } = await this.#describe(text);
@@ -46,7 +46,7 @@ export class PgliteStatements {
     return this.#run([...bound, serialize.describe({ type: 'P' }), serialize.execute({})]);
   }
 
-  /** Any number of statements without parameters; the answer is that of the last. */
+  /** Runs statements without parameters and returns the last result. */
   script(text: string): Promise<StatementResult | undefined> {
     return this.#run([serialize.query(text)]);
   }
@@ -88,14 +88,14 @@ export class PgliteStatements {
     return this.#pglite.serializers[type]?.(value) ?? String(value);
   }
 
-  /** `syncToFs` is for file systems of browsers; ours is synced by PostgreSQL itself. */
+  /** `syncToFs` is for browser file systems. Here PostgreSQL calls fsync itself. */
   #exchange(requests: readonly Uint8Array[]): Promise<messages.BackendMessage[]> {
     const bytes = Buffer.concat([...requests, serialize.sync()]);
     return this.#pglite.execProtocolStream(bytes, { syncToFs: false });
   }
 }
 
-/** One for each statement that was completed. */
+/** One result per completed statement. */
 function resultsOf(answers: readonly messages.BackendMessage[]): StatementResult[] {
   const results: StatementResult[] = [];
   let fields: StatementResult['fields'] = [];

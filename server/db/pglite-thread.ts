@@ -12,13 +12,13 @@ import type {
 export interface PgliteThreadEvents {
   /** A line of PostgreSQL's log. */
   readonly onLog: (line: string) => void;
-  /** Once, when a thread that was ready has ended for any reason but `close`. */
+  /** Called once if a ready thread exits for any reason but `close`. */
   readonly onDeath: (reason: string) => void;
 }
 
-/** The other end of `pglite-worker`: one thread with PostgreSQL in it, asked one thing at a time. */
+/** The client of a `pglite-worker` thread, which handles one request at a time. */
 export class PgliteThread {
-  /** As PostgreSQL says it, see `SELECT version()`. */
+  /** The output of `SELECT version()`. */
   version = '';
 
   readonly #worker: Worker;
@@ -29,7 +29,7 @@ export class PgliteThread {
   #state: 'starting' | 'ready' | 'closing' | 'dead' = 'starting';
   #reason: string | undefined;
 
-  /** Starts the thread; `ready` says when its PostgreSQL is. */
+  /** Starts the thread. Use `ready` to wait for PostgreSQL. */
   static async start(directory: string, events: PgliteThreadEvents): Promise<PgliteThread> {
     return new PgliteThread(await startWorker(directory), events);
   }
@@ -47,14 +47,14 @@ export class PgliteThread {
     });
   }
 
-  /** @throws {ThreadDied} when PostgreSQL does not start, with its own words. */
+  /** @throws {ThreadDied} with PostgreSQL's message if it does not start */
   ready(): Promise<void> {
     return this.#ready.promise;
   }
 
   /**
-   * @throws {messages.DatabaseError} when PostgreSQL refuses the statement.
-   * @throws {ThreadDied} when the thread ends before it has answered.
+   * @throws {messages.DatabaseError} if PostgreSQL rejects the statement
+   * @throws {ThreadDied} if the thread exits before responding
    */
   ask(request: ThreadRequest): Promise<StatementResult> {
     if (this.#state === 'dead') return Promise.reject(new ThreadDied(this.#reason));
@@ -65,7 +65,7 @@ export class PgliteThread {
     return this.#pending.promise;
   }
 
-  /** Ends the thread in the middle of whatever it does; nothing that was committed is lost. */
+  /** Terminates the thread immediately. Committed data is preserved. */
   async kill(reason: string): Promise<void> {
     this.#die(reason);
     await this.#worker.terminate();
@@ -111,7 +111,7 @@ export class PgliteThread {
   }
 }
 
-/** The thread ended; whether a statement that was under way took effect is not known. */
+/** The thread exited. The outcome of an in-flight statement is unknown. */
 export class ThreadDied extends Error {
   constructor(reason = 'the database is closed') {
     super(reason);
@@ -119,7 +119,7 @@ export class ThreadDied extends Error {
   }
 }
 
-/** `@prisma/client` and our own code know it by class and SQLSTATE, as if it came from PGlite. */
+/** Rebuilds PGlite's error, because Prisma and application code match on class and SQLSTATE. */
 function toDatabaseError({ message, ...fields }: StatementFailure): Error {
   if (fields.code === undefined) return new TypeError(message);
   return Object.assign(new messages.DatabaseError(message, message.length, 'error'), fields);

@@ -14,14 +14,14 @@ import type {
 } from './thread-message';
 import { assertNotTruncated } from './truncation-check';
 
-// The thread that runs PostgreSQL; `PgliteThread` is its other end, and one message one statement.
-// Run as a process, with a directory, it makes a database there and ends; see `createDatabase`.
+// The PostgreSQL thread, which receives one statement per message from `PgliteThread`. Run as a
+// process, it creates a database in the given directory and exits; see `createDatabase`.
 
 if (isMainThread) await create(process.argv[2] ?? '');
 else await serve(workerData);
 
 async function create(directory: string): Promise<void> {
-  // Most of the code runs once: compiling it well costs a third more time than running it badly.
+  // Most of the code runs once, so optimising it takes a third longer overall.
   setFlagsFromString('--liftoff-only');
   try {
     await createDataDirectory(directory);
@@ -70,7 +70,7 @@ async function answer(
 }
 
 function toReply(result: StatementResult | undefined): ThreadMessage {
-  // Without this an empty text would look like a statement that did its work.
+  // Otherwise empty SQL would appear to succeed.
   if (result === undefined) return { kind: 'failure', failure: { message: EMPTY } };
   return { kind: 'result', result };
 }
@@ -85,7 +85,7 @@ function toFailure(error: unknown): StatementFailure {
   return { message: error.message, ...failure };
 }
 
-/** What is in memory can no longer be trusted: nothing more may be answered from it, or written. */
+/** Memory may be corrupt, so no further responses or writes are allowed. */
 function die(reason: string): never {
   say({ kind: 'crashed', reason });
   process.exit(70);

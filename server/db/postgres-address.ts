@@ -1,32 +1,31 @@
 import type { ClientConfig } from 'pg';
 import { AppError } from '@/common/base/errors';
 
-/** Where a PostgreSQL is. */
+/** A PostgreSQL connection target. */
 export interface PostgresAddress {
   /** Without the password: `ops@db.example.org:5432/opsbro`. For messages and logs. */
   readonly name: string;
-  /** With the password. For nothing but connecting. */
+  /** Includes the password. Use only to connect. */
   readonly config: ClientConfig;
 }
 
 const KEEP_ALIVE_MS = 10_000;
 const CONNECT_LIMIT_MS = 10_000;
 
-/** What our values rely on, whatever the server, the role and the database are set to. */
+/** Required session settings, which override server, role and database defaults. */
 const SETTINGS = [
   'TimeZone=UTC',
   'DateStyle=ISO',
   'bytea_output=hex',
   'client_min_messages=warning',
-  // What waits for a lock must then see what its holder has written, as the journal's next number.
+  // After waiting for a lock, a query must see the holder's writes, such as the journal sequence.
   'default_transaction_isolation=read\\ committed',
 ];
 
 /**
- * What a connection string says, in the form of libpq:
+ * Parses a libpq connection string:
  * `postgresql://user:password@host:5432/database?sslmode=verify-full`.
- *
- * @throws {AppError} INVALID; it does not show the string, which may hold a password.
+ * @throws {AppError} INVALID, without the string, which may contain a password
  */
 export function postgresAddress(connectionString: string): PostgresAddress {
   const url = parsed(connectionString);
@@ -57,7 +56,7 @@ function parsed(connectionString: string): URL {
   return url;
 }
 
-/** Without password and parameters, some of which are passwords too. */
+/** Omits the password and the parameters, which can also contain passwords. */
 function nameOf({ username, hostname, port, pathname, searchParams }: URL): string {
   const host = searchParams.get('host') ?? decodeURIComponent(hostname);
   const user = searchParams.get('user') ?? decodeURIComponent(username);

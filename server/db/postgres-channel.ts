@@ -15,7 +15,7 @@ export interface PostgresChannelDeps {
 }
 
 const NAME = 'opsbro';
-/** By this name servers see each other's connections. */
+/** The application name prefix by which servers discover each other. */
 const APPLICATION = 'opsbro server ';
 const HEARTBEAT_MS = 5_000;
 const RETRY_MS_MIN = 200;
@@ -89,13 +89,13 @@ export class PostgresChannel implements Channel {
     await this.#client?.end();
   }
 
-  /** @throws {RangeError} for a body that no NOTIFY carries. */
+  /** @throws {RangeError} if the body is too large for NOTIFY */
   #envelope(topic: string, body: string): string {
     if (Buffer.byteLength(body) > BODY_BYTES_MAX) throw new RangeError(`${topic}: event too large`);
     return `${this.id} ${topic} ${body}`;
   }
 
-  /** How the others see this server's connection; at most 63 bytes. */
+  /** This server's application name; at most 63 bytes. */
   get #name(): string {
     return `${APPLICATION}${this.id} ${this.#keyId}`;
   }
@@ -184,7 +184,7 @@ export class PostgresChannel implements Channel {
     });
   }
 
-  /** What gathers while one statement is under way goes with the next. */
+  /** Messages queued during one statement are batched into the next. */
   async #publishAll(): Promise<void> {
     if (this.#isPublishing) return;
     this.#isPublishing = true;

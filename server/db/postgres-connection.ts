@@ -13,7 +13,7 @@ export interface PostgresConnectionDeps {
   readonly limitMs: number;
 }
 
-/** Turns at the connections of a pool: a statement, or all of a transaction. */
+/** Checks out a pooled connection per statement or transaction. */
 export class PostgresConnection implements Connection {
   readonly #deps: PostgresConnectionDeps;
   readonly #scope = new TransactionScope();
@@ -27,7 +27,7 @@ export class PostgresConnection implements Connection {
   }
 
   async begin(): Promise<OpenSession> {
-    // Enough of them at once would wait for one another's connections for ever.
+    // Enough nested checkouts would deadlock the pool.
     this.#scope.assertOutside();
     const { pool, limitMs } = this.#deps;
     const client = await pool.take();

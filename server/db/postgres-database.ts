@@ -16,7 +16,7 @@ import { SizeGauge } from './size-gauge';
 import { runTransaction } from './transaction';
 import { toObjects } from './values';
 
-/** adapter-pg over something that has no more of a pool than `query`; the pool opens no connection. */
+/** Runs adapter-pg on a pool stub that implements only `query` and never connects. */
 const prismaOverPostgres: Translate = (run) => {
   const pool = Object.assign(new Pool(), {
     async query({ text, values = [], types }: QueryArrayConfig) {
@@ -35,12 +35,12 @@ const prismaOverPostgres: Translate = (run) => {
 };
 
 export interface PostgresDatabaseOptions {
-  /** Holds a password: neither for logs nor for messages. */
+  /** Contains a password. Never include it in logs or messages. */
   readonly url: string;
   readonly clock: Clock;
   readonly log: Log;
   readonly onProgress?: (step: string) => void;
-  /** A statement that takes longer is ended by PostgreSQL. Default 30 s. */
+  /** The statement timeout, enforced by PostgreSQL. Default 30 s. */
   readonly statementLimitMs?: number;
   /** A transaction that takes longer is rolled back. Default 60 s. */
   readonly transactionLimitMs?: number;
@@ -52,14 +52,13 @@ export interface PostgresDatabaseOptions {
 const STATEMENT_LIMIT_MS = 30_000;
 const TRANSACTION_LIMIT_MS = 60_000;
 const CONNECTIONS_MAX = 10;
-/** For one statement of a migration, and for waiting until another server has done it. */
+/** The timeout for a migration statement, and for waiting on another server's migration. */
 const MIGRATION_LIMIT_MS = 600_000;
 
 /**
- * Opens a database of a PostgreSQL, migrating it as needed, together with any number of servers.
- *
- * @throws {AppError} UNREACHABLE when there is none to talk to; INVALID when it cannot be used, with
- *   what to change, or when a migration fails; CONFLICT when a newer program has migrated it.
+ * Opens and migrates a PostgreSQL database, which any number of servers can share.
+ * @throws {AppError} UNREACHABLE if it does not respond; INVALID if it is unsuitable, with a
+ *   suggested fix, or if a migration fails; CONFLICT if a newer OpsBro migrated it
  */
 export async function openPostgresDatabase(options: PostgresDatabaseOptions): Promise<Database> {
   const { clock, log, onProgress = () => undefined } = options;
@@ -83,7 +82,7 @@ export async function openPostgresDatabase(options: PostgresDatabaseOptions): Pr
   }
 }
 
-/** Servers that start at the same moment wait for one another here. */
+/** Serialises migration across servers that start simultaneously. */
 async function migrateTogether(
   { config }: PostgresAddress,
   { migrationsDirectory }: PostgresDatabaseOptions,

@@ -2,18 +2,18 @@ import { DatabaseError } from 'pg';
 import { AppError, messageOf } from '@/common/base/errors';
 
 /**
- * SQLSTATEs after which a connection is of no use: class 08, the server shuts down or starts, our
- * session was ended, and a write on a server that has become a standby.
+ * SQLSTATEs that invalidate a connection: class 08, server shutdown or startup, a terminated
+ * session, and a write on a server demoted to standby.
  */
 const LOST = /^(08...|57P0[1-5]|25P0[3-4]|25006)$/;
 
-/** Whether the connection is gone, or leads to a server that takes no writes any more. */
+/** Whether the connection is lost or its server has become read-only. */
 export function isConnectionLost(error: unknown): boolean {
   if (!(error instanceof DatabaseError)) return true;
   return error.severity === 'FATAL' || error.severity === 'PANIC' || LOST.test(error.code ?? '');
 }
 
-/** What a statement's failure is to its caller: what may go well another time is BUSY. */
+/** Maps retryable statement failures to BUSY. */
 export function asStatementFailure(error: unknown, limitMs: number): unknown {
   if (isConnectionLost(error)) return connectionLost(error);
   const code = (error as DatabaseError).code ?? '';
@@ -21,7 +21,7 @@ export function asStatementFailure(error: unknown, limitMs: number): unknown {
   return sentence === undefined ? error : new AppError('BUSY', sentence, { cause: error });
 }
 
-/** Whether what was under way took effect is not known. */
+/** The outcome of the in-flight operation is unknown. */
 export function connectionLost(cause: unknown): AppError {
   return new AppError('BUSY', 'the connection to the database was lost; try again', { cause });
 }
@@ -40,7 +40,7 @@ const OFTEN: Readonly<Record<string, Sentence>> = {
     `a statement took longer than ${limitMs / 1000} s and was cancelled; try again`,
 };
 
-/** A sentence for a database that cannot be opened, from what connecting to it threw. */
+/** Converts a connection error to a user-facing one. */
 export function openFailure(name: string, error: unknown): AppError {
   if (AppError.is(error)) return error;
   const code = (error as { code?: string }).code ?? '';

@@ -16,26 +16,26 @@ export interface PostgresPoolOptions {
   readonly connectionsMax: number;
 }
 
-/** How much later than PostgreSQL we give a statement up, when it cannot even say that it did. */
+/** The client-side grace period after the statement timeout, for an unresponsive server. */
 const SILENCE_MS = 5_000;
 
-/** A transaction that waits so long for its own next statement holds up others: it is rolled back. */
+/** A transaction that is idle for this long is rolled back, because it blocks others. */
 const IDLE_LIMIT_MS = 10_000;
 
-/** Who asks while the database is away waits so long at most, counted from its loss. */
+/** How long callers wait for an unavailable database, measured from the start of the outage. */
 const PATIENCE_MS = 2_000;
 const CLOSE_PATIENCE_MS = 10_000;
 const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 5_000;
 
 /**
- * Connections to a PostgreSQL that may restart or fail over to another machine. When one is lost, the
- * rest are let go of and the server is asked again and again, until it takes writes.
+ * A pool that survives PostgreSQL restarts and failovers. When one connection is lost, it discards
+ * the others and polls until the server accepts writes.
  */
 export class PostgresPool {
   state: 'open' | 'recovering' | 'closed' = 'open';
   version = '';
-  /** Times that the database was lost and came back. */
+  /** The number of recovered outages. */
   losses = 0;
 
   readonly #options: PostgresPoolOptions;
@@ -44,7 +44,7 @@ export class PostgresPool {
   #pool: Pool;
   #lostMs = 0;
 
-  /** @throws {AppError} UNREACHABLE, or INVALID for one that cannot be used; with what to do. */
+  /** @throws {AppError} UNREACHABLE, or INVALID for an unsuitable database, with a suggested fix */
   static async open(options: PostgresPoolOptions): Promise<PostgresPool> {
     const pool = new PostgresPool(options);
     try {
@@ -66,8 +66,8 @@ export class PostgresPool {
   }
 
   /**
-   * A connection, to be given back.
-   * @throws {AppError} BUSY while there is none; UNREACHABLE when the pool is closed.
+   * Checks out a connection, which the caller must return.
+   * @throws {AppError} BUSY if none is available; UNREACHABLE if the pool is closed
    */
   async take(): Promise<PoolClient> {
     if (this.state === 'recovering') await this.#recovered();
@@ -83,7 +83,7 @@ export class PostgresPool {
     }
   }
 
-  /** @param isSpoilt when it is lost, or in a transaction still. */
+  /** @param isSpoilt whether the connection is lost or still in a transaction */
   give(client: PoolClient, isSpoilt: boolean): void {
     this.#taken.delete(client);
     client.release(isSpoilt);
@@ -105,7 +105,7 @@ export class PostgresPool {
     this.#retry(0);
   }
 
-  /** After what is under way; a transaction that does not come to its end is not waited for. */
+  /** Waits for pending work, but not for a stuck transaction. */
   async close(): Promise<void> {
     this.state = 'closed';
     this.#wake();
@@ -192,7 +192,7 @@ export class PostgresPool {
   }
 }
 
-/** The only sign that pg-pool gives of this. */
+/** pg-pool signals exhaustion only through this message. */
 const ALL_TAKEN = 'timeout exceeded when trying to connect';
 
 function allTaken(cause: unknown): AppError {

@@ -17,10 +17,9 @@ interface Facts {
 }
 
 /**
- * Whether a PostgreSQL can hold what we promise to keep.
- *
- * @returns its version, `15.18`
- * @throws {AppError} INVALID for one that cannot, with what to change
+ * Verifies that PostgreSQL meets the storage requirements.
+ * @returns its version, such as `15.18`
+ * @throws {AppError} INVALID with a suggested fix
  */
 export async function preflight(client: ClientBase, name: string): Promise<string> {
   const { rows } = await client.query<Facts>(FACTS);

@@ -6,15 +6,15 @@ import { affectedRows, type StatementResult } from './thread-message';
 
 export interface PostgresSessionDeps {
   readonly client: ClientBase;
-  /** After which PostgreSQL ends a statement; a part of the connection's settings. */
+  /** The connection's configured statement timeout. */
   readonly limitMs: number;
-  /** Once, when the connection is of no use any more. */
+  /** Called once if the connection becomes unusable. */
   readonly onLost: (error: unknown) => void;
-  /** Once, at the end. */
+  /** Called once when the session ends. */
   readonly release: (isLost: boolean) => void;
 }
 
-/** One connection of PostgreSQL for one turn; values come as PostgreSQL wrote them. */
+/** A session on one PostgreSQL connection. Values are returned as unparsed text. */
 export function postgresSession(deps: PostgresSessionDeps): OpenSession {
   const { client, limitMs, release } = deps;
   const order = new LockQueue();
@@ -62,9 +62,9 @@ const AS_TEXT = {
   types: { getTypeParser: () => asText } as unknown as CustomTypesConfig,
 } as const;
 
-/** One statement, even without parameters. */
+/** Allows only one statement, even without parameters. */
 const EXTENDED = { ...AS_TEXT, queryMode: 'extended' } as const;
-/** Any number of them, without parameters. */
+/** Allows multiple statements, without parameters. */
 const SIMPLE = AS_TEXT;
 
 type Answer = QueryArrayResult | readonly QueryArrayResult[];
@@ -72,7 +72,7 @@ type Answer = QueryArrayResult | readonly QueryArrayResult[];
 function toResult(answer: Answer): StatementResult {
   const result = Array.isArray(answer) ? answer.at(-1) : answer;
   const { fields = [], rows = [], rowCount, command } = result ?? {};
-  // Without this an empty text would look like a statement that did its work.
+  // Otherwise empty SQL would appear to succeed.
   if (!command) throw new Error('the statement is empty, expected SQL');
   const columns = fields.map(({ name, dataTypeID }: Field) => ({ name, type: dataTypeID }));
   const affected = affectedRows(command, rowCount ?? 0);
@@ -84,7 +84,7 @@ interface Field {
   readonly dataTypeID: number;
 }
 
-/** Dates in UTC, which pg would write in the time zone of this process. */
+/** Serialises dates in UTC, whereas pg would use the local time zone. */
 function toParameter(value: unknown): unknown {
   if (value instanceof Date) return value.toISOString();
   return Array.isArray(value) ? value.map(toParameter) : value;

@@ -13,12 +13,12 @@ export type RunStatement = (
   values: readonly unknown[],
 ) => ReturnType<Session['query']>;
 
-/** Prisma's statements and values as a database takes and gives them, over one way to run them. */
+/** Creates a database-specific Prisma adapter on top of a statement runner. */
 export type Translate = (run: RunStatement) => Promise<SqlQueryable>;
 
 /**
- * Lets Prisma take its turns at our connections. Statements and values go through the adapter of the
- * database; transactions do not: a COMMIT that was answered with ROLLBACK is no success.
+ * Runs Prisma on the shared connections. Statements and values use the database's adapter.
+ * Transactions bypass it, so that a COMMIT answered with ROLLBACK is reported as a failure.
  */
 export function prismaAdapter(
   connection: Connection,

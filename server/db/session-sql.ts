@@ -2,7 +2,7 @@ import type { Session } from './connection';
 import type { Sql, SqlValue } from './database';
 import { toObjects } from './values';
 
-/** A session's statements as stores send them: values of JavaScript in and out. */
+/** Wraps a session for stores, converting to and from JavaScript values. */
 export function sqlOf(session: Pick<Session, 'query'>): Sql {
   return {
     async query<Row>(text: string, values: readonly SqlValue[] = []) {

@@ -3,29 +3,29 @@ import type { Clock } from '@/common/base/clock';
 export interface SharedReadOptions<Value> {
   readonly clock: Clock;
   readonly read: () => Promise<Value>;
-  /** From the beginning of the read that found this until that of the next. */
+  /** The minimum time from the start of this value's read to the start of the next. */
   readonly restMsAfter: (value: Value) => number;
 }
 
 /**
- * What goes through all nodes, and is asked for by each of them. Those that ask during a read, or in the rest
- * after it, share the next one: so nobody gets what is older than its question.
+ * Coalesces a fleet-wide read that every node requests. Callers during a read or its cooldown share
+ * the next one, so no result is older than its request.
  */
 export class SharedRead<Value> {
   readonly #options: SharedReadOptions<Value>;
   #last: Promise<Value> | undefined;
-  /** When its reading began; infinite while it is still to begin. */
+  /** The start time of the read; infinite while it is pending. */
   #readMs = 0;
 
   constructor(options: SharedReadOptions<Value>) {
     this.#options = options;
   }
 
-  /** @param sinceMs nothing that was read until then will do */
+  /** @param sinceMs the result must have been read after this time */
   since(sinceMs: number): Promise<Value> {
     if (this.#last !== undefined && this.#readMs > sinceMs) return this.#last;
     const next = this.#after(this.#last);
-    // What failed is read again by the next who asks.
+    // The next caller retries a failed read.
     next.catch(() => {
       if (this.#last === next) this.#last = undefined;
     });

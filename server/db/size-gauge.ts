@@ -11,7 +11,7 @@ export interface SizeGaugeDeps {
 
 const PERIOD_MS = 60_000;
 
-/** How large the database is, looked up every minute: PostgreSQL walks its files for it. */
+/** The database size, polled once a minute because PostgreSQL scans its files to compute it. */
 export class SizeGauge {
   /** Null until first read, and while it cannot be read. */
   sizeBytes: number | null = null;

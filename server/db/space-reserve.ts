@@ -4,7 +4,7 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 
 export interface SpaceReserveOptions {
-  /** On the disk of the database, beside its directory. */
+  /** Next to the database directory, on the same disk. */
   readonly path: string;
   readonly sizeBytes: number;
   readonly log: Log;
@@ -13,8 +13,8 @@ export interface SpaceReserveOptions {
 const CHUNK_BYTES = 1024 * 1024;
 
 /**
- * A file that is given up when the disk is full to the last byte. A PostgreSQL that cannot write its
- * checkpoint ends, and cannot even start again, since that writes a lock file and another checkpoint.
+ * A ballast file that is deleted when the disk is full. PostgreSQL exits if it cannot checkpoint,
+ * and a restart needs space for a lock file and another checkpoint.
  */
 export class SpaceReserve {
   readonly #options: SpaceReserveOptions;
@@ -24,7 +24,7 @@ export class SpaceReserve {
     this.#options = options;
   }
 
-  /** Makes it where it is missing. A disk that does not take it is none to reserve anything on. */
+  /** Creates the file if it is missing. There is no reserve if the disk cannot hold it. */
   async keep(): Promise<void> {
     const { path, sizeBytes, log } = this.#options;
     if (sizeBytes === 0 || this.#filling || existsSync(path)) return;
@@ -40,7 +40,7 @@ export class SpaceReserve {
     }
   }
 
-  /** @returns whether there is more space now */
+  /** @returns whether space was freed */
   release(): boolean {
     const { path, log } = this.#options;
     if (!existsSync(path)) return false;
@@ -50,7 +50,7 @@ export class SpaceReserve {
   }
 }
 
-/** Written byte by byte: a hole reserves nothing. */
+/** Writes every byte, because a sparse file reserves no space. */
 async function fill(path: string, sizeBytes: number): Promise<void> {
   const file = await open(path, 'w', 0o600);
   try {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { builtScript } from './built-script';
 
-/** What the thread is given. */
+/** The thread's startup data. */
 export interface WorkerData {
   readonly directory: string;
   /** `pglite.wasm`, compiled. */
@@ -21,8 +21,8 @@ export async function startWorker(directory: string): Promise<Worker> {
 let code: Promise<WebAssembly.Module> | undefined;
 
 /**
- * Compiled once a process: threads share what the compiler made of it, so that reopening takes half
- * the time (measured: 0.45 instead of 1.1 s of CPU).
+ * Compiled once per process and shared by threads, which cuts reopening from 1.1 s to 0.45 s of CPU
+ * time.
  */
 function postgresqlCode(): Promise<WebAssembly.Module> {
   code ??= readFile(join(PGLITE, 'pglite.wasm')).then((bytes) => WebAssembly.compile(bytes));

@@ -1,12 +1,12 @@
-/** What the thread is asked, one at a time: it answers before it is asked again. */
+/** A request to the thread. Only one is outstanding at a time. */
 export type ThreadRequest =
   /** One statement with `$1 …` parameters. */
   | { readonly kind: 'query'; readonly text: string; readonly values: readonly unknown[] }
-  /** Any number of statements without parameters; the answer is that of the last. */
+  /** Statements without parameters. Returns the last result. */
   | { readonly kind: 'script'; readonly text: string }
   | { readonly kind: 'close' };
 
-/** What a statement gave, every value as PostgreSQL wrote it: the main thread parses. */
+/** A result with unparsed text values, which the main thread parses. */
 export interface StatementResult {
   readonly fields: readonly ResultField[];
   readonly rows: readonly (readonly (string | null)[])[];
@@ -17,7 +17,7 @@ export interface StatementResult {
 
 const WRITES: ReadonlySet<string> = new Set(['INSERT', 'UPDATE', 'DELETE', 'MERGE']);
 
-/** @param count the number in the command tag, which of a SELECT is of rows that were only read */
+/** @param count the number in the command tag; for SELECT it counts rows read, not affected */
 export function affectedRows(command: string, count: number): number {
   return WRITES.has(command) ? count : 0;
 }
@@ -28,10 +28,10 @@ interface ResultField {
   readonly type: number;
 }
 
-/** A statement that PostgreSQL refused. */
+/** A statement that PostgreSQL rejected. */
 export interface StatementFailure {
   readonly message: string;
-  /** SQLSTATE; missing when a value could not be written as its type. */
+  /** SQLSTATE; absent if a value could not be serialised. */
   readonly code?: string;
   readonly severity?: string;
   readonly detail?: string;
@@ -43,11 +43,11 @@ export interface StatementFailure {
 }
 
 export type ThreadMessage =
-  /** The first, when PostgreSQL has started. */
+  /** The first message, sent once PostgreSQL has started. */
   | { readonly kind: 'ready'; readonly version: string }
   | { readonly kind: 'result'; readonly result: StatementResult }
   | { readonly kind: 'failure'; readonly failure: StatementFailure }
   /** A line that PostgreSQL wrote to its log: FATAL and PANIC only. */
   | { readonly kind: 'log'; readonly line: string }
-  /** The thread ends itself: what is in its memory can no longer be trusted. */
+  /** The thread is exiting because its memory may be corrupt. */
   | { readonly kind: 'crashed'; readonly reason: string };

@@ -14,9 +14,8 @@ export interface TransactionDeps {
 }
 
 /**
- * One turn at the connection, all of it in a transaction.
- *
- * @throws what `inTransaction` throws; AppError BUSY when the limit passed, and it was rolled back.
+ * Acquires a session and runs a transaction in it.
+ * @throws the errors of `inTransaction`; AppError BUSY if it timed out and was rolled back
  */
 export async function runTransaction<Result>(
   { connection, clock, limitMs }: TransactionDeps,
@@ -47,10 +46,9 @@ export async function runTransaction<Result>(
 }
 
 /**
- * `work` between BEGIN and COMMIT.
- *
- * @throws whatever `work` throws, after a ROLLBACK; what COMMIT throws (deferred constraints); and
- *   AppError INVALID when `work` overlooked the failure of a statement, which undid everything.
+ * Runs `work` between BEGIN and COMMIT.
+ * @throws errors from `work`, after a ROLLBACK; errors from COMMIT (deferred constraints); AppError
+ *   INVALID if `work` ignored a failed statement, which aborted the transaction
  */
 export async function inTransaction<Result>(
   session: Session,

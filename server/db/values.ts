@@ -23,8 +23,8 @@ export function toArrays({ fields, rows }: StatementResult, parsers: Parsers): u
 }
 
 /**
- * Values as they cross to the thread. A byte array is copied: a view, such as a part of a frame or
- * of Node's buffer pool, would otherwise take all of its underlying memory along.
+ * Prepares a value for the thread. Byte arrays are copied, because a view of a frame or of Node's
+ * buffer pool would clone its whole backing buffer.
  */
 export function toMessage(value: unknown): unknown {
   if (value instanceof Uint8Array) return new Uint8Array(value);
@@ -61,7 +61,7 @@ const COMMON_PARSERS: Parsers = {
   2951: arrayOf(text, 2951),
 };
 
-/** What raw SQL gives: int8 as bigint, timestamptz as Date, bytea as bytes, numeric as text. */
+/** Raw SQL returns int8 as bigint, timestamptz as Date, bytea as bytes and numeric as text. */
 const SQL_PARSERS: Parsers = {
   ...COMMON_PARSERS,
   17: bytes,
@@ -74,7 +74,7 @@ const SQL_PARSERS: Parsers = {
   3802: json,
 };
 
-/** Prisma's adapter brings parsers of its own for the rest; those for bytes are too slow. */
+/** Prisma's adapter supplies the other parsers. Its byte parsers are too slow. */
 export function withPrismaParsers(parsers: Parsers): Parsers {
   return { ...COMMON_PARSERS, ...parsers, 17: bytes, 1001: arrayOf(bytes, 1001) };
 }

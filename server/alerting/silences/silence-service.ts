@@ -37,12 +37,12 @@ export interface SilentNode {
   readonly saidBy?: string;
 }
 
-/** Availability looks back 90 days. */
 /**
  * A whole fleet may silence itself during an upgrade. Every problem is matched against every
  * silence.
  */
 const SILENCES_MAX = 10_000;
+/** Availability looks back 90 days. */
 const FORMER_MAX = 100;
 const YEAR_MS = 366 * 86_400_000;
 

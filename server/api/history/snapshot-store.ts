@@ -19,7 +19,7 @@ export interface Recorded {
   readonly entries: SnapshotEntries;
   readonly wholeMs: number;
   readonly lastMs: number;
-  /** The number of rows since the full snapshot. */
+  /** The count and size of deltas since the full snapshot, and the size of that snapshot. */
   readonly rows: number;
   readonly changed: number;
   readonly whole: number;

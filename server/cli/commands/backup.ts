@@ -61,7 +61,7 @@ async function backup(tools: CliTools, options: BackupOptions): Promise<void> {
   }
 }
 
-/** Asks the server that runs; `undefined` when none does. */
+/** Requests the backup from the running server; `undefined` if none is running. */
 async function byServer(tools: CliTools, options: BackupOptions): Promise<Written | undefined> {
   const { out } = tools;
   const client = tools.client(options);
@@ -92,7 +92,7 @@ async function byServer(tools: CliTools, options: BackupOptions): Promise<Writte
   return { file, sizeBytes };
 }
 
-/** Reads the database itself: of a server that does not run, or of a PostgreSQL. */
+/** Reads the database directly: that of a stopped server, or PostgreSQL. */
 async function byHand({ places, clock, out }: CliTools, options: BackupOptions): Promise<Written> {
   const directory = places.serverDirectory(options);
   const files = createBackupFiles(join(directory, 'backups'));

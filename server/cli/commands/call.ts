@@ -3,7 +3,7 @@ import { AppError } from '@/common/base/errors';
 import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf } from '../cli-tools';
 
-/** `call`: any procedure of the API, as every page shows it under “Copy as”. */
+/** `call`: invokes any API procedure, as shown under “Copy as” in the UI. */
 export function addCallCommand(program: Command, tools: CliTools): void {
   commandOf(program, 'call <procedure> [input]', 'Call an API procedure with JSON input.').action(
     async (procedure: string, input: string | undefined, options: LocationOptions) => {
@@ -19,7 +19,7 @@ export function addCallCommand(program: Command, tools: CliTools): void {
   );
 }
 
-/** @throws {AppError} INVALID for what is no JSON */
+/** @throws {AppError} INVALID for malformed JSON */
 function inputOf(text: string | undefined): unknown {
   if (text === undefined) return undefined;
   try {

@@ -14,7 +14,7 @@ interface Options extends LocationOptions, JsonOption, PlanOptions {
   readonly dryRun?: boolean;
 }
 
-/** `packs overload|set|copy|promote|delete|update … --scope <scope>`: packs as a whole, on the server. */
+/** `packs overload|set|copy|promote|delete|update … --scope <scope>`: edits packs on the server. */
 export function addEditCommands(packs: Command, tools: CliTools): void {
   const scoped = (topic: Command, path: string, summary: string) =>
     commandOf(topic, path, summary).requiredOption(
@@ -101,7 +101,10 @@ async function editPack(tools: CliTools, edit: PackEdit, options: Options): Prom
   }
 }
 
-/** @returns the new revision @throws {AppError} CONFLICT where people have to settle something */
+/**
+ * @returns the new revision
+ * @throws {AppError} CONFLICT if conflicts need manual resolution
+ */
 async function push(
   { client }: CliTools,
   { scope, base, changes, follows, conflicts }: PackEditDraft,

@@ -15,7 +15,7 @@ interface MoveOptions extends LocationOptions, JsonOption {
   readonly fromPostgres?: boolean;
 }
 
-/** `move`: from the embedded database to a PostgreSQL, and back. */
+/** `move`: migrates between the embedded database and PostgreSQL. */
 export function addMoveCommand(program: Command, tools: CliTools): void {
   commandOf(program, 'move', 'Migrate to or from PostgreSQL.')
     .option('--to-postgres', 'Migrate the embedded database to an empty PostgreSQL database.')

@@ -8,9 +8,9 @@ import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { CliOutput } from '../cli-output';
 
 /**
- * What has to change so that a scope is what a folder holds, and nothing else. A line tells of files
- * that are for nodes themselves, such as collectors.
- * @throws {AppError} CONFLICT where it is that already; INVALID for a definition that cannot be pushed
+ * The changes that make a scope match a directory exactly. Prints a notice about node-local files,
+ * such as collectors.
+ * @throws {AppError} CONFLICT if nothing differs; INVALID for a definition that cannot be pushed
  */
 export async function draftOf(
   { api, out }: { readonly api: ConsoleClient['api']; readonly out?: CliOutput },
@@ -45,7 +45,7 @@ function textIn(files: readonly PackFileText[], path: string): string | undefine
 }
 
 /**
- * Files that were edited on the server since they were taken from a folder, and that a push would put back.
+ * Files edited on the server since they were pushed from a directory, which a push would revert.
  * @returns their paths
  */
 export async function editedSince(
@@ -59,7 +59,7 @@ export async function editedSince(
   return edits.map(({ path }) => path).filter((path) => pushed.has(path));
 }
 
-/** Those below the folders of packs; hidden ones, such as `.git`, are nobody's business. */
+/** Lists the files in pack directories, skipping hidden entries such as `.git`. */
 function pathsIn(folder: string): readonly string[] {
   return (
     readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -72,7 +72,7 @@ function pathsIn(folder: string): readonly string[] {
   );
 }
 
-/** @throws {AppError} INVALID for a definition whose name no node would take */
+/** @throws {AppError} INVALID for a definition whose name nodes would reject */
 function isPushed(folder: string, path: string): boolean {
   // A link could publish any file of this host to the fleet.
   if (isLink(folder, path)) return false;

@@ -15,7 +15,7 @@ interface FreezeOptions extends Options {
   readonly timeZone: string;
 }
 
-/** `packs policy …`: when packs may change, and by how many people. */
+/** `packs policy …`: change windows and required approvals. */
 export function addPolicyCommands(packs: Command, tools: CliTools): void {
   const policy = topicOf(packs, 'policy', 'Manage approvals and change freezes.');
   commandOf(policy, 'show', 'Show the approval policy and change freezes.').action(

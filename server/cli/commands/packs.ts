@@ -143,8 +143,8 @@ async function nodes(tools: CliTools, options: Options): Promise<void> {
 }
 
 /**
- * How a folder of packs is called in the history: `a1b2c3d4e5f6 of our-packs` in a repository of git, with
- * a word on what is not committed; else by its name.
+ * A directory's label in the revision history. In a git repository it is `a1b2c3d4e5f6 of
+ * our-packs`, with a note on uncommitted changes; otherwise the directory name.
  */
 function sourceOf(folder: string): string {
   const top = git(folder, 'rev-parse', '--show-toplevel');
@@ -154,7 +154,7 @@ function sourceOf(folder: string): string {
   return `${commit} of ${basename(top)}${isCommitted ? '' : ', with changes'}`;
 }
 
-/** @returns nothing where there is no git, or no repository */
+/** @returns undefined without git or outside a repository */
 function git(folder: string, ...words: readonly string[]): string | undefined {
   try {
     const said = execFileSync('git', ['-C', folder, ...words], {

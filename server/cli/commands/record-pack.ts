@@ -22,7 +22,7 @@ type Api = ConsoleClient['api'];
 /** The duration of the last step, long enough for slow conditions to fire. */
 const LAST_MS = 600_000;
 
-/** `packs record`: what a pack goes by on a node, as a file that `packs test` replays. */
+/** `packs record`: saves a pack's inputs on a node, for replay by `packs test`. */
 export function addRecordCommand(packs: Command, tools: CliTools): void {
   commandOf(packs, 'record', 'Record a pack\'s inputs on a node for "opsbro packs test".')
     .argument('<node>', 'Node name or ID.')

@@ -26,7 +26,7 @@ interface Options extends LocationOptions, JsonOption {
   readonly scope: string;
 }
 
-/** What a push and a change of one that is on its way have in common. */
+/** Options shared by a push and an edit of a running rollout. */
 export interface PlanOptions {
   readonly waves?: string;
   readonly hold?: number;
@@ -36,7 +36,7 @@ export interface PlanOptions {
 
 type Act = 'pause' | 'resume';
 
-/** `packs rollout …`: what goes out wave by wave. */
+/** `packs rollout …`: staged deployments. */
 export function addRolloutCommands(packs: Command, tools: CliTools): void {
   const rollout = topicOf(packs, 'rollout', 'Manage rollouts.');
   const command = (path: string, summary: string) =>
@@ -97,7 +97,10 @@ export function withPlan(command: Command): Command {
     .option('--away <duration>', 'Alias of --offline-timeout.', durationArgument);
 }
 
-/** Nothing where none of it was asked for. @param before what holds for the rest */
+/**
+ * Returns no plan if no rollout option was given.
+ * @param before supplies the values of omitted options
+ */
 export function planOf(
   { waves, hold, offlineTimeout, away = offlineTimeout }: PlanOptions,
   before: Partial<RolloutPlan> = {},

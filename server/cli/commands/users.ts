@@ -7,7 +7,7 @@ import { addCreateAdminCommand } from './create-admin';
 
 type Options = LocationOptions & JsonOption;
 
-/** `users list`, `users reset-link` and `users unlock`: the ways back in for who is locked out. */
+/** `users list`, `users reset-link` and `users unlock`: account recovery. */
 export function addUserCommands(program: Command, tools: CliTools): void {
   const users = topicOf(program, 'users', 'Manage user accounts.');
   addCreateAdminCommand(users, tools);

@@ -7,7 +7,7 @@ import { runTransferProcess } from '../transfer/transfer-process';
 import { removeStaleTakeOvers, takeOverDraft } from './take-over';
 
 export interface AdoptOptions {
-  /** Of the database, resolved; the caller holds its lock. */
+  /** The resolved database directory, locked by the caller. */
   readonly directory: string;
   readonly migrationsDirectory: string;
   readonly clock: Clock;
@@ -15,12 +15,10 @@ export interface AdoptOptions {
 }
 
 /**
- * Takes over a database that an older PostgreSQL made, by way of a process of its own; nothing to do
- * nearly always. Killed at any moment, it leaves the old one or the new one, complete. The old one is
- * kept beside it.
- *
- * @throws {AppError} CONFLICT for a major that cannot be read; UNREACHABLE with the command that
- *   installs what reads it.
+ * Upgrades a database from an older PostgreSQL major in a child process; usually a no-op. An
+ * interruption leaves a complete old or new database. The old one is kept alongside.
+ * @throws {AppError} CONFLICT for an unsupported major; UNREACHABLE with the command that installs
+ *   the required package
  */
 export async function adoptOlderMajor(options: AdoptOptions): Promise<void> {
   const { directory, migrationsDirectory, clock, onProgress } = options;

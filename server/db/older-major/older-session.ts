@@ -3,12 +3,9 @@ import { pgliteSession } from '../transfer/pglite-session';
 import type { TransferSession } from '../transfer/transfer-session';
 
 /**
- * Opens a copy of a database that an older PostgreSQL made, with the PGlite of that time, which is an
- * optional package of its own.
- *
- * @param directory a copy: PGlite of that time writes without fsync
- * @throws {AppError} UNREACHABLE with the command that installs what is missing, or with
- *   PostgreSQL's words
+ * Opens a copy of an older database with the matching PGlite, a separate optional package.
+ * @param directory a copy, because that PGlite writes without fsync
+ * @throws {AppError} UNREACHABLE with the install command or PostgreSQL's message
  */
 export async function openOlderSession(directory: string, major: string): Promise<TransferSession> {
   const { PGlite } = await load();
@@ -23,7 +20,7 @@ export async function openOlderSession(directory: string, major: string): Promis
   }
 }
 
-/** @throws {AppError} CONFLICT for a major that no package is known for. */
+/** @throws {AppError} CONFLICT if no package supports the major */
 export function assertMajor(major: string): void {
   if (major !== '17') throw new AppError('CONFLICT', unknownMajor(major));
 }

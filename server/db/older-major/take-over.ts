@@ -7,19 +7,19 @@ import { openFreshDatabase } from '../transfer/fresh-database';
 import { assertMajor, openOlderSession } from './older-session';
 
 export interface TakeOverOptions extends MoveOptions {
-  /** Of the database, resolved. Only read: its lock is the caller's. */
+  /** The resolved database directory, locked by the caller. It is never modified. */
   readonly directory: string;
-  /** What made it: `17`. */
+  /** The source's major version, such as `17`. */
   readonly major: string;
-  /** Beside `directory`: where the new database is made. */
+  /** A sibling of `directory` in which the new database is built. */
   readonly draft: string;
   readonly template?: string;
 }
 
 /**
- * Makes a database of today's major of one of an older major, which stays as it is: that is read from
- * a copy, since its PGlite replays the WAL without fsync. The draft is complete, compared and on the
- * disk when this returns; to put it into place is the caller's.
+ * Builds a current-major database from an older one. It reads from a copy, because the older PGlite
+ * replays WAL without fsync. On return the draft is complete, verified and synced; the caller moves
+ * it into place.
  */
 export async function takeOver(options: TakeOverOptions): Promise<{ readonly rows: number }> {
   const { directory, draft, major, onStep } = options;
@@ -48,7 +48,7 @@ async function moveAll(copy: string, options: TakeOverOptions): Promise<number> 
   }
 }
 
-/** What a process that was killed left of this. */
+/** Removes the leftovers of interrupted upgrades. */
 export function removeStaleTakeOvers(directory: string): void {
   const prefix = `${basename(directory)}${TAKING_OVER}`;
   for (const name of readdirSync(dirname(directory))) {
@@ -57,7 +57,7 @@ export function removeStaleTakeOvers(directory: string): void {
   }
 }
 
-/** Another name for each process: one that outlives its parent must not write into the next draft. */
+/** Unique per process, so that an orphaned child cannot write into the next draft. */
 export function takeOverDraft(directory: string, pid: number): string {
   return `${directory}${TAKING_OVER}${pid}`;
 }

@@ -2,10 +2,9 @@ import { z } from 'zod';
 import { tableShape } from './table-shape';
 
 /**
- * What a database comes to as a stream: a backup file is these, one JSON line each, under gzip; to
- * restore and to move is to feed the same stream into another database. Rows are JSON arrays of what
- * PostgreSQL itself writes for each value, in the order of the table's columns, so that every type
- * survives; only bytea is base64 instead of hexadecimal. Rows come in the order of their key.
+ * The version of the database stream used by backup, restore and move. A backup file is this stream
+ * as gzipped JSON lines. Rows are ordered by key. Each is a JSON array of PostgreSQL's text output
+ * in column order, which preserves every type; only bytea uses base64 instead of hex.
  */
 export const FORMAT = 1;
 
@@ -21,7 +20,7 @@ const digest = z.strictObject({
   sha256: z.string().regex(/^[0-9a-f]{64}$/),
 });
 
-/** How many rows a table has, and what they are. */
+/** A table's row count and content hash. */
 export type TableDigest = z.infer<typeof digest>;
 
 const header = z.strictObject({
@@ -32,13 +31,13 @@ const header = z.strictObject({
   madeAtMs: z.number().int(),
   /** `PostgreSQL 18.6 (PGlite 0.5.16)`. */
   database: z.string().max(256),
-  /** Those that the database had, in their order. */
+  /** The applied migrations, in order. */
   migrations: z.array(migration).max(1_000),
 });
 
 export type BackupHeader = z.infer<typeof header>;
 
-/** Where the next row's number comes from, for a column that numbers rows. */
+/** The sequence state of an auto-increment column. */
 const sequence = z.strictObject({
   table: z.string().max(63),
   column: z.string().max(63),
@@ -54,11 +53,11 @@ export const controlLine = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('sequences'), sequences: z.array(sequence).max(1_000) }),
   z.strictObject({
     kind: z.literal('file'),
-    /** In the folder of the server's keys. */
+    /** The file name in the key directory. */
     name: z.string().regex(/^[a-z0-9][a-z0-9._-]{0,63}$/i),
     base64: z.base64().max(128 * 1024),
   }),
-  /** SHA-256 of all lines before it that are no rows; those hold the digests of the rows. */
+  /** SHA-256 of all preceding control lines, which include the row digests. */
   z.strictObject({ kind: z.literal('end'), sha256: digest.shape.sha256 }),
 ]);
 

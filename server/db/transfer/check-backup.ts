@@ -1,19 +1,18 @@
 import type { BackupHeader, TableDigest } from './backup-format';
 import { readBackup } from './read-backup';
 
-/** What a whole, undamaged backup file holds. */
+/** The contents of a verified backup. */
 export interface BackupContent {
   readonly header: BackupHeader;
   readonly tables: ReadonlyMap<string, TableDigest>;
   readonly rows: number;
-  /** Names of the keys in it. */
+  /** The names of its key files. */
   readonly files: readonly string[];
 }
 
 /**
- * Reads a backup to its end and compares every digest.
- *
- * @throws {AppError} INVALID, with what is wrong; NOT_FOUND when there is no such file.
+ * Reads a whole backup and verifies every digest.
+ * @throws {AppError} INVALID with the reason; NOT_FOUND for a missing file
  */
 export async function checkBackup(
   path: string,

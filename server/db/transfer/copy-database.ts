@@ -23,7 +23,7 @@ export async function moveDatabase(
   return await fillDatabase(target, first.value satisfies BackupHeader, rest(pieces), options);
 }
 
-/** `for await` would close the generator that it did not begin. */
+/** `for await` would close a generator that it does not own. */
 async function* rest(pieces: AsyncGenerator<Piece>): AsyncGenerator<Piece> {
   yield* pieces;
 }

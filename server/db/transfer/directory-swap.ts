@@ -7,7 +7,7 @@ import { syncDirectory } from '../durable-node-fs';
 
 const name = z.string().regex(/^[^/]+$/);
 
-/** One folder that takes the place of another, which is kept; all three beside the database. */
+/** Replaces a directory and keeps the old one. All three are siblings of the database. */
 const swap = z.strictObject({ fresh: name, place: name, kept: name });
 
 export type Swap = z.infer<typeof swap>;
@@ -25,8 +25,8 @@ export function swapFolders(directory: string, swaps: readonly Swap[]): void {
 }
 
 /**
- * Ends a swap that a crash interrupted; nothing to do nearly always. Comes before anything looks at
- * the database's directory, which may be missing in the middle of one.
+ * Completes a swap interrupted by a crash; usually a no-op. Call it before accessing the database
+ * directory, which may be missing mid-swap.
  */
 export function finishSwap(directory: string): void {
   const path = planPath(directory);
@@ -43,7 +43,7 @@ export function finishSwap(directory: string): void {
   syncDirectory(folder);
 }
 
-/** A name beside `directory` that nothing has: `pg.before-restore-2026-11-22T163324`. */
+/** An unused sibling name for `directory`, such as `pg.before-restore-2026-11-22T163324`. */
 export function keptName(directory: string, why: string, wallMs: number): string {
   const moment = new Date(wallMs).toISOString().slice(0, 19).replaceAll(':', '');
   const first = `${basename(directory)}.${why}-${moment}`;

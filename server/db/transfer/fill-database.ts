@@ -11,18 +11,17 @@ export interface FillOptions {
   readonly onStep: (step: string) => void;
 }
 
-/** What was moved, after it was read back and compared. */
+/** The result of a verified transfer. */
 export interface Filled {
   readonly tables: ReadonlyMap<string, TableDigest>;
   readonly rows: number;
 }
 
 /**
- * Fills an empty database with a stream: migrates it as far as the source was, loads, reads all of
- * it back and compares, and only then migrates it to what this program needs.
- *
- * @throws {AppError} CONFLICT when it is not empty, or when the stream comes from a newer program;
- *   INVALID when what it holds afterwards is not what the stream said.
+ * Fills an empty database from a stream: migrates to the source's schema, loads the rows, verifies
+ * them by reading them back, and then applies the remaining migrations.
+ * @throws {AppError} CONFLICT if it is not empty or the stream is from a newer OpsBro; INVALID if
+ *   verification fails
  */
 export async function fillDatabase(
   session: TransferSession,

@@ -5,7 +5,7 @@ import { copyDataDirectory, createDataDirectory } from '../create-data-directory
 import { openPgliteSession } from './pglite-session';
 import type { TransferSession } from './transfer-session';
 
-/** Made by the build: beside the built program, or seen from where `builtScript` puts its own. */
+/** Template paths relative to the built server and to the output of `builtScript`. */
 const TEMPLATES = ['./empty-database', '../../../dist/server/empty-database'].map((path) =>
   fileURLToPath(new URL(path, import.meta.url)),
 );
@@ -13,8 +13,8 @@ const TEMPLATES = ['./empty-database', '../../../dist/server/empty-database'].ma
 const isTemplate = (path: string) => existsSync(join(path, 'PG_VERSION'));
 
 /**
- * Makes an embedded database without tables, in place of whatever a former try left there. Without
- * a template `initdb` runs in this very process, which takes 800 MB for some seconds.
+ * Creates an empty embedded database, replacing any earlier attempt. Without a template, `initdb`
+ * runs in this process and needs 800 MB for a few seconds.
  */
 export async function openFreshDatabase(
   directory: string,

@@ -33,7 +33,7 @@ export function* keyPieces(directory: string): Generator<Piece> {
   }
 }
 
-/** Writes the keys of a backup into a folder of their own beside `keys/`, ready to be swapped in. */
+/** Extracts a backup's keys to a sibling of `keys/`, ready to be swapped in. */
 export async function draftKeys(file: string, directory: string, { files }: BackupContent) {
   const draft = join(directory, DRAFT);
   rmSync(draft, { recursive: true, force: true });

@@ -13,12 +13,11 @@ export interface LoadOptions {
 const CHECKPOINT_BYTES = 64 * 1024 * 1024;
 
 /**
- * Fills an empty, migrated database with a stream. Foreign keys and secondary indexes go before and
- * come back after the rows, which is both faster and checks them. On PostgreSQL all of it is one
- * transaction; the embedded database is loaded into a directory that nobody uses yet.
- *
- * @returns what the stream said that each table holds.
- * @throws {AppError} CONFLICT when there are rows already; INVALID when the stream does not fit.
+ * Loads a stream into an empty, migrated database. Foreign keys and secondary indexes are dropped
+ * and rebuilt, which is faster and validates them. PostgreSQL loads in one transaction; the
+ * embedded database loads into an unused directory.
+ * @returns the table digests declared by the stream
+ * @throws {AppError} CONFLICT if rows exist; INVALID if the stream does not match the schema
  */
 export async function loadDatabase(
   session: TransferSession,
@@ -127,7 +126,7 @@ class Loader {
   }
 }
 
-/** Arrays of arrays would be taken apart to their elements: those go as text, and are cast. */
+/** Array columns are sent as text and cast, because nested arrays would be flattened. */
 function insertOf({ name, columns }: TableShape): string {
   const isArray = (type: string) => type.endsWith('[]');
   const names = columns.map((column) => quoteName(column.name));
@@ -152,7 +151,10 @@ async function setSequences(session: TransferSession, states: readonly SequenceS
   }
 }
 
-/** Takes away what is slow to keep row by row. @returns what brings it back. */
+/**
+ * Drops constraints and indexes that slow down inserts.
+ * @returns a function that restores them
+ */
 async function dropRules(session: TransferSession): Promise<() => Promise<void>> {
   const foreignKeys = await rowsOf(session, FOREIGN_KEYS);
   const indexes = await rowsOf(session, INDEXES);
@@ -173,7 +175,7 @@ const FOREIGN_KEYS = `SELECT conrelid::regclass::text, quote_ident(conname),
   FROM pg_constraint c JOIN pg_namespace n ON n.oid = c.connamespace
   WHERE contype = 'f' AND n.nspname = current_schema() ORDER BY conname COLLATE "C"`;
 
-/** Those that stand for no constraint: Prisma makes its unique ones this way too. */
+/** Indexes that back no constraint, which includes Prisma's unique indexes. */
 const INDEXES = `SELECT i.indexrelid::regclass::text, pg_get_indexdef(i.indexrelid)
   FROM pg_index i JOIN pg_class t ON t.oid = i.indrelid
   JOIN pg_namespace n ON n.oid = t.relnamespace

@@ -3,11 +3,9 @@ import type { Migration } from '../migrate';
 import { type BackupHeader, madeAtText } from './backup-format';
 
 /**
- * The last migration of a backup, up to which a database must be migrated before it is loaded.
- *
- * @param known those of this program, in their order
- * @throws {AppError} CONFLICT when the backup was made by a newer program, or by one whose
- *   migrations were others.
+ * A backup's last migration, which the target must reach before loading.
+ * @param known this version's migrations, in order
+ * @throws {AppError} CONFLICT if the backup has newer or different migrations
  */
 export function levelOf(header: BackupHeader, known: readonly Migration[]): string {
   const checksums = new Map(known.map(({ name, checksum }) => [name, checksum]));

@@ -5,13 +5,12 @@ import { preflight } from '../postgres-preflight';
 import { postgresSession } from '../postgres-session';
 import type { TransferSession } from './transfer-session';
 
-/** An index over hundreds of millions of rows takes its time; a connection that is gone does not. */
+/** Long enough to index hundreds of millions of rows, while still bounding a dead connection. */
 const STATEMENT_LIMIT_MS = 6 * 3_600_000;
 
 /**
- * Opens a connection of its own to the PostgreSQL of `url`, which holds a password.
- *
- * @throws {AppError} UNREACHABLE or INVALID, without the password and with what to do.
+ * Opens a dedicated connection to `url`, which contains a password.
+ * @throws {AppError} UNREACHABLE or INVALID, with a suggested fix and without the password
  */
 export async function openPostgresTransfer(url: string): Promise<TransferSession> {
   const { name, config } = postgresAddress(url);

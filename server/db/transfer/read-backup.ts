@@ -11,7 +11,7 @@ import {
   type TableDigest,
 } from './backup-format';
 
-/** Far above a row of the journal, far below what a string may be. */
+/** Well above a journal row and well below the maximum string length. */
 const LINE_LENGTH_MAX = 256 * 1024 * 1024;
 
 /**
@@ -30,7 +30,7 @@ export async function* readBackup(path: string): AsyncGenerator<Piece> {
   state.assertEnded();
 }
 
-/** Where in a backup we are, and what its lines come to so far. */
+/** The parser position and running digests. */
 class BackupState {
   readonly #path: string;
   readonly #whole = createHash('sha256');
@@ -117,7 +117,7 @@ function assertFormat(path: string, value: unknown): void {
   );
 }
 
-/** The lines of each part of the file as it comes, whole ones only. */
+/** Yields the complete lines of each chunk. */
 async function* lineGroups(path: string): AsyncGenerator<string[]> {
   const source = createReadStream(path, { highWaterMark: 256 * 1024 });
   const gunzip = createGunzip({ chunkSize: 1024 * 1024 });

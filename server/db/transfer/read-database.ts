@@ -11,13 +11,13 @@ export interface ReadDatabaseOptions {
   readonly madeAtMs: number;
 }
 
-/** Of a fetch. What it takes in memory is some six times this: as hex, as base64, as a line. */
+/** Bytes per fetch. The hex, base64 and line copies need about six times as much memory. */
 const FETCH_BYTES = 1024 * 1024;
 const FETCH_ROWS_MAX = 5_000;
 
 /**
- * Everything in a database, as of one moment: one transaction that reads, with a cursor a table. The
- * embedded database would have nobody else served meanwhile, so it is read from a copy of its files.
+ * Streams a consistent snapshot in one read transaction, with a cursor per table. The embedded
+ * database is read from a file copy, because this would block all other queries.
  */
 export async function* readDatabase(
   session: TransferSession,
@@ -33,7 +33,7 @@ export async function* readDatabase(
   await session.script('COMMIT');
 }
 
-/** Reads all rows of all tables and keeps nothing of them but their digests. */
+/** Computes the digests of all tables without retaining rows. */
 export async function digestDatabase(
   session: TransferSession,
   onTable: (name: string) => void = () => undefined,
@@ -72,7 +72,7 @@ async function* readTable(session: TransferSession, table: TableShape): AsyncGen
   yield { kind: 'table-end', name: table.name, rows: rowCount, sha256: hash.digest('hex') };
 }
 
-/** Texts are ordered by their bytes, so that two databases agree whatever their collations are. */
+/** Sorts text bytewise, so that the order is independent of collation. */
 async function selectOf(session: TransferSession, { name, columns, key }: TableShape) {
   const collated = new Set(
     (await rowsOf(session, COLLATED, [quoteName(name)])).map(([column]) => column),
@@ -107,7 +107,7 @@ const COLLATED = `SELECT attname::text FROM pg_attribute
 const MIGRATIONS = `SELECT migration_name, checksum FROM _prisma_migrations
   WHERE rolled_back_at IS NULL AND finished_at IS NOT NULL ORDER BY migration_name COLLATE "C"`;
 
-/** Those that belong to a column, of serial and of identity columns alike. */
+/** Sequences owned by serial and identity columns. */
 const SEQUENCES = `SELECT t.relname::text, a.attname::text, s.oid::regclass::text
   FROM pg_class s JOIN pg_depend d ON d.objid = s.oid AND d.classid = 'pg_class'::regclass
     AND d.refclassid = 'pg_class'::regclass AND d.deptype IN ('a', 'i')

@@ -1,13 +1,13 @@
 import type { TableShape } from './table-shape';
 
-/** A row as PostgreSQL wrote it. */
+/** A row in PostgreSQL's text format. */
 export type TextRow = readonly (string | null)[];
 
-/** How rows of a table become lines, and lines parameters. */
+/** Converts rows to stream lines, and lines to query parameters. */
 export interface RowCodec {
   /** A line of the stream. */
   encode(row: TextRow): string;
-  /** One array literal a column, see https://www.postgresql.org/docs/15/arrays.html#ARRAYS-IO. */
+  /** One array literal per column, see https://www.postgresql.org/docs/15/arrays.html#ARRAYS-IO. */
   toColumns(lines: readonly string[]): string[];
 }
 
@@ -47,7 +47,7 @@ function isText(value: unknown): value is string | null {
   return value === null || typeof value === 'string';
 }
 
-/** PostgreSQL writes `\x` and two digits a byte. */
+/** PostgreSQL outputs `\x` and two hex digits per byte. */
 function hexToBase64(text: string | null): string | null {
   return text === null ? null : Buffer.from(text.slice(2), 'hex').toString('base64');
 }

@@ -1,6 +1,6 @@
 import type { Piece } from './backup-format';
 
-/** A stream with the server's keys behind its rows, which counts those on the way. */
+/** Appends the server's keys to a stream and counts its rows. */
 export function withKeys(pieces: AsyncIterable<Piece>, keys: Iterable<Piece>) {
   let count = 0;
   async function* joined(): AsyncGenerator<Piece> {

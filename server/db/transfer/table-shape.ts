@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { rowsOf, type TransferSession } from './transfer-session';
 
-/** PostgreSQL's own bound on a name, NAMEDATALEN - 1. */
+/** PostgreSQL's identifier length limit, NAMEDATALEN - 1. */
 const name = z.string().min(1).max(63);
 
 export const tableShape = z.strictObject({
@@ -23,12 +23,12 @@ export const tableShape = z.strictObject({
   key: z.array(name).min(1).max(16),
 });
 
-/** What a table is made of. */
+/** A table's schema. */
 export type TableShape = z.infer<typeof tableShape>;
 
 /**
- * The tables of the database, by name; without Prisma's own, which migrating writes, and without
- * what is asked of agents just now, which nobody waits for any more afterwards.
+ * The tables, sorted by name. Excludes Prisma's table, which migrations fill, and pending agent
+ * requests, which are obsolete after a transfer.
  */
 export async function readTableShapes(session: TransferSession): Promise<TableShape[]> {
   const shapes = new Map<string, TableShape>();
@@ -43,7 +43,7 @@ export async function readTableShapes(session: TransferSession): Promise<TableSh
   return [...shapes.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
-/** `"Node"`, whatever is in it. */
+/** Quotes and escapes an identifier, such as `"Node"`. */
 export function quoteName(text: string): string {
   return `"${text.replaceAll('"', '""')}"`;
 }

@@ -3,11 +3,11 @@ import { z } from 'zod';
 const path = z.string().min(1);
 const reading = { program: z.string(), madeAtMs: z.number() };
 
-/** What a transfer process is asked for, on its standard input. It may hold a password. */
+/** The job that a transfer process reads from stdin. It may contain a password. */
 export const transferJob = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('dump'),
-    /** The directory of an embedded database that nobody else has open, or a connection string. */
+    /** The directory of an embedded database that is not in use, or a connection string. */
     source: z.union([z.strictObject({ directory: path }), z.strictObject({ url: z.string() })]),
     file: path,
     /** Null to leave the server's keys out. */
@@ -19,7 +19,7 @@ export const transferJob = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('verify'),
     file: path,
-    /** Where the test restore goes, and is removed from. */
+    /** A temporary directory for the test restore. */
     scratch: path,
     migrationsDirectory: path,
   }),
@@ -35,7 +35,7 @@ export const transferJob = z.discriminatedUnion('kind', [
 
 export type TransferJob = z.infer<typeof transferJob>;
 
-/** What it says on its standard output, one JSON line each; `done` or `failed` is the last. */
+/** Events written to stdout as JSON lines, ending with `done` or `failed`. */
 export const transferEvent = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('step'), step: z.string() }),
   z.strictObject({ kind: z.literal('done'), rows: z.number(), sizeBytes: z.number() }),

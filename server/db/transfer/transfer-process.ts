@@ -15,7 +15,7 @@ export interface TransferProcessOptions {
 
 export interface TransferDone {
   readonly rows: number;
-  /** Of the file that was written or read. */
+  /** The size of the file written or read. */
   readonly sizeBytes: number;
 }
 
@@ -33,7 +33,7 @@ export async function runTransferProcess(
     stdio: ['pipe', 'pipe', 'pipe'],
     ...(signal === undefined ? {} : { signal }),
   });
-  // Its end says more than what went wrong with writing to it.
+  // The exit status is more informative than a stdin write error.
   child.stdin.on('error', () => undefined);
   child.stdin.write(`${JSON.stringify(job)}\n`);
   const [answer, complaints, ended] = await Promise.all([

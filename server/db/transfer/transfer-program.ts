@@ -67,7 +67,7 @@ async function dump(job: Extract<TransferJob, { kind: 'dump' }>) {
   }
 }
 
-/** A restore that nobody uses: what cannot be restored is no backup. */
+/** Verifies a backup with a throwaway restore. */
 async function verify(job: Extract<TransferJob, { kind: 'verify' }>) {
   const { file, scratch, migrationsDirectory } = job;
   const { header } = await checkBackup(file);

@@ -1,14 +1,14 @@
 import type { Session } from '../connection';
 
-/** One connection to a database, alone, for as long as rows are moved out of it or into it. */
+/** A dedicated connection for the duration of a transfer. */
 export interface TransferSession extends Session {
   readonly kind: 'pglite' | 'postgres';
-  /** What messages call it: a directory, or `ops@host:5432/opsbro`. */
+  /** The name in messages: a directory, or `ops@host:5432/opsbro`. */
   readonly name: string;
   close(): Promise<void>;
 }
 
-/** Rows of a query, each value as PostgreSQL wrote it. */
+/** A query's rows in PostgreSQL's text format. */
 export async function rowsOf(
   session: Session,
   text: string,

@@ -10,12 +10,11 @@ import { hasErrno, unlinkIfThere } from '@/common/node/atomic-file';
 import { syncDirectory } from '../durable-node-fs';
 import type { ControlLine, Piece } from './backup-format';
 
-/** Most of it are samples, which are compressed already: more effort gains little and costs much. */
+/** Most data is already compressed samples, so higher levels cost CPU for little gain. */
 const GZIP_LEVEL = 1;
 
 /**
- * Writes a stream to a file that only its owner can read. It appears whole and on the disk, or not.
- *
+ * Writes a stream atomically and durably to an owner-only file.
  * @returns its size
  */
 export async function writeBackup(path: string, pieces: AsyncIterable<Piece>): Promise<number> {
@@ -24,7 +23,10 @@ export async function writeBackup(path: string, pieces: AsyncIterable<Piece>): P
   return await writeFileWhole(path, (sink) => pipeline(lines, gzip, sink));
 }
 
-/** A copy of a file, with the same promises. @returns its size */
+/**
+ * Copies a file with the same guarantees as `writeBackup`.
+ * @returns its size
+ */
 export async function copyFileWhole(source: string, target: string): Promise<number> {
   return await writeFileWhole(target, (sink) => pipeline(createReadStream(source), sink));
 }

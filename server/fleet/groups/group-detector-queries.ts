@@ -6,7 +6,7 @@ import {
 import type { GroupDetector } from '@/common/monitoring/group-view';
 import type { Sql } from '@/server/db/database';
 
-/** How many different ones of a group are shown; nodes may have other levels of the same. */
+/** Maximum distinct detectors shown per group. Nodes may define one at different pack levels. */
 const DETECTORS_MAX = 50;
 
 /**
@@ -23,7 +23,7 @@ export async function detectorsOf(sql: Sql, group: string): Promise<GroupDetecto
 /** The definition without per-node fields. */
 const DEFINITION = `json - '{state,reason,gives,sinceMs}'::text[]`;
 
-/** Nodes that are asked which other detectors could give it; most have the same ones. */
+/** Nodes sampled for other detectors that could assign the group. Most have the same ones. */
 const NODES_LOOKED_AT = 200;
 
 /** Uses the members' rows, which is faster than reading their documents. */
@@ -57,7 +57,7 @@ const definitionForm = detectorDescriptor.omit({
   sinceMs: true,
 });
 
-/** One of another version is left out. */
+/** Omits definitions in another version's format. */
 function detectorOf({ definition, gives, ...counts }: Found): GroupDetector[] {
   const read = definitionForm.safeParse(definition);
   if (!read.success) return [];
