@@ -14,11 +14,11 @@ export type LauncherMessage =
       readonly url: string;
       readonly port: number;
       readonly setUpLink: string | undefined;
-      /** Fingerprint of the key by which agents know this server. */
+      /** The fingerprint of the server's identity key. */
       readonly serverKey: string;
-      /** Where the agent of this machine reaches it. */
+      /** The server URL for the local agent. */
       readonly agentUrl: string;
-      /** SHA-256 of the certificate that it made itself, which no browser knows. */
+      /** The SHA-256 of the self-signed certificate, which browsers do not trust. */
       readonly ownCertificate: string | undefined;
     }
   | { readonly kind: 'failed'; readonly message: string }
@@ -36,9 +36,9 @@ export interface NewAgent {
 export interface LauncherRequests {
   /** @returns the node's id */
   enrol(agent: NewAgent): Promise<string>;
-  /** Makes those that are not there, and has the agents of all of them gossip. */
+  /** Creates missing zones and enables gossip in all of them. */
   addZones(zones: readonly ZoneEdit[]): Promise<void>;
-  /** Says on every page that the fleet is played, and what happens in it. */
+  /** Shows the demo notice and its status on every page. */
   demonstrate(told: Demonstration): void;
 }
 
@@ -55,8 +55,8 @@ const request = z.discriminatedUnion('kind', [
 ]);
 
 /**
- * The channel to `npm start`, which nobody but the parent process can write to. A server that was
- * started otherwise prints what a person must know, and enrols nobody this way.
+ * The IPC channel to `npm start`, writable only by the parent process. Without a launcher, the
+ * server prints its startup information and enrols no agents this way.
  */
 export function createLauncherLink() {
   const send = process.send?.bind(process);
@@ -67,7 +67,7 @@ export function createLauncherLink() {
       else print(message);
     },
 
-    /** A launcher that is gone leaves nobody who would stop this server. */
+    /** If the launcher exits, nothing else would stop this server. */
     onGone(callback: () => void): void {
       if (send !== undefined) process.on('disconnect', callback);
     },

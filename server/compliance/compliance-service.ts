@@ -120,7 +120,7 @@ function complianceReads(deps: ComplianceServiceDeps) {
 function waiverChanges({ database, audit, clock, bus }: ComplianceServiceDeps) {
   return {
     /**
-     * @throws {AppError} INVALID for a past or unbounded end time; CONFLICT for too many waivers
+     * @throws {AppError} INVALID unless it ends within the next year; CONFLICT for too many
      */
     async waive(edit: WaiverEdit, by: Actor): Promise<{ readonly id: string }> {
       const nowMs = clock.wallMs();

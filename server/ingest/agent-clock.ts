@@ -3,19 +3,19 @@ import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import type { Report } from '@/common/protocol/report';
 import { EVENT_SECTIONS } from '@/common/protocol/report-sections';
 
-/** Clocks that are nearer than this are taken as they are; the rest of it is for people to see. */
+/** Smaller skews are displayed but not corrected. */
 const SKEW_MS_MAX = 600_000;
 
-/** No agent keeps samples for longer, so nothing older was dated by a clock that was right. */
+/** The maximum agent backlog. Older timestamps must come from a wrong clock. */
 const KEPT_MS_MAX = 7 * 86_400_000;
 
-/** The clock of one agent, as it was measured when its session was opened. */
+/** An agent's clock, measured when its session opened. */
 export interface AgentClock {
-  /** Agent's clock minus the server's. Our own clock may have been set since: that is taken out. */
+  /** Agent time minus server time, compensated for later steps of the server clock. */
   skewMs(): number;
   /**
-   * The report by the server's time, as far as it was dated by the clock that is wrong now. What was
-   * dated before that clock went wrong stays as it is. Beyond ten minutes only.
+   * Corrects a report's timestamps if the skew exceeds ten minutes. Timestamps from before the
+   * clock went wrong are unchanged.
    */
   redated(report: Report): Report;
 }
@@ -42,8 +42,8 @@ export function createAgentClock(clock: Clock, skewAtOpenMs: number): AgentClock
 }
 
 /**
- * What is in a report happened just before it was closed: a frame that says otherwise by a week, or
- * lies ahead, was dated by a clock that was set in between.
+ * A report's contents date from just before it was closed. A frame that is a week older, or in the
+ * future, indicates a clock step in between.
  */
 function straightened(report: Report): Report {
   const { atMs, frames } = report;
@@ -58,9 +58,9 @@ function isOfAnotherClock(atMs: number, closedMs: number): boolean {
 }
 
 /**
- * Nothing right comes from the future. From the past comes the backlog of an outage too: then it is
- * what was dated just now by that clock, or what is older than any backlog.
- * @param aheadMs how far it is ahead of the server's clock
+ * Future timestamps are always wrong. Past ones may be backlog, so they are wrong only if they
+ * match the current skew or are older than any backlog.
+ * @param aheadMs the timestamp's offset from server time
  */
 function isDatedWrongly(aheadMs: number, skewMs: number): boolean {
   if (skewMs > 0) return aheadMs > SKEW_MS_MAX;

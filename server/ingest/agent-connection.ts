@@ -21,62 +21,65 @@ import type {
 import type { GossipSelf, ZoneConfig, ZonesApplied } from '@/common/protocol/zone-config';
 
 /**
- * One agent's socket, from its challenge to its end. Inputs are checked against their schema
- * already; nothing but `challenge`, `enrol` and `open` is called before `open` let the agent in.
+ * An agent's connection, from challenge to close. Inputs are already validated. Only `challenge`,
+ * `enrol` and `open` are called before `open` succeeds.
  */
 export interface AgentConnection {
   /**
-   * Proves this server and says what the agent must sign; once for each connection.
-   * @throws {AppError} INVALID for a protocol that is not spoken here
+   * Authenticates the server and returns the challenge to sign, once per connection.
+   * @throws {AppError} INVALID for an unsupported protocol
    */
   challenge(request: ChallengeRequest | undefined): Promise<Challenge>;
 
   /**
-   * Lets a new node in, or says once more that it is. Does not open a session.
-   * @throws {AppError} FORBIDDEN with what is wrong with the join string, or for asking before the
-   * last answer; BUSY while many others join
+   * Enrols a node idempotently, without opening a session.
+   * @throws {AppError} FORBIDDEN for an invalid join string, with the reason, or for a concurrent
+   *   request; BUSY while many others enrol
    */
   enrol(request: EnrolmentRequest): Promise<Enrolled>;
 
   /**
-   * @throws {AppError} `INVALID` for a protocol that is not spoken here, `UNAUTHENTICATED` for a
-   * wrong signature or a key that is not enrolled, `FORBIDDEN` for a node that is shut out, `BUSY`
-   * when it should come back later. The message is shown on the node as it is.
+   * @throws {AppError} `INVALID` for an unsupported protocol, `UNAUTHENTICATED` for a bad signature
+   *   or unenrolled key, `FORBIDDEN` for a blocked node, `BUSY` to retry later. The node displays
+   *   the message verbatim.
    */
   open(proof: SessionProof): Promise<SessionOpened>;
 
-  /** The ticket of this session is stored; from here on the one before it is a copy's. */
+  /** Confirms that the agent stored its ticket. From now on, the previous one indicates a clone. */
   confirm(ticket: Uint8Array): Promise<void>;
 
   /**
-   * Takes a new key of the node; both are good until the first session of the new one.
-   * @throws {AppError} INVALID for a key that is another node's
+   * Accepts a new node key. Both keys are valid until the new one opens a session.
+   * @throws {AppError} INVALID if the key belongs to another node
    */
   changeKey(proof: NewKeyProof): Promise<void>;
 
-  /** Takes the series of an epoch; announcing one again changes nothing. */
+  /** Registers an epoch's series. Idempotent. */
   announce(announcement: Announcement): Promise<void>;
 
   /**
-   * Resolves after commit. A report that was there already is acknowledged again.
-   * @throws {AppError} `INVALID` for a report that will never be taken: the agent gives it up and
-   * counts it as lost. `BUSY` when it should be sent again later, on this connection.
+   * Resolves after commit. Duplicates are acknowledged again.
+   * @throws {AppError} `INVALID` for a permanent rejection, which the agent drops and counts as
+   *   lost; `BUSY` to retry later on this connection
    */
   report(report: Report): Promise<Acknowledgement>;
 
-  /** The desired state as it is, then each later one, until `signal` ends it. */
+  /** Streams the current desired state and its updates until `signal` aborts. */
   desired(signal: AbortSignal): AsyncIterable<DesiredState>;
 
   /** Streams the zone configuration until `signal` aborts. */
   zones(self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneConfig>;
 
-  /** What the agent has of that. @throws {AppError} INVALID for a line that names no key */
+  /**
+   * Records the applied zone configuration.
+   * @throws {AppError} INVALID for a malformed key entry
+   */
   confirmZones(taken: ZonesApplied): Promise<void>;
 
-  /** What the agent is asked from now on, until `signal` ends it. */
+  /** Streams new requests to the agent until `signal` aborts. */
   questions(signal: AbortSignal): AsyncIterable<RequestEnvelope>;
 
-  /** @throws {AppError} INVALID for an answer to what this node was not asked, or not any more */
+  /** @throws {AppError} INVALID unless the request is pending for this node */
   answer(answer: AgentResponse): void;
 
   /** Streams the fallback alerting configuration until `signal` aborts. */
@@ -88,21 +91,24 @@ export interface AgentConnection {
   /** A local alert request; see `AgentAlertRequest` for the responses. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
 
-  /** The packs that the server owns, now and whenever they change, until `signal` ends it. */
+  /** Streams the server-managed packs and their updates until `signal` aborts. */
   packs(wanted: PacksWanted | undefined, signal: AbortSignal): AsyncIterable<PackDeployments>;
 
-  /** Texts of their files, as many of the first as fit. @throws {AppError} FORBIDDEN for others */
+  /**
+   * Pack file contents, in order, up to the size limit.
+   * @throws {AppError} FORBIDDEN for files outside the node's packs
+   */
   packTexts(hashes: readonly string[]): Promise<readonly string[]>;
 
-  /** What the agent runs of them, and what it refused. */
+  /** Records which packs the agent applied or rejected. */
   packsTaken(taken: PacksApplied): Promise<void>;
 
-  /** The kill switch and the waivers, now and whenever they change, until `signal` ends it. */
+  /** Streams the kill switch and waivers until `signal` aborts. */
   enforcement(signal: AbortSignal): AsyncIterable<EnforcementConfig>;
 
-  /** The position of the switch that is in force on the node. */
+  /** Records the node's effective kill switch state. */
   confirmSwitch(held: SignedSwitch): Promise<void>;
 
-  /** The socket is gone. */
+  /** Called when the socket closes. */
   end(): void;
 }

@@ -2,9 +2,8 @@ import { AppError } from '@/common/base/errors';
 import type { Database } from '@/server/db/database';
 
 /**
- * Takes down the key that a node is changing to. The same one again changes nothing, so that an
- * agent that was killed in between can say it once more.
- * @throws {AppError} INVALID for a key that is another node's
+ * Stores a node's next key. Idempotent, so that an interrupted agent can retry.
+ * @throws {AppError} INVALID if the key belongs to another node
  */
 export async function storeNextKey(
   { database }: { readonly database: Database },
@@ -21,7 +20,7 @@ export async function storeNextKey(
   if (affected === 0) throw new AppError('INVALID', 'This key is already in use.');
 }
 
-/** The key that proves a node now. */
+/** The node's current public key. */
 export async function findPublicKey(
   { database }: { readonly database: Database },
   nodeId: string,

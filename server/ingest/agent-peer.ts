@@ -4,12 +4,12 @@ import type { WebSocket } from 'ws';
 import { EXPORTER_BYTES, EXPORTER_LABEL } from '@/common/protocol/session';
 import { parseAddress } from '@/server/platform/address-range';
 
-/** Who is at the other end of an agent's socket, before anything is proven. */
+/** The unauthenticated peer of an agent socket. */
 export interface AgentPeer {
   readonly address: string;
-  /** Keying material of the TLS connection, 32 bytes; `undefined` where this server ends no TLS. */
+  /** 32 bytes of TLS keying material; `undefined` if this server does not terminate TLS. */
   readonly exporter: Uint8Array | undefined;
-  /** Proofs need not be tied to the connection: plain text, or a certificate of an authority. */
+  /** Whether channel binding is optional: for plaintext or a CA-signed certificate. */
   readonly mayBeUnbound: boolean;
   close(reason: string): void;
 }
@@ -19,7 +19,7 @@ const CLOSED_BY_SERVER = 1008;
 const REASON_BYTES_MAX = 120;
 
 export interface PeerRules {
-  /** The certificate is of our own making, so that nothing but the proofs ties it to this server. */
+  /** The certificate is self-signed, so only channel binding ties it to this server. */
   readonly hasOwnCertificate: boolean;
   addressOf(request: IncomingMessage): string;
 }

@@ -17,9 +17,9 @@ import type { AgentPeer } from './agent-peer';
 
 const WRONG_SECRET = 'Join string rejected: incorrect secret. Copy the whole string again.';
 
-/** The proofs of one connection: the server's first, then whatever the agent has to prove. */
+/** Mutual authentication for one connection: the server first, then the agent. */
 export interface AgentProofs {
-  /** @throws {AppError} INVALID for a protocol that is not spoken here, or a binding that is not taken */
+  /** @throws {AppError} INVALID for an unsupported protocol or channel binding */
   challenge(request: ChallengeRequest | undefined, serverTimeMs: number): Promise<Challenge>;
   /** @throws {AppError} UNAUTHENTICATED */
   checkSession(proof: SessionProof): void;
@@ -27,7 +27,7 @@ export interface AgentProofs {
   checkNewKey(proof: NewKeyProof, oldPublicKey: Uint8Array): void;
 }
 
-/** @param onSpoken called when the other end has said something that an agent would say */
+/** @param onSpoken called when the peer sends an agent protocol message */
 export function createAgentProofs(
   identity: ServerIdentity,
   peer: AgentPeer,
@@ -99,7 +99,7 @@ function bindingFor({ binding }: ChallengeRequest, peer: AgentPeer): Uint8Array 
   );
 }
 
-/** An agent of protocol 1 asks for its challenge without saying which one it speaks. */
+/** Protocol 1 agents send no version in the challenge request. */
 function checkProtocol(protocol = 1): void {
   if (supportsProtocol(protocol)) return;
   throw new AppError(

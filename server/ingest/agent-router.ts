@@ -39,13 +39,13 @@ function configSubscription(
   return interleave(sources, signal);
 }
 
-/** Without `parseAsync`, which tRPC would prefer, and for which zod compiles nothing. */
+/** Omits `parseAsync`, which tRPC would prefer but zod does not compile. */
 const synchronousReport = { parse: report.parse, safeParse: report.safeParse };
 
 /** tRPC's types allow for a subscription without a signal; one on a socket always has its own. */
 const NEVER = new AbortController().signal;
 
-/** Agents before protocol 8 follow each topic of `orders` by a subscription of its own. */
+/** Agents before protocol 8 subscribe to each `orders` topic separately. */
 const ordersAlone = {
   enforcement: agentProcedure.subscription(({ ctx, signal = NEVER }) =>
     ctx.connection.enforcement(signal),
@@ -63,7 +63,7 @@ const ordersAlone = {
     .subscription(({ ctx, input, signal = NEVER }) => ctx.connection.packs(input, signal)),
 };
 
-/** Everything that an agent may ask of the server, in the order of a session. */
+/** The agent API, in session order. */
 export const agentRouter = agentRouterOf({
   challenge: unauthenticatedProcedure
     .input(challengeRequest.optional())

@@ -58,10 +58,10 @@ export interface AgentSessionsDeps {
 
 export type AgentSessions = ReturnType<typeof createAgentSessions>;
 
-/** Epochs of which one connection may send: the running one, and those left over from before. */
+/** Maximum epochs per connection: the current one and earlier backlogs. */
 const EPOCHS_MAX = 64;
 
-/** The server's half of the link: proves who an agent is and takes in what it reports. */
+/** The server side of the agent link: authenticates agents and ingests their reports. */
 export function createAgentSessions(deps: AgentSessionsDeps) {
   const tick = createTick(deps.clock);
   const { database } = deps;
@@ -108,7 +108,7 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
     peer.close(reason);
   }
 
-  /** Of a session that was ended here nothing is taken, whatever the socket still brings. */
+  /** Rejects input after the session has ended, even if the socket is still open. */
   function member(): string {
     if (nodeId !== '' && !isOver) return nodeId;
     throw new AppError('BUSY', 'This session is closed; open another.');
@@ -163,13 +163,13 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
 
 interface SessionState {
   member(): string;
-  /** The run of the agent that holds the session. */
+  /** The epoch of the agent process that holds the session. */
   epoch(): string;
   agentClock(): AgentClock;
   close(reason: string): void;
 }
 
-/** What an agent that was let in may send, and what it is asked. */
+/** Reports from, and requests to, an authenticated agent. */
 function createIntake(
   deps: AgentSessionsDeps,
   { member, epoch, agentClock, close }: SessionState,

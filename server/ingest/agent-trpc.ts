@@ -3,7 +3,7 @@ import { AppError } from '@/common/base/errors';
 import { asTrpcError } from '@/server/platform/trpc/error-codes';
 import type { AgentConnection } from './agent-connection';
 
-/** What a socket carries through its procedures; make one with `createAgentContext` for each. */
+/** The per-socket procedure context; see `createAgentContext`. */
 export interface AgentContext {
   readonly connection: AgentConnection;
   readonly session: { opened: boolean; subscriptions: number };
@@ -14,7 +14,10 @@ export function createAgentContext(connection: AgentConnection): AgentContext {
 }
 
 const MESSAGE_LENGTH_MAX = 500;
-/** In the life of a socket. An agent has six at most, and ends none; each is work for the database. */
+/**
+ * The lifetime limit per socket, since each loads the database. Agents open at most six and never
+ * close them.
+ */
 const SUBSCRIPTIONS_MAX = 12;
 const OPEN_FIRST = 'Open a session first: sign the challenge and call "open".';
 
@@ -43,10 +46,10 @@ export const agentRouterOf = t.router;
 /** Open to any client, and leads only to authentication. */
 export const unauthenticatedProcedure = procedureFor(() => true);
 
-/** For an agent that has proven who it is. */
+/** For authenticated agents. */
 export const agentProcedure = procedureFor(({ session }) => session.opened);
 
-/** One middleware and not two: each costs a report as much as its samples do. */
+/** Uses a single middleware, because each costs as much as processing a report's samples. */
 function procedureFor(isLetIn: (context: AgentContext) => boolean) {
   return t.procedure.use(async ({ ctx, type, next }) => {
     if (!isLetIn(ctx)) {

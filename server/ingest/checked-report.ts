@@ -7,7 +7,7 @@ import type { VitalValues } from './vitals';
 export interface CheckedReport {
   readonly nodeId: string;
   readonly report: Report;
-  /** The run of the agent that sends it; the report may be left over from an earlier one. */
+  /** The sender's current epoch. The report may belong to an earlier one. */
   readonly currentEpoch: string;
   readonly append: PreparedAppend;
   readonly vitals: VitalValues;

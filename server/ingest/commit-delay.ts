@@ -2,11 +2,11 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import { type CheckedReport, hasParts } from './checked-report';
 
-/** Well within the three quarters of a second after which an agent syncs what was not acknowledged. */
+/** Well below the 750 ms after which an agent fsyncs unacknowledged reports. */
 const DELAY_MS = 400;
-/** So many are worth a transaction. */
+/** The batch size that commits immediately. */
 const ENOUGH = 64;
-/** Nodes that reported within a second, from which on others are sure to follow. */
+/** Minimum nodes reporting within a second for a delay to be worthwhile. */
 const SIBLINGS = 30;
 const SECOND_MS = 1_000;
 
@@ -37,7 +37,7 @@ export class CommitDelay {
     } else this.end();
   }
 
-  /** Nothing waits any longer. */
+  /** Ends the delay. */
   end(): void {
     this.#cancel?.();
     this.#cancel = undefined;

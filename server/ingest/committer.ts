@@ -5,7 +5,7 @@ import { type CheckedReport, hasParts } from './checked-report';
 import { CommitDelay } from './commit-delay';
 
 export interface CommitterDeps {
-  /** Commits a batch, all or nothing, and says which reports of it were new. */
+  /** Commits a batch atomically and returns its new reports. */
   readonly commit: (batch: readonly CheckedReport[]) => Promise<readonly CheckedReport[]>;
   readonly health: () => DatabaseHealth;
   readonly clock: Clock;
@@ -27,20 +27,20 @@ interface Waiting {
  */
 const QUEUE_MAX = 32_000;
 /**
- * It is behind when a report has waited so long, or half of the room is taken. Not by their number: agents with
- * a backlog each have one waiting however fast they are written, and would keep all others out.
+ * The committer is behind if a report waits this long or the queue is half full. A simple count
+ * would not work: agents with a backlog always have one report queued and would lock others out.
  */
 const BEHIND_MS = 4_000;
 /**
- * What one transaction takes, in reports that hold nothing but samples; of a long queue it takes half. Each of its
- * statements waits for a turn of the event loop, and the turns of a busy server are long.
+ * The batch size in sample-only reports. A long queue is drained by half per batch, because each
+ * statement waits for an event loop turn, which is slow on a busy server.
  */
 const BATCH_MAX = 256;
-/** Checks, facts and events take statements of their own, while pages wait for the one connection. */
+/** The weight of a report with checks, facts or events, whose extra statements block UI queries. */
 const WITH_PARTS = 16;
-/** So many samples count as one more report. */
+/** The number of samples that weigh as much as one report. */
 const SAMPLES_A_REPORT = 1_250;
-/** Of the longest queue. */
+/** The batch limit for a long queue. */
 const LONG_BATCH_MAX = 2_048;
 const TIMES_KEPT = 512;
 
@@ -84,8 +84,8 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
   }
 
   /**
-   * One report that the database refuses must not take the others of its batch with it. By halves: one by one,
-   * a batch that failed by chance would hold up a large fleet for minutes.
+   * Isolates a rejected report from its batch by bisection. Retrying one by one after a transient
+   * failure would stall a large fleet for minutes.
    */
   async function settle(batch: readonly Waiting[]): Promise<void> {
     try {
@@ -101,8 +101,7 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
   return {
     /**
      * @returns after the commit
-     * @throws {AppError} BUSY while the disk is full or too much waits; INVALID for what the
-     * database will never take
+     * @throws {AppError} BUSY if the disk or queue is full; INVALID for permanently rejected data
      */
     commit(checked: CheckedReport): Promise<void> {
       if (health().full) {
@@ -119,10 +118,10 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
       });
     },
 
-    /** Commits what waits for others, while the database is still open. */
+    /** Commits delayed reports while the database is still open. */
     stop: () => delay.end(),
 
-    /** One more session would have it refuse reports, or agents give up waiting. */
+    /** Whether another session would cause rejected reports or agent timeouts. */
     isBehind(): boolean {
       const waitedMs = clock.nowMs() - (queue[0]?.arrivedMs ?? Number.POSITIVE_INFINITY);
       return waitedMs >= BEHIND_MS || waitingWeight >= QUEUE_MAX / 2;
@@ -144,7 +143,7 @@ function weightOf({ report, append }: CheckedReport): number {
   return (hasParts(report) ? WITH_PARTS : 1) + Math.floor(append.samples / SAMPLES_A_REPORT);
 }
 
-/** How many of those that wait go together, at least one. */
+/** The size of the next batch, at least one. */
 function batchLength(queue: readonly Waiting[]): number {
   const weightMax = Math.min(LONG_BATCH_MAX, Math.max(BATCH_MAX, queue.length / 2));
   let weight = 0;

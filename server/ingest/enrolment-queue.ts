@@ -2,9 +2,9 @@ import { AppError } from '@/common/base/errors';
 import { createWorkQueue } from '@/server/platform/work-queue';
 import type { NodeAdmitter } from './enrolment/admit-node';
 
-/** A machine asks once; a second time when an answer was lost. */
+/** A host normally tries once, and retries if the response is lost. */
 const TRIES_MAX = 3;
-/** Each reads and writes in the database; a thousand machines that come at once take turns. */
+/** Each enrolment reads and writes the database, so bursts of a thousand hosts are queued. */
 const AT_ONCE = {
   runningMax: 4,
   waitingMax: 256,

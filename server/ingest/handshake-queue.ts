@@ -1,33 +1,32 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 
-/** Sessions that are opened in a second; each costs a signature and two statements. */
+/** Each handshake costs a signature and two statements. */
 const HANDSHAKES_PER_SECOND = 200;
 
-/** So many may come at once: a small fleet never waits. */
+/** The burst size, so that a small fleet never waits. */
 const AT_ONCE_MAX = 50;
 const PLACE_MS = 1_000 / HANDSHAKES_PER_SECOND;
 
 /**
- * Statements that wait for the database while it keeps up. Beyond it nobody else is let in, and places are
- * further apart: who waits for longer than ten seconds hangs up and asks again, and what was done for it was
- * in vain; so a slow machine would never get its fleet back.
+ * Above this database queue length, handshakes are rejected and retry slots are spaced further
+ * apart. Agents time out after ten seconds and retry, wasting the work, so a slow server would
+ * otherwise never recover its fleet.
  */
 const STATEMENTS_WAITING_MAX = 50;
 const PLACE_BEHIND_MS = 5 * PLACE_MS;
 
 export interface HandshakeQueue {
   /**
-   * @throws {AppError} BUSY for one too many at this moment, with a time of its own to come back:
-   *   agents that are sent away at once must not come back at once
+   * @throws {AppError} BUSY with an individual retry time, so that rejected agents do not retry
+   *   simultaneously
    */
   enter(): void;
 }
 
 /**
- * Lets a fleet that lost its server back in at a rate that the database bears. The first come in at
- * once; each of the others is given a place in the time that follows, so that they neither wait
- * longer than they must nor come back together.
+ * Limits reconnections to a rate that the database can sustain. After an initial burst, each agent
+ * gets its own retry slot, which minimises waiting and avoids a thundering herd.
  */
 export function createHandshakeQueue(
   clock: Clock,

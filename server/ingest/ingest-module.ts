@@ -16,7 +16,7 @@ export interface IngestModuleDeps
   readonly documents: DocumentStore;
 }
 
-/** All that takes in what agents say. */
+/** Creates the ingest pipeline. */
 export function openIngestModule(deps: IngestModuleDeps) {
   const { database, clock, collectors, entries } = deps;
   const writeMonitoring = createMonitoringWriter(deps);

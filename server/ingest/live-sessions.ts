@@ -6,11 +6,11 @@ import type { Bus, LiveEventOf } from '@/server/platform/live/bus';
 import type { SessionStatus } from './session-store';
 import { isEqual } from './verify-ticket';
 
-/** The sessions that nodes hold with this server, so that they end when they must. */
+/** Tracks this server's agent sessions, so that they can be terminated. */
 export interface LiveSessions {
-  /** To be asked before a session is looked into, and given to `add` when it was let in. */
+  /** Read this before authenticating a session, and pass it to `add` afterwards. */
   moment(): number;
-  /** Ends the session at once when the node's sessions were ended since that moment. */
+  /** Ends the session immediately if the node's sessions were ended after `sinceMoment`. */
   add(session: LiveSession, sinceMoment: number): void;
   remove(session: Pick<LiveSession, 'nodeId' | 'sessionId'>): void;
   stop(): void;
@@ -19,9 +19,9 @@ export interface LiveSessions {
 export interface LiveSession {
   readonly nodeId: string;
   readonly sessionId: string;
-  /** As it was let in. */
+  /** The admission state when the session opened. */
   readonly admission: Admission;
-  /** What it was handed; empty for one that waits to be let in. */
+  /** The issued ticket; empty for a pending node. */
   readonly ticket: Uint8Array;
   close(reason: string): void;
 }

@@ -27,7 +27,7 @@ export interface Arrival {
  */
 export type WriteMonitoring = (sql: Sql, arrivals: readonly Arrival[]) => Promise<void>;
 
-/** Checks change on hundreds of nodes at once, so theirs are written together; set-ups do not. */
+/** Checks are batched, because they change on hundreds of nodes at once. Configuration is not. */
 export function createMonitoringWriter(deps: MonitoringWriterDeps): WriteMonitoring {
   return async (sql, arrivals) => {
     const toCount: string[] = [];
@@ -47,7 +47,7 @@ export function createMonitoringWriter(deps: MonitoringWriterDeps): WriteMonitor
   };
 }
 
-/** @returns whether the node said which checks it has, so that others may be gone */
+/** @returns whether the node reported its check list, which may have removed checks */
 async function writeSetUp(
   { documents, log }: MonitoringWriterDeps,
   sql: Sql,

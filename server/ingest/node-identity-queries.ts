@@ -5,7 +5,7 @@ import {
   duplicateIdentitiesOf,
 } from '@/server/fleet/nodes/duplicate-identities';
 
-/** What admits a node, or does not. */
+/** The data that determines a node's admission. */
 export interface NodeRecord {
   readonly id: string;
   readonly name: string;
@@ -22,14 +22,14 @@ export interface NodeRecord {
   readonly lastAddress: string;
   readonly rotateKeyAsked: boolean;
   readonly enrolmentTokenId: string;
-  /** As of the session before; null for a node that never had one. */
+  /** From the previous session; null if there was none. */
   readonly clockSkewMs: number | null;
 }
 
 const COLUMNS = `id, name, hostname, "publicKey", "nextPublicKey", admission, "admissionReason", ticket,
   "nextTicket", claimants, "machineId", "bootId", "lastAddress", "rotateKeyAsked", "enrolmentTokenId", "clockSkewMs"`;
 
-/** Finds the node of a key, its present one or the one that it is changing to, and holds its row. */
+/** Finds a node by its current or next key and locks its row. */
 export async function nodeOfKey(sql: Sql, key: Uint8Array): Promise<NodeRecord | undefined> {
   return one(
     sql,
@@ -38,7 +38,7 @@ export async function nodeOfKey(sql: Sql, key: Uint8Array): Promise<NodeRecord |
   );
 }
 
-/** Finds a node and holds its row. */
+/** Finds a node and locks its row. */
 export async function nodeOfId(sql: Sql, nodeId: string): Promise<NodeRecord | undefined> {
   return one(sql, `SELECT ${COLUMNS} FROM "Node" WHERE id = $1 FOR UPDATE`, nodeId);
 }

@@ -56,7 +56,7 @@ export async function quarantine(
   ]);
 }
 
-/** One more of those who show the identity, or one of them again. */
+/** Records a new or returning host in an identity conflict. */
 export async function recordDuplicate(
   sql: Sql,
   node: NodeRecord,

@@ -3,17 +3,17 @@ import type { NodeFacts } from '@/server/fleet/nodes/node-facts';
 import { type CheckedReport, NotAdmittedError } from './checked-report';
 import { fullestDisk, type VitalValues } from './vitals';
 
-/** A report that is new, and whether it is the last that its node said. */
+/** A new report, and whether it is the node's latest. */
 export interface NewReport {
   readonly checked: CheckedReport;
   readonly isNewest: boolean;
 }
 
 /**
- * The nodes' own rows, all in one statement: that they reported, and their vitals. A report that was
- * back-filled proves that the agent is there, but its numbers are of another time.
- * @param reports at most one of each node
- * @throws {NotAdmittedError} when one of them was shut out or removed meanwhile
+ * Updates report times and vitals in one statement. A backfilled report proves liveness, but its
+ * vitals are outdated.
+ * @param reports at most one per node
+ * @throws {NotAdmittedError} if a node was blocked or removed meanwhile
  */
 export async function saveNodeRows(
   sql: Sql,
@@ -48,7 +48,7 @@ function vitalColumns({ disks, ...plain }: VitalValues) {
   };
 }
 
-/** Columns that stay as they are where a report has no value for them. */
+/** Columns that keep their value if a report omits them. */
 const VITALS = [
   'cpuPercent',
   'memoryPercent',
@@ -57,7 +57,7 @@ const VITALS = [
   'uptimeSeconds',
   'cpuCount',
 ];
-/** These go together: they are of one file system. */
+/** Updated together, because they describe one file system. */
 const DISK = ['diskPercent', 'diskTotalBytes', 'diskUsedBytes', 'diskMount'];
 
 /**
@@ -79,7 +79,7 @@ const SAVE = `
   WHERE node.id = said.id AND node.id = ANY($3::text[])
   RETURNING node.admission`;
 
-/** @returns those that were not here yet */
+/** @returns the reports that are not duplicates */
 export async function claimSequences(
   sql: Sql,
   wave: readonly CheckedReport[],
@@ -107,7 +107,7 @@ export async function claimSequences(
   });
 }
 
-/** Facts that are the newest of their collector hold until there are others, whenever they came. */
+/** A collector's latest facts stay valid until replaced, regardless of when they arrived. */
 export async function saveNodeFacts(sql: Sql, nodeId: string, facts: NodeFacts): Promise<void> {
   const columns = Object.entries(facts);
   if (columns.length === 0) return;

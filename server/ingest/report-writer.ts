@@ -18,23 +18,23 @@ export interface ReportWriterDeps {
   readonly recordMembers: RecordMemberChanges;
 }
 
-/** What came of writing some reports. */
+/** The result of writing a batch. */
 export interface Written {
-  /** The others were here already and changed nothing. */
+  /** The new reports. Duplicates changed nothing. */
   readonly fresh: readonly CheckedReport[];
-  /** What the timeline gained. */
+  /** The new timeline entries. */
   readonly told: readonly TimelineEntry[];
 }
 
 export type ReportWriter = ReturnType<typeof createReportWriter>;
 
 /**
- * Writes reports within a transaction of the caller: all of them, or nothing. Most reports hold samples
- * and nothing else: these cost two statements for all of them together, not for each.
+ * Writes reports atomically in the caller's transaction. Most contain only samples and share two
+ * statements per batch.
  */
 export function createReportWriter(deps: ReportWriterDeps) {
   return {
-    /** @throws {NotAdmittedError} when a node was shut out or removed meanwhile */
+    /** @throws {NotAdmittedError} if a node was blocked or removed meanwhile */
     async write(sql: Sql, batch: readonly CheckedReport[], nowMs: number): Promise<Written> {
       const fresh: CheckedReport[] = [];
       const told: TimelineEntry[] = [];
@@ -51,7 +51,10 @@ export function createReportWriter(deps: ReportWriterDeps) {
   };
 }
 
-/** Each with one report of a node at most, in the order in which they came: a statement may touch a row once. */
+/**
+ * Splits a batch in order, with one report per node and wave: a statement can update a row only
+ * once.
+ */
 function wavesOf(batch: readonly CheckedReport[]): readonly CheckedReport[][] {
   const waves: CheckedReport[][] = [];
   const countOf = new Map<string, number>();
@@ -65,7 +68,7 @@ function wavesOf(batch: readonly CheckedReport[]): readonly CheckedReport[][] {
   return waves;
 }
 
-/** All of reports but their samples. */
+/** Writes everything except samples. */
 async function writeParts(
   { collectors, entries, writeMonitoring, recordMembers }: ReportWriterDeps,
   sql: Sql,

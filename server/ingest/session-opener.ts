@@ -61,14 +61,17 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
       throw new AppError('BUSY', 'Replaced by a newer connection from this node.');
     },
 
-    /** The key by which a node proves itself now. @throws {AppError} NOT_FOUND */
+    /**
+     * The node's current public key.
+     * @throws {AppError} NOT_FOUND
+     */
     async publicKeyOf(nodeId: string): Promise<Uint8Array> {
       const key = await findPublicKey(deps, nodeId);
       if (key === undefined) throw new AppError('NOT_FOUND', 'This node was removed.');
       return key;
     },
 
-    /** @throws {AppError} INVALID for a key that is another node's */
+    /** @throws {AppError} INVALID if the key belongs to another node */
     async changeKey(nodeId: string, { publicKey }: NewKeyProof): Promise<void> {
       await storeNextKey(deps, nodeId, publicKey);
       log.info('key offered', { nodeId });

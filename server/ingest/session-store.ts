@@ -26,30 +26,30 @@ export interface SessionStoreDeps {
 export interface SessionRequest {
   readonly proof: SessionProof;
   readonly address: string;
-  /** When the connection began, by the tick. */
+  /** The connection's start time on the `Tick` clock. */
   readonly startedMs: number;
 }
 
-/** What came of it; what was refused has been written down as well. */
+/** The outcome. Rejections have been recorded too. */
 export type OpenResult =
   | {
       readonly kind: 'opened';
       readonly opened: SessionOpened;
-      /** Of its clock, as of the session before; null for the first one. */
+      /** The clock skew in the previous session; null for the first. */
       readonly skewMsBefore: number | null;
       readonly told: Reported;
     }
   | {
       readonly kind: 'refused';
-      /** Empty for a key that is not known. */
+      /** Empty for an unknown key. */
       readonly nodeId: string;
       readonly error: AppError;
-      /** A copy was found just now. */
+      /** Whether this attempt revealed a clone. */
       readonly isFound: boolean;
       readonly told: Reported;
     };
 
-/** What the timeline gained. */
+/** The new timeline entries. */
 type Reported = readonly TimelineEntry[];
 
 const RANGES_MAX = 1_000;
@@ -59,7 +59,7 @@ const IN_USE_TWICE =
 const OTHER_CHOSEN =
   'Another host was selected to keep this node identity. Run "opsbro agent rekey" here, then "opsbro agent join" with a new join string.';
 
-/** Takes down who opens a session, decides whether it is let in, and says what is here of it. */
+/** Records a session attempt, decides on admission, and returns the node's stored state. */
 export function openSession(deps: SessionStoreDeps, asking: SessionRequest): Promise<OpenResult> {
   return deps.database.transaction(async (sql): Promise<OpenResult> => {
     const node = await nodeOfKey(sql, asking.proof.publicKey);
@@ -127,7 +127,7 @@ async function letIn(
   const { publicKey } = asking.proof;
   deps.tick.witness(ticketIssuedMs(asking.proof.ticket));
   const ticket = makeTicket(deps.tick.next(), randomBytes(16));
-  // The ticket that it showed is good until it confirms the one that it is given.
+  // The presented ticket stays valid until the agent confirms the new one.
   const shown = asking.proof.ticket.length === 0 ? null : asking.proof.ticket;
   await takeDown(sql, deps, { ...node, ticket: shown, nextTicket: ticket }, asking);
   const isOldKey = isEqual(publicKey, node.publicKey);
@@ -138,7 +138,7 @@ async function letIn(
   return opened(node, said, reported);
 }
 
-/** The first session of a new key: the one before it is worth nothing from here on. */
+/** The first session with a new key invalidates the previous key. */
 async function adoptKey(
   sql: Sql,
   { audit, entries, clock }: SessionStoreDeps,
@@ -249,17 +249,17 @@ function revoked({ admissionReason }: NodeRecord): string {
   return `This node was revoked${admissionReason === '' ? '' : `: ${admissionReason}`}. To enrol it again, run "opsbro agent rekey", then "opsbro agent join" with a new join string.`;
 }
 
-/** What the database says of a node whose session is open. */
+/** The stored state of a node with an open session. */
 export interface SessionStatus {
   readonly admission: Admission;
-  /** Of the newest session, whichever server has it; `null` before the first. */
+  /** The ticket of the latest session on any server; `null` before the first. */
   readonly ticket: Uint8Array | null;
 }
 
-/** Of one statement: others wait for the embedded database meanwhile. */
+/** Nodes per statement, to limit how long the embedded database is blocked. */
 const NODES_AT_ONCE = 250;
 
-/** Of nodes that were removed there is none. */
+/** Omits removed nodes. */
 export async function statusOf(
   database: Pick<Database, 'query'>,
   nodeIds: readonly string[],

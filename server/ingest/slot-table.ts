@@ -7,14 +7,14 @@ import { type Vital, type VitalValues, vitalOf } from './vitals';
 
 const UNKNOWN = 0xffff_ffff;
 
-/** Which series stand behind an epoch's slots, for one session: an array read for each sample. */
+/** Maps an epoch's slots to series for one session, with one array lookup per sample. */
 export interface SlotTable {
   /** @param seriesIds in the order of the announced series */
   announce(series: Announcement['series'], seriesIds: readonly number[]): void;
   /**
-   * Samples of series that are not kept are left out.
-   * @param vitals takes in what it knows of the samples
-   * @throws {AppError} INVALID for a slot that was never announced
+   * Omits samples of series that are not stored.
+   * @param vitals updated from the relevant samples
+   * @throws {AppError} INVALID for an unannounced slot
    */
   translate(frame: SampleFrame, vitals: VitalValues): SeriesFrame;
 }

@@ -1,12 +1,12 @@
 import type { Clock } from '@/common/base/clock';
 
 /**
- * Milliseconds that never repeat and never go back, whatever the clock does, and that are ahead of
- * every one that was seen: what happened after something else has the greater number. (Lamport)
+ * A Lamport clock in milliseconds. It strictly increases regardless of the wall clock and exceeds
+ * every observed value, so it preserves causal order.
  */
 export interface Tick {
   next(): number;
-  /** Another server, or this one before its clock was set back, was this far. */
+  /** Observes a value from another server, or from before this server's clock was set back. */
   witness(tickMs: number): void;
 }
 

@@ -1,37 +1,37 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 import { networkOf } from '@/server/platform/address-range';
 
-/** Connections on which nobody has proven anything yet: so many, not for long, and in fair shares. */
+/** Limits the number and lifetime of unauthenticated connections, and shares capacity fairly. */
 export interface UnauthenticatedPool {
   enter(connection: { readonly address: string; close(reason: string): void }): Waiting;
 }
 
-/** One of them. */
+/** An unauthenticated connection. */
 export interface Waiting {
-  /** Its first message came. */
+  /** Call on its first message. */
   spoke(): void;
-  /** It has proven something, or is gone. */
+  /** Call when it authenticates or closes. */
   leave(): void;
 }
 
-/** A whole fleet may come back at once, from one address too: see the hand-shake queue. */
+/** A whole fleet may reconnect at once, even from one address; see the handshake queue. */
 const CONNECTIONS_MAX = 2_000;
-/** An agent speaks as soon as it is connected; this server may be slow to listen meanwhile. */
+/** Agents send immediately after connecting, but a busy server may be slow to read. */
 const SILENT_MS_MAX = 10_000;
 const PROOF_MS_MAX = 30_000;
 
 interface Entry {
   readonly network: string;
   isSilent: boolean;
-  /** Of the time that it still has. */
+  /** Cancels its timeout. */
   cancel: Cancel;
   close(reason: string): void;
 }
 
 /**
- * Where there is no more room, the network that holds the most of it makes some: so one that opens
- * sockets for nothing keeps out nobody but itself, and a fleet behind one address, which shares its
- * room with nobody, is not cut down. First goes what has said nothing for the longest.
+ * When the pool is full, evicts from the network with the most connections, longest idle first. A
+ * flooding client therefore blocks only itself, while a fleet behind one address can use the whole
+ * pool if there is no contention.
  */
 export function createUnauthenticatedPool(clock: Clock): UnauthenticatedPool {
   const byNetwork = new Map<string, Set<Entry>>();

@@ -1,11 +1,11 @@
 import { ticketIssuedMs } from '@/common/protocol/ticket';
 import { type DuplicateIdentity, isRejected } from '@/server/fleet/nodes/duplicate-identities';
 
-/** What the database knows of the tickets of a node. */
+/** A node's stored tickets. */
 export interface Tickets {
   /** The last that the agent confirmed; null before the first. */
   readonly ticket: Uint8Array | null;
-  /** Given out since, and not confirmed. */
+  /** Issued but not yet confirmed. */
   readonly nextTicket: Uint8Array | null;
   readonly claimants: readonly DuplicateIdentity[];
 }
@@ -14,24 +14,22 @@ export interface PresentedTicket {
   /** Empty for none. */
   readonly ticket: Uint8Array;
   readonly machineId: string;
-  /** When this connection began, by the tick of the server. */
+  /** The connection's start time on the server's `Tick` clock. */
   readonly startedMs: number;
 }
 
-/** `late`: a call of a connection that the agent has given up since; it says nothing of a copy. */
+/** `late` is a call on a connection that the agent has abandoned. It does not indicate a clone. */
 export type TicketVerdict = 'good' | 'late' | 'other-chosen' | 'copy';
 
-/** No server gave out a ticket of tomorrow; an agent that shows one has made it up. */
+/** A ticket this far in the future must be forged. */
 const AHEAD_MS_MAX = 86_400_000;
 
 /**
- * Whether a key is shown by the agent that has it, or by a copy of that.
- *
- * One agent opens one connection after the other, stores a ticket before it confirms it, and shows
- * what it stored. So on a connection that began after the last ticket was given out it shows the
- * confirmed one, or that last one. Whatever it was killed between, nothing else is possible:
- * something older is a copy that went on from an earlier moment. Newer than anything known is an
- * agent whose server was restored from a backup.
+ * Distinguishes an agent from its clone.
+ * An agent connects sequentially, stores a ticket before confirming it, and presents the stored
+ * one. On a connection opened after the last ticket was issued, it therefore presents either that
+ * ticket or the confirmed one, even after a crash. An older ticket indicates a clone. A ticket
+ * newer than any known one means that the server was restored from a backup.
  */
 export function verifyTicket(known: Tickets, shown: PresentedTicket): TicketVerdict {
   const { ticket, nextTicket, claimants } = known;
@@ -44,7 +42,7 @@ export function verifyTicket(known: Tickets, shown: PresentedTicket): TicketVerd
   return shownMs > lastMs && shownMs < shown.startedMs + AHEAD_MS_MAX ? 'good' : 'copy';
 }
 
-/** When the last ticket of a node was given out; 0 when none was. */
+/** When the node's last ticket was issued; 0 if never. */
 export function lastIssuedMs({
   ticket,
   nextTicket,

@@ -1,6 +1,6 @@
 import type { SeriesDescription } from '@/common/base/metric';
 
-/** The few numbers that are kept with the node itself, for lists and for the fleet. */
+/** Key metrics stored in the node's row, for lists and the fleet overview. */
 export interface VitalValues {
   cpuPercent?: number;
   memoryPercent?: number;
@@ -18,7 +18,7 @@ export interface DiskValues {
   usedBytes?: number;
 }
 
-/** Takes one sample of its series into the vitals. */
+/** Applies a sample to the vitals. */
 export type Vital = (value: number, vitals: VitalValues) => void;
 
 export function noVitals(): VitalValues {
@@ -49,7 +49,7 @@ const PLAIN: Readonly<Record<string, Vital>> = {
   },
 };
 
-/** What a series means for the vitals; `undefined` for the hundreds that mean nothing to them. */
+/** A series' vitals updater; `undefined` for most series. */
 export function vitalOf({ metric, labels }: SeriesDescription): Vital | undefined {
   if (metric === 'cpustats.%idle' && labels.cpu === 'cpu_all') {
     return (value, vitals) => {
@@ -72,7 +72,7 @@ const DISK_FIELDS: Readonly<Record<string, keyof DiskValues>> = {
   'diskusage.used_bytes': 'usedBytes',
 };
 
-/** The file system that is nearest to being full; `undefined` when none was reported. */
+/** The fullest file system; `undefined` if none was reported. */
 export function fullestDisk({ disks }: VitalValues): (DiskValues & { mount: string }) | undefined {
   let fullest: (DiskValues & { mount: string }) | undefined;
   for (const [mount, disk] of disks) {

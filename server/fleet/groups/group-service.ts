@@ -34,7 +34,7 @@ const answered = z.object({
     .max(64),
 });
 
-/** @returns what an agent answered as the explanation of a detector; undefined for anything else */
+/** @returns the detector explanation in an agent's response; undefined if malformed */
 function readDetectorExplanation(answer: Json): DetectorExplanation | undefined {
   const { data } = answered.safeParse(answer);
   const condition = readExplanation(data?.condition);
@@ -52,7 +52,7 @@ export interface GroupServiceDeps {
 
 const CHANGES_SHOWN = 30;
 
-/** Which groups there are, who is in them, and why. */
+/** Groups, their members and the reasons for membership. */
 export function createGroupService(deps: GroupServiceDeps) {
   const { database, groups, entries, ask } = deps;
   return {
@@ -60,7 +60,7 @@ export function createGroupService(deps: GroupServiceDeps) {
 
     names: (): Promise<GroupName[]> => groups.names(),
 
-    /** A group that nobody is in has no members, and may still have had some. */
+    /** An empty group is still returned, because it may have a history. */
     async get(name: string, page: number): Promise<GroupPage> {
       const [counts, members, detectors, changes] = await Promise.all([
         groups.counts(name),
@@ -71,7 +71,7 @@ export function createGroupService(deps: GroupServiceDeps) {
       return { name, ...counts, members, detectors, changes };
     },
 
-    /** @throws {AppError} INVALID with the place in the text */
+    /** @throws {AppError} INVALID with the position in the expression */
     count: async (expression: string): Promise<GroupSetCount> =>
       groups.count(readGroupSet(expression)),
 
@@ -79,8 +79,8 @@ export function createGroupService(deps: GroupServiceDeps) {
     watch: changedNodes(deps, 'groups'),
 
     /**
-     * Why a detector of a node gives what it gives, evaluated there now.
-     * @throws {AppError} whatever keeps the node from answering
+     * Evaluates a detector on its node and explains the result.
+     * @throws {AppError} if the node request fails
      */
     async explain(nodeId: string, detector: string): Promise<DetectorExplanation> {
       const answer = await ask(nodeId, { ask: 'explain-detector', detector });

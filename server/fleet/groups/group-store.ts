@@ -46,7 +46,7 @@ export function createGroupStore(database: Database) {
       return [...rows];
     },
 
-    /** How many are in a group, for which reasons; 0 for a group that there is not. */
+    /** Member counts by source; 0 for an unknown group. */
     async counts(group: string): Promise<{ nodeCount: number; bySource: SourceCounts }> {
       const { rows } = await database.query<Counted>(
         `SELECT count(*)::int4 AS nodes, ${SOURCE_COUNTS}
@@ -118,7 +118,7 @@ const SOURCE_COUNTS = GROUP_SOURCES.map((source) => {
   return `count(*) FILTER (WHERE ${condition})::int4 AS ${source}`;
 }).join(', ');
 
-/** All at once, nodes that are in the same groups for the same reasons as one. A node counts once a source. */
+/** Aggregates nodes with identical memberships together. Each node counts once per source. */
 const LIST = `
   WITH alike AS MATERIALIZED (
     SELECT row_number() OVER () AS id, groups, memberships, count(*) AS nodes

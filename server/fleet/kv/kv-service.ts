@@ -22,12 +22,12 @@ export interface KvServiceDeps {
   readonly timeline: Pick<TimelineService, 'record'>;
 }
 
-/** Of one person; each goes to every agent of a zone. */
+/** The per-user rate limit. Each write reaches every agent of a zone. */
 const WRITES = { turns: 60, windowMs: 60_000 };
 
 /**
- * The key-value stores of zones, each as one of its agents knows it: the server keeps none. Whatever
- * keeps the node from answering is thrown, as {AppError}.
+ * Accesses a zone's key-value store through one of its agents; the server has no copy. Failed node
+ * requests throw {AppError}.
  */
 export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) {
   const limit = createRateLimit(clock, WRITES);
@@ -58,7 +58,7 @@ export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) 
   }
 
   return {
-    /** Those whose keys begin so. */
+    /** Lists keys by prefix. */
     async list(nodeId: string, prefix: string): Promise<KvList> {
       return parseResponse(await ask(nodeId, { ask: 'kv-list', prefix }), bySchema(kvList));
     },

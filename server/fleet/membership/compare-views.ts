@@ -7,7 +7,7 @@ import type {
 } from '@/common/fleet/membership-view';
 import type { MembersSeen } from '@/common/fleet/reported-membership';
 
-/** What an agent answered, or why it did not. */
+/** An agent's response, or the reason it failed. */
 export type Answered =
   | { readonly is: 'list'; readonly list: MembersSeen }
   | { readonly is: 'none'; readonly problem: string };
@@ -26,7 +26,7 @@ export interface RequestedView {
 export const NODES_SHOWN = 50;
 const DISAGREEMENTS_MAX = 200;
 
-/** Nodes by what they see, the largest group first. */
+/** Groups nodes by membership digest, largest group first. */
 export function digestGroups(nodes: readonly TopologyNode[]): DigestGroup[] {
   const byDigest = new Map<string, TopologyNode[]>();
   for (const node of nodes) {
@@ -42,7 +42,7 @@ export function digestGroups(nodes: readonly TopologyNode[]): DigestGroup[] {
 
 type Compared = Pick<ZonePartition, 'zone' | 'views' | 'disagreements' | 'disagreementCount'>;
 
-/** Who sees whom differently, by what one of each group answered. */
+/** Finds disagreements between the member lists of one node per group. */
 export function compareViews(zone: string, asked: readonly RequestedView[]): Compared {
   const ofZone = asked.map(({ answer }) => {
     // Views of other zones converge later and do not indicate a partition.

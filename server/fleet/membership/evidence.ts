@@ -6,7 +6,7 @@ export interface EvidenceRow {
   readonly name: string;
   readonly at: Date;
   readonly reports: boolean;
-  /** A `GoneMember`, as it was taken. */
+  /** A `GoneMember`, as received. */
   readonly told: unknown;
 }
 
@@ -27,7 +27,7 @@ interface Found {
 const WITNESSES_MAX = 50;
 const REACHED_MAX = 20;
 
-/** Puts together what peers said of a node. */
+/** Combines peer reports about a node. */
 export function evidenceOf({ nodeId, own, doubters, reachers }: Found) {
   const heldBy = doubters.flatMap(witnessOf);
   const shown = heldBy.slice(0, WITNESSES_MAX);

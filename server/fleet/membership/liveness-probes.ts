@@ -8,24 +8,26 @@ export interface LivenessProbesDeps {
   readonly questions: RequestService;
   readonly clock: Clock;
   readonly log: Log;
-  /** Of a node for which `take` had nothing yet. */
+  /** Called when a result arrives that was still pending in `take`. */
   readonly onAnswer: () => void;
 }
 
 type Asked = Pick<SuspectedNode, 'id' | 'lastReportMs'>;
 
 interface Asking extends Asked {
-  /** Its peers had given their verdict before it ended. */
+  /** Whether the peers' verdict arrived before the probe finished. */
   isAwaited: boolean;
   answer?: { readonly isHere: boolean; readonly atMs: number };
 }
 
 const ANSWER_MS = 2_000;
-/** Longer than a suspicion that is confirmed, on one site. */
+/** Longer than a confirmed suspicion lasts within one site. */
 const KEPT_MS = 5_000;
 const ASKED_AT_ONCE = 128;
 
-/** Whether nodes answer the server over their own sessions; no verdict waits for the silence of another. */
+/**
+ * Probes nodes over their sessions. Probes are independent, so a timeout delays no other verdict.
+ */
 export class LivenessProbes {
   readonly #deps: LivenessProbesDeps;
   readonly #byNode = new Map<string, Asking>();
@@ -36,12 +38,15 @@ export class LivenessProbes {
     this.#deps = deps;
   }
 
-  /** So that a suspect's time to answer runs beside its time to refute. */
+  /** Starts early, so that the probe timeout overlaps the suspicion timeout. */
   askAhead(node: Asked): void {
     if (!this.#byNode.has(node.id)) this.#ask(node, false);
   }
 
-  /** @returns whether it is there, once; nothing while it is being asked */
+  /**
+   * Consumes a result.
+   * @returns whether the node responded; undefined while the probe is pending
+   */
   take(node: Asked): boolean | undefined {
     const asking = this.#byNode.get(node.id);
     if (asking !== undefined && asking.answer === undefined) {
@@ -49,14 +54,14 @@ export class LivenessProbes {
       return undefined;
     }
     this.#byNode.delete(node.id);
-    // Who answered as a suspect may have died since, and who was silent may have reported.
+    // A suspect that responded may have died since, and one that timed out may have reported.
     if (asking?.answer?.isHere === true && asking.isAwaited) return true;
     if (asking?.answer?.isHere === false && asking.lastReportMs === node.lastReportMs) return false;
     this.#ask(node, true);
     return undefined;
   }
 
-  /** Answers that nobody took are too old for a verdict. */
+  /** Discards unconsumed results that are too old for a verdict. */
   forgetOld(): void {
     const nowMs = this.#deps.clock.nowMs();
     for (const [id, { answer }] of this.#byNode) {
@@ -64,7 +69,7 @@ export class LivenessProbes {
     }
   }
 
-  /** Resolves when nobody is being asked. */
+  /** Resolves when no probe is pending. */
   async idle(): Promise<void> {
     await Promise.all(this.#askers);
   }
@@ -102,7 +107,7 @@ export class LivenessProbes {
     }
   }
 
-  /** Whatever it says, it is there. */
+  /** Any response proves that the node is alive. */
   async #answers(nodeId: string): Promise<boolean> {
     try {
       await this.#deps.questions.ask(nodeId, { ask: 'presence' }, { timeoutMs: ANSWER_MS });

@@ -17,8 +17,8 @@ interface MemberEntry {
 }
 
 /**
- * A change of the cluster as a line of the timeline: what it comes to. Suspicions that were refuted
- * are in the history of the member alone.
+ * The timeline entry for a membership change. Refuted suspicions appear only in the member's
+ * history.
  */
 export function memberEntry(happened: Happened): MemberEntry | undefined {
   const form = FORMS[happened.change];

@@ -13,7 +13,7 @@ interface Wanted {
   readonly limit: number;
 }
 
-/** What happened in the cluster, newest first, in the order in which it became known. */
+/** Membership events by time of receipt, newest first. */
 export async function listMemberEvents(
   sql: Sql,
   { nodeId, before, limit }: Wanted,
@@ -58,10 +58,9 @@ function viewOf({ id, subjectId, at, incarnation, ...row }: Row): MemberEventVie
   };
 }
 
-/** How long it is known what happened in the cluster. */
 export const MEMBER_EVENTS_RETENTION_MS = 90 * 86_400_000;
 
-/** What of it was new, or became known by more witnesses, as a line of the timeline. */
+/** Records changes and returns timeline entries for those that are new or gained witnesses. */
 export type RecordMemberChanges = (
   sql: Sql,
   witnessId: string,
@@ -121,7 +120,7 @@ export function createMemberRecorder(
   };
 }
 
-/** A line of the table, after it was written. */
+/** A row after the write. */
 export interface Recorded {
   readonly id: bigint;
   readonly subjectId: string;
@@ -146,7 +145,7 @@ async function link(sql: Sql, ids: readonly bigint[], timelineIds: readonly stri
   );
 }
 
-/** What the members are called that are nodes here. */
+/** The names of members that are nodes of this server. */
 async function namesOf(sql: Sql, rows: readonly Recorded[]) {
   const ids = rows.flatMap(({ subjectId, accusations }) => [
     subjectId,

@@ -36,11 +36,11 @@ export interface MembershipServiceDeps {
 
 export type MembershipService = ReturnType<typeof createMembershipService>;
 
-/** Views of a zone that are compared at once. */
+/** Maximum views of a zone in one comparison. */
 const VIEWS_MAX = 8;
 const ASK_MS = 5_000;
 
-/** What people may know of the cluster. */
+/** Cluster membership queries. */
 export function createMembershipService(deps: MembershipServiceDeps) {
   const store = createMembershipStore(deps.database);
   const reads = membershipReads(deps, store);
@@ -53,9 +53,9 @@ export function createMembershipService(deps: MembershipServiceDeps) {
   };
 }
 
-/** What only agents can say. */
+/** Queries that need a live agent. */
 function membershipQuestions({ clock, ask }: MembershipServiceDeps, store: MembershipStore) {
-  /** @throws {AppError} as the agent refuses, or UNREACHABLE */
+  /** @throws {AppError} the agent's error, or UNREACHABLE */
   async function listOf(nodeId: string): Promise<MembersSeen> {
     const answer = membersSeen.safeParse(
       await ask(nodeId, { ask: 'members' }, { timeoutMs: ASK_MS }),
@@ -74,7 +74,7 @@ function membershipQuestions({ clock, ask }: MembershipServiceDeps, store: Membe
     }
   }
 
-  /** One answers for all of its group. */
+  /** Queries one representative of the group. */
   async function askOne(group: DigestGroup): Promise<RequestedView | undefined> {
     const [asked] = group.nodes;
     if (asked === undefined) return undefined;
@@ -83,14 +83,14 @@ function membershipQuestions({ clock, ask }: MembershipServiceDeps, store: Membe
 
   return {
     /**
-     * An agent's own list, asked for now.
-     * @throws {AppError} NOT_FOUND, UNREACHABLE, CONFLICT for one that does not gossip
+     * Requests an agent's live member list.
+     * @throws {AppError} NOT_FOUND; UNREACHABLE; CONFLICT if gossip is off
      */
     async list(nodeId: string): Promise<MemberList> {
       return { ...(await listOf(nodeId)), askedMs: clock.wallMs() };
     },
 
-    /** Whether the agents of a zone see the same; one of each view is asked for its list. */
+    /** Detects partitions by requesting the member list from one agent per view. */
     async partition(zone: string): Promise<ZonePartition> {
       const nowMs = clock.wallMs();
       const members = (await store.nodes()).filter((node) => node.zone === zone);
@@ -119,7 +119,7 @@ function membershipReads({ database, clock }: MembershipServiceDeps, store: Memb
       return { nodes, edges: topologyEdges(nodes, measured), zones };
     },
 
-    /** Why a node is taken to be as it is; empty for one of which nobody says anything. */
+    /** The evidence for a node's status; empty without any reports. */
     async evidence(nodeId: string): Promise<MembershipEvidence> {
       const staleBefore = new Date(clock.wallMs() - STALE_AFTER_MS);
       const [own, doubters, reachers] = await Promise.all([
@@ -131,7 +131,7 @@ function membershipReads({ database, clock }: MembershipServiceDeps, store: Memb
       return { ...evidence, names: await store.namesOf(mentioned) };
     },
 
-    /** What happened, newest first. */
+    /** Membership events, newest first. */
     history: (wanted: HistoryQuery): Promise<readonly MemberEventView[]> =>
       listMemberEvents(database, wanted),
   };
@@ -139,7 +139,7 @@ function membershipReads({ database, clock }: MembershipServiceDeps, store: Memb
 
 export interface HistoryQuery {
   readonly nodeId?: string | undefined;
-  /** The last that is shown already. */
+  /** The last ID of the previous page. */
   readonly before?: string | undefined;
   readonly limit: number;
 }

@@ -54,7 +54,7 @@ export function createMembershipStore(database: Database) {
       return { told: reported.data, toldMs: row.at.getTime() };
     },
 
-    /** Who does not hold a node for alive. */
+    /** Peers that do not consider the node alive. */
     async doubters(nodeId: string, staleBefore: Date): Promise<readonly EvidenceRow[]> {
       const { rows } = await database.query<EvidenceRow>(DOUBTERS, [
         staleBefore,

@@ -2,7 +2,7 @@ import { MEMBER_STATES, type MemberState } from '@/common/fleet/member';
 import type { Database, Sql } from '@/server/db/database';
 import { isLiveSql } from '../nodes/status-sql';
 
-/** A node whose peers may know better than its last report. */
+/** A node for which peers may have newer information than its last report. */
 export interface SuspectedNode {
   readonly id: string;
   /** The last reported zone. Without gossip, the assigned zone or empty. */
@@ -12,7 +12,7 @@ export interface SuspectedNode {
   readonly confirmedMs: number | null;
 }
 
-/** What a node that reports holds of another. */
+/** A reporting node's view of another node. */
 export interface Opinion {
   readonly subject: string;
   readonly witness: string;
@@ -39,7 +39,10 @@ export function createOpinionStore(database: Database) {
       }));
     },
 
-    /** Who reports and knows one of them: not alive by its list, alive where it reached it itself. */
+    /**
+     * Reporting peers' views of the subjects: non-alive from member lists, alive from direct
+     * contact.
+     */
     async opinions(subjects: readonly string[], staleBefore: Date): Promise<readonly Opinion[]> {
       if (subjects.length === 0) return [];
       const { rows } = await database.query<Opinion>(OPINIONS, [staleBefore, [...subjects]]);
@@ -69,13 +72,13 @@ interface DoubtedRow extends Pick<SuspectedNode, 'id' | 'zone'> {
   readonly peerConfirmedAt: Date | null;
 }
 
-/** Lists of nodes that report; `$1` is the time before which a last report is too old. */
+/** Member lists of reporting nodes. `$1` is the staleness cutoff. */
 const LISTS = `SELECT doc."nodeId", doc.json
   FROM "NodeDocument" doc JOIN "Node" witness ON witness.id = doc."nodeId"
   WHERE doc.kind = 'membership' AND doc.key = '' AND doc.json ->> 'gossip' = 'on'
     AND ${isLiveSql({ node: 'witness', staleBefore: '$1' })}`;
 
-/** Whom a list does not hold for alive. */
+/** The non-alive members of a list. */
 const HELD = `jsonb_each(list.json -> 'states') AS told(state, ids), jsonb_array_elements_text(told.ids) AS id`;
 
 const DOUBTED = `WITH list AS MATERIALIZED (${LISTS}), gone AS (

@@ -25,14 +25,14 @@ export interface PeerFailureDetectorDeps {
 const ROUND_MS = 5_000;
 /** Batches the simultaneous reports of a failure. */
 const GATHER_MS = 250;
-/** Silent for longer than this, its peers are asked for: before the page would say "no data". */
+/** Peers are consulted after this long without a report, before the UI would show "no data". */
 const DOUBT_MS = 15_000;
-/** A report that is due by now has not come. */
+/** A report is overdue after this time. */
 const OVERDUE_MS = REPORT_INTERVAL_MS + 2_000;
 
 /**
- * Keeps in each node's row what its peers hold of it. Before it takes their word that a node is gone
- * it asks that node itself, over its own session: one that is cut off from its peers alone answers.
+ * Records the peers' verdict in each node's row. Before accepting that a node is down, it probes
+ * the node over its session, since a node partitioned only from its peers still responds.
  */
 export class PeerFailureDetector {
   readonly #deps: PeerFailureDetectorDeps;
@@ -64,7 +64,7 @@ export class PeerFailureDetector {
     await this.#presences.stop();
   }
 
-  /** Resolves when what is being looked at just now is written, and who is being asked has had its time. */
+  /** Resolves once the current round is written and pending probes have finished. */
   async idle(): Promise<void> {
     await this.#looking;
     await this.#presences.idle();
@@ -124,7 +124,7 @@ export class PeerFailureDetector {
     if (isReached && nowMs - node.lastReportMs >= DOUBT_MS)
       return { node, ...unconfirmed('alive') };
     if (held === 'suspect') return { node, ...unconfirmed(held) };
-    // What was confirmed holds when nobody is left to say it.
+    // A confirmed verdict persists even if no witness remains.
     return { node, ...(held === undefined && isConfirmed(node) ? noted(node) : NOTHING) };
   }
 
@@ -165,7 +165,7 @@ function unconfirmed(state: Noted['state']): Noted {
   return { state, confirmedAt: null };
 }
 
-/** No earlier than its last report, whose time another server may have given it. */
+/** Never earlier than the last report, which another server may have timestamped. */
 function confirmed(state: Noted['state'], nowMs: number, { lastReportMs }: SuspectedNode): Noted {
   return { state, confirmedAt: new Date(Math.max(nowMs, lastReportMs)) };
 }

@@ -10,7 +10,7 @@ import type { Database, Sql } from '@/server/db/database';
 import { isNewer, type Origin, placeOf } from '@/server/platform/report-origin';
 import type { ReportedDocument } from './reported-document';
 
-/** What nodes play, as far as these silences ask for it: most ask for none, and then nothing is read. */
+/** The node roles that these silences match on. Usually there are none, and no query runs. */
 export async function findNodeRoles(
   sql: Sql,
   silences: readonly Pick<Silence, 'matcher'>[],
@@ -29,8 +29,8 @@ export type DocumentStore = ReturnType<typeof createDocumentStore>;
 export function createDocumentStore(database: Database) {
   return {
     /**
-     * Takes what is newer than what is here. A list of all keys is kept like a document: what it
-     * does not name goes, and does not come back with an older report.
+     * Saves documents newer than the stored ones. The key list is stored as a document too:
+     * unlisted keys are deleted, and older reports cannot restore them.
      */
     async save(sql: Sql, origin: Origin, reported: readonly ReportedDocument[]): Promise<void> {
       if (reported.length === 0) return;
@@ -71,8 +71,8 @@ export function createDocumentStore(database: Database) {
 }
 
 /**
- * The list of a node's keys, as SQL. Asked with `=` for the kind, PostgreSQL takes the index of kinds and keys for as
- * good as the one of nodes, and reads the lists of all nodes: 14 ms a report with 1,000 of them.
+ * SQL that selects a node's key list. With `=` on the kind, PostgreSQL may choose the kind and key
+ * index and read the lists of all nodes: 14 ms per report with 1,000 nodes.
  */
 const isListOf = (kind: string) =>
   `list."nodeId" = $1 AND list.kind IS NOT DISTINCT FROM ${kind} AND list.key = '${ALL_KEYS}'`;
@@ -94,8 +94,8 @@ const SAVE = `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, 
   WHERE ${isNewer({ epoch: '"NodeDocument".epoch', sequence: '"NodeDocument".sequence' })}`;
 
 /**
- * Rows that the list of this very report does not name, if the list was taken; not what came with a
- * newer report, before a list that is late.
+ * Deletes rows missing from this report's key list, if the list was accepted. Rows from newer
+ * reports survive a late list.
  */
 function dropUnlisted(table: string, key: string, kind: string): string {
   return `DELETE FROM ${table} one USING "NodeDocument" list

@@ -4,7 +4,7 @@ import { z } from 'zod';
 const claimant = z.object({
   /** Derived from its first ticket and machine ID. */
   id: z.string(),
-  /** What it may show, in hex: the holder has the confirmed ticket and perhaps the one after it. */
+  /** Its valid tickets in hex: the confirmed one and possibly the next. */
   tickets: z.array(z.string()),
   address: z.string(),
   hostname: z.string(),
@@ -16,12 +16,12 @@ const claimant = z.object({
   isRejected: z.boolean(),
 });
 
-/** One of those who showed the same identity while it was in doubt; in `Node.claimants`. */
+/** A host involved in an identity conflict, stored in `Node.claimants`. */
 export type DuplicateIdentity = z.infer<typeof claimant>;
 
 const CLAIMANTS_MAX = 16;
 
-/** The column is JSON; what this program did not write into it is left out. */
+/** Parses the JSON column, ignoring invalid content. */
 export function duplicateIdentitiesOf(stored: unknown): readonly DuplicateIdentity[] {
   const parsed = z.array(claimant).safeParse(stored);
   return parsed.success ? parsed.data : [];
@@ -45,7 +45,7 @@ export function newDuplicate(
   };
 }
 
-/** Adds a claimant, or takes down that a known one was here again. */
+/** Adds a duplicate, or records that a known one reconnected. */
 export function withDuplicate(
   claimants: readonly DuplicateIdentity[],
   { ticket, ...claim }: Claim & { readonly ticket: Uint8Array },
@@ -53,7 +53,7 @@ export function withDuplicate(
 ): readonly DuplicateIdentity[] {
   const known = claimants.find((one) => isSame(one, ticket, claim.machineId));
   if (known === undefined) {
-    // Those who came first stay: who shows many tickets must not push the others out of the choice.
+    // Keep the earliest entries, so that a host with many tickets cannot evict the others.
     const first = claimants.slice(0, CLAIMANTS_MAX - 1);
     return [...first, newDuplicate(claim, [ticket], nowMs)];
   }
@@ -85,7 +85,7 @@ function hex(ticket: Uint8Array): string {
   return Buffer.from(ticket).toString('hex');
 }
 
-/** Without what it could be imitated with. */
+/** Omits the tickets, which would allow impersonation. */
 export function duplicateView({ tickets: _tickets, ...shown }: DuplicateIdentity) {
   return shown;
 }

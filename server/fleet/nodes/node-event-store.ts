@@ -8,15 +8,15 @@ import { statusSql } from './status-sql';
 /** Retention of node status history, about 80 bytes per change. */
 export const NODE_EVENTS_RETENTION_MS = SNAPSHOT_RETENTION_MS;
 
-/** Of one node; a bound for one that comes and goes all the time. */
+/** The per-node limit, which bounds a flapping node. */
 const EVENTS_MAX = 5_000;
 
 const SILENT = `('down', 'stale', 'unreporting', 'left')`;
 
 /**
- * Writes down which nodes stand otherwise than last time, by the one rule for that. One that fell
- * silent did so with its last report; anything else is known from now on.
- * @param before a last report older than this is too old
+ * Records status changes using the shared status rule. A stale status starts at the last report;
+ * any other starts now.
+ * @param before the staleness cutoff
  */
 export async function recordStatuses(sql: Sql, before: Date, now: Date): Promise<void> {
   const state = statusSql({ staleBefore: '$1' });
@@ -49,7 +49,7 @@ export async function lastSeenMs(sql: Sql): Promise<number | undefined> {
  * @param sql of a transaction
  */
 export async function recordUnwatched(sql: Sql, sinceMs: number): Promise<void> {
-  // None may be left out, and row by row it would deadlock with the reports of the fleet that comes back.
+  // No row may be skipped, and row locks would deadlock with reports from the reconnecting fleet.
   await sql.query('LOCK TABLE "Node" IN EXCLUSIVE MODE');
   await sql.query(
     `WITH changed AS (UPDATE "Node" SET "recordedState" = 'unwatched'

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { storable } from '@/common/base/text';
 
-/** What a node's own row says of the machine, taken from the facts of its collectors. */
+/** The host details in a node's row, derived from collector facts. */
 export interface NodeFacts {
   os?: string;
   kernel?: string;
@@ -41,13 +41,13 @@ export function nodeFactsOf(facts: readonly NewFacts[]): NodeFacts {
 }
 
 /**
- * The facts of a machine as a database can hold them.
- * @returns `undefined` for text that is no JSON
+ * Sanitises facts for storage.
+ * @returns `undefined` for invalid JSON
  */
 export function storableJson(json: string): string | undefined {
   const parsed = parseJson(json);
   if (parsed === undefined) return undefined;
-  // Only an escape can hold what JSON text itself may not.
+  // In valid JSON, unstorable characters can occur only as escapes.
   return /\\u(0000|d[89a-f])/i.test(json) ? JSON.stringify(storableValue(parsed)) : json;
 }
 
@@ -59,7 +59,7 @@ function storableValue(value: unknown): unknown {
   return Object.fromEntries(entries.map(([key, inner]) => [storable(key), storableValue(inner)]));
 }
 
-/** @returns `undefined` for text that is no JSON */
+/** @returns `undefined` for invalid JSON */
 function parseJson(json: string): unknown {
   try {
     return JSON.parse(json);
@@ -70,6 +70,6 @@ function parseJson(json: string): unknown {
 
 export interface NewFacts {
   readonly collector: string;
-  /** JSON text, checked to be JSON; empty for none. */
+  /** Validated JSON; empty if absent. */
   readonly json: string;
 }

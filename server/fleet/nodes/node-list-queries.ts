@@ -6,7 +6,7 @@ import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
 import { isGone, isLiveSql, statusSql } from './status-sql';
 
-/** Nodes of one page in its order, and how many match over all pages. */
+/** A page of nodes and the total number of matches. */
 export interface FoundNodes {
   readonly ids: readonly string[];
   readonly total: number;
@@ -45,8 +45,8 @@ interface WorstWanted {
 }
 
 /**
- * Those that need a look most, in the order of `attentionOf`; of those that are well always the same. Who is
- * silent for maintenance comes last, and takes the place of nobody who is so unasked.
+ * The most urgent nodes, ordered by `attentionOf`, with a stable selection of healthy ones. Stale
+ * nodes in maintenance come last, so they never displace unexpectedly stale ones.
  */
 export async function findWorstNodes(
   sql: Sql,
@@ -84,23 +84,23 @@ const VERSION = `CASE WHEN "agentVersion" <> '' THEN
 
 const COLUMNS: Readonly<Record<NodeQuery['sort'], string>> = {
   name: 'lower(name)',
-  // Arrays sort by their first number that differs: so many critical, then so many warnings.
+  // Arrays sort element by element: critical count first, then warnings.
   checks: `nullif(nullif("checkCounts", '{}'), '{0,0,0,0,0,0}')`,
   cpu: '"cpuPercent"',
   memory: '"memoryPercent"',
   disk: '"diskPercent"',
   load: 'load1',
   version: VERSION,
-  // Of a node that is not let in, or went, no report is expected: its last one is no reason to come
-  // first; one that is down does, however lately it reported.
+  // Report age is irrelevant for nodes that are not admitted or have left. A down node ranks first
+  // however recently it reported.
   state: `CASE WHEN admission <> 'active' THEN NULL WHEN ${isGone('left')} THEN 'infinity'
     WHEN ${isGone('dead')} THEN '-infinity' ELSE "lastReportAt" END`,
   age: '"lastReportAt"',
 };
 
-/** What is not known comes last, whichever way the rest is sorted. */
+/** Unknown values sort last in both directions. */
 function orderOf(sort: NodeQuery['sort'], descending: boolean): string {
-  // The older the last report, the worse the state: both columns run against the column's time.
+  // An older report means a worse state and a greater age, so both invert the timestamp order.
   const isTime = sort === 'state' || sort === 'age';
   return `${COLUMNS[sort]} ${descending === isTime ? 'ASC' : 'DESC'} NULLS LAST`;
 }

@@ -12,11 +12,11 @@ const ROW_COLUMNS = [
   ...(['diskPercent', 'diskTotalBytes', 'diskUsedBytes', 'diskMount'] as const),
 ];
 
-/** What `nodeRow` asks of a row: less than half of it. */
+/** The columns that `nodeRow` needs, less than half of the row. */
 export const ROW_SQL = ROW_COLUMNS.map((name) => `"${name}"`).join(', ');
 export type StoredRow = Pick<NodeModel, (typeof ROW_COLUMNS)[number]>;
 
-/** What the table and the fleet show, from what the database holds. */
+/** Converts a stored row for the node table and fleet overview. */
 export function nodeRow(node: StoredRow): Unmarked<NodeRow> {
   return {
     id: node.id,
@@ -71,7 +71,7 @@ export type StoredSigns = Pick<
 export interface NodeSurroundings {
   /** The note of the token that it was enrolled with. */
   readonly enrolledBy: string;
-  /** Of the relay through which it reports; empty for one that is not a node here. */
+  /** The name of its relay; empty if the relay is not a node of this server. */
   readonly relayName: string;
 }
 
@@ -103,7 +103,7 @@ export function nodeDetail(
   };
 }
 
-/** The column is JSON; only what this program wrote into it is taken out of it. */
+/** Parses the JSON column, ignoring invalid content. */
 export function intervalsOf(node: Pick<NodeModel, 'collectorIntervals'>): Record<string, number> {
   const stored = node.collectorIntervals;
   if (typeof stored !== 'object' || stored === null || Array.isArray(stored)) return {};
@@ -111,5 +111,5 @@ export function intervalsOf(node: Pick<NodeModel, 'collectorIntervals'>): Record
   return Object.fromEntries(numbers) as Record<string, number>;
 }
 
-/** As the node's own table has it: silences stand elsewhere. */
+/** A row without maintenance status, which comes from silences. */
 export type Unmarked<Row extends NodeRow> = Omit<Row, 'maintenance'>;

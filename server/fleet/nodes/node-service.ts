@@ -26,7 +26,7 @@ export interface NodeServiceDeps {
 
 export type NodeService = ReturnType<typeof createNodeService>;
 
-/** Changes are gathered this long, so that a busy fleet costs one query and not one a node. */
+/** Batches changes, so that a busy fleet needs one query instead of one per node. */
 const GATHER_MS = 500;
 
 export function createNodeService(deps: NodeServiceDeps) {
@@ -67,7 +67,7 @@ function nodeQuestions({ maintenanceAt, nodes, checks, bus, clock }: NodeService
       return markedBy(maintenanceOf)((await nodes.find(nodeId)) ?? missing(nodeId));
     },
 
-    /** Rows as they change; of the nodes given, or of all. */
+    /** Streams changed rows, optionally filtered by node. */
     async *watch(
       nodeIds: readonly string[] | undefined,
       signal: AbortSignal | undefined,
@@ -97,7 +97,7 @@ function nodeChanges({
 }: NodeServiceDeps) {
   return {
     /**
-     * Takes what a person wants of a node and sends it down; the agent confirms it by the revision.
+     * Saves a node's settings and pushes them to the agent, which confirms the revision.
      * @throws {AppError} NOT_FOUND
      */
     async edit(edit: NodeEdit, by: Actor): Promise<NodeDetail> {
@@ -114,7 +114,7 @@ function nodeChanges({
       });
       bus.publish({ kind: 'desired', nodeId: edit.nodeId });
       bus.publish({ kind: 'node', nodeId: edit.nodeId });
-      // Alerts name it, and go by its groups.
+      // Alerts use the node's name and match on its groups.
       if (before.name !== after.name || before.groups.join() !== after.groups.join()) {
         bus.publish({ kind: 'groups', nodeId: edit.nodeId });
       }
@@ -128,7 +128,7 @@ function nodeChanges({
       return markedBy(await maintenanceAt(clock.wallMs()))(after);
     },
 
-    /** Admits an agent's key. The same key again is no second node and no second event. */
+    /** Admits an agent's key. Repeating it creates no second node or event. */
     async enrol(node: NewNode): Promise<void> {
       if (!(await nodes.add(node))) return;
       const text = 'was enrolled';

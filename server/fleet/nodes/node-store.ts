@@ -34,18 +34,18 @@ export interface NewNode {
 
 export type NodeStore = ReturnType<typeof createNodeStore>;
 
-/** Up to so many nodes are taken in at a glance; of more, as many as one subscription follows. */
+/** Fleets up to this size are shown in full. Larger ones are cut to the subscription limit. */
 const WHOLE_FLEET_MAX = 500;
 const WORST_OF_FLEET = 200;
 
-/** Nodes in PostgreSQL. States depend on the time, which is handed in with each question. */
+/** Stores nodes. States are time-dependent, so each query takes the current time. */
 export function createNodeStore(database: Database) {
   return { ...nodeQuestions(database), ...nodeChanges(database) };
 }
 
 function nodeChanges({ prisma }: Database) {
   return {
-    /** @returns false when the node was there already */
+    /** @returns false if the node already exists */
     async add(node: NewNode): Promise<boolean> {
       const { count } = await prisma.node.createMany({
         data: [{ ...node, name: node.hostname }],
@@ -54,7 +54,7 @@ function nodeChanges({ prisma }: Database) {
       return count === 1;
     },
 
-    /** Takes over what a person wants; the revision grows with it. */
+    /** Saves the settings and increments the revision. */
     async edit(
       sql: Sql,
       edit: NodeEdit,
@@ -142,7 +142,10 @@ const DESIRED = {
   collectorIntervals: true,
 } as const;
 
-/** By name. Not by Prisma, which is slow at many rows: live pages ask for every node that reports. */
+/**
+ * Sorted by name. Avoids Prisma, which is slow for many rows: live pages fetch every reporting
+ * node.
+ */
 async function findRows(sql: Sql, ids: readonly string[]): Promise<Unmarked<NodeRow>[]> {
   const { rows } = await sql.query<StoredRow>(
     `SELECT ${ROW_SQL} FROM "Node" WHERE id = ANY($1::text[]) ORDER BY name, id`,
@@ -165,7 +168,7 @@ async function findFleet(sql: Sql, nowMs: number, maintenanceOf: MaintenanceTest
   return { nodes, leftOut: Math.max(0, total - shown), collectorsFailing };
 }
 
-/** A node that went between two questions is left out. */
+/** Omits nodes deleted between the two queries. */
 function inOrder(ids: readonly string[], rows: readonly Unmarked<NodeRow>[]): Unmarked<NodeRow>[] {
   const byId = new Map(rows.map((row) => [row.id, row]));
   return ids.flatMap((id) => byId.get(id) ?? []);

@@ -7,17 +7,17 @@ import {
   readDocument,
 } from '@/common/protocol/node-document';
 
-/** A document that is what its kind says. */
+/** A document validated against its kind's schema. */
 export interface ReportedDocument {
   readonly kind: DocumentKind;
   readonly key: string;
-  /** As its schema reads it, so that nothing else of what was sent gets into the database. */
+  /** The parsed value, so that unknown fields never reach the database. */
   readonly content: unknown;
 }
 
 /**
- * The newest of each key. What is not of its form, such as of another version, is left out.
- * @returns also how many were
+ * The newest document per key. Omits invalid ones, such as those of another version.
+ * @returns the documents and the number omitted
  */
 export function readReported(documents: readonly NodeDocument[]): {
   readonly told: readonly ReportedDocument[];
@@ -38,7 +38,7 @@ function contentOf(kind: DocumentKind, key: string, json: string): unknown {
   return key === ownKey(content) ? content : undefined;
 }
 
-/** A document says itself whose it is; single ones have an empty key. */
+/** The key comes from the content. Singleton documents have an empty key. */
 function ownKey(content: object): string {
   if ('id' in content) return String(content.id);
   return 'name' in content ? String(content.name) : '';

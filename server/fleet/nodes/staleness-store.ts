@@ -1,7 +1,7 @@
 import type { Sql } from '@/server/db/database';
 import { statusSql } from './status-sql';
 
-/** A node whose report is being written is seen next time: to wait for it while holding others is a deadlock. */
+/** Defers locked nodes to the next round. Waiting while holding other row locks could deadlock. */
 export const UNLESS_BUSY = 'FOR NO KEY UPDATE SKIP LOCKED';
 
 export interface StaleNode {
@@ -11,7 +11,7 @@ export interface StaleNode {
 
 export interface ReturnedNode {
   readonly id: string;
-  /** Between the report before the silence was told and now. */
+  /** Time since the last report before the node was marked stale. */
   readonly silentMs: number;
 }
 
@@ -30,8 +30,8 @@ export async function hasStatusChanges(sql: Sql, before: Date): Promise<boolean>
 }
 
 /**
- * Marks those that have not reported since `before`; each is given once, whoever asks. Of a node
- * that is not let in no report is expected, and one that was just let in has time to come back.
+ * Marks nodes without a report since `before`, returning each to only one caller. Skips nodes that
+ * are not admitted, and gives newly admitted ones a grace period.
  */
 export async function markStale(sql: Sql, before: Date, now: Date): Promise<readonly StaleNode[]> {
   const { rows } = await sql.query<{ id: string; lastReportAt: Date }>(
@@ -43,7 +43,7 @@ export async function markStale(sql: Sql, before: Date, now: Date): Promise<read
   return rows.map(({ id, lastReportAt }) => ({ id, lastReportMs: lastReportAt.getTime() }));
 }
 
-/** Takes the mark off those that have reported since it was set. */
+/** Clears the mark on nodes that have reported since it was set. */
 export async function markReturned(
   sql: Sql,
   before: Date,

@@ -15,7 +15,7 @@ export interface StalenessWatchDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  /** Only the server that holds it looks. */
+  /** Only the claim holder checks. */
   readonly claim: Claim;
 }
 
@@ -24,29 +24,28 @@ export interface StalenessWatch {
 }
 
 const ROUND_MS = 5_000;
-/** Without a round for so long, reports may not have been heard either. */
+/** After a longer gap between rounds, reports may have been missed too. */
 const DEAF_MS = 3 * ROUND_MS;
 
 /**
- * Tells the timeline and the pages when a node falls silent and when it is back. Nothing is told in
- * the first 90 seconds after a start: while the server was away nobody could report, and agents come
- * back one after the other. It is the same after it hung, or its database was out or full. How nodes stand is
- * written down as well, for their availability.
+ * Publishes timeline entries and UI updates when a node becomes stale or recovers, and records
+ * status for availability. It waits 90 seconds after a start, a hang, or a database outage or full
+ * disk, because agents could not report and reconnect gradually.
  */
 export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
   const { clock, log } = deps;
   let round = Promise.resolve();
   let stopped = false;
   let cancel = clock.after(ROUND_MS, look);
-  // Asked before anybody reports again.
+  // Read before new reports arrive.
   let absence: Promise<number | undefined> = absenceBefore(deps);
-  /** Since when reports come in. */
+  /** When the server began receiving reports. */
   let listeningMs = clock.nowMs();
   let lookedMs = listeningMs;
 
   async function lookOnce(): Promise<void> {
     const { state, full } = deps.database.health();
-    // No report is taken then: that is no silence of theirs.
+    // Reports are being rejected, so nodes must not be marked stale.
     if (state !== 'open' || full) return;
     const nowMs = clock.nowMs();
     const missedMs = nowMs - lookedMs;
@@ -56,13 +55,13 @@ export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
       absence = absence.then((beforeMs) => beforeMs ?? sinceMs);
     }
     if (!deps.claim.isHeld) {
-      // Whoever holds it was there meanwhile, and knows of an absence before.
+      // The claim holder has been running and knows about any earlier outage.
       absence = Promise.resolve(undefined);
     } else if (nowMs - listeningMs >= RETURN_MS_MAX) {
       await update(deps, await absence);
       absence = Promise.resolve(undefined);
     }
-    // Its beginning: what it waited for, reports waited for too.
+    // Use the round's start, because anything that delayed it also delayed reports.
     lookedMs = nowMs;
   }
 
@@ -85,7 +84,7 @@ export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
   };
 }
 
-/** Since when no server was there, if any was missing for long enough that it shows. */
+/** The start of the preceding server outage, if it was long enough to matter. */
 async function absenceBefore({ database, clock, log }: StalenessWatchDeps) {
   const nowMs = clock.wallMs();
   try {

@@ -1,12 +1,12 @@
-/** `nodeState` and `nodeStanding` of common/fleet/node.ts in SQL. */
+/** SQL equivalents of the node state and status rules in common/fleet/node.ts. */
 interface StatusParts {
-  /** The alias of the node's row, or nothing where it is the only table. */
+  /** The node table's alias; omit it if there is only one table. */
   readonly node?: string;
-  /** The parameter with the time before which a last report is too old. */
+  /** The SQL parameter that holds the staleness cutoff. */
   readonly staleBefore: string;
 }
 
-/** One word of `NODE_STANDINGS`. */
+/** SQL that evaluates to the node's status. */
 export function statusSql({ node, staleBefore }: StatusParts): string {
   const row = columnsOf(node);
   return `CASE WHEN ${row.admission} = 'pending' THEN 'waiting'
@@ -32,7 +32,7 @@ export function isGone(state: 'dead' | 'left', node?: string): string {
     AND coalesce(${row.peerConfirmedAt} >= ${row.lastReportAt}, false))`;
 }
 
-/** What `signsOf` asks of a row. */
+/** The columns that `signsOf` needs. */
 export function signColumns(node: string): string {
   return Object.values(columnsOf(node)).join(', ');
 }

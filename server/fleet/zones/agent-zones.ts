@@ -26,7 +26,7 @@ export interface AgentZonesDeps {
 export interface AgentZones {
   /** Streams a node's zone configuration until `signal` aborts. */
   follow(nodeId: string, self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneConfig>;
-  /** What the node has of that. */
+  /** Records the configuration that the node has applied. */
   confirm(nodeId: string, taken: ZonesApplied): Promise<void>;
 }
 
@@ -39,9 +39,9 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
   const registry = new PeerRegistry(deps);
 
   /**
-   * Nothing for a node that was shut out or removed, whose session may last a moment longer, and where this
-   * server lacks the keys: what it has stays good. Whether it may have them is asked after they were
-   * read: who is shut out meanwhile would get the very key that was made because of it.
+   * Returns nothing for a revoked or removed node, whose session may briefly persist, or if this
+   * server lacks the keys; the node's configuration then stays valid. Authorisation is checked
+   * after reading the keys, or a node revoked meanwhile could get the key created to exclude it.
    */
   async function ordersOf(nodeId: string): Promise<ZoneConfig | undefined> {
     const node = await database.prisma.node.findFirst({
@@ -122,7 +122,7 @@ async function compose(
   return { orders, keys: allKeys.filter((key) => heard.includes(key.zone)).map(issuedKey) };
 }
 
-/** A node may be in a zone that was never written down. */
+/** A node's zone may have no database row. */
 function placesOf(tree: ZoneTree, zones: readonly StoredZone[], zone: string) {
   const places = zones.some(({ name }) => name === zone)
     ? tree.seenFrom(zone)

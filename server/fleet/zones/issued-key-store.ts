@@ -38,10 +38,10 @@ export async function recordIssued(
 
 const DAY_MS = 86_400_000;
 
-/** Who has been silent for longer is not waited for: long enough for a weekend. */
+/** How long to wait for a stale node; enough for a weekend. */
 const PATIENCE_MS = 3 * DAY_MS;
 
-/** A node that is lost without a key that is on its way out. */
+/** A node that would be cut off by dropping a retiring key. */
 export interface DependentNode {
   readonly id: string;
   readonly name: string;
@@ -49,10 +49,10 @@ export interface DependentNode {
 }
 
 /**
- * Nodes that reach the server through relays alone and seal with a key that is `leaving`. Once that
- * is dropped no relay opens a tunnel for them, so that they never get another: they are waited for while
- * they are silent, and when their peers hold them for dead. Who said goodbye is not. It counts which zone
- * a node believes to be its own, whose keys it names first: it may have been moved while it was away.
+ * Nodes that connect only through relays and encrypt with a `leaving` key. Without that key, no
+ * relay would open a tunnel for them to get a new one. Rotation therefore waits for them even if
+ * they are stale or dead, but not if they left gracefully. Uses the zone whose keys the node lists
+ * first, because it may have been moved while offline.
  */
 export async function dependentNodes(
   sql: Sql,

@@ -4,10 +4,12 @@ import type { Sql } from '@/server/db/database';
 import { SharedRead } from '@/server/db/shared-read';
 import { type Gossiper, listGossipers } from './peer-store';
 
-/** Of the peers, those of the zone above: enough to reach its relays by. */
+/** Maximum peers from the parent zone; enough to reach its relays. */
 const ABOVE_MAX = 4;
 
-/** The list goes through all nodes, and when a key changes all of them ask. Fewer than a hundred never wait. */
+/**
+ * The read scans all nodes, and all request it on a key change. Fleets under 100 nodes never wait.
+ */
 const REST_MS_PER_HUNDRED_NODES = 20;
 
 interface Asker {
@@ -16,13 +18,13 @@ interface Asker {
   readonly parent: string | null;
 }
 
-/** Those of one zone, in the order of their ids. */
+/** A zone's members, sorted by ID. */
 interface Rings {
   readonly all: Gossiper[];
   readonly relays: Gossiper[];
 }
 
-/** Who gossips where, for nodes that need others to begin with. */
+/** Provides gossip seed peers. */
 export class PeerRegistry {
   readonly #clock: Clock;
   readonly #list: SharedRead<{ readonly count: number; readonly zones: Map<string, Rings> }>;
@@ -65,7 +67,7 @@ function ringsOf(gossipers: readonly Gossiper[]): Map<string, Rings> {
   return zones;
 }
 
-/** By halves: all who shared a read get their turn in one of the event loop. */
+/** Uses binary search, because all callers of a shared read run in one event loop turn. */
 function following(nodeId: string, ring: readonly Gossiper[], count: number): Gossiper[] {
   let [start, end] = [0, ring.length];
   while (start < end) {

@@ -10,7 +10,7 @@ export interface Gossiper {
   readonly mayRelay: boolean;
 }
 
-/** Nodes that report and have said where they gossip, in the order of their ids. */
+/** Reporting nodes with a gossip address, sorted by ID. */
 export async function listGossipers(sql: Sql, nowMs: number): Promise<readonly Gossiper[]> {
   const { rows } = await sql.query<Gossiper>(
     `SELECT id, "gossipAddresses"[1] AS address, ${ZONE_OF_NODE} AS zone, "mayRelay" FROM "Node"

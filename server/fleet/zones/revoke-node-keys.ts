@@ -35,7 +35,7 @@ export async function rotateKeysOf(
   const tree = new ZoneTree(zones);
   for (const name of rows.flatMap((holder) => zonesVisibleTo(holder, tree, keys))) {
     const own = keys.filter(({ zone }) => zone === name);
-    // Without a key there is nothing to change; one that this server cannot have is shown with its zone.
+    // Skip zones without keys. Keys that this server cannot derive are reported on the zone.
     if (own.length === 0 || zoneKeys.faultOf(own) !== '') continue;
     await dropKeys(sql, name, 'installed');
     const key = await zoneKeys.install(sql, name, node.nowMs);
@@ -51,7 +51,7 @@ function zonesVisibleTo(
   tree: ZoneTree,
   keys: readonly StoredKey[],
 ): readonly string[] {
-  // A key that is leaving seals nothing any more, and is on its way out as it is.
+  // A `leaving` key no longer encrypts and is already being retired.
   const known = keys.filter((key) => key.step !== 'leaving' && given.includes(issuedKey(key)));
   return [...new Set([zone, ...tree.childrenOf(zone), ...known.map((key) => key.zone)])];
 }

@@ -18,18 +18,18 @@ import {
 
 const SALT_BYTES = 16;
 
-/** What came of a look at a change of keys. */
+/** The result of advancing a key rotation. */
 export type KeyProgress = 'none' | 'used' | 'retired';
 
-/** How far a change of keys is. */
+/** The progress of a key rotation. */
 export interface KeyChange extends Confirmation {
-  /** What it is being changed to. */
+  /** The new key. */
   readonly key: StoredKey;
-  /** Who needs a key that is to be dropped next. */
+  /** Nodes that need a key that is about to be dropped. */
   readonly dependent: readonly DependentNode[];
 }
 
-/** The keys of the zones: what agents are given of them, and how one takes the place of another. */
+/** Builds zone keyrings for agents and rotates keys. */
 export class ZoneKeys {
   readonly #secret: ZoneSecret;
 
@@ -38,8 +38,8 @@ export class ZoneKeys {
   }
 
   /**
-   * @param keys of one zone, oldest first; of more than an agent takes, the newest
-   * @throws {AppError} where this server cannot have them, saying why
+   * @param keys a zone's keys, oldest first; above the agent's limit, the newest are used
+   * @throws {AppError} with the reason if this server cannot derive them
    */
   ringOf(keys: readonly StoredKey[]): readonly RingKey[] {
     return keys.slice(-KEYS_MAX).map((key) => ({
@@ -48,7 +48,7 @@ export class ZoneKeys {
     }));
   }
 
-  /** Why this server cannot give them out; empty where it can. */
+  /** The reason this server cannot distribute the keys; empty if it can. */
   faultOf(keys: readonly StoredKey[]): string {
     try {
       this.ringOf(keys);
@@ -58,17 +58,23 @@ export class ZoneKeys {
     }
   }
 
-  /** The first key of a zone, used at once. @returns its id */
+  /**
+   * Creates and activates a zone's first key.
+   * @returns its ID
+   */
   first(sql: Sql, zone: string, nowMs: number): Promise<string> {
     return this.#make(sql, zone, 'used', nowMs);
   }
 
-  /** One more key, which all must have before any of them seals with it. @returns its id */
+  /**
+   * Adds a key that all agents must have before any encrypts with it.
+   * @returns its ID
+   */
   install(sql: Sql, zone: string, nowMs: number): Promise<string> {
     return this.#make(sql, zone, 'installed', nowMs);
   }
 
-  /** How far a change is; nothing where none is under way. */
+  /** The progress of the current rotation, if any. */
   async awaited(
     sql: Sql,
     zone: Pick<StoredZone, 'name' | 'parent'>,

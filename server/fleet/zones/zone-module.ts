@@ -19,11 +19,11 @@ export interface ZoneModuleDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
 }
 
-/** The zones of the cluster, and the keys under which their agents gossip. */
+/** Zones and their gossip keys. */
 export async function openZoneModule(deps: ZoneModuleDeps) {
   const { database, clock } = deps;
   await addZone(database, { name: DEFAULT_ZONE, note: '', parent: null }, clock.wallMs());

@@ -28,7 +28,7 @@ export class ZoneProgress {
     this.#deps = deps;
   }
 
-  /** @returns how to stop */
+  /** @returns a stop function */
   start(): () => Promise<void> {
     const { clock, log } = this.#deps;
     const onError = (error: unknown) => {

@@ -4,19 +4,17 @@ import { openSecretFile } from '@/server/access/identity/secret-file';
 const KEY_BYTES = 32;
 
 /**
- * From what the keys of all zones follow, by a salt each: one file beside the server's other keys, so
- * that servers with a copy of that folder have the same, and the database has none of them.
+ * The secret from which each zone key is derived with a salt. It is a file in the key directory, so
+ * servers with a copy derive the same keys and the database stores none.
  */
 export interface ZoneSecret {
-  /**
-   * @throws {AppError} CONFLICT where the file is missing, INVALID where it holds something else
-   */
+  /** @throws {AppError} CONFLICT if the file is missing; INVALID if it is malformed */
   keyOf(zone: string, salt: Uint8Array): Uint8Array<ArrayBuffer>;
-  /** Makes the file, for the first key that a database has. */
+  /** Creates the file before the database's first zone key. */
   makeIfMissing(): void;
 }
 
-/** @param directory the server's part of the data directory */
+/** @param directory the server's data directory */
 export function openZoneSecret(directory: string): ZoneSecret {
   const purpose = 'from which zone keys are derived';
   const file = openSecretFile({ directory, name: 'zones.secret', purpose });

@@ -39,7 +39,7 @@ export type ZoneService = ReturnType<typeof createZoneService>;
 
 const AWAITED_SHOWN_MAX = 8;
 
-/** The zones as people see and change them. */
+/** Zone management. */
 export function createZoneService(deps: ZoneServiceDeps) {
   return { list: () => listRows(deps), ...treeChanges(deps), ...keyChanges(deps) };
 }
@@ -69,7 +69,7 @@ function treeChanges(deps: ZoneServiceDeps) {
   const { database, audit, bus, clock } = deps;
 
   return {
-    /** @throws {AppError} CONFLICT for a name that is taken, NOT_FOUND for an unknown parent */
+    /** @throws {AppError} CONFLICT for a duplicate name; NOT_FOUND for an unknown parent */
     async create(zone: ZoneEdit, by: Actor): Promise<void> {
       await changed(deps, async (sql, zones) => {
         checkParent(zones, zone);
@@ -80,7 +80,7 @@ function treeChanges(deps: ZoneServiceDeps) {
       });
     },
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT for a zone that would stand in itself */
+    /** @throws {AppError} NOT_FOUND; CONFLICT if the zone would become its own ancestor */
     async edit(edit: ZoneEdit, by: Actor): Promise<void> {
       await changed(deps, async (sql, zones) => {
         const { note, parent } = found(zones, edit.name);
@@ -125,7 +125,8 @@ function keyChanges(deps: ZoneServiceDeps) {
 
   return {
     /**
-     * With gossip, agents of the zone get a key and listen to one another; without, they lose it.
+     * Enables gossip by distributing a key to the zone's agents, or disables it by withdrawing the
+     * key.
      * @throws {AppError} NOT_FOUND
      */
     async switchGossip(name: string, isOn: boolean, by: Actor): Promise<void> {
@@ -143,7 +144,7 @@ function keyChanges(deps: ZoneServiceDeps) {
       });
     },
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT for a zone without keys, or while one changes */
+    /** @throws {AppError} NOT_FOUND; CONFLICT for a zone without keys or during a rotation */
     async rotateKey(name: string, by: Actor): Promise<void> {
       await changed(deps, async (sql, zones) => {
         found(zones, name);
@@ -158,8 +159,8 @@ function keyChanges(deps: ZoneServiceDeps) {
     },
 
     /**
-     * Goes on with a change of keys without those who have not confirmed.
-     * @throws {AppError} NOT_FOUND; CONFLICT where no key is being changed
+     * Advances a rotation without waiting for unconfirmed nodes.
+     * @throws {AppError} NOT_FOUND; CONFLICT if no rotation is running
      */
     async forceKey(name: string, by: Actor): Promise<void> {
       await changed(deps, async (sql, zones) => {
@@ -248,7 +249,7 @@ function target(name: string) {
   return { target: `zone:${name}`, targetName: name };
 }
 
-/** @returns what the timeline says of it; nothing for a node that is there already */
+/** @returns the timeline text; undefined if the node is already in the zone */
 async function moveNode(
   sql: Sql,
   audit: AuditService,

@@ -4,7 +4,7 @@ import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isGone } from '../nodes/status-sql';
 
-/** A zone as the database has it. */
+/** A zone's database row. */
 export interface StoredZone extends ZoneEdit {
   readonly hasGossip: boolean;
   readonly createdMs: number;
@@ -19,7 +19,7 @@ export interface StoredKey {
   readonly stepMs: number;
 }
 
-/** By name. */
+/** Sorted by name. */
 export async function listZones(sql: Sql): Promise<readonly StoredZone[]> {
   const { rows } = await sql.query<StoredZone & { readonly createdAt: Date }>(
     `SELECT name, note, parent, "hasGossip", "createdAt" FROM "Zone" ORDER BY name COLLATE "C"`,
@@ -40,7 +40,7 @@ export async function listKeys(sql: Sql): Promise<readonly StoredKey[]> {
   }));
 }
 
-/** Nodes of each zone, those that wait to be let in among them. */
+/** Node counts by zone, including pending nodes. */
 export async function countNodes(sql: Sql): Promise<ReadonlyMap<string, number>> {
   const { rows } = await sql.query<{ zone: string; nodes: number }>(
     `SELECT ${ZONE_OF_NODE} AS zone, count(*)::int4 AS nodes FROM "Node" GROUP BY 1`,
@@ -48,12 +48,12 @@ export async function countNodes(sql: Sql): Promise<ReadonlyMap<string, number>>
   return new Map(rows.map(({ zone, nodes }) => [zone, nodes]));
 }
 
-/** One who changes zones at a time. */
+/** Serialises zone changes. */
 export async function lockZones(sql: Sql): Promise<void> {
   await sql.query('LOCK TABLE "Zone" IN EXCLUSIVE MODE');
 }
 
-/** @returns false when there is one of that name */
+/** @returns false if the name exists */
 export async function addZone(sql: Sql, zone: ZoneEdit, nowMs: number): Promise<boolean> {
   const { affected } = await sql.query(
     `INSERT INTO "Zone" (name, note, parent, "createdAt") VALUES ($1, $2, $3, $4)
@@ -100,7 +100,10 @@ export async function moveKeys(
   ]);
 }
 
-/** Drops those on their way out, except for `kept`. @returns how many */
+/**
+ * Deletes `leaving` keys except `kept`.
+ * @returns the number deleted
+ */
 export async function dropLeaving(
   sql: Sql,
   zone: string,
@@ -113,7 +116,7 @@ export async function dropLeaving(
   return affected;
 }
 
-/** @param step all of them when it is left out */
+/** @param step defaults to all steps */
 export async function dropKeys(sql: Sql, zone: string, step?: ZoneKeyStep): Promise<void> {
   await sql.query(`DELETE FROM "ZoneKey" WHERE zone = $1 AND ($2::text IS NULL OR step = $2)`, [
     zone,
@@ -121,16 +124,16 @@ export async function dropKeys(sql: Sql, zone: string, step?: ZoneKeyStep): Prom
   ]);
 }
 
-/** Of those that are up and know of zones: who has not confirmed a key, and how many have. */
+/** Among live, zone-aware nodes: those that have not confirmed a key, and a count of the rest. */
 export interface Confirmation {
   readonly confirmed: number;
   readonly awaited: readonly { readonly id: string; readonly name: string }[];
 }
 
 /**
- * Asked of all nodes of the zone, and of those of the zone above that may relay. Who does not report but
- * is reached by its peers is asked too: without the new key it would be dead to them. Who is gone is not.
- * @param asked `held`: lines of `heldKey`, any of which will do
+ * Covers the zone's nodes and the parent zone's relay candidates, unless they are gone. Includes
+ * stale nodes that peers can reach, which would appear dead without the new key.
+ * @param asked `held`: entries in `heldKey` format, any of which counts
  */
 export async function confirmationOf(
   sql: Sql,

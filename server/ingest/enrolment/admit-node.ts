@@ -28,9 +28,9 @@ export interface AdmitNodeDeps {
 
 export interface NodeAdmitter {
   /**
-   * Lets a new node in. The same key again is the same node, and uses nothing up.
-   * @param check throws unless the request is signed by its own key and by the one given
-   * @throws {AppError} FORBIDDEN with what is wrong with the join string; INVALID
+   * Enrols a node. Repeating the same key returns the same node without using up the token.
+   * @param check throws unless the request is signed by both the node's key and the given key
+   * @throws {AppError} FORBIDDEN with the reason for an invalid join string; INVALID
    */
   admit(
     request: EnrolmentRequest,

@@ -22,7 +22,7 @@ export interface EnrolmentModuleDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
   readonly origin: string;
   readonly tls?: (() => TlsView) | undefined;
@@ -32,7 +32,7 @@ export type EnrolmentModule = Awaited<ReturnType<typeof openEnrolmentModule>>;
 
 const NO_TLS: TlsView = { mode: 'off', spkiPin: '', notAfterMs: null };
 
-/** How machines come to know this server, and it them. */
+/** Establishes mutual trust between hosts and this server. */
 export async function openEnrolmentModule(deps: EnrolmentModuleDeps) {
   const identity = await openServerIdentity(deps);
   const { tls = () => NO_TLS } = deps;

@@ -28,12 +28,12 @@ export interface EnrolmentServiceDeps {
   readonly audit: AuditService;
   readonly bus: Bus;
   readonly clock: Clock;
-  /** Where machines reach this server, such as `https://ops.example.org:7788`. */
+  /** The server's public URL, such as `https://ops.example.org:7788`. */
   readonly origin: string;
   readonly tls: () => TlsView;
 }
 
-/** The tokens that let machines in, and the keys by which machines know this server. */
+/** Manages join tokens and server keys. */
 export function createEnrolmentService(deps: EnrolmentServiceDeps) {
   return { ...tokensOf(deps), ...keysOf(deps) };
 }
@@ -47,7 +47,7 @@ function tokensOf(deps: EnrolmentServiceDeps) {
       return (await listTokens(database)).map((token) => tokenView(token, nowMs));
     },
 
-    /** @throws {AppError} INVALID for an address range that is none */
+    /** @throws {AppError} INVALID for a malformed address range */
     async create(wanted: NewEnrolmentToken, by: Actor): Promise<IssuedEnrolmentToken> {
       checkRange(wanted.addressRange);
       const seed = new Uint8Array(randomBytes(32));
@@ -127,7 +127,7 @@ function keysOf({ database, identity, bus, tls }: EnrolmentServiceDeps) {
       };
     },
 
-    /** Agents that are connected learn of it at once, by connecting again. */
+    /** Connected agents reconnect immediately to learn the new key. */
     async rotateServerKey(by: Actor): Promise<void> {
       for (const entry of await identity.rotate(by)) bus.publish({ kind: 'timeline', entry });
       const nodes = await database.prisma.node.findMany({ select: { id: true } });
@@ -141,7 +141,7 @@ function keysOf({ database, identity, bus, tls }: EnrolmentServiceDeps) {
   };
 }
 
-/** The join string and the line to paste; the seed is nowhere else from here on. */
+/** Builds the join string and install command. The seed is not stored anywhere else. */
 function issued(
   { identity, origin, tls }: EnrolmentServiceDeps,
   token: {
@@ -199,8 +199,8 @@ function newTokenId(): string {
 }
 
 /**
- * The name by which the person reaches the server is the best guess for other machines too, unless
- * that person sits at the server, or comes through a tunnel.
+ * The host name in the user's request is the best guess for agents too, unless the user connects
+ * locally or through a tunnel.
  */
 function withHost(origin: string, host: string): string {
   const url = `${new URL(origin).protocol}//${host}`;

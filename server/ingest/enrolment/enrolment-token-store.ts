@@ -54,9 +54,8 @@ export async function addToken(sql: Sql, token: NewToken): Promise<void> {
 }
 
 /**
- * Uses a token once, in one statement: of any number who try at the same moment, no more succeed
- * than it allows.
- * @returns false when it is used up, expired or revoked
+ * Consumes one use atomically, so that concurrent enrolments cannot exceed the limit.
+ * @returns false if the token is exhausted, expired or revoked
  */
 export async function spendToken(sql: Sql, id: string, now: Date): Promise<boolean> {
   const { affected } = await sql.query(
@@ -67,7 +66,7 @@ export async function spendToken(sql: Sql, id: string, now: Date): Promise<boole
   return affected === 1;
 }
 
-/** @returns the token, unless there is none or it was revoked before */
+/** @returns the token, unless it is unknown or already revoked */
 export async function revokeToken(sql: Sql, id: string, now: Date): Promise<TokenRow | undefined> {
   const { rows } = await sql.query<TokenRow>(
     `UPDATE "EnrolmentToken" SET "revokedAt" = $2

@@ -25,7 +25,7 @@ export interface NodeAdmissionDeps extends RevokeKeysDeps {
   readonly clock: Clock;
 }
 
-/** Lets nodes in and shuts them out. Whatever it does, the node's open sessions end within the second. */
+/** Admits and blocks nodes. Every action ends the node's sessions within a second. */
 export function createNodeAdmissionService(deps: NodeAdmissionDeps) {
   return { ...admissionOf(deps), ...identityOf(deps) };
 }
@@ -34,7 +34,7 @@ function admissionOf(deps: NodeAdmissionDeps) {
   return {
     waiting: (): Promise<WaitingNodes> => waitingNodes(deps.database),
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT for a node that does not wait */
+    /** @throws {AppError} NOT_FOUND; CONFLICT unless the node is pending */
     approve: (nodeId: string, by: Actor) =>
       change(deps, nodeId, by, {
         from: ['pending'],
@@ -46,7 +46,7 @@ function admissionOf(deps: NodeAdmissionDeps) {
         apply: (sql) => setAdmission(sql, deps, nodeId, { admission: 'active', reason: '' }),
       }),
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT for a node that does not wait */
+    /** @throws {AppError} NOT_FOUND; CONFLICT unless the node is pending */
     refuse: (nodeId: string, by: Actor) =>
       change(deps, nodeId, by, {
         from: ['pending'],
@@ -62,7 +62,7 @@ function admissionOf(deps: NodeAdmissionDeps) {
           }),
       }),
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT for a node that is shut out already */
+    /** @throws {AppError} NOT_FOUND; CONFLICT if the node is already revoked */
     revoke: (nodeId: string, by: Actor) =>
       change(deps, nodeId, by, {
         from: ['active', 'pending', 'quarantined'],
@@ -85,9 +85,9 @@ function identityOf(deps: NodeAdmissionDeps) {
 
   return {
     /**
-     * Chooses who keeps an identity that is in use twice.
-     * @param claimant the id of one of the node's claimants
-     * @throws {AppError} NOT_FOUND; CONFLICT for a node that is not in doubt
+     * Selects the host that keeps a duplicate identity.
+     * @param claimant the ID of one of the conflicting hosts
+     * @throws {AppError} NOT_FOUND; CONFLICT unless the node is quarantined
      */
     settle: (nodeId: string, claimant: string, by: Actor) =>
       change(deps, nodeId, by, {
@@ -106,7 +106,7 @@ function identityOf(deps: NodeAdmissionDeps) {
         },
       }),
 
-    /** @throws {AppError} NOT_FOUND; CONFLICT for a node that is not let in */
+    /** @throws {AppError} NOT_FOUND; CONFLICT unless the node is active */
     askNewKey: (nodeId: string, by: Actor) =>
       change(deps, nodeId, by, {
         from: ['active'],
@@ -116,7 +116,7 @@ function identityOf(deps: NodeAdmissionDeps) {
         text: 'was asked to rotate its key',
         reason: 'key rotation requested',
         async apply(sql) {
-          // A key that was offered stays good: the agent may have thrown the one before it away.
+          // A pending key stays valid, because the agent may have discarded the previous one.
           await requestKeyRotation(sql, nodeId);
         },
       }),
@@ -144,13 +144,13 @@ function identityOf(deps: NodeAdmissionDeps) {
 }
 
 interface Change {
-  /** In which states this can be done. */
+  /** The states that allow this action. */
   readonly from: readonly NodeRecord['admission'][];
   readonly action: string;
   readonly kind: TimelineKind;
   /** The event for enrolment pages. */
   readonly what: EnrolmentChange;
-  /** What follows the node's name on the timeline; empty for a node that is gone. */
+  /** The timeline text after the node's name; empty for a deleted node. */
   readonly text: string;
   /** The reason sent to the agent when its session ends. */
   readonly reason: string;
@@ -185,7 +185,7 @@ async function change(
   bus.publish({ kind: 'enrolment', what: wanted.what, nodeId, name, tokenId });
 }
 
-/** Who was never let in, or is out already, has no key that is in use. */
+/** Nodes that were never admitted or are already revoked hold no active key. */
 async function changeKeys(
   sql: Sql,
   deps: NodeAdmissionDeps,
@@ -252,7 +252,7 @@ async function resolveIdentityConflict(
   });
 }
 
-/** Of an agent that had no ticket yet when it was copied. */
+/** The ticket is empty if the agent was cloned before receiving one. */
 function emptyAsNull(ticket: Uint8Array | null): Uint8Array | null {
   return ticket?.length === 0 ? null : ticket;
 }

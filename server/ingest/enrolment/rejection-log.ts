@@ -6,7 +6,7 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 export interface Refusal {
   readonly tokenId: string;
   readonly address: string;
-  /** As the machine calls itself. */
+  /** The self-reported hostname. */
   readonly hostname: string;
   readonly reason: string;
 }
@@ -19,7 +19,7 @@ export interface RejectionLog {
 }
 
 const WINDOW_MS = 60_000;
-/** Of which each has a row; a flood beyond is one row with its count. */
+/** Maximum individual entries. The excess is summarised in one entry. */
 const ROWS_MAX = 300;
 
 /**

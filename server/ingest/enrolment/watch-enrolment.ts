@@ -8,7 +8,7 @@ export interface WatchDeps {
   readonly bus: Bus;
 }
 
-/** Of one token, of one node, or of all. */
+/** An optional token or node filter. */
 export interface EnrolmentFilter {
   readonly tokenId?: string | undefined;
   readonly nodeId?: string | undefined;

@@ -7,11 +7,11 @@ import { newDashboardText, readDashboardText, withPanel } from './dashboard-text
 
 export interface CustomDashboardsDeps {
   readonly audit: AuditService;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
 }
 
-/** Dashboards that people make, each a file; every change is in the audit log with its text. */
+/** User-created dashboards, one file each. Every change is audited with its content. */
 export class CustomDashboards {
   readonly #files: DashboardFiles;
   readonly #audit: AuditService;
@@ -21,7 +21,7 @@ export class CustomDashboards {
     this.#audit = audit;
   }
 
-  /** By name, and a sentence for each file that is wrong. */
+  /** Sorted by name, with an error for each invalid file. */
   list(): { readonly dashboards: readonly ShownDashboard[]; readonly faults: readonly string[] } {
     const read = this.#files.names().flatMap((name) => this.#files.read(name)?.dashboard ?? []);
     return {
@@ -39,7 +39,7 @@ export class CustomDashboards {
     return { ...(typeof dashboard === 'string' ? broken : dashboard), text };
   }
 
-  /** @throws {AppError} INVALID with the line that is wrong */
+  /** @throws {AppError} INVALID with the line of the error */
   async save(name: string, text: string, by: Actor): Promise<void> {
     readDashboardText(name, text);
     const before = this.#files.read(name)?.text;
@@ -50,7 +50,7 @@ export class CustomDashboards {
     });
   }
 
-  /** Puts a panel at the end of one, which is made where it is not there. */
+  /** Appends a panel, creating the dashboard if needed. */
   async addPanel(name: string, panel: TargetPanel, by: Actor): Promise<void> {
     const known = this.#files.read(name)?.text;
     const text = known === undefined ? newDashboardText(name, panel) : withPanel(known, panel);

@@ -13,18 +13,15 @@ const ENDING = '.yaml';
 
 export interface DashboardFile {
   readonly text: string;
-  /** A sentence in place of a dashboard where the file is wrong. */
+  /** The dashboard, or an error message if the file is invalid. */
   readonly dashboard: ShownDashboard | string;
 }
 
-/**
- * Dashboards as files, one each, for people and for version control as much as for pages: whatever is
- * there is read when it is asked for.
- */
+/** One file per dashboard, read on every request, so that manual edits and version control work. */
 export class DashboardFiles {
   readonly #directory: string;
 
-  /** @param directory the server's part of the data directory */
+  /** @param directory the server's data directory */
   constructor(directory: string) {
     this.#directory = join(directory, 'dashboards');
   }

@@ -34,7 +34,7 @@ export function createDashboardService(deps: DashboardServiceDeps) {
   return {
     own,
 
-    /** Own ones first, then those that are for some node, then what packs have for others. */
+    /** Custom dashboards first, then pack dashboards that apply to a node, then the rest. */
     async list(): Promise<DashboardList> {
       const { dashboards, faults } = own.list();
       const rows: DashboardRow[] = [];
@@ -48,7 +48,7 @@ export function createDashboardService(deps: DashboardServiceDeps) {
       return { dashboards: rows.sort((a, b) => rankOf(a) - rankOf(b)), faults };
     },
 
-    /** Those with panels of a node whose group this one is in. */
+    /** Dashboards with per-node panels whose group matches this node. */
     async ofNode(nodeId: string): Promise<readonly ShownDashboard[]> {
       const node = await database.prisma.node.findUnique({ where: { id: nodeId } });
       const groups = new Set(node?.memberOf);

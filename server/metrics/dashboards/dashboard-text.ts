@@ -10,8 +10,8 @@ import {
 } from '@/common/metrics/dashboard-view';
 
 /**
- * Reads a dashboard of this server.
- * @throws {AppError} INVALID with the line and what is wrong there
+ * Parses a custom dashboard.
+ * @throws {AppError} INVALID with the line and reason
  */
 export function readDashboardText(name: string, text: string): ShownDashboard {
   const lines = new LineCounter();
@@ -31,12 +31,12 @@ export function readDashboardText(name: string, text: string): ShownDashboard {
   return { id: name, pack: null, title, group, panels };
 }
 
-/** @throws {AppError} INVALID with the place in the expression */
+/** @throws {AppError} INVALID with the position in the expression */
 function checkGroups(groups: readonly string[]): void {
   for (const group of groups) if (group.trim() !== '') readGroupSet(group);
 }
 
-/** Of the key, or of the nearest one around it. */
+/** The offset of the key or its nearest ancestor. */
 function offsetOf(document: Document, path: readonly PropertyKey[]): number {
   for (let length = path.length; length > 0; length--) {
     const node = document.getIn(path.slice(0, length), true) as Node | undefined;
@@ -45,7 +45,7 @@ function offsetOf(document: Document, path: readonly PropertyKey[]): number {
   return 0;
 }
 
-/** The text with one more panel at its end; comments stay. */
+/** Appends a panel, preserving comments. */
 export function withPanel(text: string, panel: TargetPanel): string {
   const document = parseDocument(text);
   const panels = document.get('panels');

@@ -12,7 +12,7 @@ export interface CatalogueRow {
   readonly nodes: number;
 }
 
-/** A list of thousands of containers helps nobody; they are found by writing them. */
+/** Longer lists, such as thousands of containers, are not useful. Other values can be typed. */
 const LABEL_VALUES_MAX = 100;
 
 interface Held extends Omit<CatalogueMetric, 'labels' | 'nodes' | 'series'> {
@@ -21,11 +21,11 @@ interface Held extends Omit<CatalogueMetric, 'labels' | 'nodes' | 'series'> {
   series: number;
 }
 
-/** Gathers the metrics of nodes that are read some at a time. */
+/** Accumulates metrics from batches of nodes. */
 export class CatalogueBuilder {
   readonly #held = new Map<string, Held>();
 
-  /** @param rows of some nodes; each node is in one call only */
+  /** @param rows a batch; each node must appear in only one call */
   add(rows: readonly CatalogueRow[]): void {
     const nodesHere = new Map<string, number>();
     for (const row of rows) {

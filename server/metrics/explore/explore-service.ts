@@ -32,16 +32,19 @@ export interface ExploreServiceDeps {
 const LINES_MAX = 24;
 const LISTED_NODES_MAX = 100;
 
-/** Others wait for the embedded database meanwhile. */
+/** Limits how long the embedded database is blocked. */
 const NODES_AT_ONCE = 50;
 const NODES_READ_MAX = 2_000;
 
 export type ExploreService = ReturnType<typeof createExploreService>;
 
-/** What people ask of the series of many nodes. */
+/** Metric queries across nodes. */
 export function createExploreService({ database, graphite, clock }: ExploreServiceDeps) {
   return {
-    /** The metrics that nodes of a group set have. @throws {AppError} INVALID for the group set */
+    /**
+     * The metrics of the selected nodes.
+     * @throws {AppError} INVALID for an invalid group expression
+     */
     async catalogue({ sinceMs = clock.wallMs(), ...choice }: CatalogueQuery): Promise<Catalogue> {
       const liveDay = liveDayOf(sinceMs, clock.wallMs());
       const nodeIds = await readSelectedNodes(database, choice);
@@ -67,7 +70,7 @@ export function createExploreService({ database, graphite, clock }: ExploreServi
       const meant = isAll ? undefined : new Set(await readSelectedNodes(database, choice));
       const found = new FoundNodes(meant);
       const render = graphite.session(found);
-      // Graphite takes the steps after the beginning, and ours begins with a step.
+      // Graphite's start is exclusive, while this range includes its first step.
       const range = { fromSeconds: Math.floor(fromMs / 1_000) - 1, untilSeconds: toMs / 1_000 };
       const lines: TargetLine[] = [];
       const told: ExploredTarget[] = [];
@@ -92,7 +95,7 @@ interface TargetLine extends FittedLine {
   readonly target: number;
 }
 
-/** What the metrics of a request are of. */
+/** Tracks the nodes and units of a request's metrics. */
 class FoundNodes implements FetchWatch {
   readonly names = new Set<string>();
   readonly #meant: ReadonlySet<string> | undefined;
@@ -113,7 +116,7 @@ class FoundNodes implements FetchWatch {
     }
   }
 
-  /** Of all metrics since the last call; undefined where they have several. */
+  /** The unit of the metrics since the last call; undefined if they differ. */
   takeUnit(): Unit | undefined {
     const [unit, other] = this.#units;
     this.#units.clear();
@@ -121,7 +124,7 @@ class FoundNodes implements FetchWatch {
   }
 }
 
-/** A target that is wrong keeps the others from nothing. */
+/** An invalid target does not affect the others. */
 async function answerTo(render: () => Promise<readonly TimeSeries[]>) {
   try {
     return { series: await render(), problem: null };
@@ -131,12 +134,12 @@ async function answerTo(render: () => Promise<readonly TimeSeries[]>) {
   }
 }
 
-/** There is but one target in each call, which needs no number. */
+/** Each call has one target, so its number is omitted. */
 function problemOf(message: string): string {
   return message.replace(/^Target 1: /, '').replace(/^Target 1, character/, 'At character');
 }
 
-/** In the order in which they came. */
+/** Preserves the input order. */
 function highest(found: readonly TimeSeries[]): readonly TimeSeries[] {
   if (found.length <= LINES_MAX) return found;
   const peaks = new Map(found.map((series) => [series, peak(series)]));

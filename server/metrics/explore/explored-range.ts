@@ -17,7 +17,7 @@ interface Wanted {
 
 const STEP_SECONDS_DEFAULT = 60;
 
-/** All lines in the same buckets: as fine as the finest of them, where there is room for that. */
+/** Aligns all lines to common buckets, at the finest resolution that fits the point limit. */
 export function exploredRange(
   lines: readonly FittedLine[],
   { fromMs, toMs, points }: Wanted,
@@ -58,7 +58,7 @@ function rangeSeries({ series, unit }: FittedLine, seriesId: number, grid: Grid)
   return { seriesId, metric: name, labels: {}, path: name, unit, kind: 'gauge', mean, min, max };
 }
 
-/** Values are in order, and so those of one bucket stand side by side. */
+/** Values are sorted, so each bucket's values are contiguous. */
 function* bucketsOf(
   { startSeconds, stepSeconds, values }: TimeSeries,
   grid: Grid,

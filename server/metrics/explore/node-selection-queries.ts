@@ -4,8 +4,8 @@ import type { Database, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
 
 /**
- * Ids of the nodes that are meant, those that reported last first.
- * @throws {AppError} INVALID with the place in the text
+ * The selected node IDs, most recently reporting first.
+ * @throws {AppError} INVALID with the position in the expression
  */
 export async function readSelectedNodes(
   database: Database,

@@ -1,8 +1,8 @@
 import type { Labels } from '@/common/base/metric';
 
-/** A sample as another store knows it. */
+/** A sample named for an external store. */
 export interface ForwardedSample {
-  /** As PromQL has them here: `__name__`, `node`, and those of the series. */
+  /** The PromQL labels: `__name__`, `node` and the series' own. */
   readonly labels: Labels;
   /** `web.loadaverage.load1` */
   readonly path: string;
@@ -10,14 +10,14 @@ export interface ForwardedSample {
   readonly value: number;
 }
 
-/** `later`: the same is to be sent again. `refused`: it would be refused again. */
+/** `later` requests a retry; `refused` is permanent. */
 export type ForwardEnd =
   | { readonly is: 'taken' }
   | { readonly is: 'later' | 'refused'; readonly reason: string };
 
 /** An external sample store. */
 export interface ForwardTarget {
-  /** Host and port: what may be shown and logged of its address. */
+  /** The host and port, which are safe to display and log. */
   readonly name: string;
   /** Never rejects. */
   send(samples: readonly ForwardedSample[]): Promise<ForwardEnd>;

@@ -7,32 +7,32 @@ import type { ForwardEnd, ForwardedSample, ForwardTarget } from './forward-targe
 
 export interface ForwarderDeps {
   readonly target: ForwardTarget;
-  /** Gives samples their names; those of series that are gone are left out. */
+  /** Names the samples, omitting those of deleted series. */
   readonly nameSamples: (frames: readonly SeriesFrame[]) => Promise<ForwardedSample[]>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Samples that wait, 12 bytes each; the oldest go first. */
+  /** The queue capacity in samples of 12 bytes. The oldest are dropped first. */
   readonly waitingMax?: number;
 }
 
 export interface ForwardStats {
   readonly sent: number;
   readonly refused: number;
-  /** Given up because too much waited. */
+  /** Samples dropped on queue overflow. */
   readonly dropped: number;
   readonly waiting: number;
 }
 
 const WAITING_MAX = 2_000_000;
 const BATCH_MAX = 5_000;
-/** Samples gather for so long, unless a batch is full before. */
+/** The batching delay, unless a batch fills first. */
 const GATHER_MS = 5_000;
 const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 60_000;
-/** A store that restarts is no problem yet. */
+/** Long enough to ignore a restart of the store. */
 const PROBLEM_AFTER_MS = 120_000;
 
-/** Sends samples on to one store, in their order, one batch at a time, until it has them. */
+/** Forwards samples to one store in order, one batch at a time, with retries. */
 export class Forwarder {
   readonly #deps: ForwarderDeps;
   readonly #waitingMax: number;
@@ -64,7 +64,7 @@ export class Forwarder {
     return { ...this.#stats, waiting: this.#waiting };
   }
 
-  /** A sentence for people while the store takes nothing. */
+  /** A user-facing message while forwarding fails. */
   problem(): string | undefined {
     const { target, clock } = this.#deps;
     const forMs = clock.nowMs() - (this.#trouble?.sinceMs ?? Number.POSITIVE_INFINITY);

@@ -7,7 +7,7 @@ import { createGraphiteTarget } from './graphite-target';
 import { createRemoteWriteTarget, type RemoteWriteAddress } from './remote-write-target';
 import { createSampleNamer } from './sample-namer';
 
-/** Where an operator wants samples to be sent too; nowhere unless given. */
+/** Forwarding destinations; none by default. */
 export interface ForwardConfig {
   readonly graphite?: { readonly host: string; readonly port: number } | undefined;
   readonly remoteWrite?: RemoteWriteAddress | undefined;
@@ -22,7 +22,9 @@ export interface ForwardingDeps {
 
 export type Forwarding = ReturnType<typeof openForwarding>;
 
-/** Sends on what nodes report. What waits is in memory: after a restart it is in our own store alone. */
+/**
+ * Forwards node samples. The queue is in memory, so samples pending at a restart stay local only.
+ */
 export function openForwarding({ forward = {}, ...deps }: ForwardingDeps) {
   const { graphite, remoteWrite } = forward;
   const targets = [
@@ -37,7 +39,7 @@ export function openForwarding({ forward = {}, ...deps }: ForwardingDeps) {
       for (const forwarder of forwarders) forwarder.take(frames);
     },
 
-    /** Of all stores together, since the start. */
+    /** Totals across all destinations since startup. */
     stats(): ForwardStats {
       const sum = { sent: 0, refused: 0, dropped: 0, waiting: 0 };
       for (const stats of forwarders.map((each) => each.stats())) {

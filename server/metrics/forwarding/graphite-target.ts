@@ -7,8 +7,8 @@ import type { ForwardEnd, ForwardedSample, ForwardTarget } from './forward-targe
 const TIMEOUT_MS = 30_000;
 
 /**
- * Lines of Graphite over one TCP connection. Nobody answers in this protocol: what the other side's
- * kernel had taken when it died is lost, as it is of any other sender.
+ * Sends Graphite plaintext over one TCP connection. The protocol has no acknowledgements, so data
+ * in the receiver's kernel buffer is lost if it crashes.
  */
 export function createGraphiteTarget(at: {
   readonly host: string;
@@ -20,10 +20,10 @@ export function createGraphiteTarget(at: {
     if (socket !== undefined && !socket.destroyed && socket.writable) return socket;
     const opened = connect({ ...at, timeout: TIMEOUT_MS });
     socket = opened;
-    // Also where nothing was sent for so long: the next batch opens another one.
+    // Also closes idle connections. The next batch reconnects.
     opened.on('timeout', () => opened.destroy(new Error('no response')));
     await once(opened, 'connect');
-    // What breaks between two batches is found by the next.
+    // The next batch detects failures between batches.
     opened.on('error', () => undefined);
     opened.resume();
     return opened;

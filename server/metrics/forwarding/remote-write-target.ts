@@ -9,11 +9,11 @@ const SAID_LENGTH_MAX = 200;
 
 export interface RemoteWriteAddress {
   readonly url: URL;
-  /** A file with the value of the header `Authorization`; read each time, so that it may change. */
+  /** A file with the `Authorization` header value, reread for each request to allow rotation. */
   readonly authorizationFile: string | undefined;
 }
 
-/** A store that takes remote write 1.0: Prometheus, Mimir, Thanos, VictoriaMetrics. */
+/** A remote write 1.0 receiver, such as Prometheus, Mimir, Thanos or VictoriaMetrics. */
 export function createRemoteWriteTarget({
   url,
   authorizationFile,
@@ -45,7 +45,7 @@ export function createRemoteWriteTarget({
   };
 }
 
-/** Samples of one series together, by time, as receivers ask for. */
+/** Groups samples by series in time order, as receivers require. */
 function seriesOf(samples: readonly ForwardedSample[]): WrittenSeries[] {
   const together = new Map<ForwardedSample['labels'], ForwardedSample[]>();
   for (const sample of samples) {
