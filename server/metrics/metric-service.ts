@@ -9,14 +9,14 @@ import type { SampleStore, SeriesFrame } from './storage/sample-store';
 import { SeriesWatches } from './storage/series-watches';
 
 export interface MetricServiceDeps {
-  /** Sends on what nodes report. */
+  /** Forwards node samples. */
   readonly forward?: (frames: readonly SeriesFrame[]) => void;
   readonly store: Pick<SampleStore, 'range' | 'rows' | 'lookup' | 'seriesVersion'>;
 }
 
 export type MetricService = ReturnType<typeof createMetricService>;
 
-/** What pages ask of the samples, and what they watch. */
+/** Sample queries and subscriptions for the UI. */
 export function createMetricService({ store, forward }: MetricServiceDeps) {
   const watches = new SeriesWatches(store);
 
@@ -43,8 +43,8 @@ export function createMetricService({ store, forward }: MetricServiceDeps) {
     },
 
     /**
-     * Samples from this call on, as they arrive, until `signal` ends. A slow reader misses the older
-     * ones; back-fill is left out. Series that appear later are found without asking again.
+     * Streams new samples until `signal` aborts, including those of series created later. Backfill
+     * is excluded, and slow readers lose the oldest samples.
      */
     watch(
       nodeId: string,

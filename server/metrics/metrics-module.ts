@@ -19,10 +19,10 @@ export interface MetricsModuleDeps {
   readonly log: Log;
   readonly claims: Claims;
   readonly retention?: Retention;
-  /** Where lines of Graphite are taken in. */
+  /** The Graphite plaintext listen address. */
   readonly lines?: ListenAddress | undefined;
   readonly forward?: ForwardConfig | undefined;
-  /** What else is deleted for its age, at the same times. */
+  /** Additional expiry work on the same schedule. */
   readonly expireToo: () => Promise<void>;
 }
 
@@ -40,7 +40,7 @@ export interface MetricsModule {
   stop(): Promise<void>;
 }
 
-/** The samples with what reads them and what keeps them in order. */
+/** Creates the sample store, its query services and its maintenance tasks. */
 export async function openMetricsModule({
   claims,
   expireToo,

@@ -10,9 +10,9 @@ import { parseResponse } from '@/server/platform/requests/parse-response';
 import type { AskNode } from '@/server/platform/requests/request-service';
 
 /**
- * What a node keeps of its samples itself: those of the last day as they were measured, whether or not
- * they ever arrived here.
- * @throws {AppError} whatever keeps the node from answering
+ * Requests the last day's raw samples from a node's local store, including any that never reached
+ * the server.
+ * @throws {AppError} if the node request fails
  */
 export async function requestNodeSamples(
   ask: AskNode,

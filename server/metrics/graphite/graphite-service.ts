@@ -10,14 +10,14 @@ import { SeriesByLabels } from '../prometheus/labelled-series';
 import { MetricNames, type MetricNamesDeps } from './metric-names';
 import { MetricReader, type MetricReaderDeps } from './metric-reader';
 
-/** Names that one answer lists. */
+/** Maximum names per response. */
 const NAMES_MAX = 100_000;
-/** Metrics that one pattern of a target may name. */
+/** Maximum metrics matched by one pattern. */
 const METRICS_MAX = 10_000;
 
 export type GraphiteService = ReturnType<typeof createGraphiteService>;
 
-/** The samples as Graphite would give them. */
+/** Graphite-compatible queries. */
 export function createGraphiteService(deps: MetricNamesDeps & MetricReaderDeps) {
   const names = new MetricNames(deps);
   const index = new SeriesByLabels(deps);
@@ -30,7 +30,7 @@ export function createGraphiteService(deps: MetricNamesDeps & MetricReaderDeps) 
     tags: (sinceMs: number) => createTaggedMetrics(index, sinceMs),
 
     /**
-     * Metrics that had samples since then, and branches, that a pattern names, by name.
+     * Matching branches and metrics with samples since `sinceMs`, sorted by name.
      * @throws {AppError} INVALID
      */
     find(pattern: string, sinceMs: number): Promise<FoundMetric[]> {
@@ -42,7 +42,7 @@ export function createGraphiteService(deps: MetricNamesDeps & MetricReaderDeps) 
       return renderTargets(targets, range, fetchBy(findAll, new MetricReader(deps)));
     },
 
-    /** The same for one target after the other, all of which share what a request may read. */
+    /** Renders targets one at a time, sharing one request's read budget. */
     session(watch: FetchWatch) {
       const fetch = fetchBy(findIn(names, watch), new MetricReader(deps));
       return (target: string, range: QueryRange) => renderTargets([target], range, fetch);
@@ -50,7 +50,7 @@ export function createGraphiteService(deps: MetricNamesDeps & MetricReaderDeps) 
   };
 }
 
-/** Which nodes are looked at, and what was found on them. */
+/** Filters the queried nodes and observes the metrics found. */
 export interface FetchWatch {
   isMeant(nodeId: string): boolean;
   onFound(metrics: readonly SampledMetric[]): void;

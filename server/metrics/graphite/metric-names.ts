@@ -10,15 +10,15 @@ import type { SampleStore } from '../storage/sample-store';
 import { findSeriesPaths } from '../storage/series-queries';
 import { readNodeNames } from './source-name-queries';
 
-/** Metrics held in memory, some 100 bytes each; beyond it the nodes asked for longest ago go. */
+/** The cache limit, at about 100 bytes per metric. Least recently used nodes are evicted. */
 const METRICS_HELD_MAX = 500_000;
 
-/** Read by one statement: others wait for the embedded database meanwhile. */
+/** Nodes per statement, to limit how long the embedded database is blocked. */
 const NODES_AT_ONCE = 50;
 
 interface HeldTree {
   readonly tree: MetricTree;
-  /** Of the node's series when they were read. */
+  /** The node's series version at read time. */
   readonly version: number;
   readonly readAtMs: number;
 }
@@ -30,23 +30,22 @@ export interface MetricNamesDeps {
 }
 
 interface WantedMetrics {
-  /** Those are found that had samples since then. */
+  /** Matches only metrics with samples since this time. */
   readonly sinceMs: number;
   readonly countMax: number;
-  /** By its id, whether a node is looked at. */
+  /** Filters nodes by ID. */
   readonly isMeant?: (nodeId: string) => boolean;
 }
 
 /**
- * What metrics are called for Graphite: `<node>.<path of the series>`, with what Graphite cannot have
- * in a word as `_`. Nodes that were asked for are held in memory until they have new series, those that were
- * over by then left out.
+ * Resolves Graphite names, `<node>.<series path>`, with unsupported characters replaced by `_`. A
+ * queried node's active series are cached until it gets new ones.
  */
 export class MetricNames {
   readonly #database: Database;
   readonly #clock: Pick<Clock, 'wallMs'>;
   readonly #store: Pick<SampleStore, 'seriesVersion'>;
-  /** By node and the day since which its metrics had samples. */
+  /** Keyed by node and the earliest day of activity. */
   readonly #held = new Map<string, HeldTree>();
   #heldMetrics = 0;
 
@@ -57,8 +56,8 @@ export class MetricNames {
   }
 
   /**
-   * What a pattern names, ordered by name; branches too.
-   * @throws {AppError} INVALID when that is more than `countMax`
+   * Matching metrics and branches, sorted by name.
+   * @throws {AppError} INVALID for more than `countMax` matches
    */
   async find(
     pattern: string,
@@ -115,7 +114,7 @@ export class MetricNames {
       const source = {
         seriesId: id,
         isCounter: kind === 'counter',
-        // One text for all series, instead of one for each.
+        // Intern the string, instead of keeping a copy per series.
         unit: UNITS.find((one) => one === unit) ?? 'count',
       };
       read.get(nodeId)?.tree.add(segmentsOfPath(path, labels ?? {}), source);
@@ -123,7 +122,7 @@ export class MetricNames {
     return read;
   }
 
-  /** As the one asked for last. */
+  /** Caches the tree as the most recently used. */
   #hold(key: string, held: HeldTree): void {
     this.#letGo(key);
     this.#held.set(key, held);

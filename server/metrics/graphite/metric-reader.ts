@@ -10,7 +10,7 @@ export interface MetricReaderDeps {
   readonly clock: Clock;
 }
 
-/** Reads metrics of the fleet in steps, as much as one request may. */
+/** Reads fleet metrics at fixed steps, within one request's budget. */
 export class MetricReader extends StepReader {
   constructor({ database, store, clock }: MetricReaderDeps) {
     super({

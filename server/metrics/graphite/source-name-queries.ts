@@ -2,13 +2,13 @@ import type { Database } from '@/server/db/database';
 
 export interface NodeName {
   readonly id: string;
-  /** No two nodes have the same. */
+  /** Unique across nodes. */
   readonly name: string;
 }
 
 /**
- * Nodes, and other sources, that have series, as `write` writes their names. Of those that come out alike the first to be
- * enrolled has the name alone; the others add the beginning of their id.
+ * Nodes and other sources with series, named by `write`. On a collision, the first enrolled keeps
+ * the name and the others append an ID prefix.
  */
 export async function readNodeNames(
   database: Database,

@@ -6,10 +6,10 @@ import type { SampleStore } from '../storage/sample-store';
 import { NOT_STORED } from '../storage/series-index';
 import type { SentLabels, SeriesBatch } from './series-batch';
 
-/** Of one source; a Prometheus has as many as a thousand machines with an exporter of a hundred. */
+/** Enough for a Prometheus that scrapes 1,000 hosts with 100 series each. */
 const SERIES_PER_SOURCE_MAX = 100_000;
 
-/** Whoever sends the labels of a series in another order each time is not remembered for ever. */
+/** Bounds the cache for senders that vary their label order. */
 const SIGNS_BYTES_MAX = 1_000 * SERIES_PER_SOURCE_MAX;
 
 export interface IdentifyDeps {
@@ -18,18 +18,18 @@ export interface IdentifyDeps {
 }
 
 export interface Identified {
-  /** In the order of the series; `NOT_STORED` for those that are not. */
+  /** In series order; `NOT_STORED` for rejected series. */
   readonly ids: readonly number[];
-  /** Places of those that are not kept for their names or labels. */
+  /** Indexes of series rejected for their names or labels. */
   readonly misnamed: readonly number[];
-  /** Why some are not kept. */
+  /** The rejection reasons. */
   readonly problems: ReadonlySet<string>;
 }
 
 /**
- * Which series are meant. Those that were sent before are known by their labels as they came, byte by
- * byte: to read and describe them takes ten times as long as to store a sample.
- * @throws {AppError} INVALID for a series without a name, or with a label twice
+ * Resolves series IDs. Known series are matched by their raw label bytes, because parsing labels
+ * costs ten times as much as storing a sample.
+ * @throws {AppError} INVALID for a missing name or a duplicate label
  */
 export async function identifySeries(
   batch: SeriesBatch,
@@ -57,7 +57,7 @@ export async function identifySeries(
   return { ids, misnamed, problems };
 }
 
-/** Places of those that are `NOT_STORED`. */
+/** Indexes of `NOT_STORED` entries. */
 export function droppedOf(ids: readonly number[]): number[] {
   const places: number[] = [];
   for (let place = 0; place < ids.length; place++)

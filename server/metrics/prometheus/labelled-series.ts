@@ -20,13 +20,13 @@ import {
 import { RULE_SOURCE } from './rule-source';
 import { SeriesCache, type SeriesCacheDeps } from './series-cache';
 
-/** A metric that nobody had before is found after so long. */
+/** The cache lifetime, after which new metric names become visible. */
 const METRICS_KEPT_MS = 30_000;
 
-/** A node that is new, or has another name, is after this: panels of one page ask at the same time. */
+/** The cache lifetime for node names, which lets a page's panels share a read. */
 const NODES_KEPT_MS = 5_000;
 
-/** Series that one selector may name. */
+/** Maximum series per selector. */
 const SERIES_MAX = 20_000;
 
 export interface SeriesByLabelsDeps extends SeriesCacheDeps {
@@ -43,11 +43,11 @@ interface KnownMetrics {
   readonly atMs: number;
 }
 
-/** Finds series by labels, as Prometheus has them: `__name__`, `node`, and those of the collector. */
+/** Finds series by Prometheus labels: `__name__`, `node` and the collector's labels. */
 export class SeriesByLabels implements SeriesIndex {
   readonly #deps: SeriesByLabelsDeps;
   readonly #held: SeriesCache;
-  /** By the day since which they had samples. */
+  /** Keyed by the earliest day of activity. */
   readonly #metrics = new Map<number, KnownMetrics>();
   #nodes: readonly NodeName[] = [];
   #nodesAtMs = Number.NEGATIVE_INFINITY;
@@ -59,8 +59,8 @@ export class SeriesByLabels implements SeriesIndex {
   }
 
   /**
-   * In the order of their labels.
-   * @throws {AppError} INVALID for too many
+   * Sorted by labels.
+   * @throws {AppError} INVALID for too many series
    */
   async find(matchers: readonly Matcher[], sinceMs: number): Promise<LabelledSeries[]> {
     this.#noticeRecordedSeries();
@@ -91,13 +91,13 @@ export class SeriesByLabels implements SeriesIndex {
       .map(({ series }) => series);
   }
 
-  /** Labels that any series has; much cheaper than to find all series. */
+  /** All label names. Much cheaper than finding all series. */
   async labels(sinceMs: number): Promise<string[]> {
     const own = await this.#ownLabels(this.#liveDayOf(sinceMs));
     return ['__name__', 'node', ...own.map(asLabelName)];
   }
 
-  /** Values that a label has in any series. */
+  /** All values of a label. */
   async values(label: string, sinceMs: number): Promise<string[]> {
     const liveDay = this.#liveDayOf(sinceMs);
     if (label === '__name__')
@@ -125,7 +125,7 @@ export class SeriesByLabels implements SeriesIndex {
     return rows.map(({ name }) => name);
   }
 
-  /** What is known of each metric. */
+  /** Metadata by metric. */
   async describe(): Promise<Record<string, MetricDescription[]>> {
     const rows = await findMetricDescriptions(
       this.#deps.database,
@@ -151,7 +151,7 @@ export class SeriesByLabels implements SeriesIndex {
     return liveDayOf(sinceMs, this.#deps.clock.wallMs());
   }
 
-  /** Of all metrics that any node has; reading them goes through all series. */
+  /** All metric names. Reading them scans all series. */
   async #names(liveDay: number): Promise<readonly MetricName[]> {
     const nowMs = this.#deps.clock.nowMs();
     for (const [day, { atMs }] of this.#metrics) {

@@ -7,7 +7,7 @@ import {
 } from '@/common/metrics/series/stale-marker';
 import type { WrittenSeries } from './series-batch';
 
-/** A `WriteRequest` of remote write 1.0 as it travels. Labels must be in the order of their names. */
+/** Encodes a remote write 1.0 `WriteRequest`. Labels must be sorted by name. */
 export function packWriteRequest(series: readonly WrittenSeries[]): Uint8Array {
   const writer = new PbfWriter();
   for (const each of series) writer.writeMessage(1, writeSeries, each);

@@ -11,7 +11,7 @@ interface PrometheusServiceDeps extends SeriesByLabelsDeps {
   readonly store: Pick<SampleStore, 'each' | 'seriesVersion'>;
 }
 
-/** The samples of the fleet as Prometheus would give them. */
+/** Prometheus-compatible queries. */
 export function createPrometheusService(deps: PrometheusServiceDeps): PrometheusService {
   return createPrometheusSource(new SeriesByLabels(deps), deps.store);
 }

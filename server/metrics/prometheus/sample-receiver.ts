@@ -26,7 +26,7 @@ interface SampleSource {
 
 export type SampleReceiver = ReturnType<typeof createSampleReceiver>;
 
-/** Takes in samples of those who are no nodes. Each writes below the name of its own token. */
+/** Ingests samples from external senders, each under its token's name. */
 export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
   const names = new Map<string, string>();
   const counts = noReceivedCounts();
@@ -74,7 +74,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
     take: (batch: SeriesBatch, { door, user }: Actor): Promise<TakenSamples> =>
       takeFrom(door.kind === 'token' ? { id: door.tokenId, name: door.name } : user, batch),
 
-    /** The port for lines adds its own. */
+    /** Also updated by the Graphite listener. */
     counts,
   };
 
@@ -85,7 +85,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
   }
 }
 
-/** Samples of one moment together, as they are stored. */
+/** Groups samples by timestamp for storage. */
 function framesOf({ times, values, ends }: SeriesBatch, ids: readonly number[]): SeriesFrame[] {
   const moments = new Map<number, Moment>();
   let moment: Moment | undefined;

@@ -11,18 +11,18 @@ export interface WrittenSeries {
 }
 
 /**
- * The series of a request as columns. Objects for thousands of them would live until the commit, and to collect
- * them costs more than to store their samples.
+ * A request's series in columnar form. Thousands of objects would live until the commit, and
+ * garbage-collecting them costs more than storing their samples.
  */
 export interface SeriesBatch {
-  /** Of all series, one after the other; milliseconds since the epoch. */
+  /** The concatenated timestamps of all series, in milliseconds since the epoch. */
   readonly times: readonly number[];
   readonly values: readonly number[];
-  /** For each series, where in those the next one begins. */
+  /** The end offset of each series in the sample columns. */
   readonly ends: readonly number[];
   /** @throws {AppError} INVALID */
   labelsAt(place: number): SentLabels;
-  /** The labels as they were sent, byte by byte: who knows them need not read them again. */
+  /** The raw label bytes, a cache key that avoids parsing them again. */
   signAt(place: number): Span | undefined;
 }
 

@@ -8,19 +8,19 @@ import type { SampleStore } from '../storage/sample-store';
 import { findSeriesOfMetrics } from '../storage/series-queries';
 import { RULE_SOURCE } from './rule-source';
 
-/** Series held in memory, some 500 bytes each; beyond it the nodes asked for longest ago go. */
+/** The cache limit, at about 500 bytes per series. Least recently used nodes are evicted. */
 const HELD_MAX = 50_000;
 
-/** Who asks for more metrics than this at once looks around, and will not ask again soon. */
+/** Queries for more metrics are exploratory and unlikely to repeat, so they are not cached. */
 const METRICS_HELD_AT_ONCE = 16;
 
 /** Series of one node. */
 interface HeldNode extends NodeName {
-  /** Of the node's series when they were read. */
+  /** The node's series version at read time. */
   readonly version: number;
   readonly readAtMs: number;
   askedAtMs: number;
-  /** By `keyOf` what was asked for. */
+  /** Keyed by `keyOf`. */
   readonly series: Map<string, LabelledSeries[]>;
 }
 
@@ -31,8 +31,8 @@ export interface SeriesCacheDeps {
 }
 
 /**
- * Series by metric and node. What pages ask for again and again is held in memory until its node has
- * new series; the rest is found by an index of the table.
+ * Caches queried series by metric and node until the node gets new series. Misses use a database
+ * index.
  */
 export class SeriesCache {
   readonly #deps: SeriesCacheDeps;
@@ -72,7 +72,7 @@ export class SeriesCache {
     return { id, name, version, readAtMs: nowMs, askedAtMs: nowMs, series: new Map() };
   }
 
-  /** What is held of another time, or another name, is let go. */
+  /** Discards the entry if it is outdated or the node was renamed. */
   #nodeOf(node: NodeName, nowMs: number): HeldNode {
     const held = this.#nodes.get(node.id);
     const isGood =
@@ -128,7 +128,7 @@ export class SeriesCache {
   }
 }
 
-/** Names the series of a metric that had samples since a day. */
+/** The cache key for a metric's series that were active since a day. */
 function keyOf(metric: string, liveDay: number): string {
   return `${liveDay} ${metric}`;
 }

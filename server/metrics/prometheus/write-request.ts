@@ -6,7 +6,7 @@ import type { SentLabels, SeriesBatch } from './series-batch';
 import { decompressSnappy } from './snappy';
 
 const MIB = 1_048_576;
-/** Prometheus sends some hundred kilobytes; its samples shrink to a fifth. */
+/** Prometheus sends a few hundred kilobytes, compressed about 5:1. */
 const MIB_MAX = 32;
 const SERIES_MAX = 100_000;
 const SAMPLES_MAX = 500_000;
@@ -23,15 +23,15 @@ export function readWriteRequest(body: Uint8Array): SeriesBatch {
   return told(() => new WriteRequest(bytes));
 }
 
-/** Nearly all series of a request are known, so their labels are read only where somebody asks. */
+/** Decodes labels lazily, because nearly all series of a request are already known. */
 class WriteRequest implements SeriesBatch {
   readonly times: number[] = [];
   readonly values: number[] = [];
   readonly ends: number[] = [];
-  /** Of each series, from its first label to the end of its last. */
+  /** Each series' byte range from its first label to the end of its last. */
   readonly #labelStarts: number[] = [];
   readonly #labelEnds: number[] = [];
-  /** Series with something else between their labels, which will not come again just so. */
+  /** Series with other fields between their labels, whose bytes are unusable as a cache key. */
   readonly #scattered = new Set<number>();
   readonly #reader: PbfReader;
   readonly #bytes: Uint8Array;
@@ -58,7 +58,7 @@ class WriteRequest implements SeriesBatch {
     return { view: this.#view, start, end: this.#labelEnds[place] as number };
   }
 
-  /** Without a call for each field, of which a request has ten thousands. */
+  /** Avoids a call per field, since a request has tens of thousands. */
   #readSeries(): void {
     if (this.ends.length === SERIES_MAX) throw tooMany();
     const reader = this.#reader;
@@ -123,7 +123,7 @@ function readText(field: number, label: [string, string], reader: PbfReader): vo
   if (field === 1 || field === 2) label[field - 1] = reader.readString();
 }
 
-/** Says in a sentence what the reader of protobuf stumbles over. */
+/** Converts protobuf decoding failures to readable errors. */
 function told<Result>(read: () => Result): Result {
   try {
     return read();

@@ -1,8 +1,8 @@
-/** Of these the first four say which block comes next. */
+/** The first four bytes link to the next block. */
 export const BLOCK_BYTES = 128;
 export const LINK_BYTES = 4;
 
-/** Blocks are counted from one. */
+/** Block numbers start at 1. */
 export const NO_BLOCK = 0;
 
 /** A slab is 256 KiB. */
@@ -10,9 +10,10 @@ const SLAB_BITS = 11;
 const SLAB_MASK = 2 ** SLAB_BITS - 1;
 
 /**
- * Memory in small blocks that are chained, after Bonwick's slab allocator (USENIX 1994). An array for each of
- * a million series would cost more than its samples, be copied whenever it grows, and leave the heap in
- * pieces each hour. Blocks that are given back are the next to be taken: one hour lives where the last one did.
+ * Allocates chains of small blocks, after Bonwick's slab allocator (USENIX 1994). With a million
+ * series, per-series arrays would cost more than their samples, be copied on growth, and fragment
+ * the heap every hour. Freed blocks are reused first, so each hour reuses the previous one's
+ * memory.
  */
 export class BlockPool {
   readonly #slabs: DataView[] = [];
@@ -20,12 +21,12 @@ export class BlockPool {
   #usedBlocks = 0;
   #free = NO_BLOCK;
 
-  /** Of the blocks that were taken and not given back. */
+  /** The size of the allocated blocks. */
   get usedBytes(): number {
     return this.#usedBlocks * BLOCK_BYTES;
   }
 
-  /** A block for the end of the chain whose last is `before`; NO_BLOCK begins a chain. */
+  /** Allocates a block after `before`. NO_BLOCK starts a new chain. */
   take(before: number): number {
     const block = this.#free === NO_BLOCK ? this.#make() : this.#free;
     this.#free = this.next(block);
@@ -35,7 +36,7 @@ export class BlockPool {
     return block;
   }
 
-  /** Gives a whole chain back. */
+  /** Frees a whole chain. */
   release(first: number): void {
     for (let block = first; block !== NO_BLOCK; ) {
       const next = this.next(block);
@@ -50,7 +51,7 @@ export class BlockPool {
     return this.slabOf(block).getUint32(startOf(block), true);
   }
 
-  /** The memory in which a block lies, from `startOf` on. */
+  /** The slab that contains a block, at offset `startOf`. */
   slabOf(block: number): DataView {
     return this.#slabs[block >>> SLAB_BITS] as DataView;
   }

@@ -7,7 +7,7 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** Widths that people read easily and that divide one another's multiples. */
+/** Round bucket widths with common multiples. */
 const STEPS_MS = [
   ...[1, 2, 5, 10, 15, 30].map((seconds) => seconds * SECOND_MS),
   ...[1, 2, 5, 10, 15, 30].map((minutes) => minutes * MINUTE_MS),
@@ -43,13 +43,13 @@ function gridWith(fromMs: number, toMs: number, stepMs: number): Grid {
   return { firstMs, stepMs, buckets: Math.ceil((toMs - firstMs) / stepMs) };
 }
 
-/** What times stand for: samples, or several of them. */
+/** Timestamped samples or aggregates. */
 interface Column extends Pick<RollUps, 'min' | 'max' | 'sum'> {
-  /** What times are counted in. */
+  /** The unit of the timestamps. */
   readonly unitMs: number;
-  /** Of samples each counts once. */
+  /** Absent for raw samples, which each count once. */
   readonly count?: Float64Array;
-  /** Times that are left out. */
+  /** Timestamps to exclude. */
   readonly elsewhere?: ReadonlySet<number> | undefined;
 }
 
@@ -74,7 +74,7 @@ export class Buckets {
     this.#add(times, { unitMs: 1, min: values, max: values, sum: values });
   }
 
-  /** @param elsewhere hours that are left out */
+  /** @param elsewhere hours to exclude */
   addRollUps(rollUps: RollUps, elsewhere?: ReadonlySet<number>): void {
     this.#add(rollUps.hours, { ...rollUps, unitMs: HOUR_MS, elsewhere });
   }
@@ -95,7 +95,7 @@ export class Buckets {
     }
   }
 
-  /** Empty buckets are null: a gap is a gap. */
+  /** Empty buckets are null, to preserve gaps. */
   columns(): Pick<RangeSeries, 'mean' | 'min' | 'max'> {
     const mean: (number | null)[] = [];
     const min: (number | null)[] = [];

@@ -1,27 +1,27 @@
-/** Bytes from `start` to before `end`. */
+/** The byte range [start, end). */
 export interface Span {
   readonly view: DataView;
   readonly start: number;
   readonly end: number;
 }
 
-/** An entry is its value and the length of its key, u32 each, and the key. */
+/** An entry is a u32 value, a u32 key length and the key. */
 const HEAD_BYTES = 8;
-/** No entry begins there. */
+/** An offset at which no entry starts. */
 const EMPTY = 0;
 
-/** Whoever sends the keys can choose them to collide. Of those that do so by chance, hardly any gets this far. */
+/** Bounds the cost of deliberate collisions. Accidental ones rarely reach it. */
 const PROBES_MAX = 32;
-/** No slot; nothing is read there. */
+/** The sentinel for an exhausted probe limit. */
 const CROWDED = -1;
 
 /**
- * Numbers of 32 bits by keys of bytes: open addressing with linear probing (Knuth, TAOCP 3, §6.4). A `Map` needs a
- * string for each key that it is asked for, which costs more than to store the sample that came with it.
- * For caches only: a key that collides with too many others is not kept.
+ * Maps byte keys to 32-bit integers by open addressing with linear probing (Knuth, TAOCP 3, §6.4).
+ * A `Map` lookup needs a string, which costs more than storing the sample. For caches only: keys
+ * with too many collisions are dropped.
  */
 export class ByteMap {
-  /** Where entries begin; at most half of them are taken. */
+  /** Entry offsets. The load factor is at most 0.5. */
   #slots = new Uint32Array(16);
   #entries = new DataView(new ArrayBuffer(256));
   #end = EMPTY + 1;
@@ -29,7 +29,7 @@ export class ByteMap {
   /** The entry after the last hit. Senders repeat their order, so trying it first saves most hashing. */
   #next = EMPTY + 1;
 
-  /** Of keys and values together. */
+  /** The total size of keys and values. */
   get sizeBytes(): number {
     return this.#end;
   }
@@ -50,7 +50,7 @@ export class ByteMap {
     this.#entries.setUint32(this.#slots[slot] as number, value, true);
   }
 
-  /** The one of that key, or the empty one where it would go. */
+  /** The key's slot, or the empty slot for inserting it. */
   #slotOf(key: Span): number {
     const mask = this.#slots.length - 1;
     const hash = hashOf(key);
@@ -67,7 +67,7 @@ export class ByteMap {
     return { view: this.#entries, start, end: start + this.#entries.getUint32(entry + 4, true) };
   }
 
-  /** @returns where its entry begins */
+  /** @returns the new entry's offset */
   #add({ view, start, end }: Span): number {
     const entry = this.#end;
     const key = new Uint8Array(view.buffer, view.byteOffset + start, end - start);

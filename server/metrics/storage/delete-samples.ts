@@ -2,10 +2,10 @@ import { GROUP, groupOf, placeOf } from '@/common/metrics/series/group-codec';
 import type { Database, Sql } from '@/server/db/database';
 import { lockSealed, readGroups, writeGroups } from './sealed-groups';
 
-/** Hours of one transaction, while which others wait for the embedded database. */
+/** Hours per transaction, to limit how long the embedded database is blocked. */
 const HOURS_AT_ONCE = 100;
 
-/** Deletes what is sealed of some series; their neighbours in the same rows stay. */
+/** Deletes the sealed data of these series, preserving other series in the same rows. */
 export async function deleteSamples(
   database: Database,
   seriesIds: readonly number[],

@@ -2,7 +2,7 @@ import { groupOf } from '@/common/metrics/series/group-codec';
 import type { OpenChunk } from './open-chunk';
 import type { OpenSamples } from './open-samples';
 
-/** Chunks of one transaction; the embedded database has one connection, which others wait for. */
+/** Chunks per transaction, to limit how long the embedded database's only connection is held. */
 const CHUNKS_AT_ONCE = 128;
 
 /** Open chunks of hours before `hour`, the oldest first. */
@@ -10,7 +10,7 @@ export function dueChunks(open: OpenSamples, hour: number): OpenChunk[] {
   return open.chunks(hour).sort((a, b) => a.hour - b.hour || a.seriesId - b.seriesId);
 }
 
-/** Index ranges of chunks that share an hour: CHUNKS_AT_ONCE, and what else is of the last one's group. */
+/** Index ranges of same-hour chunks: CHUNKS_AT_ONCE each, extended to the end of the last group. */
 export function* stretches(
   due: readonly OpenChunk[],
 ): Generator<readonly [first: number, last: number]> {

@@ -3,10 +3,10 @@ import { HOUR_MS } from './open-samples';
 import type { SealedCache } from './sealed-cache';
 import { type DamageReport, readChunks, type SealedChunk } from './sealed-samples';
 
-/** Who asks for more hours of series at once looks far back, and will not ask again soon. */
+/** Larger queries cover long ranges and are unlikely to repeat, so they are not cached. */
 const CHUNKS_HELD_AT_ONCE = 20_000;
 
-/** Chunks of one statement, while which others wait for the embedded database. */
+/** Chunks per statement, to limit how long the embedded database is blocked. */
 const CHUNKS_AT_ONCE = 4_000;
 
 interface SealedQuery {
@@ -22,8 +22,8 @@ export interface ChunkReaderDeps {
 }
 
 /**
- * Sealed chunks of the hours that touch [fromMs, toMs), those of each series as `readChunks` has them. What
- * is in the cache does not come from the database.
+ * Sealed chunks of the hours overlapping [fromMs, toMs), ordered per series as in `readChunks`.
+ * Uses the cache where possible.
  */
 export async function findChunks(
   { seriesIds, fromMs, toMs }: SealedQuery,
@@ -33,7 +33,7 @@ export async function findChunks(
   const end = Math.ceil(toMs / HOUR_MS);
   const hours = Math.max(1, end - first);
   const isHeld = hours * seriesIds.length <= CHUNKS_HELD_AT_ONCE;
-  // The cache goes through all hours: of no series that may be any number of them.
+  // The cache iterates over every hour, and without series their number is unbounded.
   const isAsked = isHeld && seriesIds.length > 0;
   const known = isAsked ? cache.find({ seriesIds, first, end }) : undefined;
   const found = known?.held ?? [];

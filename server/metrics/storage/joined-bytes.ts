@@ -5,7 +5,7 @@ export interface JoinedBytes {
   readonly lengths: readonly number[];
 }
 
-/** Many byte arrays as one parameter, since a list of them is none. */
+/** Concatenates byte arrays, because a list of them is not supported as a parameter. */
 export function joinBytes(parts: readonly Uint8Array[]): JoinedBytes {
   const lengths = parts.map(({ length }) => length);
   const bytes = new Uint8Array(lengths.reduce((sum, length) => sum + length, 0));

@@ -12,14 +12,14 @@ export interface JournalFollowerDeps {
   readonly rebuild: () => Promise<void>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Seal, checkpoint and this wait for one another. */
+  /** Serialises work with sealing and checkpoints. */
   readonly exclusive: (work: () => Promise<void>) => Promise<void>;
-  /** Lets go of samples of hours before `hour` that another server has sealed; of all due hours without. */
+  /** Releases samples before `hour` that another server has sealed. Defaults to all due hours. */
   readonly releaseSealed: (hour: number | undefined) => Promise<void>;
 }
 
 const CHECK_MS = 10_000;
-/** Sealed samples come back with a snapshot now and then; nothing is wrong meanwhile. */
+/** Snapshots occasionally reload sealed samples, which is harmless until the next release. */
 const CHECKS_PER_RELEASE = 6;
 const ROWS_AT_ONCE = 16;
 const SEALED_TOPIC = 'sealed';
@@ -105,7 +105,7 @@ export class JournalFollower {
     while (this.#told.length > 0 && !this.#stopped) {
       const ids = this.#told.splice(0, ROWS_AT_ONCE);
       await this.#attempt('failed to read journal rows', async () => {
-        // Those that are gone were replaced by a snapshot before we came to them.
+        // Missing rows were replaced by a snapshot before they could be read.
         if (!(await this.#deps.journal.read(ids))) void this.check();
       });
     }

@@ -17,13 +17,16 @@ const [SHORT, LONG, WHOLE, DOUBLE] = [0, 1, 2, 3] as const;
 const WHOLE_MAX = 2 ** 48 - 1;
 const TWO_32 = 2 ** 32;
 
-/** No frame is longer than this. */
+/** An upper bound on the frame's encoded size. */
 export function frameBytesMax({ seriesIds }: SeriesFrame): number {
   const { length } = seriesIds;
   return HEADER_BYTES + length * (2 * VARINT_BYTES_MAX + 8) + Math.ceil(length / 4);
 }
 
-/** @param view of bytes that are zero from `start` on @returns where the frame ends */
+/**
+ * @param view must be zeroed from `start`
+ * @returns the frame's end offset
+ */
 export function writeFrame(view: DataView, start: number, frame: SeriesFrame): number {
   const { atMs, seriesIds, values } = frame;
   view.setUint32(start, seriesIds.length, true);
@@ -39,7 +42,7 @@ function writeIds(view: DataView, start: number, ids: Uint32Array): number {
     const first = ids[index] as number;
     let length = 1;
     while (index + length < ids.length && ids[index + length] === first + length) length += 1;
-    // Modulo 2³², since a series may well come after one with a greater id.
+    // Modulo 2³², because series IDs are not necessarily ascending.
     end = writeVarint(view, end, (first - next) >>> 0);
     end = writeVarint(view, end, length);
     next = first + length;
@@ -63,9 +66,9 @@ function writeValues(view: DataView, start: number, values: Float64Array): numbe
   return end;
 }
 
-/** The shortest from which the value comes back as it is, to the last bit. */
+/** The shortest lossless encoding. */
 function formOf(value: number, hundredths: number): number {
-  // Of both zeros only the positive one is a number of hundredths.
+  // Negative zero cannot be encoded as hundredths.
   const isExact = hundredths / 100 === value && (hundredths !== 0 || 1 / value > 0);
   if (isExact && hundredths === (hundredths << 16) >> 16) return SHORT;
   if (isExact && hundredths === (hundredths | 0)) return LONG;
@@ -83,13 +86,13 @@ function writeValue(view: DataView, at: number, form: number, value: number): vo
 }
 
 /**
- * @returns the frame, and where it ends
- * @throws {ChunkError | RangeError} for one that is cut or damaged
+ * @returns the frame and its end offset
+ * @throws {ChunkError | RangeError} if it is truncated or corrupt
  */
 export function readFrame(view: DataView, start: number): { frame: SeriesFrame; end: number } {
   const count = view.getUint32(start, true);
   const atMs = view.getFloat64(start + 4, true);
-  // A value takes two bytes at least: what says more is damaged, and is not made room for.
+  // Each value needs at least two bytes. Reject a corrupt count before allocating.
   if (count * 2 > view.byteLength - start) throw new ChunkError('truncated journal frame');
   const seriesIds = new Uint32Array(count);
   const forms = readIds(view, start + HEADER_BYTES, seriesIds);

@@ -1,6 +1,6 @@
 import { BODY_BYTES_MAX } from '@/server/db/channel';
 
-/** Which rows a snapshot replaced, by number and sum of their ids, and its own rows. */
+/** The count and ID sum of the rows that a snapshot replaced, and the snapshot's own rows. */
 export interface Replacement {
   readonly removed: number;
   readonly removedSum: number;

@@ -17,7 +17,7 @@ import type { SeriesFrame } from './sample-store';
  */
 export const SNAPSHOT = 2;
 export const FRAMES = 3;
-/** As they were written until 0.1.0; a server that is updated may find some. */
+/** The format until 0.1.0, which an upgraded server may still find. */
 const PLAIN_FRAMES = 1;
 
 const VERSION = 1;
@@ -65,7 +65,7 @@ export interface RowVisitor {
   snapshot(seriesId: number, samples: Samples): void;
 }
 
-/** @throws {ChunkError | RangeError} for a row that is cut, damaged, or of another version. */
+/** @throws {ChunkError | RangeError} for a truncated or corrupt row, or another version */
 export function readRow(row: Uint8Array, visitor: RowVisitor): void {
   const [version, kind] = row;
   if (version !== VERSION) throw new ChunkError(`unsupported journal row version ${version}`);
@@ -98,7 +98,7 @@ function readPlain(view: DataView, start: number, visitor: RowVisitor): number {
   const end = values + count * VALUE_BYTES;
   need(view, ids, end - ids);
   const { buffer, byteOffset } = view;
-  // Copies, because typed arrays want their place in the buffer aligned.
+  // Copy, because typed arrays require aligned offsets.
   visitor.frame({
     atMs,
     seriesIds: new Uint32Array(buffer.slice(byteOffset + ids, byteOffset + values)),

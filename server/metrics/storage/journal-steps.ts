@@ -18,14 +18,14 @@ interface DeletionStep {
   sizeBytes: number;
 }
 
-/** Others wait meanwhile: 200 MB were seen to take three seconds, to delete and again to vacuum. */
+/** Limits blocking: deleting 200 MB takes about three seconds, and so does vacuuming it. */
 const STEP_BYTES = 2_000_000;
 const VACUUM_BYTES = 16_000_000;
 const STEP_ROWS = 128;
 
 /**
- * Rows in the order in which they are read back, snapshots first. What a crash leaves of them is then what
- * came last, and puts no old value over one that corrected it.
+ * Deletes in replay order, snapshots first. A crash then leaves only the newest rows, so replay
+ * cannot overwrite a corrected value with an old one.
  */
 export function deletionSteps(
   ids: readonly number[],

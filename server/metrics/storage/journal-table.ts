@@ -1,7 +1,7 @@
 import type { Sql } from '@/server/db/database';
 import { SNAPSHOT } from './journal-row';
 
-/** Of the journal, as the database has it. */
+/** A stored journal row. */
 export interface Row {
   readonly id: bigint;
   readonly data: Uint8Array;
@@ -16,7 +16,7 @@ export async function insertRow(sql: Sql, data: Uint8Array): Promise<number> {
   return Number(rows[0]?.id);
 }
 
-/** @returns those that were there */
+/** @returns the IDs that existed */
 export async function deleteRows(sql: Sql, ids: readonly number[]): Promise<number[]> {
   const { rows } = await sql.query<{ id: bigint }>(
     'DELETE FROM "SampleJournal" WHERE id = ANY($1::int8[]) RETURNING id',

@@ -32,7 +32,7 @@ import { SeriesIndex } from './series-index';
 /** An hour is sealed this long after its end, so that most late samples still find it open. */
 const SEAL_GRACE_MS = 120_000;
 
-/** Beyond it the hour that is still running is sealed too, and merged with its rest later on. */
+/** Above this, the current hour is sealed early and merged with its remainder later. */
 const OPEN_BYTES_MAX = 512_000_000;
 
 /**
@@ -76,7 +76,7 @@ export class JournaledSampleStore implements SampleStore {
   readonly #openBytesMax: number;
   readonly #damage: ReturnType<typeof createCorruptionLog>;
   #appendedSamples = 0;
-  /** The end of the queue in which seal, checkpoint and expire wait for one another. */
+  /** The tail of the queue that serialises seal, checkpoint and expire. */
   #maintenance: Promise<void> = Promise.resolve();
 
   constructor({ database, clock, log, ...options }: SampleStoreDeps) {
@@ -274,7 +274,7 @@ export class JournaledSampleStore implements SampleStore {
     };
   }
 
-  /** Hours before it are over, and their late samples are here. */
+  /** Earlier hours have ended, including their grace period for late samples. */
   #dueHour(): number {
     return Math.floor((this.#clock.wallMs() - SEAL_GRACE_MS) / HOUR_MS);
   }
@@ -314,13 +314,13 @@ function createCorruptionLog(log: Log): { report: DamageReport; count(): number 
 const ROW_BYTES = 500_000;
 
 /**
- * Packed between two turns of the event loop, a millisecond's work: each statement of a report or a page
- * waits for one. A chunk costs as much as a hundred samples in it.
+ * Samples packed per event loop turn, about 1 ms of work that delays each pending statement. A
+ * chunk's overhead equals 100 samples.
  */
 const SAMPLES_AT_ONCE = 4_000;
 const CHUNK_SAMPLES = 100;
 
-/** All open samples, compressed, as the rows of a snapshot; each is packed when it is asked for. */
+/** Lazily compresses all open samples into snapshot rows. */
 async function* packOpen(open: OpenSamples): AsyncGenerator<Uint8Array> {
   const records: Uint8Array[] = [];
   let sizeBytes = 0;

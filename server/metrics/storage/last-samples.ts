@@ -17,7 +17,7 @@ interface Moments {
   readonly fineFromMs: number;
 }
 
-/** Series as pages list them, each with its last sample. */
+/** Adds the latest sample to each listed series. */
 export async function withLastSamples(
   database: Database,
   open: OpenSamples,
@@ -39,9 +39,9 @@ export async function withLastSamples(
 }
 
 /**
- * The last sample of each series that has any. Most have one in memory; for the others, and for those
- * that were only back-filled, the newest roll-up says in which hour, and what; when, say its samples.
- * Where those are gone, the time is the end of the hour.
+ * The latest sample of each non-empty series, usually from memory. For other series, including
+ * backfill-only ones, the newest roll-up gives the hour and value, and the raw samples give the
+ * time. If they have expired, the time is the end of the hour.
  */
 async function lastSamples(
   database: Database,

@@ -6,8 +6,8 @@ import type { SeriesHours } from './sealed-cache';
 import type { DamageReport, SealedChunk } from './sealed-samples';
 
 /**
- * Samples that were sealed before an hour of neighbouring series became one row: a row for each series and hour.
- * They are read where they lie until their retention is over; only an hour that is sealed again moves to its group.
+ * The legacy chunk format, with one row per series and hour. Rows are read in place until they
+ * expire, and move to the grouped format only if their hour is sealed again.
  */
 
 interface ChunkRow {
@@ -16,7 +16,7 @@ interface ChunkRow {
   readonly data: Uint8Array;
 }
 
-/** Rows of one statement: others wait for the connection meanwhile. */
+/** Rows per statement, to limit how long the connection is held. */
 const ROWS_AT_ONCE = 2_000;
 
 /** By series and time. */
@@ -33,7 +33,7 @@ export async function readLegacyChunks(
   return rows.map((row) => ({ ...row, startMs: hourOf(row) * HOUR_MS }));
 }
 
-/** Deletes what is there of an hour, for its group to take it in within the same transaction. */
+/** Deletes and returns an hour's chunks, to merge into their group in the same transaction. */
 export async function takeLegacyChunks(
   sql: Sql,
   seriesIds: readonly number[],

@@ -3,9 +3,8 @@ import type { SeriesHours } from './sealed-cache';
 import type { SeriesHour } from './sealed-roll-ups';
 
 /**
- * Roll-ups from before those of a week were one row: a row for each hour. They are read where they lie, and
- * move to their weeks little by little. To convert all at once would have a server with a year of 100 nodes start
- * hours later.
+ * Reads legacy roll-ups, which have one row per hour instead of per week. They are migrated
+ * gradually, because converting a year of 100 nodes at once would delay startup by hours.
  */
 
 export async function readLegacyHours(

@@ -1,14 +1,15 @@
 const DAY_MS = 86_400_000;
 
-/** How far back people look, more or less, so that what was read for one of them serves others. */
+/** Typical lookback windows, so that similar queries share cache entries. */
 const WINDOWS_DAYS = [1, 2, 8, 32];
 
-/** What was found by it is read again after so long: a series that was silent for days may be back. */
+/** The lifetime of cached results, since a series that was inactive for days may resume. */
 export const LIVE_RETENTION_MS = 3_600_000;
 
 /**
- * Series that had samples since `sinceMs` are marked, as `Series.liveDay`, with this day or a later one. So are
- * some that ended a little earlier. The mark comes when an hour is sealed, and within a minute to one that is back.
+ * The minimum `Series.liveDay` of series with samples since `sinceMs`. It also matches some that
+ * ended slightly earlier. The column is updated on sealing, and within a minute when a series
+ * resumes.
  * @returns days since 1970; 0 for all series
  */
 export function liveDayOf(sinceMs: number, nowMs: number): number {

@@ -2,7 +2,7 @@ import type { LiveSamples } from '@/common/metrics/range';
 import { isMarker } from '@/common/metrics/series/stale-marker';
 import type { SeriesFrame } from './sample-store';
 
-/** Frames that wait for one reader; the oldest goes when another comes. */
+/** The buffer size per reader. The oldest frame is dropped on overflow. */
 const FRAMES_MAX = 64;
 
 /** Frames this much older than the newest of their node are back-fill, which is not live. */
@@ -14,7 +14,7 @@ export interface LiveReader {
   take(): Promise<readonly SeriesFrame[] | undefined>;
 }
 
-/** What one page has not read yet: bounded, so that a slow page costs nothing but its own gaps. */
+/** A bounded buffer per subscriber, so that a slow one only causes gaps in its own stream. */
 export function createLiveReader(signal: AbortSignal | undefined): LiveReader {
   let waiting: SeriesFrame[] = [];
   let newestMs = Number.NEGATIVE_INFINITY;

@@ -4,12 +4,12 @@ import { lockSealed } from './sealed-groups';
 import { type SeriesHour, writeRollUps } from './sealed-roll-ups';
 import type { DamageReport } from './sealed-samples';
 
-/** Hours of one transaction, a tenth of a second or so: others wait for the connection meanwhile. */
+/** Hours per transaction, which holds the connection for about 100 ms. */
 const HOURS_AT_ONCE = 2_000;
-/** Transactions in one go, that is, in a minute. */
+/** Transactions per round, which runs once a minute. */
 const MOVES_MAX = 10;
 
-/** Moves some roll-ups from before there were weeks to those, see `lone-hours.ts`. */
+/** Migrates a batch of hourly roll-up rows to weekly rows; see `legacy-hours.ts`. */
 export async function migrateLegacyHours(
   database: Database,
   claim: Claim,

@@ -6,13 +6,13 @@ import { readVarint, varintBytes, writeVarint } from './varint';
 
 const HOUR_MS = 3_600_000;
 
-/** How a value follows from the one before. */
+/** Value encodings, relative to the previous value. */
 const [SAME, WHOLES, HUNDREDTHS, DOUBLE] = [0, 1, 2, 3] as const;
 const FORM_BITS = 2;
 const FORM_MASK = 2 ** FORM_BITS - 1;
 const STEP_MAX = 2 ** 30;
 
-/** A sample takes twelve bytes at most, and lies in one block. */
+/** A sample needs at most twelve bytes and never spans blocks. */
 const FILLED_MAX = BLOCK_BYTES - 12;
 
 /**
@@ -27,13 +27,13 @@ export class OpenChunk {
   readonly seriesId: number;
   /** Hours since the epoch. */
   readonly hour: number;
-  /** Of the same series: the next older hour that waits to be sealed, or was back-filled. */
+  /** The series' next older chunk, which is unsealed or backfilled. */
   earlier: OpenChunk | undefined;
   readonly #pool: BlockPool;
   #count = 0;
   #first = NO_BLOCK;
   #last = NO_BLOCK;
-  /** Bytes of the last block. */
+  /** Bytes used in the last block. */
   #filled = BLOCK_BYTES;
   #offsetMs = 0;
   #distanceMs = 0;
@@ -71,7 +71,10 @@ export class OpenChunk {
     this.#count += 1;
   }
 
-  /** All of its samples as they came. @param roomFor gives two columns of that length */
+  /**
+   * All samples in arrival order.
+   * @param roomFor allocates two columns of the given length
+   */
   read(roomFor = newColumns): Samples {
     const samples = roomFor(this.#count);
     const { times, values } = samples;
@@ -103,7 +106,7 @@ export class OpenChunk {
     return samples;
   }
 
-  /** Gives its memory back, and is as new. */
+  /** Frees the chunk's memory and resets it. */
   clear(): void {
     this.#pool.release(this.#first);
     this.#first = NO_BLOCK;
@@ -122,7 +125,7 @@ export class OpenChunk {
   }
 }
 
-/** The shortest from which the value comes back to the last bit. */
+/** The shortest lossless encoding. */
 function formOf(before: number, value: number): number {
   if (isSame(before, value)) return SAME;
   if (isReached(WHOLES, before, value)) return WHOLES;
@@ -139,7 +142,7 @@ function isSame(one: number, other: number): boolean {
   return one === other && (one !== 0 || Object.is(one, other));
 }
 
-/** Cut to 32 bits: one that is larger does not reach its value. */
+/** Truncated to 32 bits, so a larger delta fails to reproduce its value. */
 function stepOf(form: number, before: number, value: number): number {
   return (form === WHOLES ? value - before : hundredths(value) - hundredths(before)) | 0;
 }

@@ -12,10 +12,10 @@ import type { SeriesFrame } from './sample-store';
 
 export const HOUR_MS = 3_600_000;
 
-/** One series in one hour takes no more than this: four samples a second, and one chunk at most. */
+/** The limit per series and hour. It allows four samples per second and fits in one chunk. */
 export const HOUR_SAMPLES_MAX = 16_384;
 
-/** So many repeats leave room for four samples a second. */
+/** The number of duplicates that still leaves room for four samples per second. */
 const REPEATS_MAX = HOUR_SAMPLES_MAX - 4 * 3_600;
 
 const PAGE_BITS = 10;
@@ -32,13 +32,13 @@ interface OpenSamplesOptions {
   readonly onRelease?: (chunk: OpenChunk) => void;
   /** Called when an empty series gets a sample. */
   readonly onFirst?: (seriesId: number) => void;
-  /** Of one series and hour, repeats included. */
+  /** Per series and hour, including duplicates. */
   readonly hourSamplesMax?: number;
 }
 
 /**
- * The samples that are not sealed yet. Series are found by id through pages of 1,024, of which only those in
- * use exist; each is a list of its hours, the newest first.
+ * Unsealed samples. Series are indexed by ID in sparse pages of 1,024. Each series is a linked list
+ * of hours, newest first.
  */
 export class OpenSamples {
   #pages: (Page | undefined)[] = [];
@@ -68,7 +68,7 @@ export class OpenSamples {
     return this.#pool.usedBytes;
   }
 
-  /** @returns how many samples had no room, see HOUR_SAMPLES_MAX. */
+  /** @returns the number of samples dropped; see HOUR_SAMPLES_MAX */
   append({ atMs, seriesIds, values }: SeriesFrame): number {
     const [hour, offsetMs] = [hourOf(atMs), offsetOf(atMs)];
     const before = this.#sampleCount;
@@ -78,7 +78,7 @@ export class OpenSamples {
     return seriesIds.length - (this.#sampleCount - before);
   }
 
-  /** Puts back samples of one series, as a snapshot kept them. */
+  /** Restores a series' samples from a snapshot. */
   restore(seriesId: number, { times, values }: Samples): void {
     for (let index = 0; index < times.length; index++) {
       const atMs = times[index] as number;
@@ -86,7 +86,7 @@ export class OpenSamples {
     }
   }
 
-  /** Lets go of everything and holds what another one held, as far as there is room without the repeats. */
+  /** Replaces the contents with those of `other`, up to the limit after deduplication. */
   takeOver(other: OpenSamples): void {
     this.#pages = other.#pages;
     this.#pool = other.#pool;
@@ -95,7 +95,7 @@ export class OpenSamples {
     for (const chunk of this.chunks()) if (chunk.count > REPEATS_MAX) this.#tidy(chunk);
   }
 
-  /** Tidy samples of a series in [fromMs, toMs), copied. */
+  /** A sorted, deduplicated copy of a series' samples in [fromMs, toMs). */
   samples(seriesId: number, fromMs: number, toMs: number): Samples {
     const touched: OpenChunk[] = [];
     for (let chunk = this.#newest(seriesId); chunk !== undefined; chunk = chunk.earlier) {
@@ -113,14 +113,14 @@ export class OpenSamples {
     return { atMs: times.at(-1) as number, value: values.at(-1) as number };
   }
 
-  /** Tidy samples of some chunks of one series, which hold until anything else is read here. */
+  /** Sorted, deduplicated samples from one series' chunks, valid until the next read. */
   borrow(chunks: readonly OpenChunk[]): Samples {
     this.#room.clear();
     for (const chunk of chunks) chunk.read(this.#room.add);
     return tidySamples(this.#room.all());
   }
 
-  /** The chunks of hours before that one, in the order of their series. */
+  /** The chunks before `beforeHour`, ordered by series. */
   chunks(beforeHour = Number.POSITIVE_INFINITY): OpenChunk[] {
     const found: OpenChunk[] = [];
     for (const page of this.#pages) {
@@ -134,8 +134,8 @@ export class OpenSamples {
   }
 
   /**
-   * Lets go of samples that are sealed now, of the first `count` to have arrived in a chunk.
-   * @param isSealed of a time; all of them without.
+   * Releases the sealed samples among the first `count` to arrive in a chunk.
+   * @param isSealed tests a timestamp; by default all are sealed
    */
   release(chunk: OpenChunk, count: number, isSealed?: (atMs: number) => boolean): void {
     this.#onRelease(chunk);
@@ -181,7 +181,7 @@ export class OpenSamples {
     return chunk;
   }
 
-  /** Has the list of a series go on with `next` where that hour belongs. */
+  /** Links `next` into the series' list at this hour's position. */
   #link({ seriesId, hour }: OpenChunk, next: OpenChunk | undefined): void {
     let later: OpenChunk | undefined;
     for (
@@ -207,7 +207,7 @@ export class OpenSamples {
   }
 }
 
-/** `| 0`, here and below: else V8 keeps the number in a box of its own, for each series. */
+/** `| 0` here and below prevents V8 from boxing the number for each series. */
 function hourOf(atMs: number): number {
   return Math.floor(atMs / HOUR_MS) | 0;
 }

@@ -25,11 +25,11 @@ import type { SeriesIndex, SeriesRecord } from './series-index';
 
 const SERIES_PER_QUERY_MAX = 1_000;
 
-/** Chunks, or rolled-up hours, that one statement may bring; so many series are read at once. */
+/** Maximum chunks or roll-up hours per statement, which determines the series per batch. */
 const CHUNKS_AT_ONCE = 4_000;
 const HOURS_AT_ONCE = 400_000;
 
-/** From this length on, roll-ups are as good as samples where a bucket is an hour or more. */
+/** Ranges of at least this length use roll-ups if buckets are an hour or wider. */
 const LONG_MS = 48 * HOUR_MS;
 
 /** Queries end here, far beyond any sample, so that hours since the epoch fit in 32 bits. */
@@ -43,7 +43,7 @@ export interface RangeReaderDeps {
   readonly onDamage: DamageReport;
 }
 
-/** Answers range queries from what is open, sealed and rolled up. */
+/** Serves range queries from open samples, sealed chunks and roll-ups. */
 export class RangeReader {
   readonly #deps: RangeReaderDeps;
 
@@ -95,10 +95,9 @@ export class RangeReader {
   }
 
   /**
-   * Samples of one series after the other, in the order of their ids; each holds until the next is taken.
-   * There may be some of the same hours from before and after the range.
-   *
-   * What is open is copied before what is sealed is asked for: sealing moves samples that way.
+   * Yields samples series by series in ID order, each valid until the next. It may include samples
+   * outside the range from the same hours.
+   * Open samples are copied before sealed ones are read, so that concurrent sealing loses none.
    */
   async each(
     seriesIds: readonly number[],
@@ -125,7 +124,7 @@ export class RangeReader {
         added.times.set(times);
         added.values.set(values);
       }
-      // Each part is tidy by itself.
+      // Each part is already sorted and deduplicated.
       yield chunks.length + Math.sign(times.length) > 1 ? tidySamples(room.all()) : room.all();
     }
   }
@@ -143,8 +142,8 @@ export class RangeReader {
   }
 
   /**
-   * Roll-ups, and for hours that have open samples those together with what is sealed of the hour:
-   * adding them to its roll-up would count repeats twice.
+   * Uses roll-ups, except for hours with open samples. Those are merged with the sealed samples,
+   * because adding them to the roll-up would count duplicates twice.
    */
   async #fromHours(series: readonly SeriesRecord[], grid: Grid): Promise<Buckets[]> {
     const seriesIds = series.map(({ id }) => id);

@@ -2,12 +2,12 @@ import type { Sql } from '@/server/db/database';
 import type { OpenSamples } from './open-samples';
 
 const DAY_MS = 86_400_000;
-/** Of one statement: others wait for the embedded database meanwhile. */
+/** Series per statement, to limit how long the embedded database is blocked. */
 const AT_ONCE = 5_000;
 
 /**
- * Series that got a sample while none of them was open. Those that were over are not listed, see `liveDayOf`,
- * and would not be until their hour is sealed.
+ * Tracks series that receive a sample while they have no open ones. An inactive series would
+ * otherwise stay unlisted until its hour is sealed; see `liveDayOf`.
  */
 export class ReactivatedSeries {
   readonly #ids: number[] = [];
@@ -16,7 +16,10 @@ export class ReactivatedSeries {
     this.#ids.push(seriesId);
   }
 
-  /** Marks them as alive, but for those that were filled in for another day. @returns whose are listed again */
+  /**
+   * Marks the series as active, except those backfilled for another day.
+   * @returns the owners of the reactivated series
+   */
   async mark(sql: Sql, open: OpenSamples, nowMs: number): Promise<ReadonlySet<string>> {
     const today = Math.floor(nowMs / DAY_MS);
     const ids = this.#ids.splice(0).filter((id) => (open.last(id)?.atMs ?? 0) >= today * DAY_MS);

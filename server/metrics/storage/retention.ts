@@ -3,10 +3,10 @@ import type { Database } from '@/server/db/database';
 import { expireLegacyChunks } from './legacy-chunks';
 import { HOUR_MS } from './open-samples';
 
-/** How long something is kept, and in how much space. More costs disk in proportion. */
+/** Time and size limits. Disk usage is proportional to retention. */
 export interface RetentionLimit {
   readonly ageMsMax: number;
-  /** Beyond it the oldest goes, however young it is. Default: no bound. */
+  /** Above this, the oldest data is deleted regardless of age. Default: unlimited. */
   readonly sizeBytesMax?: number | undefined;
 }
 
@@ -14,8 +14,8 @@ export interface Retention {
   /** Samples as collected; 0.2 to 1 byte each. Default: 7 days. */
   readonly samples: RetentionLimit;
   /**
-   * Hourly roll-ups; about 7 bytes each. They go by the week, up to one later. Default: 400 days, so that a year can
-   * be compared.
+   * Hourly roll-ups, about 7 bytes each. They expire in whole weeks, up to a week late. Default:
+   * 400 days, for year-over-year comparisons.
    */
   readonly rollUps: RetentionLimit;
 }
@@ -32,16 +32,16 @@ const ROLL_UPS = { table: 'SampleWeek', key: 'seriesId', time: 'week' } as const
 
 type Tier = typeof SAMPLES | typeof ROLL_UPS;
 
-/** Rows of one statement: others wait for the connection meanwhile. */
+/** Rows per statement, to limit how long the connection is held. */
 const ROWS_AT_ONCE = 2_000;
 
-/** Hours, or weeks, that are weighed by one statement. */
+/** Hours or weeks measured per statement. */
 const TIMES_AT_ONCE = 12;
 
-/** What a row takes beside its data: its head, its keys, its places in two indexes. */
+/** Per-row overhead: the header, keys and two index entries. */
 const ROW_BYTES = 80;
 
-/** Deletes samples of hours that ended before their retention, roll-ups of such weeks, and what takes too much space. */
+/** Deletes expired sample hours and roll-up weeks, and enforces the size limits. */
 export async function expireSamples(
   database: Database,
   nowMs: number,
@@ -56,7 +56,7 @@ export async function expireSamples(
   await shrink(database, ROLL_UPS, rollUps.sizeBytesMax);
 }
 
-/** When the samples begin that are kept; what is older there are roll-ups of. */
+/** The start of retained raw samples. Older data has only roll-ups. */
 export async function samplesBeginMs(
   database: Database,
   nowMs: number,
@@ -83,7 +83,7 @@ async function deleteBefore(
   }
 }
 
-/** Deletes the oldest until the rest takes no more than that; the newest hour, or week, stays in any case. */
+/** Deletes the oldest data until the rest fits, always keeping the newest hour or week. */
 async function shrink(database: Database, tier: Tier, sizeBytesMax = Infinity): Promise<void> {
   if (sizeBytesMax === Infinity) return;
   const { table, time } = tier;

@@ -9,10 +9,10 @@ interface SampleExpiryDeps {
   readonly retention: Retention;
 }
 
-/** Deletes what is too old, or too much, and knows since when there are samples. */
+/** Applies retention limits and tracks the start of raw samples. */
 export class SampleExpiry {
   readonly #deps: SampleExpiryDeps;
-  /** Samples from before it were deleted, at the latest by then. */
+  /** Samples before this time have been deleted. */
   #cutMs = 0;
 
   constructor(deps: SampleExpiryDeps) {
@@ -30,7 +30,7 @@ export class SampleExpiry {
     return Math.max(this.#cutMs, clock.wallMs() - retention.samples.ageMsMax);
   }
 
-  /** @returns nodes and sources of which series were deleted */
+  /** @returns the nodes and sources whose series were deleted */
   async expire(): Promise<ReadonlySet<string>> {
     const { database, clock, retention } = this.#deps;
     const nowMs = clock.wallMs();

@@ -8,7 +8,7 @@ const AHEAD_MS_MAX = 600_000;
 /** Hours this close to the end of their retention may be half deleted, so they take no more samples. */
 const RETENTION_MARGIN_MS = 2 * HOUR_MS;
 
-/** Leaves an hour in which samples are taken. */
+/** Leaves a one-hour window in which samples are accepted. */
 export const RETENTION_MS_MIN = RETENTION_MARGIN_MS + HOUR_MS;
 
 export interface IntakeCounts {
@@ -20,7 +20,7 @@ export function noRefusals(): Record<Refusal, number> {
   return { 'not-finite': 0, 'too-old': 0, 'too-many': 0, 'bad-time': 0 };
 }
 
-/** Adds counts to those of the same reasons. */
+/** Sums counts by reason. */
 export function addRefusals<Reason extends string>(
   sums: Record<NoInfer<Reason>, number>,
   counts: Readonly<Record<Reason, number>>,
@@ -28,7 +28,7 @@ export function addRefusals<Reason extends string>(
   for (const reason in counts) sums[reason] += counts[reason];
 }
 
-/** Decides which samples may enter: finite, in whole milliseconds, neither too old nor from the future. */
+/** Validates samples: finite, in whole milliseconds, and neither too old nor in the future. */
 export class SampleIntake {
   readonly counts: IntakeCounts = { refused: noRefusals(), clamped: 0 };
   readonly #clock: Clock;
@@ -39,7 +39,7 @@ export class SampleIntake {
     this.#ageMsMax = retentionMs - RETENTION_MARGIN_MS;
   }
 
-  /** The samples of `frames` that may enter; a frame without any is left out. */
+  /** The accepted samples of `frames`, omitting empty frames. */
   admit(frames: readonly SeriesFrame[]): Pick<PreparedAppend, 'frames' | 'refused'> {
     const refused = noRefusals();
     const nowMs = Math.round(this.#clock.wallMs());

@@ -9,10 +9,10 @@ import { deletionSteps, type HeldRow, heldOf, vacuumAsItChanges } from './journa
 import { deleteRows, idsThere, insertRow, isAnySnapshot, type Row } from './journal-table';
 import type { PreparedAppend } from './sample-store';
 
-/** Rows read at once at the start; a row is some hundred kilobytes at most. */
+/** Rows per read at startup. A row is at most a few hundred kilobytes. */
 const ROWS_AT_ONCE = 16;
 
-/** A COMMIT that was not answered for so long may have happened without us. */
+/** A COMMIT without a response for this long may have succeeded unnoticed. */
 const COMMIT_MS_MAX = 90_000;
 
 /** Inter-server topics: a new row, and a snapshot that replaced rows. */
@@ -32,9 +32,9 @@ export interface SampleJournalDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Log;
-  /** To replace rows, which only one server does at a time. */
+  /** Ensures that only one server replaces rows at a time. */
   readonly claim: Claim;
-  /** Takes samples that are read back. */
+  /** Receives replayed samples. */
   readonly visitor: RowVisitor;
 }
 
@@ -49,7 +49,7 @@ export class SampleJournal {
   readonly #rows = new WeakMap<PreparedAppend, JournalRow>();
   /** By id, the rows whose samples are in memory. */
   readonly #applied = new Map<number, HeldRow>();
-  /** Rows written here whose COMMIT was not answered yet, and since when. */
+  /** Start times of this server's rows with a pending COMMIT. */
   readonly #underWay = new Map<number, number>();
   readonly #damaged = new Set<number>();
   #sizeBytes = 0;
@@ -97,7 +97,7 @@ export class SampleJournal {
     this.#hold(row.id, { sizeBytes: row.sizeBytes, isSnapshot: false });
   }
 
-  /** Reads every row, snapshots first: what else is there came after them. */
+  /** Replays all rows, starting with snapshots, which are older than the other rows. */
   async replay(): Promise<void> {
     await this.#readAll(SNAPSHOT);
     await this.#readAll(FRAMES);
@@ -115,7 +115,7 @@ export class SampleJournal {
       );
       for (const { id, data } of rows) {
         const row = heldOf(data);
-        // Where no other server writes it was made of this memory, which may have been corrected since.
+        // With a single server, the snapshot came from this memory, which may have newer values.
         if (row.isSnapshot && !database.channel.isShared) this.#hold(Number(id), row);
         else this.#read(Number(id), data);
       }
@@ -148,13 +148,16 @@ export class SampleJournal {
     return 'same';
   }
 
-  /** Memory holds nothing any more. */
+  /** Marks all rows as not loaded. */
   forgetAll(): void {
     this.#applied.clear();
     this.#sizeBytes = 0;
   }
 
-  /** Reads rows that another server wrote. @returns whether all were there still. */
+  /**
+   * Reads another server's rows.
+   * @returns whether all still existed
+   */
   async read(ids: readonly number[]): Promise<boolean> {
     const missing = ids.filter((id) => !this.#isKnown(id));
     if (missing.length === 0) return true;
@@ -178,7 +181,7 @@ export class SampleJournal {
       : this.#replaceInSteps(ids, snapshot, signal);
   }
 
-  /** Other servers see both at one moment. */
+  /** Atomic, so that other servers see the insertion and deletion together. */
   async #replaceAtOnce(ids: readonly number[], snapshot: SnapshotRows, signal?: AbortSignal) {
     const { database, claim } = this.#deps;
     const packed: Uint8Array[] = [];
@@ -199,8 +202,8 @@ export class SampleJournal {
   }
 
   /**
-   * The embedded database has one connection, for which reports wait, and a large fleet a journal of 200 MB.
-   * Whatever a crash leaves is read beside the rest.
+   * Works in steps, because a large fleet's 200 MB journal would block reports on the embedded
+   * database's only connection. Rows left by a crash are replayed with the rest.
    */
   async #replaceInSteps(ids: readonly number[], snapshot: SnapshotRows, signal?: AbortSignal) {
     const { database, claim, log } = this.#deps;

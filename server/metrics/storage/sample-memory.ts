@@ -3,7 +3,7 @@ import { OpenSamples } from './open-samples';
 import type { SeriesFrame } from './sample-store';
 import { SealedCache } from './sealed-cache';
 
-/** Memory for sealed chunks that were read: a day of some thousand series. */
+/** The sealed chunk cache size: a day of a few thousand series. */
 const SEALED_BYTES_MAX = 64_000_000;
 
 /** Unsealed samples, which stay readable during a rebuild, and cached sealed chunks. */
@@ -17,18 +17,24 @@ export class SampleMemory {
   constructor(onFirst: (seriesId: number) => void) {
     this.open = new OpenSamples({
       onFirst,
-      // What is let go of was sealed: the chunk that was read before lacks it.
+      // Released samples were just sealed, so the cached chunk lacks them.
       onRelease: ({ hour, seriesId }) => this.sealed.forget(hour, seriesId),
     });
   }
 
-  /** Takes in what was committed here. @returns how many samples had no room. */
+  /**
+   * Appends a locally committed frame.
+   * @returns the number of samples dropped
+   */
   append(frame: SeriesFrame): number {
     this.#fresh?.append(frame);
     return this.open.append(frame);
   }
 
-  /** Takes in what is read from the journal. @returns whether it is readable now. */
+  /**
+   * Appends a frame from the journal.
+   * @returns whether it is readable now
+   */
   readBack(frame: SeriesFrame): boolean {
     (this.#fresh ?? this.open).append(frame);
     return this.#fresh === undefined;
@@ -38,9 +44,9 @@ export class SampleMemory {
     (this.#fresh ?? this.open).restore(seriesId, samples);
   }
 
-  /** @param read has everything read back that there is. */
+  /** @param read replays the whole journal */
   async renew(read: () => Promise<void>): Promise<void> {
-    // A checkpoint that was cut off leaves each sample twice: that must not crowd out the newest.
+    // An interrupted checkpoint duplicates every sample, which must not displace the newest.
     const fresh = new OpenSamples({ hourSamplesMax: Number.POSITIVE_INFINITY });
     this.#fresh = fresh;
     try {

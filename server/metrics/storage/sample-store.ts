@@ -17,7 +17,7 @@ export interface SampleStoreDeps {
   readonly retention?: Retention;
   /** Memory for open samples before a running hour is sealed early. Default: 512 MB. */
   readonly openBytesMax?: number;
-  /** To seal and to checkpoint, where several servers share the database. Held by default. */
+  /** Elects the server that seals and checkpoints a shared database. Held by default. */
   readonly claim?: Claim;
   /** Receives other servers' frames once they are readable here. */
   readonly onForeignFrame?: (frame: SeriesFrame) => void;
@@ -27,7 +27,7 @@ export function createSampleStore(deps: SampleStoreDeps): SampleStore {
   return new JournaledSampleStore(deps);
 }
 
-/** Samples of one moment: `values[i]` belongs to `seriesIds[i]`. */
+/** Samples with one timestamp: `values[i]` belongs to `seriesIds[i]`. */
 export interface SeriesFrame {
   /** Wall clock of the node, in milliseconds. */
   readonly atMs: number;
@@ -36,20 +36,20 @@ export interface SeriesFrame {
 }
 
 /**
- * Frames that were checked and packed for the journal. Opaque: made by `prepare`, written by
- * `journal`, taken in by `apply`.
+ * Opaque, validated and encoded frames: created by `prepare`, written by `journal` and consumed by
+ * `apply`.
  */
 export interface PreparedAppend {
-  /** Samples that will be kept. */
+  /** The number of accepted samples. */
   readonly samples: number;
-  /** Those that will not. */
+  /** Rejected samples by reason. */
   readonly refused: Readonly<Record<Refusal, number>>;
   readonly frames: readonly SeriesFrame[];
   /** The packed frames, a part of a journal row. */
   readonly bytes: Uint8Array;
 }
 
-/** Why samples were not kept as they came. */
+/** Reasons for rejecting samples. */
 const REFUSALS = ['not-finite', 'too-old', 'too-many', 'bad-time'] as const;
 
 export type Refusal = (typeof REFUSALS)[number];
@@ -68,7 +68,7 @@ export interface SampleStoreStats {
   readonly sealedSamples: number;
   readonly sealedBytes: number;
   readonly refused: Readonly<Record<Refusal, number>>;
-  /** Samples from the future, kept at the server's time. */
+  /** Future samples, stored with the server's time. */
   readonly clamped: number;
   /** Journal rows that could not be read back. */
   readonly damagedRows: number;
@@ -87,7 +87,7 @@ export interface SampleStoreStats {
  * A process that dies between commit and `apply` finds the samples in the journal at its next start.
  */
 export interface SampleStore {
-  /** Takes up what the last process left in the journal. Before anything else, once. */
+  /** Replays the journal. Call once, before any other method. */
   open(): Promise<void>;
 
   /** Stops following other servers and waits for pending work. */
@@ -97,13 +97,12 @@ export interface SampleStore {
   catchUp(): Promise<void>;
 
   /**
-   * Series ids in the order of `descriptions`; unknown series are created, changed units and help
-   * are stored. Give it the database itself rather than a transaction where there is a choice:
-   * only then may the ids be remembered, for a transaction can still roll back.
-   * A node has `SERIES_PER_NODE_MAX` that are alive; what is beyond gets `NOT_KEPT`, so that the others
-   * go on. So does a series whose key is too long.
-   * @param nodeId or the id of a source
-   * @param seriesMax for a source that may have more
+   * Returns series IDs in the order of `descriptions`, creating unknown series and updating units
+   * and help. Prefer the database to a transaction: IDs from a transaction cannot be cached, since
+   * it may roll back. Series beyond `SERIES_PER_NODE_MAX` active ones, or with an oversized key,
+   * get `NOT_STORED` without affecting the others.
+   * @param nodeId a node or source ID
+   * @param seriesMax a higher limit for a source
    */
   resolve(
     sql: Sql,
@@ -112,13 +111,13 @@ export interface SampleStore {
     seriesMax?: number,
   ): Promise<number[]>;
 
-  /** The same for several nodes or sources, each of which is in it once: what is new is written together. */
+  /** Like `resolve` for several distinct nodes or sources, with batched writes. */
   resolveAll(sql: Sql, wanted: readonly WantedSeries[], seriesMax?: number): Promise<number[][]>;
 
   /** A cache of IDs by sender-defined key, cleared when IDs may change. */
   signs(nodeId: string): Map<string, number>;
 
-  /** The same for a sender that calls them by bytes. */
+  /** Like `signs`, with byte keys. */
   byteSigns(nodeId: string): ByteMap;
 
   /**
@@ -140,7 +139,7 @@ export interface SampleStore {
    */
   range(query: RangeQuery): Promise<Range>;
 
-  /** As they were collected, from `fromMs` to before `toMs`, by series; those without any too. */
+  /** Raw samples in [fromMs, toMs) by series, including empty series. */
   samples(
     seriesIds: readonly number[],
     fromMs: number,
@@ -148,12 +147,12 @@ export interface SampleStore {
   ): Promise<ReadonlyMap<number, Samples>>;
 
   /**
-   * The same with stale and NaN markers, and perhaps samples around them, of one series after the other in the order of the ids. Each
-   * holds until the next is taken: what only goes through them need not have them all in memory.
+   * Like `samples`, but includes stale and NaN markers and possibly samples outside the range.
+   * Yields one series at a time in ID order, each valid until the next, to bound memory use.
    */
   each(seriesIds: readonly number[], fromMs: number, toMs: number): Promise<Iterable<Samples>>;
 
-  /** Since when there are samples; before it only roll-ups by the hour. */
+  /** The start of raw samples. Older data has only hourly roll-ups. */
   beginMs(): number;
 
   /** Every series of a node with its last sample, by metric and path. */
@@ -165,26 +164,26 @@ export interface SampleStore {
   /** The last sample of a series, if one was applied since the start. */
   last(seriesId: number): { readonly atMs: number; readonly value: number } | undefined;
 
-  /** Grows whenever a node gets new series; what `lookup` said before may be incomplete then. */
+  /** Increases when a node gets new series, which invalidates earlier `lookup` results. */
   seriesVersion(nodeId: string): number;
 
   /**
-   * Drops the ids of a node whose rows were deleted, here and on the other servers; its open samples
-   * go at the next `seal`. Call it after the commit.
+   * Evicts a deleted node's IDs on all servers. Its open samples are dropped at the next `seal`.
+   * Call it after the commit.
    */
   forget(nodeId: string): void;
 
   /**
-   * Writes the samples of hours that are over as chunks and roll-ups; all, when memory is short.
-   * @param signal ends it between two steps, with its reason; nothing is lost by that
-   * @throws {AppError} BUSY when another server holds the claim
+   * Writes completed hours as chunks and roll-ups, or all hours under memory pressure.
+   * @param signal aborts between steps with its reason, without data loss
+   * @throws {AppError} BUSY if another server holds the claim
    */
   seal(signal?: AbortSignal): Promise<void>;
 
-  /** Replaces the journal by the open samples, compressed. Is ended and fails as `seal` does. */
+  /** Replaces the journal with the compressed open samples. Aborts and fails like `seal`. */
   checkpoint(signal?: AbortSignal): Promise<void>;
 
-  /** Deletes what is older than its retention, and what nodes had that are gone, in bounded batches. */
+  /** Deletes expired data and that of removed nodes, in bounded batches. */
   expire(): Promise<void>;
 
   stats(): SampleStoreStats;

@@ -34,18 +34,18 @@ export interface SealCounts {
   chunks: number;
   samples: number;
   sizeBytes: number;
-  /** Samples beyond HOUR_SAMPLES_MAX of a series and hour, which were left out. */
+  /** Samples dropped for exceeding HOUR_SAMPLES_MAX. */
   left: number;
 }
 
-/** One open chunk as it was when sealing began: `count` of its samples, tidy. */
+/** An open chunk at the start of sealing: `count` samples, sorted and deduplicated. */
 interface Taken {
   readonly chunk: OpenChunk;
   readonly count: number;
   readonly samples: Samples;
 }
 
-/** What came of one hour. */
+/** The result of sealing one hour. */
 interface Written {
   readonly samples: number;
   readonly left: number;
@@ -104,7 +104,7 @@ async function writeHour(
   for (const { chunk, samples } of taken) {
     const { seriesId } = chunk;
     const group = groups.get(groupOf(seriesId));
-    // Those that were deleted meanwhile take their samples with them.
+    // Discard the samples of series deleted meanwhile.
     if (group === undefined || !known.has(seriesId)) continue;
     const before = sealedOf(group, seriesId, onDamage);
     const sealed = mergeSamples(lone.get(seriesId) ?? NO_SAMPLES, before);
@@ -121,7 +121,7 @@ async function writeHour(
   return { samples, left: leftOut, sizeBytes };
 }
 
-/** The groups of some series, each as it is sealed or still empty. */
+/** The series' sealed groups, or empty ones if none exist. */
 async function groupsOf(
   sql: Sql,
   hour: number,
@@ -162,7 +162,7 @@ async function markAlive(sql: Sql, seriesIds: readonly number[], atMs: number): 
   );
 }
 
-/** Back-fill may bring one hour to its bound again and again; the earliest samples stay. */
+/** Repeated backfill can exceed an hour's limit. The earliest samples are kept. */
 function bounded({ times, values }: Samples): { kept: Samples; left: number } {
   const count = Math.min(times.length, HOUR_SAMPLES_MAX);
   const kept = { times: times.subarray(0, count), values: values.subarray(0, count) };

@@ -1,10 +1,10 @@
 import { HOUR_MS } from './open-samples';
 import type { SealedChunk } from './sealed-samples';
 
-/** Beside a chunk's bytes, what it takes in memory. */
+/** Memory overhead per cached chunk. */
 const ENTRY_BYTES = 160;
 
-/** Some series from hour `first` to before `end`, both counted since the epoch. */
+/** Series over the range [first, end), in hours since the epoch. */
 export interface SeriesHours {
   readonly seriesIds: readonly number[];
   readonly first: number;
@@ -18,15 +18,15 @@ interface HeldHour {
 }
 
 /**
- * Sealed chunks that were read, as they are in the database: pages ask for the same hours again and
- * again, and to bring a chunk from there costs ten times what it takes to unpack it. Beyond
- * `sizeBytesMax` the hours asked for longest ago go.
+ * Caches compressed chunks, because pages query the same hours repeatedly and fetching a chunk
+ * costs ten times as much as decoding it. Above `sizeBytesMax`, the least recently used hours are
+ * evicted.
  */
 export class SealedCache {
   readonly #sizeBytesMax: number;
   readonly #hours = new Map<number, HeldHour>();
   #sizeBytes = 0;
-  /** Grows when something was sealed: what was read before may be of the time before it. */
+  /** Incremented on sealing, to invalidate reads that started earlier. */
   #version = 0;
 
   constructor(sizeBytesMax: number) {
@@ -37,7 +37,7 @@ export class SealedCache {
     return this.#version;
   }
 
-  /** What is known, and the series of which some hour is not. */
+  /** The cached chunks, and the series with an uncached hour. */
   find({ seriesIds, first, end }: SeriesHours): { held: SealedChunk[]; missing: Set<number> } {
     const held: SealedChunk[] = [];
     const missing = new Set<number>();
@@ -54,8 +54,8 @@ export class SealedCache {
   }
 
   /**
-   * Takes in what was read of some hours: these chunks, and no others.
-   * @param version from before they were read; when something was sealed since, they are not kept
+   * Caches the complete set of chunks for some hours.
+   * @param version from before the read; the chunks are discarded if sealing has changed it
    */
   put(
     { seriesIds, first, end }: SeriesHours,
@@ -73,7 +73,7 @@ export class SealedCache {
     this.#letGo();
   }
 
-  /** Another chunk was sealed in its place. */
+  /** Invalidates a chunk that was sealed again. */
   forget(hour: number, seriesId: number): void {
     this.#version += 1;
     const held = this.#hours.get(hour);
@@ -82,14 +82,14 @@ export class SealedCache {
     held.chunks.delete(seriesId);
   }
 
-  /** Chunks were deleted, or it is not known which were sealed. */
+  /** Call after deleting chunks, or if it is unknown which were sealed. */
   clear(): void {
     this.#version += 1;
     this.#hours.clear();
     this.#sizeBytes = 0;
   }
 
-  /** From now on the hour counts as asked for last. */
+  /** Marks the hour as most recently used. */
   #touch(hour: number): HeldHour {
     const held = this.#hours.get(hour) ?? { chunks: new Map(), sizeBytes: 0 };
     this.#hours.delete(hour);
@@ -117,7 +117,7 @@ export class SealedCache {
   }
 }
 
-/** Times count for each series, though most share them. */
+/** Counts timestamps for each series, although most series share them. */
 function sizeOf(chunk: SealedChunk | undefined): number {
   return ENTRY_BYTES + (chunk === undefined ? 0 : (chunk.times?.length ?? 0) + chunk.data.length);
 }

@@ -12,9 +12,9 @@ export interface SealedElsewhereDeps {
 }
 
 /**
- * Lets go of what another server has sealed of hours before `hour`. Only the samples that are found
- * in sealed chunks go, time and value: one that was committed here while the other sealed may not be
- * among them, nor one that takes the place of a sealed one. They stay until they are.
+ * Releases samples before `hour` that another server has sealed, only if both time and value match.
+ * Samples committed during its seal, and corrections of sealed ones, stay open until they are
+ * sealed.
  */
 export async function releaseSealed(hour: number, deps: SealedElsewhereDeps): Promise<void> {
   const due = dueChunks(deps.open, hour);
@@ -40,7 +40,7 @@ async function releaseHour(
   }
 }
 
-/** Whether the sample that holds of a time, the last of the first `count`, is sealed as it is. */
+/** Whether a timestamp's latest value among the first `count` samples matches the sealed one. */
 function sameIn(
   { times, values }: Samples,
   open: Samples,
@@ -55,7 +55,7 @@ function sameIn(
   return (atMs) => sealed.has(atMs) && Object.is(sealed.get(atMs), holding.get(atMs));
 }
 
-/** Nobody will ever seal their samples. */
+/** Deleted series, whose samples will never be sealed. */
 async function deletedSeries(
   database: Database,
   seriesIds: readonly number[],

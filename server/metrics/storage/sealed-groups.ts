@@ -6,7 +6,7 @@ import { keyRanges } from './key-ranges';
 import { HOUR_MS } from './open-samples';
 import type { DamageReport } from './sealed-samples';
 
-/** An hour of a group of series as it is to be written. */
+/** One hour of a series group, ready to write. */
 export interface GroupHour {
   readonly group: number;
   /** Since the epoch. */
@@ -53,7 +53,10 @@ export async function readGroups(
   });
 }
 
-/** In place of what is there of these hours; without any series nothing stays. @returns bytes of samples */
+/**
+ * Replaces these hours, deleting groups without series.
+ * @returns the sample bytes written
+ */
 export async function writeGroups(sql: Sql, hours: readonly GroupHour[]): Promise<number> {
   const empty = hours.filter(({ series }) => series.isEmpty);
   const full = hours.filter(({ series }) => !series.isEmpty);

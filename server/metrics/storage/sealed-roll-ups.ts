@@ -24,7 +24,7 @@ export interface SeriesHour extends HourRollUp {
   readonly seriesId: number;
 }
 
-/** Of a series. */
+/** A series' latest rolled-up hour. */
 type LastHour = Pick<SeriesHour, 'seriesId' | 'hour' | 'last'>;
 
 interface WeekRow {
@@ -34,9 +34,8 @@ interface WeekRow {
 }
 
 /**
- * Rolled-up hours of some series, a week or less of one at a time, in no order; no hour of a series comes twice, and
- * each part holds until the next is taken.
- * A year of a hundred series is 876,000 of them, which is too many for an object each.
+ * Yields unordered roll-ups without duplicates, at most one week of one series at a time. Each part
+ * is valid until the next: a year of 100 series has 876,000 hours, too many for an object each.
  */
 export async function readRollUps(
   sql: Sql,
@@ -44,7 +43,7 @@ export async function readRollUps(
   onDamage: DamageReport,
 ): Promise<Iterable<SeriesRollUps>> {
   if (hours.seriesIds.length === 0) return [];
-  // First: one that moves to its week meanwhile is seen twice, not never.
+  // Read legacy rows first, so that one migrated meanwhile is seen twice rather than missed.
   const lone = await readLegacyHours(sql, hours);
   const weeks = await readWeeks(sql, hours);
   const found = unpacked(weeks, hours, onDamage);
@@ -79,8 +78,8 @@ export async function readLastRollUps(
 }
 
 /**
- * Adds hours to the weeks of their series, each in place of what there was of it, unless that was of more samples:
- * those were deleted for their space, and these came late.
+ * Merges hours into weekly rows. An existing hour is replaced unless it covers more samples, which
+ * happens when late samples arrive after the size limit deleted the originals.
  */
 export async function writeRollUps(
   sql: Sql,
@@ -126,7 +125,7 @@ interface JoinedWeeks {
   readonly data: Uint8Array;
 }
 
-/** As one row: thousands of small ones take longer to come here than to be unpacked. */
+/** Fetches one aggregated row, because transferring thousands takes longer than decoding them. */
 async function readWeeks(
   sql: Sql,
   { seriesIds, first, end }: SeriesHours,
@@ -175,7 +174,7 @@ function unpackedWeek(
   }
 }
 
-/** And those that did not move meanwhile. */
+/** Adds the legacy hours that were not migrated meanwhile. */
 function* withLone(
   weeks: Iterable<SeriesRollUps>,
   lone: readonly SeriesHour[],

@@ -20,7 +20,7 @@ export interface SealedChunk {
   readonly seriesId: number;
   /** When the hour began. */
   readonly startMs: number;
-  /** Of all series of its group; a chunk from before there were groups has its own. */
+  /** Timestamps shared by the group. A legacy chunk contains its own. */
   readonly times?: Uint8Array;
   readonly data: Uint8Array;
 }
@@ -47,7 +47,7 @@ interface GroupRow {
   readonly data: Uint8Array;
 }
 
-/** Those of each series in the order of time, but lone ones before those of groups. */
+/** Each series' chunks in time order, with legacy chunks before grouped ones. */
 export async function readChunks(
   sql: Sql,
   hours: SeriesHours,
@@ -55,7 +55,7 @@ export async function readChunks(
 ): Promise<SealedChunk[]> {
   const { seriesIds, first, end } = hours;
   if (seriesIds.length === 0) return [];
-  // First: one that moves to its group meanwhile is seen twice, not never.
+  // Read legacy rows first, so that one migrated meanwhile is seen twice rather than missed.
   const chunks = await readLegacyChunks(sql, hours);
   const places = placesByGroup(seriesIds);
   const { rows } = await sql.query<GroupRow>(
@@ -84,7 +84,7 @@ function takeApart(
   const startMs = hour * HOUR_MS;
   try {
     const parts = splitGroup(data);
-    // Copies: a part that is kept would keep the whole row.
+    // Copy, because a cached view would retain the whole row.
     const times = parts.times.slice();
     for (const place of places) {
       const values = parts.values[place];
@@ -96,10 +96,10 @@ function takeApart(
   }
 }
 
-/** Unpacked times that are held for other series of their groups. */
+/** Decoded timestamp arrays cached for other series of the same groups. */
 const TIMES_HELD = 256;
 
-/** Unpacks the chunks of one series after the other into the same memory. */
+/** Decodes one series at a time into a reused buffer. */
 export class ChunkUnpacker {
   readonly #room = new SampleBuffer();
   readonly #times = new Map<Uint8Array, readonly Float64Array[]>();
@@ -109,7 +109,7 @@ export class ChunkUnpacker {
     this.#onDamage = onDamage;
   }
 
-  /** @param chunks of one series, in whose order its samples will be */
+  /** @param chunks of one series; samples are returned in chunk order */
   unpack(chunks: readonly SealedChunk[]): SampleBuffer {
     const room = this.#room;
     room.clear();
@@ -136,7 +136,7 @@ export class ChunkUnpacker {
   }
 }
 
-/** Those of each series together. */
+/** Groups chunks by series. */
 export function chunksBySeries(chunks: readonly SealedChunk[]): Map<number, SealedChunk[]> {
   const found = new Map<number, SealedChunk[]>();
   for (const chunk of chunks) {

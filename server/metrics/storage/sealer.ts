@@ -10,29 +10,29 @@ export interface SealerDeps {
   };
   readonly clock: Clock;
   readonly log: Log;
-  /** Only the server that holds it works. */
+  /** Only the claim holder seals. */
   readonly claim: Pick<Claim, 'isHeld'>;
 }
 
 const ROUND_MS = 60_000;
 
 /**
- * Journal rows pile up for so long, or to that size, before a snapshot replaces them. Of a large fleet the
- * snapshot itself is larger: then they may be as much again, or there would be one each minute.
+ * The age and size at which a snapshot replaces the journal. If a large fleet's snapshot exceeds
+ * that size, the journal may grow by the snapshot's size, to avoid a checkpoint every minute.
  */
 const CHECKPOINT_MS = 600_000;
 const JOURNAL_BYTES_MAX = 32_000_000;
 
 const EXPIRE_MS = 3_600_000;
 
-/** A clock that was set by more than this may be wrong: a year ahead, everything is too old. */
+/** A larger clock step may be a mistake: a jump of a year would expire everything. */
 const CLOCK_JUMP_MS = 600_000;
 const CLOCK_TRUSTED_AFTER_MS = 86_400_000;
 
 export interface Sealer {
   /**
-   * Ends the rounds, and the one under way at its next step. Shortens the journal for the next start, unless it is
-   * so long that this would take longer than a stop may.
+   * Stops, aborting the current round at its next step. Checkpoints for a faster restart, unless
+   * the journal is too large to finish within the shutdown timeout.
    */
   stop(): Promise<void>;
 }

@@ -3,9 +3,9 @@ import { deleteSamples } from './delete-samples';
 
 const DAY_MS = 86_400_000;
 
-/** One series may have ten thousand roll-ups from before there were weeks: others wait for the connection. */
+/** Kept small to limit blocking, because one series may have 10,000 legacy roll-up rows. */
 const SERIES_AT_ONCE = 20;
-/** Rows that one statement looks at. */
+/** Rows scanned per statement. */
 const LOOKED_AT = 5_000;
 
 interface EndedRow {
@@ -15,9 +15,9 @@ interface EndedRow {
 }
 
 /**
- * Deletes series whose last sample is from before `beforeMs`, and all series of nodes and sources that
- * are not there any more, with their samples; then the sources of lines that have no series left.
- * @returns whose they were
+ * Deletes series without samples since `beforeMs` and series of removed nodes and sources, with
+ * their samples. Then deletes Graphite sources without series.
+ * @returns the affected nodes and sources
  */
 export async function expireSeries(
   database: Database,
@@ -40,7 +40,7 @@ export async function expireSeries(
       [after, last, beforeDay],
     );
     for (const { nodeId } of rows) bereft.add(nodeId);
-    // Samples first: a series that is not deleted yet is found again. Of those that ended so long ago there are none.
+    // Delete samples first, so that a retry finds the series again. Expired series have none.
     const recent = rows.filter(({ liveDay }) => liveDay >= beforeDay);
     await deleteSamples(
       database,
@@ -62,7 +62,10 @@ async function deleteSeries(database: Database, ids: readonly number[]): Promise
   }
 }
 
-/** There may be only so many of them; the next line with that first word brings one back. @returns their ids */
+/**
+ * Frees slots under the source limit. A new line recreates its source.
+ * @returns the deleted IDs
+ */
 async function deleteLineSources(database: Database): Promise<string[]> {
   const { rows } = await database.query<{ id: string }>(
     `DELETE FROM "SampleSource" o

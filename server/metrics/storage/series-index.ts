@@ -13,10 +13,10 @@ import type { Database, Sql } from '@/server/db/database';
 import { ByteMap } from './byte-map';
 import { type WrittenSeries, writeSeries } from './write-series';
 
-/** Of those that had a sample today or yesterday: what is over makes room. */
+/** Counts only series with a sample today or yesterday. */
 export const SERIES_PER_NODE_MAX = 10_000;
 
-/** In place of an id, for a series that is not kept. The database counts from one. */
+/** The ID placeholder for a rejected series. Database IDs start at 1. */
 export const NOT_STORED = 0;
 
 /** Inter-server topic: a node's series were added or removed. */
@@ -24,7 +24,7 @@ const TOPIC = 'series';
 
 const DAY_MS = 86_400_000;
 
-/** What is known of a series, as the database keeps it. */
+/** A series' stored metadata. */
 export interface SeriesRecord {
   readonly id: number;
   readonly metric: string;
@@ -41,12 +41,12 @@ export interface WantedSeries {
   readonly descriptions: readonly SeriesDescription[];
 }
 
-/** The ids of a node's series, and what was stored of each when it was last looked at. */
+/** A node's series IDs and their last known stored metadata. */
 class KnownSeries {
   readonly idByKey: Map<string, number>;
   /** @see SampleStore.signs */
   readonly signs = new Map<string, number>();
-  /** Made when it is first asked for: agents have none. */
+  /** Created lazily, because agents do not use it. */
   byteSigns: ByteMap | undefined;
   readonly #hashById: Map<number, number>;
   /** When they were read, in days since 1970. */
@@ -63,7 +63,7 @@ class KnownSeries {
     this.#hashById.set(id, hashOf(description));
   }
 
-  /** Whether a series is there, described in just this way. */
+  /** Whether the series exists with exactly this description. */
   has(key: string, description: SeriesDescription): boolean {
     const id = this.idByKey.get(key);
     return id !== undefined && this.#hashById.get(id) === hashOf(description);
@@ -71,16 +71,16 @@ class KnownSeries {
 }
 
 /**
- * Which id a series has. Nodes that announced something since the start are held in memory, and of
- * them only keys and ids of series that are alive; the rest stays in the database, so that those that
- * come and go cost nothing here. One that comes back gets its id again.
+ * Maps series to IDs. It caches only the keys and IDs of active series, for nodes that have
+ * announced since startup, so churn costs no memory. A returning series gets its old ID from the
+ * database.
  */
 export class SeriesIndex {
   readonly #database: Database;
   readonly #clock: Pick<Clock, 'wallMs'>;
   readonly #nodes = new Map<string, KnownSeries>();
   readonly #versions = new Map<string, number>();
-  /** Grows when any node may have got new series unheard. */
+  /** Incremented when series changes of any node may have been missed. */
   #versionOfAll = 0;
 
   constructor(database: Database, clock: Pick<Clock, 'wallMs'>) {
@@ -173,7 +173,7 @@ export class SeriesIndex {
     this.#versions.set(nodeId, (this.#versions.get(nodeId) ?? 0) + 1);
   }
 
-  /** Of those that are not known here; a thousand new ones need not be looked at one by one. */
+  /** Checks uncached nodes in bulk, to avoid a query for each of a thousand new ones. */
   async #withoutSeries(sql: Sql, nodeIds: readonly string[]): Promise<ReadonlySet<string>> {
     const unknown = nodeIds.filter((id) => !this.#nodes.has(id));
     if (unknown.length < 2) return new Set();
@@ -185,11 +185,11 @@ export class SeriesIndex {
     return new Set(rows.map(({ id }) => id));
   }
 
-  /** What is known of a node; remembered only when what `sql` sees is committed. */
+  /** Loads a node's series. They are cached only if `sql` sees committed data. */
   async #load(sql: Sql, nodeId: string, isEmpty: boolean): Promise<KnownSeries> {
     const today = this.#today();
     const remembered = this.#nodes.get(nodeId);
-    // Once a day: what is over by now makes room, and is marked as alive when it comes back.
+    // Reload daily, so that inactive series free their slots and are marked active if they return.
     if (remembered?.day === today) {
       return sql === this.#database ? remembered : new KnownSeries(remembered.day, remembered);
     }
@@ -226,14 +226,14 @@ export class SeriesIndex {
   }
 }
 
-/** What one node wants, and what of it is not there as it wants it. */
+/** A node's requested series, and those that are missing or changed. */
 interface ResolvedNode {
   readonly nodeId: string;
   readonly known: KnownSeries;
-  /** In the order in which they are wanted. */
+  /** In request order. */
   readonly keys: readonly string[];
   readonly missing: ReadonlyMap<string, SeriesDescription>;
-  /** Keys of those for which there is no room. */
+  /** Keys of series over the limit. */
   readonly excess: ReadonlySet<string>;
 }
 
@@ -260,7 +260,10 @@ function idsOf({ nodeId, known, keys, excess }: ResolvedNode): number[] {
   });
 }
 
-/** Takes those out of `missing` for which their node, or the index, has no room. @returns their keys */
+/**
+ * Removes series over the node's or the index's limit from `missing`.
+ * @returns their keys
+ */
 function cutExcess(
   missing: Map<string, SeriesDescription>,
   { idByKey }: KnownSeries,
@@ -274,7 +277,7 @@ function cutExcess(
   return new Set(excess);
 }
 
-/** FNV-1a of what may change about a series while it stays the same one. */
+/** FNV-1a of a series' mutable metadata. */
 function hashOf({ path, unit, kind, help }: SeriesDescription): number {
   const text = `${path}\n${unit}\n${kind}\n${help}`;
   let hash = 0x811c9dc5;

@@ -7,12 +7,12 @@ interface Watch {
   readonly nodeId: string;
   readonly selectors: readonly SeriesSelector[];
   readonly reader: LiveReader;
-  /** Ids of the series, as of a version of the node's series; none before the first look. */
+  /** Series IDs as of one series version; empty before the first lookup. */
   wanted: ReadonlySet<number>;
   version: number;
 }
 
-/** Who watches which series, and what they have not read yet. */
+/** Live series subscriptions and their buffers. */
 export class SeriesWatches {
   readonly #store: Pick<SampleStore, 'lookup' | 'seriesVersion'>;
   readonly #watches = new Map<string, Set<Watch>>();
@@ -36,7 +36,7 @@ export class SeriesWatches {
     }
   }
 
-  /** Samples from this call on, until `signal` ends or the reader does. */
+  /** Streams new samples until `signal` aborts or the reader stops. */
   follow(
     nodeId: string,
     selectors: readonly SeriesSelector[],
@@ -74,7 +74,7 @@ export class SeriesWatches {
     watch.wanted = new Set(await this.#store.lookup(watch.nodeId, watch.selectors));
   }
 
-  /** Its node has series that this watch has not looked at. */
+  /** Whether the node has new series since the last lookup. */
   #isOutdated({ nodeId, version }: Watch): boolean {
     return version !== this.#store.seriesVersion(nodeId);
   }

@@ -1,10 +1,10 @@
 import { ChunkError } from '@/common/metrics/series/bit-stream';
 
-// Whole numbers of 32 bits, seven bits a byte, the low ones first (LEB128).
+// 32-bit integers in LEB128: seven bits per byte, least significant first.
 
 export const VARINT_BYTES_MAX = 5;
 
-/** @returns where it ends */
+/** @returns the end offset */
 export function writeVarint(view: DataView, start: number, value: number): number {
   let end = start;
   let rest = value;
@@ -17,7 +17,10 @@ export function writeVarint(view: DataView, start: number, value: number): numbe
   return end + 1;
 }
 
-/** It takes `varintBytes` of what is returned. @throws {ChunkError | RangeError} for one that does not end */
+/**
+ * The encoded length is `varintBytes` of the result.
+ * @throws {ChunkError | RangeError} if it is unterminated
+ */
 export function readVarint(view: DataView, start: number): number {
   let value = 0;
   for (let place = 0; place < VARINT_BYTES_MAX; place++) {

@@ -2,9 +2,9 @@ import { AppError } from '@/common/base/errors';
 import type { SeriesDescription } from '@/common/base/metric';
 import type { Sql } from '@/server/db/database';
 
-/** A series as it is to stand in the database. */
+/** A series to write. */
 export interface WrittenSeries {
-  /** Or of a source. */
+  /** A node or source ID. */
   readonly nodeId: string;
   /** See `seriesKey`. */
   readonly key: string;
@@ -12,15 +12,15 @@ export interface WrittenSeries {
 }
 
 /**
- * Written with one statement, over which others wait for the embedded database: a tenth of a second. Each statement
- * costs as much as a hundred series.
+ * Series per statement, which blocks the embedded database for about 100 ms. A statement's overhead
+ * equals 100 series.
  */
 const AT_ONCE = 2_000;
 
 /**
- * Adds series, neighbours with neighbouring ids, and changes those that are there.
- * @param day that they are alive on, in days since 1970
- * @param onWritten told the id of each; not of those whose node or source is not there
+ * Upserts series, giving adjacent new ones consecutive IDs.
+ * @param day the day of activity, in days since 1970
+ * @param onWritten receives each ID, except for series of a missing node or source
  * @throws {AppError} INVALID for text that cannot be stored
  */
 export async function writeSeries(
@@ -75,7 +75,7 @@ async function upsert(
       column(({ kind }) => kind),
       column(({ help }) => help),
       day,
-      // Else PostgreSQL reads all nodes for the series of each.
+      // Otherwise PostgreSQL scans all nodes.
       [...new Set(series.map(({ nodeId }) => nodeId))],
     ],
   );

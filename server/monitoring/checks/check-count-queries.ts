@@ -10,7 +10,7 @@ import { applies, every, type FilterSql, filterSql } from './check-filter-sql';
 import { checkTotalsSql } from './check-totals-sql';
 import { findNamed, type Named } from './name-search-queries';
 
-/** What is added up at once; there are few packs and checks, and nobody reads more nodes. */
+/** Maximum rows per grouping. Packs and checks are few, and longer node lists are not useful. */
 const GROUPS_MAX: Readonly<Record<CheckGrouping, number>> = {
   check: 500,
   pack: 500,
@@ -23,7 +23,7 @@ interface Counted {
   readonly silent: readonly number[];
 }
 
-/** How the checks that match stand; those of nodes that do not report are counted apart. */
+/** Counts matching checks by state. Those of stale nodes are counted separately. */
 export async function countChecks(
   sql: Sql,
   filter: CheckFilter,
@@ -36,7 +36,7 @@ export async function countChecks(
   return totals(rows[0] ?? { counts: [], silent: [] });
 }
 
-/** The same for each of what they have in common, worst first. */
+/** Counts checks by state within each grouping key, most severe first. */
 export async function groupChecks(
   sql: Sql,
   by: CheckGrouping,
@@ -62,8 +62,8 @@ const KEYS: Readonly<Record<CheckGrouping, string>> = {
 };
 
 /**
- * Where to count. What asks of nodes alone is added up from the numbers in their rows: of 10,000
- * nodes that is 10,000 rows instead of all of their checks.
+ * Selects the table to count. Node-only filters sum the counts in node rows, so 10,000 nodes need
+ * 10,000 rows instead of all their checks.
  */
 function source(filter: CheckFilter, asked: FilterSql, by?: CheckGrouping) {
   const { reports, ofNode, ofCheck } = asked;
@@ -85,7 +85,7 @@ function source(filter: CheckFilter, asked: FilterSql, by?: CheckGrouping) {
       `CASE WHEN ${condition} THEN n."checkCounts" ELSE ${NONE} END`;
     return { from: `"Node" n WHERE ${every(ofNode)}`, counted: both(kept, reports()) };
   }
-  // OFFSET 0 keeps the planner from asking a dozen times for each row whether its node reports.
+  // OFFSET 0 stops the planner from evaluating node liveness a dozen times per row.
   const reported = `(SELECT n."checkCounts", n."memberOf", ${reports()} AS reports
     FROM "Node" n WHERE ${every(ofNode)} OFFSET 0) n`;
   const sums = (condition: string) =>

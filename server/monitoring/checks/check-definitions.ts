@@ -5,8 +5,8 @@ import { countedDocuments } from '../document-count-queries';
 import { effectiveParameters } from '../effective-parameters';
 
 /**
- * How a check is defined, and with which parameters, over the nodes that have it.
- * @param nodeId to look at this one alone
+ * A check's definitions and parameters across nodes.
+ * @param nodeId restricts the result to one node
  */
 export async function findDefinitions(
   sql: Sql,
@@ -27,7 +27,7 @@ export async function findDefinitions(
 
 const PARAMETER = /\bparameters\.([A-Za-z0-9_-]+)/g;
 
-/** The names that its expressions and its command speak of. */
+/** The parameters referenced by its expressions and command. */
 function parametersOf({ expressions, command }: CheckDescriptor): string[] {
   const texts = [...expressions.map(({ text }) => text), ...command];
   return texts.flatMap((text) => [...text.matchAll(PARAMETER)].map(([, name = '']) => name));

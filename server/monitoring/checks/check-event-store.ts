@@ -4,10 +4,10 @@ import type { Database, Sql } from '@/server/db/database';
 
 const DAY_MS = 86_400_000;
 
-/** How long it is known what happened to checks; about 200 bytes each. */
+/** Retention of check events, about 200 bytes each. */
 export const CHECK_EVENTS_RETENTION_MS = 90 * DAY_MS;
 
-/** Rows of one statement: others wait for the connection meanwhile. */
+/** Rows per statement, to limit how long the connection is held. */
 const ROWS_AT_ONCE = 2_000;
 
 export interface ReportedCheckEvents {
@@ -15,7 +15,7 @@ export interface ReportedCheckEvents {
   readonly events: readonly CheckHistoryEntry[];
 }
 
-/** Writes down what happened to checks of nodes, in this order; attempts are not kept. */
+/** Records check events in order, except attempts. */
 export async function addCheckEvents(
   sql: Sql,
   reported: readonly ReportedCheckEvents[],

@@ -7,20 +7,20 @@ import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { LAST_PROBLEM } from './check-row';
 import { has, type Named } from './name-search-queries';
 
-/** Conditions with the values that they take, for a statement over "NodeCheck" c and "Node" n. */
+/** Conditions and parameters for a statement over "NodeCheck" c and "Node" n. */
 export interface FilterSql {
   readonly values: SqlValue[];
-  /** Whether the node reports, as `nodeStanding` has it; takes a value when it is first asked for. */
+  /** SQL for whether the node is reporting. It adds a parameter on first use. */
   readonly reports: () => string;
-  /** What is asked of the node. */
+  /** Conditions on the node. */
   readonly ofNode: readonly string[];
-  /** What is asked of the check, or of both; empty where counting nodes is enough. */
+  /** Conditions on the check or on both tables; empty if node rows are enough. */
   readonly ofCheck: readonly string[];
 }
 
 /**
- * @param named what its text was found in, see `findNamed`
- * @throws {ExpressionError} for a group set expression that is none
+ * @param named the matches of the search text; see `findNamed`
+ * @throws {ExpressionError} for an invalid group expression
  */
 export function filterSql(filter: CheckFilter, nowMs: number, named: Named): FilterSql {
   const values: SqlValue[] = [];
@@ -47,14 +47,14 @@ export function applies({ all }: CheckFilter): string {
   return all ? 'TRUE' : 'c.applies';
 }
 
-/** `a AND b`; of nothing it is true. */
+/** Joins conditions with AND. An empty list is true. */
 export function every(conditions: readonly string[]): string {
   return conditions.length === 0 ? 'TRUE' : conditions.join(' AND ');
 }
 
 /**
- * A part of a check, of its node's name or host name, or of the output of what is wrong: the
- * outputs of what is well say nothing, and are most of them.
+ * Substring search in check names, node names, hostnames and failing output. OK output is skipped,
+ * because it is uninformative and makes up most rows.
  */
 function textSql({ nodeIds, checks }: Named, value: (given: SqlValue) => string, text: string) {
   const ways = [`(c.rank <= ${LAST_PROBLEM} AND ${has('c.output', value(text))})`];

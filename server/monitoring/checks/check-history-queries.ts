@@ -3,7 +3,7 @@ import type { CheckHistoryRow, CheckRow } from '@/common/monitoring/check-view';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { checkState } from './check-row';
 
-/** Of all that is asked for at once: a bound for what flaps. */
+/** The limit per query, which bounds flapping checks. */
 const CHANGES_MAX = 40_000;
 
 interface Row {
@@ -21,12 +21,12 @@ interface Row {
 export interface HistoryQuery {
   readonly check?: string | undefined;
   readonly nodeId?: string | undefined;
-  /** The id of the last row that is shown already. */
+  /** The last ID of the previous page. */
   readonly before?: string | undefined;
   readonly limit: number;
 }
 
-/** What happened to checks, newest first. Events may come late: the order is by time, then by id. */
+/** Check events, newest first. Sorted by time and then ID, because events can arrive late. */
 export async function findHistory(sql: Sql, query: HistoryQuery): Promise<CheckHistoryRow[]> {
   const values: SqlValue[] = [];
   const value = (given: SqlValue) => `$${values.push(given)}`;

@@ -11,9 +11,9 @@ import { CHECK_COLUMNS, checkRow, checkState, type StoredCheck } from './check-r
 import { findNamed } from './name-search-queries';
 
 /**
- * A page of the checks that match. Pages go on from a row, not from a number: a check that changes
- * its state meanwhile moves no other from page to page.
- * @throws {AppError} INVALID for a group set expression, or a place, that is none
+ * A page of matching checks. Keyset pagination prevents one check's state change from moving others
+ * between pages.
+ * @throws {AppError} INVALID for an invalid group expression or cursor
  */
 export async function searchChecks(sql: Sql, query: CheckQuery, nowMs: number): Promise<CheckPage> {
   const named = await findNamed(sql, query.query);
@@ -39,7 +39,7 @@ export async function searchChecks(sql: Sql, query: CheckQuery, nowMs: number): 
   };
 }
 
-/** Ranks that follow one another are a range, in which an index has the rows in their order. */
+/** Consecutive ranks become a range, which allows an ordered index scan. */
 function rankSql(ranks: readonly number[], values: SqlValue[]): string {
   const [first, last] = [Math.min(...ranks), Math.max(...ranks)];
   if (new Set(ranks).size === last - first + 1) return `c.rank BETWEEN ${first} AND ${last}`;
@@ -50,7 +50,7 @@ function rankSql(ranks: readonly number[], values: SqlValue[]): string {
 const PROBLEMS_MAX = 50;
 const RANKS = PROBLEM_STATES.map(rankOf);
 
-/** Whether a check applies, of a node that reports. */
+/** Selects applicable checks of reporting nodes. */
 const COUNTS = `c.applies AND c."nodeId" NOT IN (
   SELECT n.id FROM "Node" n WHERE NOT ${isLiveSql({ node: 'n', staleBefore: '$1' })})`;
 
@@ -60,11 +60,10 @@ interface Row extends Omit<CheckProblem, 'state' | 'sinceMs'> {
 }
 
 /**
- * What is wrong on nodes that report, one row a check: a check of many nodes is one thing to read.
- *
- * When a switch dies there are a thousand times as many problems as PostgreSQL's statistics know of, and
- * it would look up the problems of each node by itself. `NOT IN` leaves it no choice: it reads the nodes
- * that are silent once, into a hash table.
+ * Failing checks of reporting nodes, aggregated to one row per check.
+ * After a switch failure there can be a thousand times more problems than the statistics suggest,
+ * and PostgreSQL would look them up node by node. `NOT IN` forces it to read the stale nodes once
+ * into a hash table.
  */
 export async function findProblems(sql: Sql, nowMs: number): Promise<CheckProblem[]> {
   const { rows } = await sql.query<Row>(

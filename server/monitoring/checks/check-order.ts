@@ -4,7 +4,7 @@ import { parseJson } from '@/common/base/json';
 import type { CheckSort } from '@/common/monitoring/check-query';
 import type { SqlValue } from '@/server/db/database';
 
-/** What rows are sorted by, and found again by. */
+/** The sort and cursor fields. */
 export interface SortedRow {
   readonly rank: number;
   readonly since: Date;
@@ -44,7 +44,7 @@ export function orderSql(sort: CheckSort): string {
     .join(', ');
 }
 
-/** Where the page after a row begins, for `afterSql`. */
+/** The cursor for the page after a row; see `afterSql`. */
 export function cursorOf(sort: CheckSort, row: SortedRow): string {
   return JSON.stringify(ORDERS[sort].map(({ of }) => of(row)));
 }
@@ -52,8 +52,8 @@ export function cursorOf(sort: CheckSort, row: SortedRow): string {
 const cursor = z.array(z.union([z.string(), z.number().int().min(0)])).max(4);
 
 /**
- * What comes after a row in an order.
- * @throws {AppError} INVALID for a place that no page of this order ended at
+ * The SQL condition for rows after a cursor.
+ * @throws {AppError} INVALID if the cursor is invalid for this order
  */
 export function afterSql(sort: CheckSort, after: string, values: SqlValue[]): string {
   const columns = ORDERS[sort];
@@ -66,7 +66,7 @@ export function afterSql(sort: CheckSort, after: string, values: SqlValue[]): st
     const equal = columns.slice(0, index).map((each, at) => `${each.sql} = ${places[at]}`);
     return `(${[...equal, `${sql} ${descending ? '<' : '>'} ${places[index]}`].join(' AND ')})`;
   });
-  // The bound of the first column is said once more by itself: an index can begin there.
+  // Repeat the first column's bound separately, so that an index scan can start there.
   const bound = `${columns[0]?.sql} ${columns[0]?.descending ? '<=' : '>='} ${first}`;
   return `${bound} AND (${steps.join(' OR ')})`;
 }

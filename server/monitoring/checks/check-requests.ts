@@ -20,12 +20,12 @@ export interface SubmittedCheck {
   readonly output: string;
 }
 
-/** Of a `CheckReport` what is looked at here; the rest is for others. */
+/** The `CheckReport` fields used here. */
 const reported = z.object({ state: z.enum(CHECK_STATES), output: z.string() });
 type Reported = z.output<typeof reported>;
 const explained = z.object({ report: reported, parts: z.unknown() });
 
-/** What only the agent of a node can say. */
+/** Check operations that need a live agent. */
 export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
   async function kept(nodeId: string, check: string): Promise<StoredCheckDetail> {
     const found = await checks.find(nodeId, check);
@@ -35,8 +35,8 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
 
   return {
     /**
-     * Why a check is as it is: evaluated now on its node; where that gives no answer, as it was
-     * kept when the check became a problem.
+     * Explains a check's state with a live evaluation, falling back to the one stored when the
+     * problem began.
      * @throws {AppError} NOT_FOUND
      */
     async explain(nodeId: string, check: string): Promise<CheckWhy> {
@@ -56,8 +56,8 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
     },
 
     /**
-     * Runs a check that would run anyway, now. What it comes to arrives as it always does.
-     * @throws {AppError} NOT_FOUND, or whatever keeps the node from answering
+     * Runs a scheduled check now. The result is also reported as usual.
+     * @throws {AppError} NOT_FOUND, or the failure of the node request
      */
     run: (nodeId: string, check: string): Promise<Reported> =>
       done(nodeId, { ask: 'run-check', check }),

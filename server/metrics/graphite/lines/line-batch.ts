@@ -8,7 +8,7 @@ interface Moment {
 
 /** A line whose series is not known yet. */
 export interface UnresolvedLine {
-  /** A sign for each byte. */
+  /** One character per byte (Latin-1). */
   readonly name: string;
   readonly atMs: number;
   readonly value: number;

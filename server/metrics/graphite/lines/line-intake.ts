@@ -15,24 +15,24 @@ export interface LineIntakeDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly store: Pick<SampleStore, 'resolveAll' | 'signs' | 'prepare' | 'journal' | 'apply'>;
-  /** Of lines that were written, or were not and why. */
+  /** Counts of written lines, and of rejected lines by reason. */
   readonly counts: ReceivedCounts;
 }
 
-/** So many are written together, or what there is after so long. */
+/** A batch is written when it reaches this size, or after the delay. */
 const LINES_AT_ONCE = 50_000;
 const WAIT_MS = 200;
-/** Beyond it nobody is listened to until something is written. */
+/** Above this, reading pauses until a write completes. */
 const LINES_MAX = 150_000;
 const RETRY_MS = 1_000;
 const TOLD_MS = 60_000;
 
-/** Writes what lines say, in the order in which they came, and says when it has too many of them. */
+/** Writes lines in arrival order and signals backpressure. */
 export class LineIntake implements LineListener {
   readonly #deps: LineIntakeDeps;
   readonly #onFull: (isFull: boolean) => void;
   #batch = new LineBatch();
-  /** By the first word of a name; only until the next write, since series may be deleted. */
+  /** Keyed by the first name component. Valid until the next write, since series may be deleted. */
   readonly #signs = new Map<string, Map<string, number>>();
   #writing: Promise<void> | undefined;
   #cancel: Cancel | undefined;
@@ -66,7 +66,7 @@ export class LineIntake implements LineListener {
     });
   }
 
-  /** Writes what there is, if that can be done. */
+  /** Flushes pending lines if possible. */
   async finish(): Promise<void> {
     this.#isFinishing = true;
     while (this.#writing !== undefined || this.#batch.size > 0) {
@@ -88,7 +88,7 @@ export class LineIntake implements LineListener {
     return signs;
   }
 
-  /** Unless something is being written: then that goes on with what has come. */
+  /** Starts a write unless one is running, which then picks up the new lines. */
   #begin(): void {
     if (this.#writing !== undefined || this.#batch.size === 0) return;
     this.#cancel?.();
@@ -104,7 +104,7 @@ export class LineIntake implements LineListener {
     });
   }
 
-  /** Tries until it is written: nobody would send these lines again. */
+  /** Retries until the write succeeds, because senders never resend lines. */
   async #write(batch: LineBatch): Promise<void> {
     const { database, store, clock, log, counts } = this.#deps;
     const lines = batch.size;

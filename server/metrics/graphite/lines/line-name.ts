@@ -1,25 +1,25 @@
 import type { SeriesDescription } from '@/common/base/metric';
 import { describeSeries } from '@/common/metrics/promql/describe-series';
 
-/** Of whom a metric is: its first word, as a node is the first word of its metrics. */
+/** A series and its source, which is the first name component, as for nodes. */
 export interface NamedSeries {
   readonly source: string;
   readonly series: SeriesDescription;
 }
 
-/** Of metrics that have but one word, or tags. */
+/** The source of single-component and tagged metrics. */
 export const NAMELESS = 'lines';
 
 const WORD_LENGTH_MAX = 64;
 const NAME_LENGTH_MAX = 300;
 
-/** Blanks and what ends a reference, which no pattern could name. */
+/** Whitespace, delimiters and empty components, which no pattern could match. */
 const FOREIGN = /[\s\p{C}{}"'()*?[\],]|^\.|\.\.|\.$/u;
 
 /**
- * `web1.cpu.user` is `cpu.user` of `web1`, and so has the same name in Graphite as before. One with tags,
- * `disk.used;mount=/var`, is what Prometheus would call it.
- * @returns `undefined` for what is no name
+ * Parses `web1.cpu.user` as `cpu.user` of source `web1`, preserving its Graphite name. Tagged names
+ * such as `disk.used;mount=/var` follow Prometheus naming.
+ * @returns `undefined` for an invalid name
  */
 export function readLineName(name: string): NamedSeries | undefined {
   const [path = '', ...tags] = name.split(';');

@@ -3,10 +3,10 @@ const MINUS = 45;
 const DOT = 46;
 const ZERO = 48;
 
-/** Longer ones are no metric; of a piece without any end nothing more is read. */
+/** Longer lines are invalid. Reading stops if an unterminated line exceeds this. */
 const LINE_LENGTH_MAX = 4_096;
 
-/** More digits than that a double may not hold. */
+/** The most digits that a double always holds exactly. */
 const DIGITS_MAX = 15;
 
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
@@ -14,24 +14,24 @@ const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 /** Receives parsed lines. */
 export interface LineListener {
   /**
-   * @param name a sign for each byte
+   * @param name one character per byte (Latin-1)
    * @param seconds since the epoch; −1 for now
    */
   take(name: string, value: number, seconds: number): void;
   refuse(line: string): void;
 }
 
-/** Reads `name value time`, as carbon has it, from pieces of a connection: 0.2 µs a line. */
+/** Parses carbon's `name value time` from stream chunks, at 0.2 µs per line. */
 export class LineReader {
   readonly #listener: LineListener;
-  /** A line that has no end yet. */
+  /** The incomplete last line. */
   #rest = '';
 
   constructor(listener: LineListener) {
     this.#listener = listener;
   }
 
-  /** @returns whether the sender may go on: one that ends no line sends something else */
+  /** @returns false if a line never terminates, which indicates another protocol */
   read(piece: Buffer): boolean {
     const text = this.#rest + piece.toString('latin1');
     let start = 0;
@@ -43,7 +43,7 @@ export class LineReader {
     return this.#rest.length <= LINE_LENGTH_MAX;
   }
 
-  /** The last line may have no end. */
+  /** Parses a final unterminated line. */
   finish(): void {
     if (this.#rest.length > 0) this.#line(`${this.#rest}\n`, 0, this.#rest.length);
     this.#rest = '';
@@ -59,7 +59,7 @@ export class LineReader {
     } else this.#unusual(text.slice(start, end));
   }
 
-  /** Other blanks, and no time at all, are fine too. */
+  /** Accepts other whitespace and a missing timestamp. */
   #unusual(line: string): void {
     const [name = '', said = '', time = '-1', ...more] = line.trim().split(/\s+/);
     if (name === '') return;
@@ -70,14 +70,14 @@ export class LineReader {
   }
 }
 
-/** Searched by hand: a line without a blank would have all that follows searched each time. */
+/** A bounded scan, because `indexOf` would search the whole chunk for each line without a space. */
 function wordEnd(text: string, start: number, end: number): number {
   let place = start;
   while (place < end && text.charCodeAt(place) !== SPACE) place += 1;
   return place;
 }
 
-/** @returns NaN for what is no number */
+/** @returns NaN for non-numeric text */
 function numberIn(text: string, start: number, end: number): number {
   const isNegative = text.charCodeAt(start) === MINUS;
   const value = decimalIn(text, isNegative ? start + 1 : start, end);
@@ -85,7 +85,7 @@ function numberIn(text: string, start: number, end: number): number {
   return isNegative ? -value : value;
 }
 
-/** @returns NaN for what is not just digits, perhaps with a dot, or has too many */
+/** @returns NaN unless it is a plain decimal within the digit limit */
 function decimalIn(text: string, start: number, end: number): number {
   let digits = 0;
   let count = 0;
@@ -100,7 +100,7 @@ function decimalIn(text: string, start: number, end: number): number {
     else return Number.NaN;
   }
   if (count === 0 || count > DIGITS_MAX) return Number.NaN;
-  // Both are exact, and so the quotient is the double that is nearest.
+  // Both operands are exact, so the quotient is correctly rounded.
   return scale > 1 ? digits / scale : digits;
 }
 

@@ -10,26 +10,28 @@ export interface ListenAddress {
 }
 
 export interface LinePort {
-  /** The port that it has. */
+  /** The bound port. */
   readonly port: number;
-  /** Ends all connections, and writes what they brought. */
+  /** Closes all connections and flushes their lines. */
   close(): Promise<void>;
 }
 
 const CONNECTIONS_MAX = 1_000;
-/** A relay needs a few; one sender that closes none must leave room for the others. */
+/** Enough for a relay, while preventing a leaking sender from using all connections. */
 const CONNECTIONS_PER_ADDRESS_MAX = 250;
 
-/** Pickle begins with its length in four bytes, of which the first is zero; no line does. */
+/**
+ * A pickle message starts with a four-byte length whose first byte is zero. Plaintext never does.
+ */
 const PICKLE_ANSWER =
   'The pickle protocol is not supported. Send lines: name value time. In carbon-relay: DESTINATION_PROTOCOL = line.\n';
 
 /**
- * Listens for lines of Graphite, as carbon does. They know neither password nor encryption.
- * @throws {AppError} INVALID when the address cannot be had
+ * Listens for carbon's plaintext protocol, which has no authentication or encryption.
+ * @throws {AppError} INVALID if the address cannot be bound
  */
 export async function openLinePort(at: ListenAddress, deps: LineIntakeDeps): Promise<LinePort> {
-  /** With the address that each is from. */
+  /** Maps sockets to their remote addresses. */
   const sockets = new Map<Socket, string | undefined>();
   const { refusedConnections } = deps.counts;
   let isFull = false;
@@ -68,7 +70,7 @@ export async function openLinePort(at: ListenAddress, deps: LineIntakeDeps): Pro
   };
 }
 
-/** @returns why there is no room for another connection, if there is none */
+/** @returns the limit that another connection would exceed, if any */
 function surplusOf(addresses: readonly (string | undefined)[], from: string | undefined) {
   if (addresses.length >= CONNECTIONS_MAX) return 'too-many';
   const own = addresses.filter((address) => address === from);

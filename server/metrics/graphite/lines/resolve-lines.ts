@@ -15,14 +15,14 @@ export interface ResolveLinesDeps {
 const SOURCES_MAX = 10_000;
 const SERIES_PER_SOURCE_MAX = 100_000;
 
-/** The source of metrics that begin with a word. */
+/** The source ID for a first name component. */
 export function sourceIdOf(word: string): string {
   return `lines/${word}`;
 }
 
 /**
- * Gives lines whose series were not known their place in the batch.
- * @returns how many have none, by why
+ * Resolves a batch's unknown series.
+ * @returns the counts of rejected lines by reason
  */
 export async function resolveLines(batch: LineBatch, deps: ResolveLinesDeps) {
   const { strangers } = batch;
@@ -51,7 +51,7 @@ function bySource(strangers: readonly UnresolvedLine[]) {
   const misnamed = new Set<string>();
   for (const name of new Set(strangers.map((line) => line.name))) {
     const read = readName(name);
-    // What the store throws at would be tried again for ever, and hold up all lines.
+    // A series that makes the store throw would be retried forever and block all lines.
     if (read === undefined || !isStorable(read.series)) {
       misnamed.add(name);
       continue;
@@ -62,7 +62,7 @@ function bySource(strangers: readonly UnresolvedLine[]) {
   return { sources, misnamed };
 }
 
-/** @returns ids of those that there are now */
+/** @returns the IDs of the sources that now exist */
 async function keepSources(sql: Sql, words: readonly string[]): Promise<ReadonlySet<string>> {
   const rows = await addGraphiteSources(sql, words, SOURCES_MAX);
   return new Set(rows.map(({ id }) => id));
@@ -88,7 +88,7 @@ async function resolveNames(
       const id = ids[place]?.[index] ?? NOT_STORED;
       if (id === NOT_STORED) continue;
       found.set(name, id);
-      // A copy: the name is a part of all that came with it.
+      // Copy the name, because a slice would retain the whole chunk.
       signs.set(Buffer.from(name, 'latin1').toString('latin1'), id);
     }
   }
