@@ -37,16 +37,16 @@ export interface OpenServerDeps {
   readonly projectDirectory: string;
   readonly http: HttpServer;
   readonly hosts: HostRule;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
-  /** Where people and other machines reach this server. */
+  /** The server's public URL. */
   readonly url: string;
-  /** `undefined` where it speaks plain text, to its own machine alone. */
+  /** `undefined` for a plaintext, loopback-only server. */
   readonly tls: (() => TlsView) | undefined;
-  /** A PostgreSQL instead of the embedded database. */
+  /** Selects PostgreSQL instead of the embedded database. */
   readonly databaseUrl: string | undefined;
   readonly backup: BackupConfig;
-  /** Those that channels for alerts may run. */
+  /** Programs that alert channels may run. */
   readonly alertPrograms: readonly string[];
   readonly retention: Retention;
   readonly lines: ListenAddress | undefined;
@@ -60,22 +60,22 @@ export interface OpenServerDeps {
 }
 
 export interface OpenServer {
-  /** Fingerprint of the key by which agents know this server. */
+  /** The fingerprint of the server's identity key. */
   readonly serverKey: string;
-  /** A one-time link for the first account; `undefined` when there is one. */
+  /** A one-time link for the first account; `undefined` if an account exists. */
   setUpLink(): Promise<string | undefined>;
-  /** What the process that started it may have it do. */
+  /** Operations available to the launcher. */
   readonly requests: LauncherRequests;
   /** Subscribes to demo control requests. */
   onWish(hear: (wish: DemonstrationRequest) => void): void;
-  /** Answers what is under way, closes the sockets, then the database. */
+  /** Finishes pending requests, then closes the sockets and the database. */
   close(): Promise<void>;
 }
 
-/** Enough for PostgreSQL to come back and to write its checkpoint. */
+/** Enough for PostgreSQL to restart and write a checkpoint. */
 const RESERVE_BYTES = 48 * 1024 * 1024;
 
-/** Opens the database and the pages behind a port that is listened on already. */
+/** Opens the database and the UI behind an already listening port. */
 export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
   const { clock, log, http, url, directory } = deps;
   const oidc = openOidc(deps.oidc);
@@ -165,7 +165,7 @@ interface Rooms {
   readonly pages: Pages;
 }
 
-/** Everything that answers on the port. */
+/** Creates all handlers for the port. */
 function openListeners(deps: OpenServerDeps, { services, sessions, database, pages }: Rooms) {
   const { http, log, addressOf, isPrivate, clock, hosts } = deps;
   const people = createUserApi(services, log.part('api'));
@@ -192,7 +192,7 @@ function openListeners(deps: OpenServerDeps, { services, sessions, database, pag
   return { people, agents, stopWatching };
 }
 
-/** How other machines come in: what of the certificate they cannot check by an authority, they pin. */
+/** The endpoint for agents, which pin the certificate if no CA can verify it. */
 function listenerOf(url: string, tls: TlsView | undefined) {
   const spkiPin = tls?.mode === 'own' ? tls.spkiPin : null;
   return { isEncrypted: url.startsWith('https:'), spkiPin };

@@ -21,23 +21,23 @@ export interface ServerDeps {
   readonly version: string;
   /** The folder with `app/`, `.next/` and `prisma/`. */
   readonly projectDirectory: string;
-  /** Called as soon as a browser gets an answer. */
+  /** Called as soon as the port accepts requests. */
   readonly onListening: (url: string) => void;
-  /** What the server is doing while it is not ready. */
+  /** Reports startup progress. */
   readonly onStep: (step: string) => void;
-  /** The database is gone for good: the process should end and be started again. */
+  /** Called when the database has failed permanently. The process should exit and be restarted. */
   readonly onFatal: (error: Error) => void;
 }
 
 export interface RunningServer extends OpenServer {
-  /** Where people reach it. */
+  /** The server's public URL. */
   readonly url: string;
   readonly port: number;
-  /** Where the agent of this machine reaches it. */
+  /** The server URL for the local agent. */
   readonly agentUrl: string;
-  /** SHA-256 of the certificate that it made itself, as browsers show it; `undefined` without one. */
+  /** The SHA-256 of the self-signed certificate as browsers show it; `undefined` without one. */
   readonly ownCertificate: string | undefined;
-  /** Looks at the files of the certificate again. */
+  /** Reloads the certificate files. */
   reloadTls(): Promise<void>;
 }
 
@@ -113,10 +113,7 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
   }
 }
 
-/**
- * What is reached from other machines is encrypted, behind a proxy too; what this machine alone can
- * reach need not be.
- */
+/** Remotely reachable listeners use TLS, even behind a proxy. It is optional on loopback. */
 async function openTlsFor(
   { host, tls: given, names, dataDirectory }: ServerConfig,
   { clock, log, directory }: Pick<ServerDeps, 'clock' | 'log'> & { readonly directory: string },

@@ -79,12 +79,12 @@ export interface WireDeps {
   readonly passwordCost?: PasswordCost | undefined;
   readonly databaseUrl?: string | undefined;
   readonly backup?: BackupConfig | undefined;
-  /** Where samples are sent on to; nowhere by default. */
+  /** Retention of samples and roll-ups. */
   readonly retention?: Retention;
-  /** Where lines of Graphite are taken in; nowhere by default. */
+  /** The Graphite listener; off by default. */
   readonly lines?: ListenAddress | undefined;
   readonly forward?: ForwardConfig | undefined;
-  /** Those that channels for alerts may run; none by default. */
+  /** Programs that alert channels may run; none by default. */
   readonly alertPrograms?: readonly string[] | undefined;
   readonly version: string;
   readonly connections: () => { readonly agents: number; readonly pages: number };
@@ -167,7 +167,7 @@ async function openPushedTopics(
   return { zonePart, alerting, revisionPart, doors, services };
 }
 
-/** Who writes down what becomes of nodes: whether they are silent, and how they were. */
+/** Starts staleness detection and snapshot recording. */
 function startNodeWatches({
   claims,
   log,

@@ -1,7 +1,7 @@
 import { type DocumentKind, type DocumentOf, readDocument } from '@/common/protocol/node-document';
 import type { Sql, SqlValue } from '@/server/db/database';
 
-/** What is read for one page; of a larger fleet the rest says the same, or is found by its node. */
+/** Maximum nodes sampled. Others usually match, and can be queried individually. */
 const NODES_MAX = 1_000;
 
 export interface Counted<Document> {

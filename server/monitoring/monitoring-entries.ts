@@ -25,13 +25,13 @@ export function monitoringEntries(
   ];
 }
 
-/** Only what begins or ends a problem; the rest is in the history of the check. */
+/** Only the start and end of a problem. Other events stay in the check's history. */
 function checkEntry(event: CheckHistoryEntry): Reported[] {
   if (event.kind !== 'state' || isProblem(event.from) === isProblem(event.to)) return [];
   const { check, to, atMs, output } = event;
   const [line = ''] = output.split('\n', 1);
   const said = cut(line);
-  // It ends as pending where it is not checked any more, and says so itself.
+  // A check that no longer runs ends as pending, and its output gives the reason.
   const isEnded = to === 'pending' && said !== '';
   const text = isEnded
     ? `check ${check} is ${said}`

@@ -1,10 +1,10 @@
 import { type Json, parseJson } from '@/common/base/json';
 import { storableJson } from '@/server/fleet/nodes/node-facts';
 
-/** Deeper than any expression nests; PostgreSQL reads JSON with its stack. */
+/** Deeper than any expression. PostgreSQL parses JSON recursively. */
 const DEPTH_MAX = 200;
 
-/** The explanation that an agent gave, as a column can hold it; null for what is none. */
+/** Sanitises an agent's explanation for storage; null if it is invalid. */
 export function storedExplanation(json: string): Json {
   if (json === '' || depthOf(json) > DEPTH_MAX) return null;
   const stored = storableJson(json);
@@ -12,7 +12,7 @@ export function storedExplanation(json: string): Json {
   return Array.isArray(parsed) ? (parsed as readonly Json[]) : null;
 }
 
-/** How many lists and objects are open at most; brackets in texts count too, which harms nothing. */
+/** The maximum nesting depth. Brackets in strings count too, which is harmless. */
 function depthOf(json: string): number {
   let depth = 0;
   let deepest = 0;

@@ -16,18 +16,18 @@ export interface AgentPacksDeps extends DeploymentSignerDeps {
 
 /** The pack side of agent sessions. */
 export interface AgentPacks {
-  /** The packs for this node, now and whenever they change, until `signal` ends. */
+  /** Streams the node's packs and their updates until `signal` aborts. */
   follow(receiver: PackReceiver, signal: AbortSignal): AsyncIterable<PackDeployments>;
   /**
-   * Texts of files that this node is to have, as many of the first as fit into an answer.
-   * @throws {AppError} FORBIDDEN for others
+   * Contents of files deployed to this node, in order, up to the response size limit.
+   * @throws {AppError} FORBIDDEN for other files
    */
   texts(nodeId: string, hashes: readonly string[]): Promise<readonly string[]>;
-  /** What the node runs now, and what it refused. */
+  /** Records which packs the node applied or rejected. */
   taken(nodeId: string, taken: PacksApplied): Promise<void>;
 }
 
-/** An agent takes frames of a megabyte, in which a character may take three bytes. */
+/** Agent frames are limited to a megabyte, and a character may need three bytes. */
 const ANSWER_LENGTH_MAX = 300_000;
 
 export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {

@@ -6,10 +6,10 @@ const RULES = /^[^/]+\/(?:compliance|generators|install[eo]rs)\//;
 const PARAMETERS = /^([^/]+)\/(?:parameters\/)?parameters\.ya?ml$/;
 
 /**
- * Rules and generators may change machines, and so may the parameters that they go by: what enforces
- * needs more than what observes, and the person's password a moment ago.
- * @param ruled packs with rules of people here
- * @throws {AppError} FORBIDDEN with what is missing
+ * Rules, generators and their parameters can modify hosts, so enforcing them requires an extra
+ * permission and a recent password confirmation.
+ * @param ruled packs with user-deployed rules
+ * @throws {AppError} FORBIDDEN with the missing requirement
  */
 export function authoriseRules(
   changed: readonly Pick<FileDifference, 'path'>[],

@@ -25,30 +25,30 @@ export interface CommitTools {
 }
 
 export interface NextRevision extends Pick<StoredRevision, 'files' | 'source'> {
-  /** Null where it is itself what its source holds. */
+  /** Null if this revision itself matches its source. */
   readonly sourced: number | null;
 }
 
 export interface RevisionChange {
   readonly scope: string;
   readonly reason: string;
-  /** As the history names him. */
+  /** The name shown in the history. */
   readonly author: string;
   readonly by: AuditAuthor;
   /** The revision that it is derived from. Default: the newest. */
   readonly parent?: number;
-  /** What the next revision consists of. */
+  /** Builds the next revision's content. */
   next(sql: Sql, before: StoredRevision): Promise<NextRevision>;
-  /** Notes which shipped texts the files follow. */
+  /** Records the shipped versions that the files are based on. */
   mark?(sql: Sql, changed: readonly FileDifference[]): Promise<readonly FileDifference[]>;
-  /** Throws where it may not be. */
+  /** Throws if the change is not allowed. */
   check?(changed: readonly FileDifference[], before: StoredRevision): void | Promise<void>;
 }
 
 /**
- * Adds a revision within the caller's transaction.
+ * Adds a revision in the caller's transaction.
  * @returns its number
- * @throws {AppError} INVALID for what changes nothing, or is no set of packs
+ * @throws {AppError} INVALID for an empty change or invalid packs
  */
 export async function commitRevision(
   sql: Sql,

@@ -21,7 +21,7 @@ interface HandedOut {
   readonly keyId: string;
   readonly issuedMs: number;
   readonly order: SignedPackDeployment;
-  /** Of its files. */
+  /** The hashes of its files. */
   readonly hashes: ReadonlySet<string>;
 }
 
@@ -29,10 +29,10 @@ interface HandedOut {
 export const RENEWED_MS = DEPLOYMENT_VALID_MS / 4;
 const KEPT_MAX = 4;
 
-/** Who is to be handed packs. */
+/** The recipient of a deployment. */
 export interface PackReceiver {
   readonly nodeId: string;
-  /** It knows what others may have, and hands that on. */
+  /** Whether the agent supports forwarding deployments to peers. */
   readonly handsOn: boolean;
 }
 
@@ -46,17 +46,17 @@ export class DeploymentSigner {
     this.#deps = deps;
   }
 
-  /** What a node is to run of a scope; nothing where nobody wrote any, or its turn has not come. */
+  /** A node's deployment for a scope; undefined if there is none or its wave has not started. */
   async find(scope: string, receiver: PackReceiver): Promise<HandedOut | undefined> {
     const { revision, isForAll } = await revisionFor(this.#deps.database, scope, receiver.nodeId);
     if (revision === 0) return undefined;
-    // An agent of an earlier version refuses a word that it does not know.
+    // Older agents reject unknown fields.
     const maySay = isForAll && receiver.handsOn;
     const key = `${scope} ${revision} ${maySay}`;
     const before = this.#handedOut.get(key);
     const known = await before;
     if (known !== undefined && this.#isGood(known)) return known;
-    // Many ask at once after a change; the first of them has it signed.
+    // After a change, concurrent callers share the first caller's signature.
     const isBegun = this.#handedOut.get(key) !== before;
     const signing = (isBegun && this.#handedOut.get(key)) || this.#sign(scope, revision, maySay);
     this.#handedOut.set(key, signing);
@@ -71,7 +71,7 @@ export class DeploymentSigner {
     return keyId === identity.fingerprint && ageMs < RENEWED_MS;
   }
 
-  /** All but the last few of a scope: nobody asks for those any more. */
+  /** Evicts all but a scope's latest entries, since older ones are no longer requested. */
   #forget(scope: string): void {
     const keys = [...this.#handedOut.keys()].filter((key) => key.startsWith(`${scope} `));
     for (const key of keys.slice(0, -KEPT_MAX)) this.#handedOut.delete(key);

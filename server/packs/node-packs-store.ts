@@ -3,7 +3,7 @@ import type { ScopeApplied } from '@/common/protocol/pack-deployments';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 
-/** The zone of a node; nothing for one that was removed. */
+/** A node's zone; undefined for a removed node. */
 export async function zoneOfNode(sql: Sql, nodeId: string): Promise<string | undefined> {
   const { rows } = await sql.query<{ zone: string }>(
     `SELECT ${ZONE_OF_NODE} AS zone FROM "Node" WHERE id = $1`,
@@ -12,7 +12,7 @@ export async function zoneOfNode(sql: Sql, nodeId: string): Promise<string | und
   return rows[0]?.zone;
 }
 
-/** Keeps what a node says that it runs: of these scopes and of no others. */
+/** Saves a node's applied revisions, deleting those of other scopes. */
 export async function saveApplied(
   sql: Sql,
   nodeId: string,
@@ -34,7 +34,7 @@ export async function saveApplied(
   }
 }
 
-/** Every node that a scope is for: those that refuse first, then those furthest behind. */
+/** A scope's nodes: those with rejections first, then the most outdated. */
 export async function listNodes(
   sql: Sql,
   scope: string,

@@ -22,13 +22,13 @@ import { findRulePacks } from './rule-packs';
 
 export interface PackEditorDeps {
   readonly database: Database;
-  /** The packs that came with this server. */
+  /** The packs shipped with this server. */
   readonly shipped: () => PackTexts;
 }
 
 export type PackEditor = ReturnType<typeof createPackEditor>;
 
-/** What people do with packs as a whole: every edit is worked out here, and pushed as any other change. */
+/** Computes whole-pack edits, which are then pushed like any other change. */
 export function createPackEditor({ database, shipped }: PackEditorDeps) {
   async function lineages(scope: string): Promise<readonly CatalogueFile[]> {
     const { files } = await revisionOf(database, scope);
@@ -39,7 +39,7 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
       const origin = origins.get(path);
       if (text === undefined) return { path, lineage: 'own' };
       if (origin === undefined) return { path, lineage: 'unknown' };
-      // Parameters are laid over one another by name, so that they never fall behind.
+      // Parameters are merged by name, so they are never outdated.
       const isCurrent = path.endsWith('/parameters.yaml') || origin === hashOfText(text);
       return { path, lineage: isCurrent ? 'current' : 'behind' };
     });
@@ -53,14 +53,14 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
   }
 
   return {
-    /** What may be set of a pack for a scope, for a form; no secrets. */
+    /** A pack's parameter form fields for a scope, without secrets. */
     async parameters(scope: string, pack: string): Promise<readonly ParameterField[]> {
       return parameterFields(pack, await levelsOf(scope));
     },
 
     /**
-     * What an edit of a level would change; nothing is in force until it is pushed.
-     * @throws {AppError} NOT_FOUND, CONFLICT in a sentence
+     * Computes an edit's changes, which take effect only when pushed.
+     * @throws {AppError} NOT_FOUND or CONFLICT with the reason
      */
     async edit(scope: string, edit: PackEdit): Promise<PackEditDraft> {
       const { base, present, below } = await levelsOf(scope);
@@ -80,7 +80,7 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
       };
     },
 
-    /** Every pack that is shipped, pushed or on a node, with what this server lays over it. */
+    /** All shipped, deployed and node-local packs, with this server's overrides. */
     async catalogue(): Promise<readonly CatalogueRow[]> {
       const zones = await listZones(database);
       const scopes = [GLOBAL_SCOPE, ...zones.map(({ name }) => scopeOfZone(name))];
@@ -121,7 +121,7 @@ async function originsOf(sql: Sql, scope: string): Promise<PackTexts> {
   return new Map([...origins].map(([path, hash]) => [path, texts.get(hash) ?? '']));
 }
 
-/** All nodes may get what a zone has; a zone has what all nodes get already. */
+/** Promotion goes only from a zone to the global scope, which zones already inherit. */
 async function promotedFrom(sql: Sql, from: string, to: string): Promise<PackTexts> {
   if (to === GLOBAL_SCOPE && from !== GLOBAL_SCOPE) return (await textsOf(sql, from)).texts;
   throw new AppError(

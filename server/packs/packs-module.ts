@@ -10,7 +10,7 @@ import { shippedPacks } from './shipped-packs';
 export type PacksModuleDeps = AgentPacksDeps &
   Omit<RevisionServiceDeps, 'shipped'> & { readonly log: Log };
 
-/** The packs that the server owns: how people change them, how they go out, how agents get them. */
+/** Editing, rollout and distribution of server-managed packs. */
 export function openPacksModule(given: PacksModuleDeps) {
   const deps = { ...given, shipped: shippedPacks };
   const stopDriver = new RolloutDriver(deps).start();

@@ -10,9 +10,9 @@ import type { RequestService } from '@/server/platform/requests/request-service'
 
 type Node = Pick<PackNodeRow, 'nodeId' | 'name'>;
 
-/** Agents that are asked at a time: others have questions too. */
+/** Maximum concurrent agent requests, leaving capacity for other callers. */
 const PARALLEL_MAX = 50;
-/** An agent takes frames of a megabyte, in which a character may take three bytes. */
+/** Agent frames are limited to a megabyte, and a character may need three bytes. */
 const TEXT_LENGTH_MAX = 250_000;
 
 /**

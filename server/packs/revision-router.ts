@@ -15,7 +15,7 @@ import { operatorProcedure, router, viewerProcedure } from '@/server/platform/tr
 const ofScope = z.strictObject({ scope: packScope });
 const revision = z.number().int().min(0);
 
-/** Packs of the levels that the server owns. What files say is for operators: it may hold passwords. */
+/** Server-managed packs. File contents may include passwords, so they require the operator role. */
 export const revisionRouter = router({
   /** List revisions, newest first, starting from `before`. */
   history: viewerProcedure

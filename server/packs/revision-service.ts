@@ -56,7 +56,7 @@ export interface RevisionServiceDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly questions: RequestService;
-  /** The packs that came with this server. */
+  /** The packs shipped with this server. */
   readonly shipped: () => PackTexts;
 }
 
@@ -65,17 +65,17 @@ export type RevisionService = ReturnType<typeof createRevisionService>;
 const HISTORY_PAGE = 50;
 const NODES_MAX = 1_000;
 
-/** The packs of the levels `global` and `zone`, as people change them here. */
+/** Manages packs at the `global` and `zone` levels. */
 export function createRevisionService(deps: RevisionServiceDeps) {
   const { database } = deps;
   return {
     history: (scope: string, before: number | null) =>
       listRevisions(database, { scope, before, limit: HISTORY_PAGE }),
 
-    /** What a scope consists of, now or as of a revision. */
+    /** A scope's files in the current or a given revision. */
     files: (scope: string, number?: number) => filesWithTexts(database, scope, number),
 
-    /** What became of each file from one revision to another. */
+    /** File differences between two revisions. */
     async differences(scope: string, from: number, to: number): Promise<TextDifference[]> {
       const before = await revisionOf(database, scope, from);
       const after = await revisionOf(database, scope, to);
@@ -89,12 +89,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       }));
     },
 
-    /** Who runs what of a scope; those with trouble first. */
+    /** Each node's revision of a scope, failures first. */
     nodes: (scope: string) => listNodes(database, scope, NODES_MAX),
 
     /**
-     * What a push would change, as the agents find it on their present data.
-     * @throws {AppError} FORBIDDEN for rules without the right to enforce: a plan shows files
+     * Previews a push on the agents' current data.
+     * @throws {AppError} FORBIDDEN for rules without the `enforce` grant, since plans reveal files
      */
     async preview(draft: PackDraft, by: Actor): Promise<FleetPreview> {
       for (const change of draft.changes) validateText(change, draft.scope);
@@ -107,7 +107,10 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     check: async (draft: PackDraft): Promise<PackDraftCheck> =>
       validateDraft(draft, await listNodes(database, draft.scope, NODES_MAX), deps.questions),
 
-    /** Of one file of a draft. @throws {AppError} whatever keeps the node from answering */
+    /**
+     * Explains one file of a draft.
+     * @throws {AppError} if the node request fails
+     */
     async explain({
       nodeId,
       ...asked
@@ -116,7 +119,10 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       return parseResponse(told, readExplanationParts);
     },
 
-    /** What a pack has to go by on a node now. @throws {AppError} whatever keeps it from answering */
+    /**
+     * A pack's current inputs on a node.
+     * @throws {AppError} if the node request fails
+     */
     async record(nodeId: string, pack: string): Promise<RecordedNow> {
       const told = await deps.questions.ask(nodeId, { ask: 'record-pack', pack });
       return parseResponse(told, bySchema(recordedNow));
@@ -137,7 +143,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       return push(deps, by, { ...wanted, next, mark, former: null });
     },
 
-    /** The files of an earlier revision again, as a new one: history only grows. */
+    /** Restores earlier files as a new revision, because history is append-only. */
     restore({ revision, ...wanted }: PackRestore, by: Actor): Promise<number> {
       const next = (sql: Sql) => revisionOf(sql, wanted.scope, revision);
       return push(deps, by, { ...wanted, next, former: revision });
@@ -157,7 +163,7 @@ async function filesWithTexts(sql: Sql, scope: string, wanted?: number) {
 interface Push extends Pick<PackPush, 'scope' | 'base' | 'reason' | 'rollout'> {
   readonly next: RevisionChange['next'];
   readonly mark?: NonNullable<RevisionChange['mark']>;
-  /** The revision that comes back; null for what is new. */
+  /** The restored revision; null for new content. */
   readonly former: number | null;
 }
 
@@ -234,7 +240,7 @@ function hashesOf(files: readonly RevisionFile[]): string[] {
 /** Nodes to try, so that an offline one does not block the editor. */
 const TRIED_MAX = 3;
 
-/** Whether nodes would take a draft, as the first of them that answers finds it. */
+/** Validates a draft on the first node that responds. */
 async function validateDraft(
   draft: PackDraft,
   nodes: readonly PackNodeRow[],
@@ -256,15 +262,12 @@ async function validateDraft(
 }
 
 interface Marking {
-  /** Files that were just brought up to the shipped ones. */
+  /** Files just updated to their shipped versions. */
   readonly follows: readonly string[];
   readonly shipped: PackTexts;
 }
 
-/**
- * Notes of new files, and of those that were just updated, which shipped text they were made from, so
- * that a newer one can be merged into them later.
- */
+/** Records the shipped version that new and updated files are based on, for later merges. */
 async function markOrigins(
   sql: Sql,
   changed: readonly FileDifference[],

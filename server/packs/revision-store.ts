@@ -7,9 +7,9 @@ export interface StoredRevision {
   /** 0 for a scope that was never written to. */
   readonly number: number;
   readonly files: readonly RevisionFile[];
-  /** The folder that they were taken from last, as people call it; empty for none. */
+  /** The label of the last source directory; empty for none. */
   readonly source: string;
-  /** The revision that was just what that folder held; 0 for none. */
+  /** The revision that exactly matched that directory; 0 for none. */
   readonly sourced: number;
 }
 
@@ -20,7 +20,7 @@ export interface NewRevision extends StoredRevision {
   readonly createdMs: number;
 }
 
-/** The newest, or one of a number; with no number and none there, an empty one. */
+/** The given revision, or by default the newest, which is empty for a new scope. */
 export async function findRevision(
   sql: Sql,
   scope: string,
@@ -35,7 +35,7 @@ export async function findRevision(
   return isNone ? { scope, number: 0, files: [], source: '', sourced: 0 } : rows[0];
 }
 
-/** What became of files by a revision. */
+/** The file changes of a revision. */
 export async function findChanged(
   sql: Sql,
   scope: string,
@@ -48,7 +48,7 @@ export async function findChanged(
   return rows[0]?.changed ?? [];
 }
 
-/** Of each file, the hash of the shipped text that it was made from, as the last change of it says. */
+/** The hash of each file's shipped base version, as of its last change. */
 export async function findOrigins(sql: Sql, scope: string): Promise<ReadonlyMap<string, string>> {
   const { rows } = await sql.query<{ path: string; origin: string }>(
     `SELECT DISTINCT ON (file ->> 'path') file ->> 'path' AS path, file ->> 'origin' AS origin
@@ -59,7 +59,10 @@ export async function findOrigins(sql: Sql, scope: string): Promise<ReadonlyMap<
   return new Map(rows.map(({ path, origin }) => [path, origin]));
 }
 
-/** The newest revision of each scope, found one scope after the other: all are kept for ever, and there are few scopes. */
+/**
+ * The newest revision of each scope, found scope by scope: scopes are few, and revisions are kept
+ * forever.
+ */
 const NEWEST = `newest AS (
   (SELECT scope, files FROM "PackRevision" ORDER BY scope DESC, number DESC LIMIT 1)
   UNION ALL
@@ -79,15 +82,15 @@ export async function packsWithRules(sql: Sql): Promise<ReadonlySet<string>> {
   return new Set(rows.map(({ pack }) => pack));
 }
 
-/** One who changes packs at a time, so that each revision knows the one before. */
+/** Serialises pack changes, so that each revision sees its predecessor. */
 export async function lockRevisions(sql: Sql): Promise<void> {
   await sql.query('LOCK TABLE "PackRevision" IN EXCLUSIVE MODE');
 }
 
-/** So many revisions a restored database may lack. A node that says more lies, and would end the numbers. */
+/** Maximum revisions lost in a restore. A node claiming more could exhaust the numbers. */
 const LACKED_MAX = 100_000;
 
-/** Higher than what any node runs: a database that was restored from before may know less than they. */
+/** Exceeds every node's revision, because a restored database may be behind the nodes. */
 export async function nextNumber(sql: Sql, scope: string): Promise<number> {
   const { rows } = await sql.query<{ next: number }>(
     `SELECT GREATEST(known, (SELECT max(revision) FROM "NodePacks"
@@ -121,7 +124,7 @@ export async function saveTexts(sql: Sql, texts: readonly string[]): Promise<rea
   return hashes;
 }
 
-/** By hash; what is not there is left out. */
+/** Keyed by hash. Missing texts are omitted. */
 export async function findTexts(
   sql: Sql,
   hashes: readonly string[],
@@ -134,9 +137,9 @@ export async function findTexts(
 }
 
 /**
- * The newest first. Their files are counted after the others were left out: of 10,000 revisions that takes 30
- * instead of 440 ms.
- * @param before only older ones
+ * Newest first. Files are counted after paging, which takes 30 ms instead of 440 ms with 10,000
+ * revisions.
+ * @param before returns only older revisions
  */
 export async function listRevisions(
   sql: Sql,

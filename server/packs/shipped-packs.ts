@@ -4,12 +4,12 @@ import { fileURLToPath } from 'node:url';
 import { projectDirectoryOf } from '@/common/node/project-directory';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
 
-/** What may be laid over: definitions and texts, no code. */
+/** Overridable files: definitions and text, but no code. */
 const DEFINITION = /\.(?:ya?ml|tpl|md)$/;
 
 let shipped: PackTexts | undefined;
 
-/** The packs that came with this server, which do not change while it runs. */
+/** The packs shipped with this server, which do not change at runtime. */
 export function shippedPacks(): PackTexts {
   shipped ??= readPacks(packsDirectory());
   return shipped;

@@ -6,8 +6,8 @@ import { monitorNameOf, parseMonitorFile } from '@/common/monitoring/monitor-fil
 import { GLOBAL_SCOPE, type PackFileChange } from '@/common/packs/pack-revision';
 
 /**
- * What a node would refuse anyway is said before it is sent to all of them.
- * @throws {AppError} INVALID with the place
+ * Rejects a file that nodes would reject, before it is deployed.
+ * @throws {AppError} INVALID with the position
  */
 export function validateText({ path, text }: PackFileChange, scope: string): void {
   if (text === null || !/\.ya?ml$/.test(path)) return;

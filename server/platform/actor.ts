@@ -4,7 +4,7 @@ import type { User } from '@/common/admin/user';
 export interface Actor {
   readonly user: User;
   readonly door: ActorSource;
-  /** Where it came from; empty for the console. */
+  /** The client's address; empty for the console. */
   readonly address: string;
 }
 
@@ -12,7 +12,7 @@ export type ActorSource =
   | {
       readonly kind: 'browser';
       readonly sessionId: string;
-      /** When its person last gave the password or a code, wall clock. */
+      /** The wall-clock time of the last password or code confirmation. */
       readonly provenMs: number;
     }
   | {
@@ -22,7 +22,7 @@ export type ActorSource =
       /** `nodes:read`, `nodes:write`, `*:read` …; see `ApiToken.scopes`. */
       readonly scopes: readonly string[];
     }
-  /** The local socket of the server's own machine, which only its own user can open. */
+  /** The local console socket, accessible only to the server's OS user. */
   | { readonly kind: 'console' };
 
 /** A source's name in the audit log and timeline. */

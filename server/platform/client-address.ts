@@ -1,11 +1,11 @@
 import type { IncomingMessage } from 'node:http';
 import { type AddressRange, isWithin, parseAddress } from './address-range';
 
-/** The header in which the server hands on who asks; whatever came in under this name is dropped. */
+/** The internal header for the client address. Incoming values are stripped. */
 export const CLIENT_ADDRESS_HEADER = 'x-opsbro-client';
 
 const FORWARDED_HEADER = 'x-forwarded-for';
-/** Proxies one behind the other; what claims more is making it up. */
+/** The maximum proxy chain length. Longer chains are assumed to be forged. */
 const HOPS_MAX = 16;
 
 /** Where a request comes from, in the form `192.0.2.7` or `2001:db8::7`. */

@@ -1,4 +1,4 @@
-/** Whether an address to listen on reaches this machine alone. */
+/** Whether a listen address is reachable only from this host. */
 export function isLoopbackHost(host: string): boolean {
   return /^(localhost|::1|127\.\d{1,3}\.\d{1,3}\.\d{1,3})$/.test(host);
 }

@@ -2,11 +2,11 @@ import { type Grant, mayActAs, type Role } from '@/common/admin/user';
 import { AppError } from '@/common/base/errors';
 import type { Actor } from './actor';
 
-/** What a procedure asks of its caller; every procedure has one, and a test walks them all. */
+/** A procedure's access requirements. A test verifies that every procedure has a policy. */
 export interface Policy {
   readonly role: Role | 'anyone';
   readonly grant?: Grant;
-  /** Dangerous: the person must have given the password within the last minutes; no token will do. */
+  /** Sensitive: requires a recent password confirmation and rejects tokens. */
   readonly proven?: true;
 }
 
@@ -18,17 +18,15 @@ export interface Call {
 
 export const PROVEN_MS_MAX = 5 * 60_000;
 
-/** What a client shows a password form for. */
+/** The error for which clients show a password prompt. */
 const PROVE_AGAIN = 'Confirm with your password first: this is a sensitive action.';
 
-/** For machines, beside the message; a page opens the password form for it and repeats the call. */
+/** A machine-readable reason. The UI prompts for the password and retries the call. */
 export function reasonOf(error: unknown): 'prove-again' | null {
   return AppError.is(error) && error.message === PROVE_AGAIN ? 'prove-again' : null;
 }
 
-/**
- * @throws {AppError} UNAUTHENTICATED for nobody; FORBIDDEN with what is missing.
- */
+/** @throws {AppError} UNAUTHENTICATED without an actor; FORBIDDEN with the missing requirement */
 export function authorise(
   policy: Policy,
   actor: Actor | undefined,
@@ -67,7 +65,7 @@ function checkScope(
       'API tokens cannot perform this action. Sign in to the dashboard.',
     );
   }
-  // What its owner was given extra is not in every script of his: it has to be named.
+  // A token does not inherit its owner's extra grants; each needs an explicit scope.
   if (policy.grant !== undefined && !source.scopes.includes(policy.grant)) {
     throw new AppError('FORBIDDEN', `The token "${source.name}" lacks the scope ${policy.grant}.`);
   }

@@ -17,7 +17,7 @@ export function createRateLimit(clock: Clock, { turns, windowMs }: RateLimitOpti
   }
 
   return {
-    /** @throws {AppError} TOO_MANY with when it may go well again */
+    /** @throws {AppError} TOO_MANY with the retry delay */
     take(person: string): void {
       const nowMs = clock.nowMs();
       const since = nowMs - windowMs;

@@ -1,36 +1,36 @@
-/** The report that something came in, and with it whether it is newer than what is here. */
+/** Identifies the source report, to order incoming data against stored data. */
 export interface Origin {
   readonly nodeId: string;
   /** The agent's time, for display only, because its clock can go back. */
   readonly atMs: number;
   readonly epoch: string;
   readonly sequence: number;
-  /** The run of the agent that speaks now: newer than any other, whatever its name says. */
+  /** The agent's current epoch, which is newer than any other regardless of its name. */
   readonly currentEpoch: string;
 }
 
-/** `$1` to `$4` of a statement that asks `isNewer`. */
+/** `$1` to `$4` of a statement that uses `isNewer`. */
 export function placeOf({ nodeId, epoch, sequence, currentEpoch }: Origin) {
   return [nodeId, epoch, sequence, currentEpoch] as const;
 }
 
-/** Columns that say from which report a row is, as SQL. */
+/** SQL for the columns that identify a row's report. */
 export interface OriginColumns {
   readonly epoch: string;
   readonly sequence: string;
 }
 
-/** What comes in, as SQL. */
+/** SQL for the incoming report. */
 export interface IncomingSql extends OriginColumns {
-  /** The runs that speak now: of one node, or `ANY` of several, whose runs have names of their own. */
+  /** The current epoch of one node, or `ANY` of several. Epoch names are unique across nodes. */
   readonly current: string;
 }
 
 const ONE_REPORT: IncomingSql = { epoch: '$2', sequence: '$3', current: '$4' };
 
 /**
- * Whether what comes in is newer than the row: by number within one run of the agent, the run that
- * speaks now before all others, and these by their names, which sort by age.
+ * SQL for whether incoming data is newer than the row. Within an epoch, the sequence decides. The
+ * current epoch beats all others, which are compared by their chronologically sorting names.
  */
 export function isNewer({ epoch, sequence }: OriginColumns, incoming = ONE_REPORT): string {
   return `CASE

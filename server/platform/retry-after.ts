@@ -1,6 +1,5 @@
 /**
- * The header that says when to ask again, in whole seconds (RFC 9110, 10.2.3); none where it is not
- * known.
+ * The `Retry-After` header in whole seconds (RFC 9110, 10.2.3); omitted if the delay is unknown.
  */
 export function retryAfter(retryAfterMs: number | undefined): Record<string, string> {
   if (retryAfterMs === undefined) return {};

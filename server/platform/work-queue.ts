@@ -1,15 +1,15 @@
 import { AppError } from '@/common/base/errors';
 
 export interface WorkQueueLimits {
-  /** Done at the same time. */
+  /** Maximum concurrent tasks. */
   readonly runningMax: number;
-  /** Those that may wait for them. */
+  /** Maximum queued tasks. */
   readonly waitingMax: number;
   /** The error message for a full queue. */
   readonly refusal: string;
 }
 
-/** Runs what it is given, a few at a time, in the order of arrival. */
+/** Runs tasks in FIFO order with limited concurrency. */
 export type WorkQueue = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
 /** A short queue for expensive, publicly reachable work. It throws an `AppError` BUSY when full. */

@@ -13,13 +13,13 @@ export type Client = ClientApi & {
 };
 
 /**
- * A server's API for a script on Node: every procedure with its types.
+ * A typed API client for Node.js scripts.
  *
  *     const client = createClient({ url, token });
  *     const { rows } = await client.nodes.list.query({ state: 'stale' });
  *     for await (const { data } of client.nodes.watch.subscribe({})) console.log(data.name);
  *
- * @throws {OpsbroError} UNREACHABLE for options that make no sense; as does each call that fails
+ * @throws {OpsbroError} UNREACHABLE for invalid options; failed calls also throw `OpsbroError`
  */
 export function createClient(options: ClientOptions): Client {
   const origin = originOf(options.url);

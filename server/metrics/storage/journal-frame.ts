@@ -3,11 +3,11 @@ import type { SeriesFrame } from './sample-store';
 import { readVarint, VARINT_BYTES_MAX, varintBytes, writeVarint } from './varint';
 
 /**
- * A frame as the journal keeps it, little-endian. What a sample costs is mostly its bytes, which the
- * database writes twice, so each value takes the shortest form that gives it back exactly:
+ * The journal's frame format, little-endian. A sample's main cost is its size, because the database
+ * writes it twice, so each value uses its shortest lossless encoding:
  *
  *     count    u32, time f64
- *     ids      in runs of neighbours: varint of the gap before, varint of the length
+ *     ids      consecutive runs: varint of the preceding gap, varint of the length
  *     forms    two bits for each value, four to a byte
  *     values   hundredths as i16 or as i32, u48 for a whole number, or f64
  */

@@ -5,7 +5,7 @@ import { frameBytesMax, readFrame, writeFrame } from './journal-frame';
 import type { SeriesFrame } from './sample-store';
 
 /**
- * What a row of the journal holds, little-endian:
+ * The journal's row format, little-endian:
  *
  *     version   1 byte
  *     kind      1 byte          FRAMES, SNAPSHOT or PLAIN_FRAMES

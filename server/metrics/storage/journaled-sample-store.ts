@@ -36,24 +36,24 @@ const SEAL_GRACE_MS = 120_000;
 const OPEN_BYTES_MAX = 512_000_000;
 
 /**
- * Samples in three places: a journal row for each commit, open chunks in memory, and sealed chunks
- * with hourly roll-ups.
+ * Stores samples in three tiers: a journal row per commit, open chunks in memory, and sealed
+ * chunks with hourly roll-ups.
  *
  * - **Ingest** writes one journal row and, once that is committed, appends to the open chunks.
- * - **Seal** writes the open chunks of past hours as one row a group of series and hour. It merges with what
- *   is sealed of that hour, so that sealing something again changes nothing.
- * - **Checkpoint** writes all open samples, compressed, as a snapshot into the journal, and in the
- *   same transaction deletes the rows whose samples are in it or were sealed.
+ * - **Seal** writes the open chunks of past hours as one row per series group and hour. It merges
+ *   with already sealed data, so it is idempotent.
+ * - **Checkpoint** writes a compressed snapshot of all open samples to the journal, and deletes the
+ *   rows whose samples are in it or sealed; see `SampleJournal.replace`.
  * - **Start** reads the snapshot, then the rows after it, into the open chunks.
  *
- * A crash before the commit of a journal row loses what nobody acknowledged; after it, `open` finds
- * the row. A crash between seal and checkpoint brings sealed samples back as open ones; reads and the
- * next seal merge them by time. At equal times the sample that arrived last wins.
+ * A crash before a journal commit loses only unacknowledged samples; after it, `open` replays the
+ * row. A crash between seal and checkpoint reopens sealed samples, which reads and the next seal
+ * merge by timestamp. For equal timestamps, the last sample to arrive wins.
  *
- * Several servers on one database share journal and chunks. Each holds all open samples in memory, so
- * that it can answer for all nodes: it applies the rows of the others as they are told of them (see
- * `JournalFollower`). The one that holds the claim seals and checkpoints, after it has taken up every
- * row there is; the others let go of a sample when they find it sealed.
+ * Servers on one database share the journal and chunks. Each keeps all open samples in memory to
+ * serve queries for all nodes, applying other servers' rows as they are announced (see
+ * `JournalFollower`). The claim holder loads all rows before it seals and checkpoints. The others
+ * release a sample once they find it sealed.
  */
 export class JournaledSampleStore implements SampleStore {
   readonly #database: Database;

@@ -16,12 +16,12 @@ const STEP_MAX = 2 ** 30;
 const FILLED_MAX = BLOCK_BYTES - 12;
 
 /**
- * Samples of one series and hour in the order of arrival, without loss, each as its difference from the one
- * before (Pelkonen et al., "Gorilla", VLDB 2015, §4.1, but in whole bytes): one byte while a value stays, two
- * or three while it wanders.
+ * One series' samples for an hour, losslessly delta-encoded in arrival order (Pelkonen et al.,
+ * "Gorilla", VLDB 2015, §4.1, but byte-aligned). An unchanged value takes one byte, and a small
+ * change two or three.
  *
- *     head    varint: by how much the distance in time changed, zigzag; below that the form of the value
- *     value   nothing; a varint of the step in wholes or hundredths, zigzag; or f64
+ *     head    varint: zigzag delta-of-delta of the time, with the value encoding in the low bits
+ *     value   nothing; a zigzag varint delta in integers or hundredths; or f64
  */
 export class OpenChunk {
   readonly seriesId: number;

@@ -77,8 +77,8 @@ export interface SampleStoreStats {
 }
 
 /**
- * Where samples live. Ingest is three steps, so that samples commit together with whatever else a
- * report carries:
+ * Stores samples. Ingest has three steps, so that samples commit atomically with the rest of their
+ * report:
  *
  *     const append = store.prepare(frames);
  *     await database.transaction(async (sql) => { …; await store.journal(sql, append); });

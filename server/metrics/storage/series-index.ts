@@ -261,7 +261,7 @@ function idsOf({ nodeId, known, keys, excess }: ResolvedNode): number[] {
 }
 
 /**
- * Removes series over the node's or the index's limit from `missing`.
+ * Removes series over the count or key length limit from `missing`.
  * @returns their keys
  */
 function cutExcess(

@@ -20,7 +20,7 @@ import type { SortedRow } from './check-order';
 /** Ranks up to this one are problems. */
 export const LAST_PROBLEM = Math.max(...PROBLEM_STATES.map(rankOf));
 
-/** A row of "NodeCheck" c with what is shown of its node n. */
+/** The columns of "NodeCheck" c and the displayed columns of its node n. */
 export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${signColumns('n')},
   c."check", c.pack, c.state, c.rank, c.since, c.applies, c.reason, c.output, c."isFlapping",
   c."changePercent", c."softState", c."softAttempt", c."softSince", c."lastResultAt", c."durationMs",
@@ -47,7 +47,7 @@ export interface StoredCheck extends SortedRow, StoredSigns {
   readonly softState: string | null;
   readonly softAttempt: number | null;
   readonly softSince: Date | null;
-  /** Only where some results do not count yet: it says how many it takes. */
+  /** Loaded only for unconfirmed results, to show the required number of attempts. */
   readonly card: unknown;
   /** A problem's suppression at the last alert evaluation. */
   readonly hold: Suppression | null;

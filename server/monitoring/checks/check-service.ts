@@ -25,7 +25,7 @@ export interface CheckServiceDeps {
   readonly ask: AskNode;
 }
 
-/** What a bar of ticks shows. */
+/** The period shown in a status history bar. */
 const SPANS_MS = 24 * 3_600_000;
 
 const EVERYTHING: CheckFilter = { group: '', query: '', silent: 'any', all: false };
@@ -43,12 +43,12 @@ function checkReads({ checks, clock }: CheckServiceDeps) {
     groups: (by: CheckGrouping, filter: CheckFilter): Promise<CheckGroupRow[]> =>
       checks.groups(by, filter, clock.wallMs()),
 
-    /** Over everything: what the navigation counts. */
+    /** Fleet-wide totals for the navigation. */
     counts: (): Promise<CheckTotals> => checks.counts(EVERYTHING, clock.wallMs()),
 
     problems: (): Promise<CheckProblem[]> => checks.problems(clock.wallMs()),
 
-    /** A check over all nodes, or on one; of one that nobody has everything is empty. */
+    /** A check across the fleet or on one node. The result is empty for an unknown check. */
     async get(check: string, nodeId: string | undefined): Promise<CheckDetail> {
       const [totals, told] = await Promise.all([
         checks.counts({ ...EVERYTHING, check }, clock.wallMs()),
@@ -74,7 +74,7 @@ function checkReads({ checks, clock }: CheckServiceDeps) {
 
     history: (query: HistoryQuery) => checks.history(query),
 
-    /** Of one check on some nodes, in the order of these; nothing where a node has it not. */
+    /** A check's spans in node order; empty for nodes without it. */
     async spans(check: string, nodeIds: readonly string[]): Promise<(readonly CheckSpan[])[]> {
       const rows = await checks.onNodes(check, nodeIds);
       const spans = await checks.spans(rows, clock.wallMs() - SPANS_MS);

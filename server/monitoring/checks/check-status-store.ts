@@ -10,13 +10,13 @@ const COUNTS = CHECK_STATES_BY_RANK.map(
   (_, rank) => `(count(*) FILTER (WHERE c.rank = ${rank}))::int4`,
 ).join(', ');
 
-/** The same for nodes to which checks of the same names apply. */
+/** A hash shared by nodes with the same set of applicable checks. */
 const SET = `left(encode(sha256(convert_to(
   string_agg(c."check", E'\\n' ORDER BY c."check" COLLATE "C"), 'UTF8')), 'hex'), 32)`;
 
 /**
- * Adds up the checks of nodes in their rows, within the transaction that changed them: so that
- * lists, counts and cells of thousands of nodes need not read their checks.
+ * Updates the check counts in node rows, in the transaction that changed the checks, so that fleet
+ * views need not read individual checks.
  */
 export async function refreshCheckCounts(sql: Sql, nodeIds: readonly string[]): Promise<void> {
   await sql.query(
@@ -80,12 +80,12 @@ function rowOf(status: ReportedCheckStatus): Json {
 
 const ATTEMPT_MAX = 1_000_000;
 
-/** A `real` holds neither the largest nor the smallest of numbers. */
+/** A `real` cannot represent very large or very small doubles. */
 function rounded(value: number): number {
   return Math.round(Math.min(value, 1e12) * 1_000) / 1_000;
 }
 
-/** Those that are set; the key of the row is its node and its check. */
+/** The updated columns. The row key is the node and check. */
 const COLUMNS = [
   ['pack', 'text'],
   ['state', 'text'],
@@ -115,7 +115,7 @@ const newValueOf = (name: string) =>
 
 const CURRENT = 'ANY($4::text[])';
 
-/** As in `isListOf`: the lists of these nodes, found by their nodes. */
+/** As in `isListOf`, the key lists are looked up by node. */
 const SAVE = `WITH said AS (
     SELECT * FROM unnest($1::text[], $2::text[], $3::int8[], $5::text[])
       AS said("nodeId", epoch, sequence, standings)

@@ -9,14 +9,14 @@ import { findProblems, searchChecks } from './check-list-queries';
 import { CHECK_COLUMNS, checkRow, type StoredCheck } from './check-row';
 import { findVitalStates } from './vital-state-queries';
 
-/** A check of one node with what was kept of why it is as it is. */
+/** A node's check with its stored explanation. */
 export interface StoredCheckDetail {
   readonly row: CheckRow;
   /** The reported `CheckExplanation` parts from when the problem began. */
   readonly explanation: unknown;
 }
 
-/** What a node's file says of a check, for a list. */
+/** Details from a check's definition, for lists. */
 export interface CheckNote {
   readonly check: string;
   readonly summary: string;
@@ -26,7 +26,7 @@ export interface CheckNote {
 
 export type CheckStore = ReturnType<typeof createCheckStore>;
 
-/** Reads how checks stand; they are written by ingest, see `server/monitoring`. */
+/** Reads check status. Ingest writes it; see `server/monitoring`. */
 export function createCheckStore(database: Database) {
   return {
     page: (query: CheckQuery, nowMs: number) => searchChecks(database, query, nowMs),
@@ -41,7 +41,7 @@ export function createCheckStore(database: Database) {
     history: (query: HistoryQuery) => findHistory(database, query),
     spans: (rows: readonly CheckRow[], sinceMs: number) => findSpans(database, rows, sinceMs),
 
-    /** All of a node, worst first; those that do not apply at the end. */
+    /** A node's checks, most severe first and inapplicable ones last. */
     async ofNode(nodeId: string): Promise<CheckRow[]> {
       const { rows } = await database.query<StoredCheck>(
         `SELECT ${CHECK_COLUMNS} FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"
@@ -51,7 +51,7 @@ export function createCheckStore(database: Database) {
       return rows.map(checkRow);
     },
 
-    /** One check of those of the nodes that have it, in no order. */
+    /** One check on the given nodes, unordered. */
     async onNodes(check: string, nodeIds: readonly string[]): Promise<CheckRow[]> {
       const { rows } = await database.query<StoredCheck>(
         `SELECT ${CHECK_COLUMNS} FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"
@@ -61,7 +61,7 @@ export function createCheckStore(database: Database) {
       return rows.map(checkRow);
     },
 
-    /** One check where it applies, on one node or on all: at most 500 rows, by id of the node. */
+    /** A check where it applies, on one node or all. At most 500 rows, sorted by node ID. */
     async having(check: string, nodeId: string | undefined): Promise<CheckRow[]> {
       const { rows } = await database.query<StoredCheck>(
         `SELECT ${CHECK_COLUMNS} FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"

@@ -4,10 +4,10 @@ import { every, type FilterSql } from './check-filter-sql';
 const OK = rankOf('ok');
 
 /**
- * Rows to add up by check or pack: `"check"`, `pack`, `rank`, `reports` and how many. Nodes to which
- * the same checks apply are taken together, as if all were well, by the checks of one of them; then
- * those that are not well move from `ok` to where they stand. Of 10,000 nodes with 20 checks these
- * are some thousands of rows instead of 200,000. For filters that ask of nodes alone.
+ * Rows to sum by check or pack: `"check"`, `pack`, `rank`, `reports` and a count. Nodes with the
+ * same set of checks are counted together as all OK, using one representative; non-OK checks then
+ * move to their actual state. For 10,000 nodes with 20 checks, this needs a few thousand rows
+ * instead of 200,000. Supports only node filters.
  */
 export function checkTotalsSql({ ofNode, reports }: FilterSql): string {
   return `(

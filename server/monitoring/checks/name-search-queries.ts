@@ -1,6 +1,6 @@
 import type { Sql } from '@/server/db/database';
 
-/** What a text was found in the names of. */
+/** The nodes and checks whose names match a search. */
 export interface Named {
   readonly nodeIds: readonly string[];
   readonly checks: readonly string[];
@@ -18,7 +18,7 @@ export async function findNamed(sql: Sql, text: string): Promise<Named> {
   return rows[0] ?? NOTHING;
 }
 
-/** Whether a column holds a text, in any case; as SQL. */
+/** SQL for a case-insensitive substring match. */
 export function has(column: string, text: string): string {
   return `strpos(lower(${column}), lower(${text})) > 0`;
 }

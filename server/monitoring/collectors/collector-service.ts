@@ -15,7 +15,7 @@ export interface CollectorServiceDeps {
 
 export type CollectorService = ReturnType<typeof createCollectorService>;
 
-/** Of a `CollectorDetail` what is looked at here. */
+/** The `CollectorDetail` fields used here. */
 const ran = z.object({ state: z.enum(COLLECTOR_STATES), reason: machineText(4_096) });
 
 type CollectorRan = z.output<typeof ran>;
@@ -25,15 +25,15 @@ export function createCollectorService({ collectors, bus, ask }: CollectorServic
     list: (nodeId: string): Promise<CollectorView[]> => collectors.list(nodeId),
 
     /**
-     * Runs a collector that would run anyway, now. What it gave arrives as it always does.
-     * @throws {AppError} whatever keeps the node from answering
+     * Runs a scheduled collector now. Its data is reported as usual.
+     * @throws {AppError} if the node request fails
      */
     async run(nodeId: string, collector: string): Promise<CollectorRan> {
       const answer = await ask(nodeId, { ask: 'run-collector', collector });
       return parseResponse(answer, bySchema(ran));
     },
 
-    /** All collectors of a node again, whenever one of them said something new. */
+    /** Yields all of a node's collectors whenever one changes. */
     async *watch(
       nodeId: string,
       signal: AbortSignal | undefined,

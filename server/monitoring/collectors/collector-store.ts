@@ -7,10 +7,10 @@ import { isNewer, type Origin, placeOf } from '@/server/platform/report-origin';
 
 export type CollectorStore = ReturnType<typeof createCollectorStore>;
 
-/** What the collectors of each node last said. */
+/** The latest status and facts of each node's collectors. */
 export function createCollectorStore({ prisma }: Database) {
   return {
-    /** What is older than what is here stays out. */
+    /** Ignores statuses older than the stored ones. */
     async saveStatuses(
       sql: Sql,
       origin: Origin,
@@ -31,8 +31,8 @@ export function createCollectorStore({ prisma }: Database) {
     },
 
     /**
-     * Facts of a collector whose first status is still to come wait in a row that is pending.
-     * @returns those that were taken: the others are older than what is here.
+     * Facts that precede a collector's first status are stored in a pending row.
+     * @returns the saved facts; the others were outdated
      */
     async saveFacts(
       sql: Sql,
@@ -76,7 +76,7 @@ function isNewerThan(part: 'status' | 'facts'): string {
   });
 }
 
-/** One statement may not touch a row twice; the last word of a report counts. */
+/** A statement cannot update a row twice, so a report's last status wins. */
 function lastOfEach(statuses: readonly CollectorStatus[]): readonly CollectorStatus[] {
   return [...new Map(statuses.map((status) => [status.collector, status])).values()];
 }

@@ -17,22 +17,22 @@ export interface LabServiceDeps {
 export interface LabRequest {
   readonly nodeId: string;
   readonly expression: string;
-  /** Whose `{{parameters.…}}` are meant; empty for none. */
+  /** The pack that supplies `{{parameters.…}}`; empty for none. */
   readonly pack: string;
 }
 
-/** Of one person. A page that follows asks every few seconds. */
+/** The per-user rate limit. A live page polls every few seconds. */
 const EVALUATIONS = { turns: 120, windowMs: 60_000 };
 
 const keys = z.array(machineText(400)).max(200);
 
-/** Expressions that people try on a machine. */
+/** Evaluates ad hoc expressions on nodes. */
 export function createLabService({ clock, ask }: LabServiceDeps) {
   const limit = createRateLimit(clock, EVALUATIONS);
   return {
     /**
-     * What an expression comes to on a node now, and why.
-     * @throws {AppError} INVALID with the place in the text; TOO_MANY; whatever keeps the node from answering
+     * Evaluates an expression on a node and explains the result.
+     * @throws {AppError} INVALID with the position; TOO_MANY; or the failure of the node request
      */
     async evaluate(
       { nodeId, expression, pack }: LabRequest,

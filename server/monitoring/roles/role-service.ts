@@ -13,12 +13,12 @@ export interface RoleServiceDeps {
   readonly ask: AskNode;
 }
 
-/** Which roles nodes play, and how they do. */
+/** Node roles and their health. */
 export function createRoleService({ roles, clock, ask }: RoleServiceDeps) {
   return {
     list: (): Promise<RoleRow[]> => roles.list(clock.wallMs()),
 
-    /** @throws {AppError} NOT_FOUND for a role that no node plays */
+    /** @throws {AppError} NOT_FOUND if no node has the role */
     async get(id: string, page: number): Promise<RolePage> {
       const nowMs = clock.wallMs();
       const [counts, definitions, members] = await Promise.all([
@@ -33,8 +33,8 @@ export function createRoleService({ roles, clock, ask }: RoleServiceDeps) {
     },
 
     /**
-     * Why a role does as it does on a node, evaluated there now.
-     * @throws {AppError} whatever keeps the node from answering
+     * Evaluates a role's health on a node and explains the result.
+     * @throws {AppError} if the node request fails
      */
     async explain(nodeId: string, role: string): Promise<Explanation> {
       return parseResponse(await ask(nodeId, { ask: 'explain-role', role }), readExplanation);

@@ -64,7 +64,7 @@ function staleBefore(nowMs: number): Date {
   return new Date(nowMs - STALE_AFTER_MS);
 }
 
-/** What each node says of each role; `$1` is the time before which a last report is too old. */
+/** Each node's reported roles. `$1` is the staleness cutoff. */
 const SAID = `
   SELECT node.id, node.name, ${signColumns('node')}, doc.key, doc.json,
     doc.json ->> 'health' AS health, doc.json ->> 'reason' AS reason,
@@ -80,7 +80,7 @@ const COUNTS = [
   'count(*) FILTER (WHERE "isOld")::int4 AS silent',
 ].join(', ');
 
-/** What fails comes first. */
+/** Failing roles first. */
 const LIST = `
   SELECT key AS id, min(json ->> 'pack') AS pack, min(json ->> 'summary') AS summary, ${COUNTS},
     min("sinceMs") FILTER (WHERE NOT "isOld" AND health = 'failing') AS "failingSinceMs"
@@ -97,7 +97,7 @@ const definitionForm = roleDescriptor.omit({
   checks: true,
 });
 
-/** One of another version is left out. */
+/** Omits definitions in another version's format. */
 function definitionOf({ definition, nodes }: { definition: unknown; nodes: number }) {
   const read = definitionForm.safeParse(definition);
   return read.success ? [{ ...read.data, nodeCount: nodes }] : [];

@@ -9,7 +9,7 @@ export interface ConfigurationServiceDeps {
   readonly documents: DocumentStore;
 }
 
-/** How nodes are set up: packs, parameters, files, groups. */
+/** Node configuration: packs, parameters, files and groups. */
 export function createConfigurationService({ database, documents }: ConfigurationServiceDeps) {
   return {
     packs: (): Promise<PackRow[]> => listPacks(database),

@@ -28,7 +28,7 @@ export async function listPacks(sql: Sql): Promise<PackRow[]> {
   return [...rows];
 }
 
-/** How nodes have a pack; of one that nobody has everything is empty. */
+/** A pack's variants across nodes. The result is empty for an unknown pack. */
 export async function findPackDetail(sql: Sql, name: string): Promise<PackDetail> {
   const told = await countedDocuments(sql, 'pack', name);
   return {
@@ -40,7 +40,7 @@ export async function findPackDetail(sql: Sql, name: string): Promise<PackDetail
   };
 }
 
-/** Values of parameters make no other form: they are listed one by one. */
+/** Parameter values do not create variants; they are listed separately. */
 function formsOf(told: readonly Counted<PackDescriptor>[]): PackForm[] {
   const forms = new Map<string, PackForm>();
   for (const { document, nodes } of told) {
@@ -51,7 +51,7 @@ function formsOf(told: readonly Counted<PackDescriptor>[]): PackForm[] {
   return [...forms.values()].sort((a, b) => b.nodes - a.nodes);
 }
 
-/** Few nodes have any: an index leads to their documents. */
+/** Few nodes have errors, and an index finds their documents. */
 async function faultsOf(sql: Sql, pack: string): Promise<PackDetail['faults']> {
   const { rows } = await sql.query<{ fault: unknown; nodes: number }>(
     `SELECT fault, count(*)::int4 AS nodes

@@ -42,7 +42,7 @@ export interface ThresholdService {
 interface CheckInfo {
   readonly name: string;
   readonly pack: string;
-  /** Of the pack's parameters file. */
+  /** The path of the pack's parameters file. */
   readonly path: string;
   readonly hasMounts: boolean;
   readonly parameters: CheckDetail['parameters'];

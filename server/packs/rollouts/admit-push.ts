@@ -6,7 +6,7 @@ import type { Sql } from '@/server/db/database';
 import { listRollouts, readPolicy, type StoredRollout, wasEverywhere } from './rollout-store';
 
 interface Wanted extends Pick<PackPush, 'scope' | 'rollout'> {
-  /** The revision that comes back; null for what is new. */
+  /** The restored revision; null for new content. */
   readonly former: number | null;
   /** The caller deploys it beside the open rollout. */
   readonly isBesideRollout: boolean;

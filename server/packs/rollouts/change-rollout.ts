@@ -26,7 +26,7 @@ const WORDS = {
 
 export type RolloutAction = keyof typeof WORDS;
 
-/** What becomes of it, within the transaction. */
+/** Computes the rollout's change within the transaction. */
 export type MakeChange = (rollout: StoredRollout, sql: Sql) => Change | Promise<Change>;
 
 type Change = Partial<Pick<StoredRollout, 'state' | 'reason' | 'plan'>>;
@@ -38,8 +38,8 @@ interface Asked {
 }
 
 /**
- * What a person does with the roll-out of a scope that is open.
- * @throws {AppError} NOT_FOUND where there is none
+ * Applies a user action to a scope's open rollout.
+ * @throws {AppError} NOT_FOUND if there is none
  */
 export async function changeRollout(
   { database, audit, bus, timeline }: ChangeTools,

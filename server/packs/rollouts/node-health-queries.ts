@@ -18,17 +18,17 @@ import { isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
 
 export interface Observed {
   readonly scope: string;
-  /** Those only; every node that the packs are for where it is left out. */
+  /** Defaults to all nodes of the scope. */
   readonly nodeIds?: readonly string[] | null;
   /** Earlier drift is ignored. */
   readonly sinceMs: number;
   readonly nowMs: number;
 }
 
-/** A generator whose values are not there at first, since collectors have to run, is no fault yet. */
+/** The grace period for a generator that is waiting for its first collector values. */
 const FIRST_VALUES_MS = 60_000;
 
-/** Nodes as they stand, in an order that spreads the first waves over the fleet. */
+/** Node status, in an order that spreads the first waves across the fleet. */
 export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly ObservedNode[]> {
   const { scope, nodeIds = null, nowMs } = asked;
   const { rows } = await sql.query<
@@ -62,9 +62,10 @@ const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
     AND told ->> 'name' = rule.rule LIMIT 1) END`;
 
 /**
- * Checks that are no good, or may not be; rules that cannot be kept, those that were kept and are not
- * any more, and those that are about to change their node. What a new rule finds is what it was written
- * for, and no fault of the revision; but a generator that finds no value for its template writes nothing.
+ * Health signals: failing or possibly failing checks, and rules that cannot be satisfied, have
+ * drifted from compliance or are about to change their node. Findings of a new rule are expected
+ * and not blamed on the revision. A generator with a missing template value does count, because it
+ * writes nothing.
  */
 async function signsOf(sql: Sql, { nodeIds = null, sinceMs, nowMs }: Observed) {
   const { rows } = await sql.query<HealthSignal & { nodeId: string }>(

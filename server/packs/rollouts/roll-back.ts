@@ -3,7 +3,7 @@ import type { Actor } from '@/server/platform/actor';
 import { type CommitTools, commitRevision, revisionOf } from '../commit-revision';
 import type { StoredRollout } from './rollout-store';
 
-/** Why, and who wants it. */
+/** The reason for a rollback and its author. */
 interface Undoing {
   readonly reason: string;
   readonly by: Actor | 'server';

@@ -31,8 +31,8 @@ interface Step {
 }
 
 /**
- * Takes roll-outs further, every two seconds. Each look is one transaction that reads all it knows
- * from the database: a server that is killed loses nothing by it, and any server may go on.
+ * Advances rollouts every two seconds. Each round is one transaction with all state in the
+ * database, so a crash loses nothing and any server can continue.
  */
 export class RolloutDriver {
   readonly #deps: RolloutDriverDeps;
@@ -41,7 +41,7 @@ export class RolloutDriver {
     this.#deps = deps;
   }
 
-  /** @returns how to stop */
+  /** @returns a stop function */
   start(): () => Promise<void> {
     const { clock, log } = this.#deps;
     const onError = (error: unknown) => {

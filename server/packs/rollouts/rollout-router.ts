@@ -12,7 +12,7 @@ import {
 const ofScope = z.strictObject({ scope: packScope });
 const why = z.string().trim().min(1, 'A reason is required.').max(400);
 
-/** Revisions of packs on their way, wave by wave. They begin with `packs.push`. */
+/** Staged rollouts of pack revisions, started by `packs.push`. */
 export const rolloutRouter = router({
   /** List a scope's recent rollouts, the active one first. */
   list: viewerProcedure

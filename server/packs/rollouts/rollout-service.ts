@@ -23,7 +23,7 @@ import { viewRollouts } from './rollout-view-queries';
 /** What the approver reviewed. */
 export interface SeenRollout {
   readonly revision: number;
-  /** Where the waves were shown. */
+  /** Present if the waves were shown. */
   readonly plan?: RolloutPlan | undefined;
 }
 
@@ -31,7 +31,7 @@ export type RolloutService = ReturnType<typeof createRolloutService>;
 
 const SHOWN = 5;
 
-/** What people do with revisions that are on their way. */
+/** User actions on rollouts. */
 export function createRolloutService(deps: ChangeTools) {
   const { database, clock } = deps;
   const change = (scope: string, act: RolloutAction, by: Actor, make: MakeChange) =>
@@ -40,7 +40,7 @@ export function createRolloutService(deps: ChangeTools) {
     /** The newest first. */
     list: (scope: string): Promise<readonly RolloutView[]> => viewRollouts(database, scope, SHOWN),
 
-    /** Nobody else gets it until it goes on; what goes wrong is undone all the same. */
+    /** Stops deploying to more nodes. Failures still trigger a rollback. */
     pause: (scope: string, by: Actor) =>
       change(scope, 'pause', by, (rollout) => {
         requireState(rollout, 'running');
@@ -84,7 +84,7 @@ export function createRolloutService(deps: ChangeTools) {
         return { state: 'running', reason: '' };
       }),
 
-    /** Other waves, or other times, for what has not happened yet. */
+    /** Changes the remaining waves and timings. */
     edit: (scope: string, plan: RolloutPlan, by: Actor) =>
       change(scope, 'edit', by, async ({ wave, plan: before, state, authorId }, sql) => {
         const isAgreed = state !== 'waiting' && (await readPolicy(sql)).needsApproval;
@@ -104,7 +104,7 @@ export function createRolloutService(deps: ChangeTools) {
   };
 }
 
-/** @throws {AppError} CONFLICT where it is another by now than the one that was changed */
+/** @throws {AppError} CONFLICT if the policy was changed concurrently */
 function changePolicy(
   { database, audit }: Pick<ChangeTools, 'database' | 'audit'>,
   { before: seen, ...policy }: RolloutPolicyChange,

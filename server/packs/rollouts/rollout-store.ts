@@ -47,7 +47,7 @@ export async function movingScopes(sql: Sql): Promise<readonly string[]> {
   return rows.map(({ scope }) => scope);
 }
 
-/** The one that is open, held for this transaction: no other server takes it further meanwhile. */
+/** Locks the open rollout, so that no other server advances it during this transaction. */
 export async function lockOpenRollout(sql: Sql, scope: string): Promise<StoredRollout | undefined> {
   const { rows } = await sql.query<Row>(
     `SELECT ${COLUMNS}, superseded FROM "PackRollout" WHERE scope = $1 AND ${OPEN} FOR UPDATE`,
@@ -92,7 +92,7 @@ async function withNodes(
   }));
 }
 
-/** Writes what has become of it; nodes only where they are others than before. */
+/** Saves a rollout's state, writing only changed nodes. */
 export async function saveRollout(
   sql: Sql,
   before: StoredRollout,
@@ -170,13 +170,12 @@ export async function findRollbacks(sql: Sql, sinceMs: number): Promise<readonly
 export interface DeployTarget {
   /** 0 for none. */
   readonly revision: number;
-  /** Nobody's turn is yet to come. */
+  /** Whether no node is still waiting for its wave. */
   readonly isForAll: boolean;
 }
 
 /**
- * Which revision a node is to run: while one is rolled out, that one once the node's turn has come,
- * and the one before until then.
+ * A node's target revision. During a rollout, it is the previous one until the node's wave starts.
  */
 export async function revisionFor(sql: Sql, scope: string, nodeId: string): Promise<DeployTarget> {
   const { rows } = await sql.query<DeployTarget>(
@@ -212,7 +211,7 @@ export async function wasEverywhere(sql: Sql, scope: string, revision: number): 
   return rows.length === 0;
 }
 
-/** One who changes the policy at a time, so that each knows what it was. */
+/** Serialises policy changes, so that each sees the previous policy. */
 export async function lockPolicy(sql: Sql): Promise<void> {
   await sql.query('LOCK TABLE "PackPolicy" IN EXCLUSIVE MODE');
 }

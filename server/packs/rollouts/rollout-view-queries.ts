@@ -11,7 +11,7 @@ import { listRollouts, type StoredRollout } from './rollout-store';
 
 const HOUR_MS = 3_600_000;
 
-/** Roll-outs with the names of their nodes, for people; the newest first. */
+/** Rollouts with node names for display, newest first. */
 export async function viewRollouts(
   sql: Sql,
   scope: string,

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { AuditRow } from '@/common/admin/audit';
 import type { Json } from '@/common/base/json';
 
-/** The end of a chain so far: what the next row must follow. */
+/** The current end of the chain, to which the next row links. */
 export interface AuditLink {
   readonly seq: bigint;
   /** 32 bytes. */
@@ -20,10 +20,9 @@ export interface ChainedRow extends Omit<AuditRow, 'seq'> {
 export const CHAIN_START: AuditLink = { seq: 0n, hash: new Uint8Array(32) };
 
 /**
- * SHA-256 over the hash of the row before and the row itself: the UTF-8 text of a JSON array of a
- * version, the fields in the order below, and `before` and `after` with the keys of each object in
- * the order of their UTF-16 code units. So it can be computed from what the database gives back,
- * which keeps neither the order of keys nor the spelling of numbers.
+ * SHA-256 of the previous hash and the row. The row is a UTF-8 JSON array of a version, the fields
+ * in the order below, and `before` and `after` with object keys sorted by UTF-16 code unit. This
+ * canonical form is needed because the database preserves neither key order nor number formatting.
  */
 export function hashOf(prev: Uint8Array, row: Omit<ChainedRow, 'prev' | 'hash'>): Buffer {
   const fields = [
@@ -40,7 +39,7 @@ export function hashOf(prev: Uint8Array, row: Omit<ChainedRow, 'prev' | 'hash'>)
   return createHash('sha256').update(prev).update(text).digest();
 }
 
-/** What is wrong with a row that should follow `link`; `undefined` when nothing is. */
+/** The error in a row that should follow `link`; `undefined` if it is valid. */
 export function errorOf(link: AuditLink, row: ChainedRow): string | undefined {
   if (row.seq !== link.seq + 1n) return 'a row is missing before it, or it was moved';
   if (!sameBytes(row.prev, link.hash)) return "it does not match the previous row's hash";

@@ -10,9 +10,9 @@ export interface AuditChange {
   readonly action: string;
   /** `<kind>:<id>`, such as `node:abc`. */
   readonly target: string;
-  /** What people call it; the log is read long after it is gone. */
+  /** The display name, stored because the log outlives its target. */
   readonly targetName?: string;
-  /** Only what changed, and never a secret. What is no JSON is left out. */
+  /** Only changed fields, and never secrets. Non-JSON values are omitted. */
   readonly before?: unknown;
   readonly after?: unknown;
 }
@@ -26,7 +26,7 @@ export interface UnauthenticatedClient {
   readonly address: string;
 }
 
-/** The fields of a row, as a database can hold them; its number and time come with the row. */
+/** A row's sanitised fields. The sequence number and time are assigned on insert. */
 export type AuditFields = Omit<AuditRow, 'seq' | 'atMs'>;
 
 const TEXT_LENGTH_MAX = 512;
@@ -44,7 +44,7 @@ export function auditFields(change: AuditChange): AuditFields {
   };
 }
 
-/** Of two states of one thing, the fields that are not the same. */
+/** The fields that differ between two states. */
 export function differences<Thing extends object>(before: Thing, after: Thing) {
   const keys = Object.keys(after) as (keyof Thing)[];
   const changed = keys.filter((key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]));
@@ -70,7 +70,7 @@ function text(value: string): string {
   return storable(value.slice(0, TEXT_LENGTH_MAX));
 }
 
-/** The very value that the database will give back, so that its hash can be computed before. */
+/** Normalises to the value that the database will return, so that it can be hashed in advance. */
 function json(value: unknown): Json {
   const written: string | undefined = JSON.stringify(value);
   if (written === undefined) return null;

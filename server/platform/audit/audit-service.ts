@@ -12,24 +12,24 @@ export interface AuditServiceDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Log;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
 }
 
 export interface AuditService {
-  /** Writes within the caller's transaction, so that a change and its row stand or fall together. */
+  /** Writes in the caller's transaction, atomically with the change. */
   record(sql: Sql, change: AuditChange): Promise<void>;
-  /** In a transaction of its own: for what a library has committed by itself. */
+  /** Uses a separate transaction, for changes that a library has already committed. */
   recordAlone(change: AuditChange): Promise<void>;
   list(query: AuditQuery): Promise<AuditPage>;
   verify(): Promise<AuditVerdict>;
-  /** Writes down how far the log reaches. */
+  /** Saves the audit head. */
   close(): Promise<void>;
 }
 
 /**
- * Every change, as a chain of hashes in the database with its end written down outside of it. Takes
- * up where the last run of this server ended.
+ * Records every change in a hash chain whose head is stored outside the database. Resumes from this
+ * server's previous run.
  */
 export async function openAuditService(deps: AuditServiceDeps): Promise<AuditService> {
   const { database, clock, log, directory } = deps;

@@ -10,14 +10,14 @@ interface Row extends Omit<ChainedRow, 'atMs'> {
 
 export type AuditStore = ReturnType<typeof createAuditStore>;
 
-/** Rows that are added at once wait for one another under this key; any number will do. */
+/** An arbitrary advisory lock key that serialises appends. */
 const CHAIN_LOCK = 7_361_254_190_112n;
 
 const COLUMNS = `seq, at, "actorId", "actorName", door, address, action, target, "targetName", before, after, prev, hash`;
 
 /**
- * Adds a row within the caller's transaction, after whatever other servers add just now.
- * @returns where the chain ends now
+ * Appends a row in the caller's transaction, serialised with other servers.
+ * @returns the new end of the chain
  */
 export async function appendAuditRow(
   sql: Sql,
@@ -25,7 +25,7 @@ export async function appendAuditRow(
   atMs: number,
 ): Promise<AuditLink> {
   await sql.query('SELECT pg_advisory_xact_lock($1)', [CHAIN_LOCK]);
-  // A statement of its own: it must see what was committed while the lock was waited for.
+  // A separate statement, so that it sees rows committed while waiting for the lock.
   const last = await lastLink(sql);
   const row = { ...fields, seq: last.seq + 1n, atMs: Math.trunc(atMs) };
   const hash = hashOf(last.hash, row);
@@ -51,12 +51,12 @@ export async function appendAuditRow(
   return { seq: row.seq, hash };
 }
 
-/** The log's rows. There is nothing here that alters or removes one. */
+/** The audit log's rows. It has no update or delete operations. */
 export function createAuditStore(database: Sql) {
   return {
     last: () => lastLink(database),
 
-    /** Whole rows after one, oldest first. */
+    /** Full rows after `seq`, oldest first. */
     async after(seq: bigint, limit: number): Promise<readonly ChainedRow[]> {
       const { rows } = await database.query<Row>(
         `SELECT ${COLUMNS} FROM "AuditEntry" WHERE seq > $1 ORDER BY seq LIMIT $2`,
@@ -100,7 +100,7 @@ async function lastLink(sql: Sql): Promise<AuditLink> {
   return rows[0] ?? CHAIN_START;
 }
 
-/** NULL for nothing: `null` in JSON would be another value that reads the same. */
+/** Stores SQL NULL, because JSON `null` is a different value that reads back the same. */
 function jsonText(value: Json): string | null {
   return value === null ? null : JSON.stringify(value);
 }

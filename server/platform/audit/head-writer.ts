@@ -13,12 +13,12 @@ export interface HeadWriterDeps {
   readonly log: Log;
 }
 
-/** After a change, which is committed by then; if not, it is found the next time. */
+/** The delay for a change to commit. A slower commit is picked up in the next round. */
 const AFTER_CHANGE_MS = 100;
 /** For rows that other servers added. */
 const EVERY_MS = 30_000;
 
-/** Lets the head follow the committed rows, for as long as these follow the head. */
+/** Advances the head over committed rows while the chain is intact. */
 export class HeadWriter {
   readonly #deps: HeadWriterDeps;
   #head = CHAIN_START;
@@ -32,7 +32,7 @@ export class HeadWriter {
     this.#deps = deps;
   }
 
-  /** Takes up where the last run ended; at the very first, the log as it is. */
+  /** Resumes from the saved head. The first run accepts the existing log. */
   async open(): Promise<void> {
     const { store, file, log } = this.#deps;
     const last = await store.last();

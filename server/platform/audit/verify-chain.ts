@@ -9,9 +9,8 @@ type Rows = Pick<AuditStore, 'after'>;
 const PAGE = 500;
 
 /**
- * Follows the chain from its first row to its last, and then to where `head` says that it reached.
- * Rows that are added meanwhile are checked too.
- * @param head as read before the first row; `undefined` when this server has written none down
+ * Verifies the whole chain, including rows appended meanwhile, and checks that it reaches `head`.
+ * @param head read before the first row; `undefined` if this server has not saved one
  */
 export async function verifyChain(store: Rows, head: AuditLink | undefined): Promise<AuditVerdict> {
   let headMatches = false;

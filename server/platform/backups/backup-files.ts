@@ -11,7 +11,7 @@ const NAME = /^opsbro-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-(rolling|manual)\.
 
 const verdict = z.strictObject({ atMs: z.number(), ok: z.boolean(), reason: z.string() });
 
-/** The folder of backups; only its owner can look into it, since they hold secrets. */
+/** The backup directory. It is owner-only, because backups contain secrets. */
 export function createBackupFiles(directory: string) {
   const pathOf = (name: string) => join(directory, name);
   const verdictPath = (name: string) => `${pathOf(name)}.verified`;
@@ -20,7 +20,7 @@ export function createBackupFiles(directory: string) {
     directory,
     pathOf,
 
-    /** Makes the folder, and clears away what a process that was killed left. */
+    /** Creates the directory and removes the leftovers of interrupted backups. */
     open(): void {
       mkdirSync(directory, { recursive: true, mode: 0o700 });
       for (const name of readdirSync(directory)) {

@@ -35,10 +35,10 @@ export interface BackupModuleDeps {
 const BACKUP_DEFAULTS: BackupConfig = { intervalMs: 6 * 3_600_000, keep: 8 };
 
 const DAYS = 7;
-/** Of what is free and what backups take already. */
+/** The maximum share of free space plus existing backups. */
 const SHARE_MAX = 0.5;
 
-/** Backups: those that are asked for, and those that come by themselves. */
+/** Manual and scheduled backups. */
 export function openBackupModule(deps: BackupModuleDeps) {
   const { directory, database, databaseUrl, version } = deps;
   const { intervalMs, keep, directory: chosen } = deps.backup ?? BACKUP_DEFAULTS;

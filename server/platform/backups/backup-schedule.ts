@@ -9,7 +9,7 @@ import { type RetentionRule, surplusOf } from './retention';
 export interface BackupScheduleDeps {
   readonly files: BackupFiles;
   readonly backups: Pick<BackupService, 'create' | 'settled'>;
-  /** Only the server that holds it makes rolling backups. */
+  /** Only the claim holder makes rolling backups. */
   readonly claim: Claim;
   readonly clock: Clock;
   readonly log: Log;
@@ -18,12 +18,12 @@ export interface BackupScheduleDeps {
   readonly rule: () => Promise<RetentionRule>;
 }
 
-/** After a start there is other work; a server that lives for minutes only needs no backup. */
+/** Avoids startup load, and backups of servers that run for only minutes. */
 const FIRST_LOOK_MS = 10 * 60_000;
 const LOOK_MS = 60_000;
 const RETRY_MS = 15 * 60_000;
 
-/** Makes a rolling backup when the newest one is old, and removes those that had their time. */
+/** Creates rolling backups when due and deletes expired ones. */
 export function startBackupSchedule(deps: BackupScheduleDeps) {
   const { files, backups, claim, clock, log, intervalMs } = deps;
   let stopped = false;
@@ -53,7 +53,7 @@ export function startBackupSchedule(deps: BackupScheduleDeps) {
     if (stopped || intervalMs === 0 || !claim.isHeld || clock.nowMs() < notBeforeMs) return false;
     const newest = files.list().find(({ kind }) => kind === 'rolling');
     const ageMs = clock.wallMs() - (newest?.atMs ?? Number.NEGATIVE_INFINITY);
-    // A clock that was set back must not put them off for long.
+    // A clock that was set back must not delay backups for long.
     return ageMs >= intervalMs || ageMs < -intervalMs;
   }
 

@@ -12,10 +12,13 @@ import type { TakeBackupOptions, TakenBackup } from './take-backup';
 export interface BackupServiceDeps {
   readonly files: BackupFiles;
   readonly take: (options: TakeBackupOptions) => Promise<TakenBackup>;
-  /** Restores a backup for a test. @throws with what is wrong */
+  /**
+   * Runs a test restore.
+   * @throws with the reason if it fails
+   */
   readonly verify: (name: string, signal: AbortSignal) => Promise<void>;
   readonly audit: Pick<AuditService, 'recordAlone'>;
-  /** Of several servers one makes them, in a folder of its own. */
+  /** Only one of several servers makes backups, in its own directory. */
   readonly claim: Pick<Claim, 'isHeld'>;
   readonly clock: Clock;
   readonly log: Log;
@@ -28,10 +31,10 @@ export interface CreateBackup {
   readonly withKeys: boolean;
 }
 
-/** Without a success for so long a person should look. */
+/** Reported as a problem after this long without a successful backup. */
 const OVERDUE_MS = 2 * 86_400_000;
 
-/** Makes backups, one at a time, and proves each by a restore into a database of its own. */
+/** Creates backups one at a time, and verifies each with a restore into a scratch database. */
 export class BackupService {
   readonly #deps: BackupServiceDeps;
   /** Since when this server is responsible for reporting missing backups. */
@@ -85,12 +88,12 @@ export class BackupService {
     return await Promise.race([written.promise, all]);
   }
 
-  /** Waits for what is under way, its test included. */
+  /** Waits for the running backup and its verification. */
   async settled(): Promise<void> {
     await this.#work;
   }
 
-  /** Sentences for those who look after the server; of several servers, the one that makes backups. */
+  /** Problems for administrators, reported by the server responsible for backups. */
   problems(): string[] {
     const { intervalMs, clock, claim } = this.#deps;
     if (intervalMs === 0) return [];
@@ -123,7 +126,7 @@ export class BackupService {
     return await doing;
   }
 
-  /** What the state and the log remember of a failure. */
+  /** Records a task's failure in the state and the log. */
   async #watched<Result>(task: () => Promise<Result>): Promise<Result> {
     try {
       const result = await task();

@@ -13,14 +13,14 @@ import type { AuditAuthor } from '../audit/audit-change';
 import { recordTransfer, replaceHead } from './transfer-record';
 
 export interface RecordedMoveOptions extends MoveOptions {
-  /** Who moves it, for the audit log of what was moved. */
+  /** The author for the moved database's audit log. */
   readonly by: AuditAuthor;
   readonly clock: Clock;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly folder: string;
 }
 
-/** The same into a PostgreSQL, and written down there. */
+/** Moves the database to PostgreSQL and records the move in its audit log. */
 export async function moveToPostgres(
   source: TransferSession,
   target: TransferSession,
@@ -42,9 +42,8 @@ function record(
 }
 
 /**
- * The same into a directory that holds no database yet; it appears there complete, or not at all.
- *
- * @param directory resolved; the caller holds its lock
+ * Moves the database atomically into a directory that has none.
+ * @param directory resolved, and locked by the caller
  */
 export async function moveToDirectory(
   source: TransferSession,
@@ -70,7 +69,7 @@ export async function moveToDirectory(
   return filled;
 }
 
-/** @throws {AppError} CONFLICT when `directory` is there and not empty. */
+/** @throws {AppError} CONFLICT if `directory` exists and is not empty */
 function assertNoDatabase(directory: string): void {
   if (!existsSync(directory) || readdirSync(directory).length === 0) return;
   throw new AppError(
@@ -79,7 +78,7 @@ function assertNoDatabase(directory: string): void {
   );
 }
 
-/** @throws {AppError} CONFLICT while servers work on the PostgreSQL that is to be moved. */
+/** @throws {AppError} CONFLICT while servers are using the source database */
 export async function assertNoServers(session: TransferSession): Promise<void> {
   const [row] = await rowsOf(session, SERVERS);
   if (row?.[0] === '0') return;

@@ -18,29 +18,28 @@ import { recordTransfer, replaceHead, swapOfHead } from './transfer-record';
 export interface RestoreOptions extends FillOptions {
   readonly file: string;
   readonly clock: Clock;
-  /** Who restores, for the audit log of what is restored. */
+  /** The author for the restored database's audit log. */
   readonly by: AuditAuthor;
 }
 
 export interface RestoreDirectoryOptions extends RestoreOptions {
-  /** Of the database, resolved; the caller holds its lock. */
+  /** The resolved database directory, locked by the caller. */
   readonly directory: string;
-  /** An empty database to begin with, where the program has none beside it. */
+  /** An empty database template, if the installation has none. */
   readonly template?: string;
 }
 
 export interface Restored extends Filled {
   readonly header: BackupHeader;
-  /** The folders that were there before, by what they are called now. */
+  /** The new names of the replaced directories. */
   readonly kept: readonly string[];
   readonly keys: readonly string[];
 }
 
 /**
- * Makes a database of a backup and puts it into place. The backup is read to its end first; the new
- * database is complete, compared and on the disk before the old one is moved aside, and kept.
- *
- * @throws {AppError} INVALID for a damaged backup, CONFLICT for one of a newer program.
+ * Restores a backup to the embedded database. The whole backup is read first. The new database is
+ * complete, verified and synced before the old one is renamed and kept.
+ * @throws {AppError} INVALID for a corrupt backup; CONFLICT for one from a newer OpsBro
  */
 export async function restoreDirectory(options: RestoreDirectoryOptions): Promise<Restored> {
   const { directory, file, clock } = options;
@@ -71,8 +70,8 @@ export async function restoreDirectory(options: RestoreDirectoryOptions): Promis
 }
 
 /**
- * The same into an empty database of a PostgreSQL; keys stay in the file.
- * @param folder the server's part of the data directory
+ * Restores a backup to an empty PostgreSQL database, without extracting its keys.
+ * @param folder the server's data directory
  */
 export async function restorePostgres(
   session: TransferSession,
@@ -124,7 +123,7 @@ async function fill(
 }
 
 interface FilledAndTold extends Filled {
-  /** Where the audit log ends now. */
+  /** The new end of the audit log. */
   readonly log: AuditLink;
 }
 

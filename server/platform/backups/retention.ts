@@ -1,18 +1,18 @@
 import type { BackupRow } from '@/common/admin/backup';
 
 export interface RetentionRule {
-  /** So many of the newest, whenever they are from. */
+  /** The number of newest backups to keep, regardless of age. */
   readonly keep: number;
-  /** And the newest of each of so many days (UTC) before now. */
+  /** Also keeps the newest backup of each of this many recent UTC days. */
   readonly days: number;
-  /** All of them together; the oldest go first, but the newest two never do. */
+  /** The total size limit. The oldest are deleted first, but never the newest two. */
   readonly bytesMax: number;
 }
 
 const DAY_MS = 86_400_000;
 const ALWAYS = 2;
 
-/** Which rolling backups may be removed. Those that a person asked for never are. */
+/** The rolling backups to delete. Manual backups are never deleted. */
 export function surplusOf(
   backups: readonly BackupRow[],
   { keep, days, bytesMax }: RetentionRule,

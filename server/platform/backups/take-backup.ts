@@ -9,7 +9,7 @@ import { runTransferProcess, type TransferDone } from '@/server/db/transfer/tran
 export interface TakeBackupDeps {
   readonly database: Database;
   readonly databaseUrl: string | undefined;
-  /** The server's part of the data directory. */
+  /** The server's data directory. */
   readonly directory: string;
   readonly version: string;
 }
@@ -25,11 +25,11 @@ export interface TakeBackupOptions {
 }
 
 export interface TakenBackup extends TransferDone {
-  /** How long nobody else could use the database. */
+  /** How long the database was blocked. */
   readonly pauseMs: number;
 }
 
-/** Left free besides what a backup needs. */
+/** Free space required in addition to the backup's own needs. */
 const FREE_BYTES_FLOOR = 512 * 1024 * 1024;
 const COPY = 'pg.copy-';
 
@@ -65,14 +65,14 @@ export async function takeBackup(
   }
 }
 
-/** What a server that was killed in the middle left. */
+/** Removes copies left by interrupted backups. */
 export function removeStaleCopies(directory: string): void {
   for (const name of readdirSync(directory)) {
     if (name.startsWith(COPY)) rmSync(join(directory, name), { recursive: true, force: true });
   }
 }
 
-/** A copy of the files and a backup of at most their size, which may lie on one disk. */
+/** Needs space for the file copy and a backup of up to the same size, possibly on one disk. */
 async function assertSpace({ database, directory }: TakeBackupDeps, target: string): Promise<void> {
   const { sizeBytes } = database.health();
   const needed = (sizeBytes ?? 0) + FREE_BYTES_FLOOR;

@@ -8,18 +8,18 @@ import { type AuditAuthor, auditFields } from '../audit/audit-change';
 import { AUDIT_HEAD, createAuditHead } from '../audit/audit-head';
 import { appendAuditRow } from '../audit/audit-store';
 
-/** What the audit log gains when a whole database is replaced. */
+/** The audit entry for replacing a whole database. */
 export interface TransferRecord {
   readonly by: AuditAuthor;
   readonly action: 'server.restore' | 'server.move';
-  /** Which backup it was made of, or which database was moved. */
+  /** The source backup or database. */
   readonly after: Readonly<Record<string, string | number>>;
   readonly atMs: number;
 }
 
 /**
- * Adds to the log of a database that was just filled who did it.
- * @returns where the log ends now; see `swapOfHead` and `replaceHead`
+ * Records the transfer in the new database's audit log.
+ * @returns the new end of the log; see `swapOfHead` and `replaceHead`
  */
 export async function recordTransfer(
   session: TransferSession,
@@ -41,8 +41,8 @@ export function swapOfHead(folder: string, link: AuditLink, wallMs: number): Swa
 }
 
 /**
- * The same where the database is elsewhere, or came into an empty place. A folder that is not there
- * is not made: then no server has looked from here.
+ * Replaces the audit head for an external database, or one that replaced nothing. A missing
+ * directory is not created, since no server has run from it.
  */
 export function replaceHead(folder: string, link: AuditLink, wallMs: number): void {
   if (!existsSync(folder)) return;

@@ -1,9 +1,9 @@
 import type { Database, Sql } from '@/server/db/database';
 
-/** A claim that was not renewed for so long, by the clock of the database, is up for grabs. */
+/** A claim expires after this long without renewal, by the database clock. */
 const LEASE_MS = 6_000;
 
-/** The rows of `JobClaim` as one server sees and changes them. */
+/** One server's access to `JobClaim` rows. */
 export class ClaimStore {
   readonly #database: Database;
   readonly #holder: string;
@@ -13,7 +13,10 @@ export class ClaimStore {
     this.#holder = holder;
   }
 
-  /** Renews what is held and takes what is free. @returns what is held now. */
+  /**
+   * Renews held claims and acquires free ones.
+   * @returns the jobs now held
+   */
   async claim(jobs: readonly string[]): Promise<readonly string[]> {
     const held = await this.#ask(RENEW, jobs, [this.#holder]);
     const others = jobs.filter((job) => !held.includes(job));
@@ -24,8 +27,8 @@ export class ClaimStore {
   }
 
   /**
-   * Whether the job is held here; if so, nobody takes it over before the transaction ends. Renewing
-   * does not wait for that: it leaves the key alone.
+   * Whether this server holds the job. If so, blocks takeover until the transaction ends. Renewal
+   * is not blocked, because it does not modify the key.
    */
   async lock(sql: Sql, job: string): Promise<boolean> {
     const { rows } = await sql.query(
@@ -52,7 +55,7 @@ const INSERT = `INSERT INTO "JobClaim" (job, holder, "claimedAt", "renewedAt")
   SELECT job, $2, clock_timestamp(), clock_timestamp() FROM unnest($1::text[]) AS job
   ON CONFLICT (job) DO NOTHING RETURNING job`;
 
-/** FOR UPDATE, since it waits for `lock` and a plain UPDATE would not; a clock may have gone back. */
+/** FOR UPDATE waits for `lock`, unlike a plain UPDATE. Also handles a clock that was set back. */
 const TAKE = `WITH free AS (
     SELECT job FROM "JobClaim"
     WHERE job = ANY($1::text[])

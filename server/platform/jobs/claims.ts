@@ -4,13 +4,13 @@ import type { Log } from '@/common/base/log';
 import type { Database, Sql } from '@/server/db/database';
 import { ClaimStore } from './claim-store';
 
-/** One server's part in a job that only one server may do at a time. */
+/** A server's lease on a singleton job. */
 export interface Claim {
-  /** As far as is known: another server may have taken over a moment ago, see `assertHeld`. */
+  /** May be stale if another server has just taken over; see `assertHeld`. */
   readonly isHeld: boolean;
   /**
-   * Within a transaction: no other server takes over before its end.
-   * @throws {AppError} BUSY when one has already.
+   * Blocks takeover until the transaction ends.
+   * @throws {AppError} BUSY if another server has taken over
    */
   assertHeld(sql: Sql): Promise<void>;
 }
@@ -21,7 +21,7 @@ export interface ClaimsDeps {
   readonly log: Log;
 }
 
-/** On the embedded database there is one server, which holds everything. */
+/** The embedded database has one server, which holds all claims. */
 export const HELD: Claim = { isHeld: true, assertHeld: async () => undefined };
 
 const LOOK_MS = 2_000;
@@ -47,7 +47,7 @@ export class Claims {
     this.#store = new ClaimStore(deps.database, deps.database.channel.id);
   }
 
-  /** Takes part in a job from now on. */
+  /** Starts competing for a job. */
   claim(job: string): Claim {
     const { database } = this.#deps;
     if (!database.channel.isShared) return HELD;
@@ -65,7 +65,10 @@ export class Claims {
     };
   }
 
-  /** Does `work` if the job is held here. @returns whether it was. */
+  /**
+   * Runs `work` if this server holds the job.
+   * @returns whether it ran
+   */
   async whenHeld(job: string, work: (claim: Claim) => Promise<void>): Promise<boolean> {
     const claim = this.claim(job);
     if (!claim.isHeld) return false;
@@ -73,7 +76,7 @@ export class Claims {
     return true;
   }
 
-  /** Looks once, then until stopped. */
+  /** Runs one round, then repeats until stopped. */
   async start(): Promise<void> {
     const { channel } = this.#deps.database;
     if (!channel.isShared) return;
@@ -82,7 +85,7 @@ export class Claims {
     await this.#lookSoon();
   }
 
-  /** Gives back what is held. */
+  /** Releases all claims. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#cancel();

@@ -2,31 +2,31 @@ import type { EnrolmentChange } from '@/common/fleet/enrolment';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Mailbox } from './mailbox';
 
-/** Something that a page or an agent may be waiting for. Small: who wants more asks for it. */
+/** An event for pages or agents. Events are small; subscribers query for details. */
 export type LiveEvent =
   | { readonly kind: 'node'; readonly nodeId: string }
   | { readonly kind: 'collectors'; readonly nodeId: string }
   | { readonly kind: 'desired'; readonly nodeId: string }
   /** Zone configuration changed for one node, or for all if empty. */
   | { readonly kind: 'zones'; readonly nodeId: string }
-  /** The packs of a scope have another revision. */
+  /** A scope has a new pack revision. */
   | { readonly kind: 'packs'; readonly scope: string }
-  /** How checks stand, what happened to them, or what defines them: packs too. */
+  /** A node's check status, events or definitions, including packs. */
   | { readonly kind: 'checks'; readonly nodeId: string }
   /** A node's rule status or events. */
   | { readonly kind: 'rules'; readonly nodeId: string }
-  /** The kill switch has moved, or waivers are others. */
+  /** The kill switch or waivers changed. */
   | { readonly kind: 'enforcement' }
-  /** An agent is asked, by a server that it is not connected to. */
+  /** A request for an agent that is connected to another server. */
   | { readonly kind: 'question'; readonly nodeId: string; readonly id: string }
-  /** Its question was taken to the agent, or answered. */
+  /** A relayed request was forwarded to the agent, or got a response. */
   | {
       readonly kind: 'answer';
       readonly nodeId: string;
       readonly id: string;
       readonly isTaken: boolean;
     }
-  /** The groups of a node, what detects them, or its roles. */
+  /** A node's groups, detectors or roles. */
   | { readonly kind: 'groups'; readonly nodeId: string }
   /** A node's cluster report: members, events or round-trip times. */
   | { readonly kind: 'members'; readonly nodeId: string }
@@ -39,7 +39,7 @@ export type LiveEvent =
     }
   /** Events from other servers may have been missed, so subscribers must reload. */
   | { readonly kind: 'resync' }
-  /** Sessions of a node end, all but the holder's; empty for all. */
+  /** Ends a node's sessions except the holder's, or all if the holder is empty. */
   | {
       readonly kind: 'agent-session';
       readonly nodeId: string;
@@ -80,7 +80,7 @@ export type Bus = ReturnType<typeof createBus>;
 
 /** Delivers events to current subscribers. */
 export function createBus() {
-  /** By kind: each agent follows several things, and each report is an event that none of them is for. */
+  /** Indexed by kind, because every report emits an event that the many agent listeners ignore. */
   const listeners = new Map<LiveEvent['kind'], Set<Listener>>();
   let forward: ((event: LiveEvent) => void) | undefined;
 
@@ -99,7 +99,7 @@ export function createBus() {
     /** Delivers another server's event locally. */
     deliver,
 
-    /** Where published events go beside this server, see `shareBus`. */
+    /** Sets the forwarder to other servers; see `shareBus`. */
     forwardTo(next: ((event: LiveEvent) => void) | undefined): void {
       forward = next;
     },

@@ -1,7 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import type { Bus, LiveEvent } from './bus';
 
-/** Changes are gathered this long, so that a busy fleet costs one message and not one a node. */
+/** Batches changes, so that a busy fleet produces one message instead of one per node. */
 const GATHER_MS = 500;
 
 interface ChangedNodesDeps {
@@ -11,7 +11,7 @@ interface ChangedNodesDeps {
 
 type NodeKind = Extract<LiveEvent, { nodeId: string }>['kind'];
 
-/** The nodes of which something of the kind changed, of those given or of all; who shows it asks again. */
+/** Streams nodes with events of this kind, optionally filtered, so that subscribers can refetch. */
 export function changedNodes({ bus, clock }: ChangedNodesDeps, kind: NodeKind) {
   const wait = () => new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
   return async function* watch(

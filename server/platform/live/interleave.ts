@@ -1,4 +1,4 @@
-/** Gives values until the signal ends it. */
+/** Yields values until the signal aborts. */
 export type Source<Value> = (signal: AbortSignal) => AsyncIterable<Value>;
 
 interface Turn<Name, Value> {
@@ -8,12 +8,10 @@ interface Turn<Name, Value> {
 }
 
 /**
- * The values of several sources as they come, each with the name of its source. A source is asked for its
- * next value when the last was taken, and a slow one holds up no other. When one ends or fails, all end.
- *
- * Not `Promise.race`: a source that says nothing for a month would keep every race that it lost.
- *
- * @throws what the first source that fails throws
+ * Merges sources, tagging each value with its source's name. A source is pulled only after its last
+ * value was consumed, and a slow one blocks no other. If one ends or fails, all end.
+ * Avoids `Promise.race`, because a long-idle source would retain every race that it lost.
+ * @throws the first source error
  */
 export async function* interleave<Name, Value>(
   sources: readonly (readonly [Name, Source<Value>])[],

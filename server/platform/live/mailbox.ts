@@ -1,7 +1,7 @@
 export interface MailboxOptions {
-  /** Default 10,000; with one more the oldest goes. */
+  /** Default 10,000. The oldest key is evicted on overflow. */
   readonly keysMax?: number;
-  /** Called once, however it is closed; not for one whose signal had ended before it was made. */
+  /** Called once on close, unless the signal was already aborted at construction. */
   readonly onClose?: () => void;
 }
 

@@ -29,7 +29,7 @@ const NODE_KINDS = [
   'rules',
 ] as const;
 
-/** Beyond this many nodes those who watch all of them have to wait for the next report. */
+/** Beyond this many nodes, fleet-wide watchers must wait for the next report. */
 const NODES_MAX = 10_000;
 
 /**

@@ -15,7 +15,7 @@ export interface TimelineRelayDeps {
 const SEEN_MAX = 2_000;
 const MISSED_MAX = 1_000;
 
-/** Brings timeline entries that other servers wrote to this server's bus, each once. */
+/** Publishes other servers' timeline entries on the local bus, without duplicates. */
 export class TimelineRelay {
   readonly #deps: TimelineRelayDeps;
   readonly #seen = new Set<string>();
@@ -51,7 +51,7 @@ export class TimelineRelay {
     });
   }
 
-  /** Publishes what was written meanwhile. */
+  /** Publishes missed entries. */
   async lookAgain(): Promise<void> {
     this.#deliver(await this.#deps.entries.since(this.#floor, {}, MISSED_MAX));
   }

@@ -3,8 +3,8 @@ import { AppError } from '@/common/base/errors';
 import type { Json } from '@/common/base/json';
 
 /**
- * What an agent answered, as it was asked for.
- * @param read gives undefined for anything else: an agent may be of another version, or lie
+ * Validates an agent's response.
+ * @param read returns undefined for invalid data; agents are untrusted and versions differ
  * @throws {AppError} UNREACHABLE
  */
 export function parseResponse<T>(answer: Json, read: (answer: Json) => T | undefined): T {
@@ -14,7 +14,7 @@ export function parseResponse<T>(answer: Json, read: (answer: Json) => T | undef
   throw new AppError('UNREACHABLE', text);
 }
 
-/** For `parseResponse`: by a schema. */
+/** A schema-based reader for `parseResponse`. */
 export function bySchema<T>(form: z.ZodType<T>): (answer: Json) => T | undefined {
   return (answer) => form.safeParse(answer).data;
 }

@@ -5,7 +5,7 @@ import type { AgentResponse, RequestEnvelope } from '@/common/protocol/agent-req
 
 export type AgentResult = AgentResponse['answer'];
 
-/** Questions that an agent is asked at a time, and all agents of this server together. */
+/** Maximum concurrent requests per agent, and across all agents of this server. */
 const PER_NODE_MAX = 16;
 const ALL_MAX = 512;
 
@@ -19,7 +19,7 @@ interface Pending {
   readonly settle: (answer: AgentResult | AppError) => void;
 }
 
-/** Questions to the agents whose connection is with this server, until each was answered. */
+/** Outstanding requests to agents connected to this server. */
 export class PendingRequests {
   readonly #clock: Clock;
   readonly #listeners = new Map<string, Listener>();
@@ -29,12 +29,12 @@ export class PendingRequests {
     this.#clock = clock;
   }
 
-  /** Whether the agent of a node listens here. */
+  /** Whether the node's agent is subscribed on this server. */
   has(nodeId: string): boolean {
     return this.#listeners.has(nodeId);
   }
 
-  /** What a node is asked, from now on until `signal`: its agent listens. */
+  /** Streams new requests to a node's agent until `signal` aborts. */
   async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<RequestEnvelope, void> {
     const waiting: RequestEnvelope[] = [];
     let wake = () => {};
@@ -60,8 +60,8 @@ export class PendingRequests {
   }
 
   /**
-   * @throws {AppError} UNREACHABLE when it does not listen here, goes, or takes too long; BUSY when
-   * it is asked too much
+   * @throws {AppError} UNREACHABLE if the agent is not connected here, disconnects or times out;
+   *   BUSY for too many requests
    */
   async ask(nodeId: string, asked: RequestEnvelope, timeoutMs: number): Promise<AgentResult> {
     const listener = this.#listeners.get(nodeId);
@@ -80,7 +80,7 @@ export class PendingRequests {
     });
   }
 
-  /** @returns false for what this node was not asked, or not any more */
+  /** @returns false unless the request is pending for this node */
   answer(nodeId: string, { id, answer }: AgentResponse): boolean {
     const pending = this.#pending.get(id);
     if (pending === undefined || pending.nodeId !== nodeId) return false;

@@ -14,9 +14,9 @@ export interface RequestRelayDeps {
   readonly log: Log;
 }
 
-/** The server that the agent is connected to says so within this; else there is none. */
+/** The deadline for a server to accept the request. Otherwise the agent counts as disconnected. */
 const TAKEN_MS = 3_000;
-/** For the way back. */
+/** Extra time for relaying the response. */
 const RETURN_MS = 1_000;
 const PENDING_MAX = 256;
 
@@ -26,8 +26,8 @@ interface Pending {
 }
 
 /**
- * Asks agents that are connected to another server on the same database, and answers for those that
- * are connected here. The question and its answer are a row; the bus carries ids.
+ * Relays agent requests between servers that share a database. A row holds the request and
+ * response, and the bus carries IDs.
  */
 export class RequestRelay {
   readonly #deps: RequestRelayDeps;
@@ -49,8 +49,8 @@ export class RequestRelay {
   }
 
   /**
-   * @returns `undefined` when no server has a connection to it
-   * @throws {AppError} UNREACHABLE without an answer in time; BUSY when it is asked too much
+   * @returns `undefined` if the agent is not connected to any server
+   * @throws {AppError} UNREACHABLE on timeout; BUSY for too many requests
    */
   async ask(
     nodeId: string,

@@ -30,15 +30,15 @@ export interface RequestService {
 }
 
 export interface RequestOptions {
-  /** Default 20 s: the agent itself gives up on nearly everything after 5. */
+  /** Default 20 s. The agent itself times out most requests after 5 s. */
   readonly timeoutMs?: number;
 }
 
-/** What the ingest does with questions. */
+/** The request operations that ingest uses. */
 export interface RequestEndpoint {
-  /** What the agent of a node is asked, until `signal`. */
+  /** Streams requests for a node's agent until `signal` aborts. */
   follow(nodeId: string, signal: AbortSignal): AsyncGenerator<RequestEnvelope, void>;
-  /** @throws {AppError} INVALID for an answer to what this node was not asked, or not any more */
+  /** @throws {AppError} INVALID unless the request is pending for this node */
   answer(nodeId: string, answer: AgentResponse): void;
 }
 
@@ -51,7 +51,7 @@ export interface RequestModule {
 const TIMEOUT_MS = 20_000;
 const TIMEOUT_MS_MAX = 50_000;
 
-/** Questions to agents, and the way of their answers. */
+/** Routes requests to agents and their responses back. */
 export function openRequestModule(deps: RequestServiceDeps): RequestModule {
   const { database, clock } = deps;
   const desk = new PendingRequests(clock);
@@ -118,5 +118,5 @@ function notConnected({ name, lastReportMs }: Away, nowMs: number): AppError {
   );
 }
 
-/** Asks the agent of a node something, and waits for its answer. */
+/** Sends a request to a node's agent and awaits the response. */
 export type AskNode = RequestService['ask'];

@@ -6,15 +6,15 @@ import {
 import type { Database } from '@/server/db/database';
 import type { AgentResult } from './pending-requests';
 
-/** Nobody waits for an answer so long. */
+/** Longer than any request timeout. */
 const KEPT_SECONDS = 120;
 
 export type RequestStore = ReturnType<typeof createRequestStore>;
 
-/** Questions on their way between servers: each is written by one, and answered by another. */
+/** Stores relayed requests. One server writes a request and another its response. */
 export function createRequestStore(database: Database) {
   return {
-    /** Removes what was left behind by servers that are gone, too. */
+    /** Also deletes rows abandoned by stopped servers. */
     async add(nodeId: string, { id, question }: RequestEnvelope): Promise<void> {
       await database.query(
         `DELETE FROM "AgentQuestion" WHERE "askedAt" < now() - make_interval(secs => $1)`,
@@ -56,7 +56,7 @@ export function createRequestStore(database: Database) {
       await database.query('DELETE FROM "AgentQuestion" WHERE id = $1', [id]);
     },
 
-    /** What is said to people of a node that cannot be asked. */
+    /** Node details for the error message about an unreachable agent. */
     async nodeOf(
       nodeId: string,
     ): Promise<{ readonly name: string; readonly lastReportMs: number | null } | undefined> {

@@ -1,6 +1,6 @@
 import type { TimelineKind } from '@/common/fleet/timeline';
 
-/** What may be the cause of something: not what is wrong itself. */
+/** Events that can cause problems, as opposed to the problems themselves. */
 export const CHANGE_KINDS: readonly TimelineKind[] = [
   'agent-started',
   'agent-stopped',
@@ -25,5 +25,5 @@ export const CHANGE_KINDS: readonly TimelineKind[] = [
   'silence-started',
 ];
 
-/** Whatever ran or wrote on a node. It may be the cause, or have run because of what is wrong. */
+/** Executions and writes on a node, which may be the cause of a problem or a reaction to it. */
 export const RUN_KINDS: readonly TimelineKind[] = ['execution', 'generator-wrote', 'rule-fixed'];

@@ -4,9 +4,9 @@ import type { SqlValue } from '@/server/db/database';
 import { groupSetSql, ZONE_OF_NODE } from '@/server/db/node-sql';
 
 /**
- * Conditions on rows of "TimelineEntry" `entry`.
- * @param values of the statement so far; those that the conditions take are added to them
- * @throws {AppError} INVALID for a group set that is none, with the place in its text
+ * Conditions on "TimelineEntry" aliased as `entry`.
+ * @param values the statement's parameters, to which new ones are appended
+ * @throws {AppError} INVALID for an invalid group expression, with its position
  */
 export function timelineFilterSql(filter: TimelineFilter, values: SqlValue[]): string {
   const { nodeId, about, topics = [], group, zone, fromMs, untilMs } = filter;

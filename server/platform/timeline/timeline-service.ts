@@ -24,7 +24,7 @@ interface ChangeQuery {
 /** More markers make a chart unreadable. */
 const CHANGES_MAX = 200;
 
-/** Entries that are read at once for a page that comes back. */
+/** The batch size when a reconnecting page catches up. */
 const MISSED_AT_ONCE = 500;
 
 export function createTimelineService({ database, entries, bus, clock }: TimelineServiceDeps) {
@@ -40,7 +40,7 @@ export function createTimelineService({ database, entries, bus, clock }: Timelin
     }
   }
 
-  /** Of which groups and zone a node is, and what an entry is about, only the database knows. */
+  /** Filters in the database, which has the node's groups and zone and the entry's subject. */
   async function matching(
     arrived: readonly TimelineEntry[],
     { nodeId, ...more }: TimelineFilter,
@@ -57,9 +57,12 @@ export function createTimelineService({ database, entries, bus, clock }: Timelin
   return {
     list: (query: TimelineQuery) => entries.list(query),
 
-    /** What may have moved the charts of some nodes within a time, oldest first; the last of many. */
+    /**
+     * Changes that may explain the nodes' charts, oldest first. Above the limit, the latest are
+     * kept.
+     */
     async changes({ nodeIds, fromMs, toMs }: ChangeQuery): Promise<readonly TimelineEntry[]> {
-      // Apart, so that a handler that runs every minute does not push out the one push of the day.
+      // Queried separately, so that a frequent handler cannot crowd out a push.
       const found = await Promise.all(
         [CHANGE_KINDS, RUN_KINDS].map((kinds) =>
           entries.within({ kinds, nodeIds, fromMs, untilMs: toMs, limit: CHANGES_MAX }),
@@ -82,8 +85,8 @@ export function createTimelineService({ database, entries, bus, clock }: Timelin
     },
 
     /**
-     * Entries from now on; first those that were written after `lastId`, if one is given.
-     * @param lastId as `TimelineEntry.id`; anything else is taken as none.
+     * Streams new entries, starting with those after `lastId` if it is given.
+     * @param lastId a `TimelineEntry.id`; invalid values are ignored
      */
     async *watch(
       filter: TimelineFilter,

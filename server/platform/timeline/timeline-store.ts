@@ -8,7 +8,7 @@ export interface NewEntry {
   readonly nodeId: string | null;
   readonly actor: string;
   readonly text: string;
-  /** What it is about besides its node, where it is looked for by that: see `groupSubject`. */
+  /** An additional lookup key besides the node; see `groupSubject`. */
   readonly subject?: string;
 }
 
@@ -17,7 +17,7 @@ export interface TimelineQuery extends TimelineFilter {
   readonly limit: number;
 }
 
-/** What happened on some nodes, or for all, within a time. */
+/** Selects events on some nodes, or fleet-wide, within a period. */
 export interface TimelineSpan {
   readonly kinds: readonly TimelineKind[];
   readonly nodeIds: readonly string[];
@@ -41,12 +41,12 @@ export type TimelineStore = ReturnType<typeof createTimelineStore>;
 /** The subject of entries about member joins, failures and leaves. */
 export const CLUSTER_SUBJECT = 'cluster';
 
-/** Rows of one statement: others wait for the connection meanwhile. */
+/** Rows per statement, to limit how long the connection is held. */
 const ROWS_AT_ONCE = 2_000;
 
 const COLUMNS = `entry.id, entry.at, entry.kind, entry."nodeId", node.name AS "nodeName", entry.actor, entry.text`;
 
-/** What happened, one row an entry, in PostgreSQL. */
+/** Stores the timeline, one row per entry. */
 export function createTimelineStore(database: Database) {
   return { ...entryWrites, ...entryReads(database) };
 }
@@ -76,7 +76,7 @@ const entryWrites = {
     return rows.map(entryOf);
   },
 
-  /** Puts other words in place of those that stand: more has become known. */
+  /** Updates the text of entries when more information arrives. */
   async reword(sql: Sql, words: readonly { readonly id: string; readonly text: string }[]) {
     if (words.length === 0) return [];
     const { rows } = await sql.query<Row>(
@@ -111,7 +111,7 @@ function entryReads(database: Database) {
 
     within: (span: TimelineSpan) => findWithin(database, span),
 
-    /** Who joined a group and who left it, newest first. */
+    /** A group's joins and leaves, newest first. */
     async ofGroup(group: string, limit: number): Promise<readonly TimelineEntry[]> {
       const { rows } = await database.query<Row>(
         `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
@@ -121,7 +121,7 @@ function entryReads(database: Database) {
       return rows.map(entryOf);
     },
 
-    /** Those of the ids that are there, oldest first. */
+    /** The existing entries among `ids`, oldest first. */
     async find(ids: readonly string[], filter: TimelineFilter = {}) {
       const values: SqlValue[] = [ids.map(BigInt)];
       const { rows } = await database.query<Row>(
@@ -133,7 +133,7 @@ function entryReads(database: Database) {
       return rows.map(entryOf);
     },
 
-    /** What was written after an entry, oldest first: for a page that lost its socket. */
+    /** Entries written after `id`, oldest first, for a reconnecting page. */
     async since(id: string, filter: TimelineFilter, limit: number) {
       const values: SqlValue[] = [BigInt(id), limit];
       const { rows } = await database.query<Row>(
@@ -147,7 +147,7 @@ function entryReads(database: Database) {
   };
 }
 
-/** The last of a time, oldest first. */
+/** The latest entries of a period, oldest first. */
 async function findWithin(
   sql: Sql,
   { kinds, nodeIds, fromMs, untilMs, limit }: TimelineSpan,
@@ -162,7 +162,7 @@ async function findWithin(
   return rows.map(entryOf).reverse();
 }
 
-/** How long it is known what happened: a year, and its comparison. */
+/** Allows a year-over-year comparison. */
 export const ENTRIES_RETENTION_MS = 400 * 86_400_000;
 
 /** Deletes expired timeline entries. */
@@ -177,7 +177,7 @@ export async function expireEntries(database: Database, beforeMs: number): Promi
   }
 }
 
-/** What an entry about a group has as its subject. */
+/** The subject of entries about a group. */
 export function groupSubject(group: string): string {
   return `group ${group}`;
 }

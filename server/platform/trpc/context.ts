@@ -1,7 +1,7 @@
 import type { Services } from '@/server/api/services';
 import type { Actor } from '../actor';
 
-/** What a procedure knows of its caller. Who it is was read from the session, never from the input. */
+/** The procedure context. The caller's identity comes from the session, never from the input. */
 export interface Context {
   readonly actor: Actor | undefined;
   /** The client's address; empty for the console. */

@@ -2,12 +2,12 @@ import { TRPCError } from '@trpc/server';
 import { AppError } from '@/common/base/errors';
 import { asTrpcError } from './error-codes';
 
-/** Several times what a page of ours has open. */
+/** Several times the number that a page uses. */
 const SUBSCRIPTIONS_MAX = 256;
 
 /**
- * A subscription that counts among those of its socket from its first turn to its end.
- * @throws {TRPCError} of an AppError BUSY, when there are too many already
+ * Counts a subscription against its socket's limit from its first iteration to its end.
+ * @throws {TRPCError} wrapping AppError BUSY if the limit is reached
  */
 export async function* counted(
   values: AsyncIterable<unknown>,

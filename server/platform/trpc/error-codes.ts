@@ -1,7 +1,7 @@
 import { TRPCError } from '@trpc/server';
 import { AppError, type ErrorCode } from '@/common/base/errors';
 
-/** How each expected failure is called on the wire; a new `ErrorCode` does not compile without one. */
+/** Wire codes for expected errors. A new `ErrorCode` does not compile without one. */
 const TRPC_CODE = {
   NOT_FOUND: 'NOT_FOUND',
   CONFLICT: 'CONFLICT',
@@ -13,7 +13,7 @@ const TRPC_CODE = {
   TOO_MANY: 'TOO_MANY_REQUESTS',
 } as const satisfies Record<ErrorCode, TRPCError['code']>;
 
-/** Expected failures get their own code; whatever else was thrown stays as it is: a bug. */
+/** Maps expected errors to their codes. Other errors are bugs and stay unchanged. */
 export function asTrpcError(error: TRPCError): TRPCError {
   const { cause } = error;
   if (!AppError.is(cause)) return error;

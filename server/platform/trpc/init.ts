@@ -8,7 +8,7 @@ import { asTrpcError } from './error-codes';
 import { inputErrors } from './input-errors';
 import { transformer } from './transformer';
 
-/** Of each procedure; the policy is enforced by the builder that declares it. */
+/** Procedure metadata. The builder that declares a policy also enforces it. */
 export interface Meta {
   readonly policy: Policy;
 }
@@ -18,7 +18,7 @@ const trpc = initTRPC
   .meta<Meta>()
   .create({
     transformer,
-    // A stack is for the log. What is no AppError is a bug, and its words may hold a secret.
+    // Stacks go only to the log. Errors other than AppError are bugs, and may contain secrets.
     errorFormatter({ shape, error }) {
       const { stack: _stack, ...data } = shape.data;
       const told = AppError.is(error.cause) || error.code !== 'INTERNAL_SERVER_ERROR';
@@ -27,12 +27,12 @@ const trpc = initTRPC
     },
   });
 
-/** tRPC writes what zod finds as JSON, which is for nobody who reads it on a terminal or a page. */
+/** tRPC formats zod issues as JSON, which is unreadable in a terminal or the UI. */
 function messageFor(cause: unknown, message: string): string {
   return cause instanceof z.ZodError ? inputErrors(cause) : message;
 }
 
-/** The only place where our errors become the wire's; services never import tRPC. */
+/** The only translation of application errors to wire errors. Services never import tRPC. */
 const translateErrors = trpc.middleware(async ({ next }) => {
   const result = await next();
   if (!result.ok) throw asTrpcError(result.error);
@@ -48,13 +48,13 @@ const countSubscriptions = trpc.middleware(async ({ ctx, next }) => {
 
 export const { router, createCallerFactory } = trpc;
 
-/** For those who have not signed in: the state of the set-up, who am I. */
+/** For unauthenticated calls, such as the setup state and the current user. */
 export const publicProcedure = trpc.procedure
   .use(translateErrors)
   .use(countSubscriptions)
   .meta({ policy: { role: 'anyone' } });
 
-/** For a policy that none of those below has. */
+/** For policies that the predefined procedures below do not cover. */
 export function procedureFor(policy: Policy) {
   return publicProcedure.meta({ policy }).use(({ ctx, path, type, next }) => {
     const nowMs = ctx.services.clock.wallMs();
@@ -67,7 +67,7 @@ export const viewerProcedure = procedureFor({ role: 'viewer' });
 export const operatorProcedure = procedureFor({ role: 'operator' });
 export const adminProcedure = procedureFor({ role: 'admin' });
 
-/** Dangerous: the password must have been given within the last five minutes. */
+/** Sensitive: requires a password confirmation within the last five minutes. */
 export const provenViewerProcedure = procedureFor({ role: 'viewer', proven: true });
 export const provenOperatorProcedure = procedureFor({ role: 'operator', proven: true });
 export const provenAdminProcedure = procedureFor({ role: 'admin', proven: true });

@@ -1,9 +1,9 @@
 import superjson, { type SuperJSONResult } from 'superjson';
 
 /**
- * superjson, as clients have it, except that no key is refused on the way out. A machine may well
- * have a process or a label that is called `constructor`, and one such name, which superjson takes
- * for an attack, would make every page that shows its node fail. Answers are plain JSON anyway.
+ * Compatible with the clients' superjson, but allows any key in responses. superjson treats a
+ * process or label named `constructor` as an attack, which would break every page that shows its
+ * node. Responses are plain JSON anyway.
  */
 export const transformer = {
   serialize(value: unknown): SuperJSONResult {
@@ -21,8 +21,8 @@ export const transformer = {
 };
 
 /**
- * Whether JSON alone brings it across as it is. superjson notes the path of every number that it meets,
- * and a chart has fifty thousand.
+ * Whether plain JSON preserves the value. superjson tracks the path of every number, and a chart
+ * has 50,000.
  */
 function isJson(value: unknown): value is SuperJSONResult['json'] {
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
