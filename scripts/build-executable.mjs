@@ -109,7 +109,7 @@ async function seaConfig() {
 }
 
 /**
- * postject writes a line for each note of Node's binary that it does not know; none of them matters.
+ * postject prints a harmless warning for each unknown note section in the Node.js binary.
  * @param {string} executable
  * @param {Buffer} blob
  */

@@ -142,7 +142,7 @@ export async function codeNames(pack, folder) {
 
 /**
  * @param {string} pack
- * @returns {Promise<string[]>} its texts: manifest, parameters, detectors, checks, dashboards; templates
+ * @returns {Promise<string[]>} its manifest, parameters, detectors, checks, dashboards and templates
  */
 export async function definitionFiles(pack) {
   const files = await readdir(join(root, 'packs', pack), { recursive: true });

@@ -7,8 +7,8 @@ const OF_THE_AGENT =
   /^OPSBRO_(CONFIG|NAME|LOG_LEVEL|PACKS|OUTBOX_MAX_(BYTES|AGE)|COLLECTOR_\w+_(ENABLED|INTERVAL))$/;
 
 /**
- * The environment of the launcher without what is the server's alone: its database's password is
- * none of the agent's business, which has enough rights of its own.
+ * The launcher's environment without server-only variables. The agent is already privileged and
+ * must not receive the database password.
  * @param {Partial<NodeJS.ProcessEnv>} environment
  * @returns {NodeJS.ProcessEnv}
  */

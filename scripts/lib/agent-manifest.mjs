@@ -6,18 +6,18 @@ import { NODE_MIN } from './set-up.mjs';
 import { tarOf } from './tar.mjs';
 
 /**
- * What a server hands to machines that join: `manifest.json` beside the files that it names.
+ * Downloads for enrolling hosts: `manifest.json` and the files that it lists.
  * @typedef {object} AgentManifest
  * @property {string} version
  * @property {string} nodeMin the oldest Node that runs the archive, such as `20.19`
  * @property {Download} archive the program and its packs, tar.gz
- * @property {readonly (Download & { platform: string })[]} executables with Node inside, gz
+ * @property {readonly (Download & { platform: string })[]} executables with embedded Node.js, gzipped
  * @property {readonly { path: string, sizeBytes: number, sha256: string }[]} files of the archive
  */
 
 /**
  * @typedef {object} Download
- * @property {string} name of the file; holds the start of its checksum, so it never changes
+ * @property {string} name includes a checksum prefix, so the file is immutable
  * @property {number} sizeBytes
  * @property {number} unpackedBytes
  * @property {string} sha256 hexadecimal
@@ -46,7 +46,7 @@ export async function packAgent(directory, version) {
 }
 
 /**
- * Packs an executable file and names it in the manifest of the agent that it was built with.
+ * Compresses an executable and adds it to the manifest of the same agent build.
  * @param {string} directory
  * @param {string} platform such as `linux-x64`
  */
@@ -91,7 +91,7 @@ async function addDownload(directory, stem, ending, content) {
 }
 
 /**
- * The program as it was just built, in an order of its own.
+ * The files of the current build, in a deterministic order.
  * @param {string} directory
  */
 async function programFiles(directory) {

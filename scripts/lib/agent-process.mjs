@@ -7,7 +7,7 @@ import { root } from './set-up.mjs';
 const bundle = join(root, 'dist/agent/opsbro.mjs');
 
 /**
- * The public key of the agent of a data directory, which is made when there is none.
+ * The public key of a data directory's agent, created if missing.
  * @param {string} directory
  * @returns {Promise<string>} 32 bytes in base64
  */
@@ -21,9 +21,9 @@ export async function agentPublicKey(directory) {
 }
 
 /**
- * The line that says what went wrong: the last, or the error above a stack and Node's own version.
- * @param {string} stderr what a process wrote to standard error
- * @returns {string} without a full stop; empty when it said nothing
+ * The error line: the last line, or the one above a stack trace and the Node.js version.
+ * @param {string} stderr the process's error output
+ * @returns {string} without a trailing full stop; empty if there was no output
  */
 export function reasonIn(stderr) {
   const lines = stderr.trim().split('\n');
@@ -35,7 +35,7 @@ const RESTART_MS_MIN = 1_000;
 const RESTART_MS_MAX = 30_000;
 
 /**
- * Keeps an agent running: one that ends by itself is started again, at growing distances.
+ * Supervises an agent and restarts it with backoff if it exits.
  * @param {{ directory: string, name: string, server: string, serverKey: string, flags: readonly string[], onEnd: (reason: string) => void }} options
  */
 export function keepAgent({ directory, name, server, serverKey, flags, onEnd }) {
@@ -86,7 +86,7 @@ export function keepAgent({ directory, name, server, serverKey, flags, onEnd }) 
 const STOP_MS_MAX = 12_000;
 
 /**
- * Asks a child to end, and makes it end if it does not.
+ * Stops a child gracefully, and kills it if it does not exit.
  * @param {import('node:child_process').ChildProcess} child
  * @returns {Promise<void>}
  */

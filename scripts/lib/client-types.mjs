@@ -1,10 +1,10 @@
 /**
- * @typedef {{ readonly [word: string]: any }} Schema JSON Schema, as it stands in the document
+ * @typedef {{ readonly [word: string]: any }} Schema a JSON Schema from the OpenAPI document
  * @typedef {{ description?: string, input?: Schema, required?: boolean, output: Schema, type: string }} Procedure
  */
 
 /**
- * The types of a client as one file without any import, from the document of the API.
+ * Generates self-contained client types from the OpenAPI document.
  * @param {{ paths: any, components: any, [extra: string]: any }} document
  */
 export function clientTypes(document) {

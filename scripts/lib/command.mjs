@@ -5,11 +5,11 @@ const HEAD_LINES = 12;
 const TAIL_LINES = 20;
 
 /**
- * Runs a program to its end, in silence while all goes well.
+ * Runs a program to completion, showing its output only on failure.
  * @param {string} program
  * @param {readonly string[]} words
  * @param {{ cwd: string, env?: Record<string, string>, failure: string }} options `failure` is the
- * sentence for when it ends with another code than 0; the end of its output follows.
+ * message for a non-zero exit code, followed by an excerpt of the output.
  * @returns {Promise<void>}
  */
 export function command(program, words, { cwd, env = {}, failure }) {
@@ -33,7 +33,7 @@ export function command(program, words, { cwd, env = {}, failure }) {
 }
 
 /**
- * Some programs say what is wrong first, others last.
+ * Some programs print the error first, others last.
  * @param {string} output
  */
 function shortened(output) {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 const LEFT_OUT = new Set(['node_modules', 'generated', '.next', 'dist']);
 
 /**
- * One hash over the names and contents of files, so that a checkout with other dates is no change.
+ * Hashes file names and contents, so that different timestamps do not count as a change.
  * @param {string} root
  * @param {readonly string[]} paths files or folders below it; those that do not exist count too
  */

@@ -33,7 +33,7 @@ Run the server, the dashboard and a local agent.
  */
 
 /**
- * What the flags say, and the environment where they say nothing.
+ * Reads the flags, falling back to the environment.
  * @param {readonly string[]} words
  * @returns {LaunchOptions}
  */

@@ -8,8 +8,8 @@ import { Trouble } from './stages.mjs';
 const DEBIAN = '/usr/lib/postgresql';
 
 /**
- * A PostgreSQL of its own in a temporary directory, on this machine alone, with fsync as in earnest.
- * PostgreSQL refuses to run as root, so root starts it as the user that Debian makes for it.
+ * A private, local-only PostgreSQL instance in a temporary directory, with fsync enabled.
+ * PostgreSQL refuses to run as root, so root starts it as Debian's PostgreSQL user.
  * @returns {Promise<{ url: string, stop: () => void }>}
  */
 export async function startPostgres() {

@@ -9,18 +9,18 @@ const STDERR_LENGTH_MAX = 4_000;
 /**
  * @typedef {object} ServerProcess
  * @property {import('node:child_process').ChildProcess} child
- * @property {Promise<string>} listening the address, as soon as a browser gets an answer
+ * @property {Promise<string>} listening the address, once the port accepts requests
  * @property {Promise<{ url: string, port: number, agentUrl: string, serverKey: string, setUpLink?: string, ownCertificate?: string }>} ready
  * @property {(publicKey: string, hostname: string, zone?: string) => Promise<string>} enrol gives the node's id
  * @property {(zones: readonly { name: string, note: string, parent: string | null }[]) => Promise<void>} addZones
- * @property {(told: object) => void} demonstrate as common/admin/demonstration.ts has it
- * @property {(listener: (wish: { cause: string } | { isPlaying: boolean }) => void) => void} onWish what people want of a demonstration
+ * @property {(told: object) => void} demonstrate see common/admin/demonstration.ts
+ * @property {(listener: (wish: { cause: string } | { isPlaying: boolean }) => void) => void} onWish subscribes to demo requests
  */
 
 /**
  * Starts the server and listens for its IPC messages.
  * @param {import('./launch-options.mjs').LaunchOptions} options
- * @param {(step: string) => void} onStep what it is waiting for
+ * @param {(step: string) => void} onStep reports startup progress
  * @returns {ServerProcess}
  */
 export function startServerProcess({ port, host, data }, onStep) {

@@ -16,7 +16,7 @@ export const NODE_MIN = [20, 19];
 const INSTALL_BYTES = 1_500 * 1024 * 1024;
 
 /**
- * Something that is made from sources, and made again when these change.
+ * A build product that is rebuilt when its sources change.
  * @typedef {object} Product
  * @property {string} name
  * @property {string} stamp file that holds the fingerprint of the sources that it was made from
@@ -130,7 +130,7 @@ export async function setUp() {
 }
 
 /**
- * One stage for all that is out of date among `products`.
+ * Builds all outdated `products` in one stage.
  * @param {readonly Product[]} products
  */
 async function makeTogether(products) {

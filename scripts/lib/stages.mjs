@@ -11,8 +11,8 @@ export function quietStages() {
 }
 
 /**
- * Does one stage of the work and prints a line for it, with its seconds. On a terminal the line
- * counts while the work goes on.
+ * Runs a stage and prints a line with its duration in seconds. On a terminal, the line updates
+ * while the stage runs.
  * @template Result
  * @param {string} name
  * @param {(say: (detail: string) => void) => Promise<Result>} work `say` changes the line's end
@@ -46,7 +46,7 @@ export async function stage(name, work) {
 }
 
 /**
- * Runs the main part of a script: trouble becomes one sentence and exit code 1.
+ * Runs a script's main function. An expected failure prints one line and sets exit code 1.
  * @param {() => Promise<void>} main
  */
 export function run(main) {

@@ -1,8 +1,8 @@
 const BLOCK = 512;
 
 /**
- * An archive in the ustar form (POSIX.1-1988) of regular files that belong to root: the same files
- * make the same bytes, whoever builds them and when.
+ * A reproducible ustar archive (POSIX.1-1988) of regular files owned by root. The output does not
+ * depend on the build user or time.
  * @param {readonly { path: string, content: Uint8Array, mode: number }[]} files `path` is at most
  * 100 bytes of ASCII
  * @returns {Buffer}

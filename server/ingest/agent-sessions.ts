@@ -127,7 +127,7 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
       isAsked = true;
       const place = { sessionId, address: peer.address, startedMs, close };
       const { opened, skewMsBefore } = await opener.open(proof, place);
-      nodeId = opened.nodeId; // First, so that `end` finds it whatever fails below.
+      nodeId = opened.nodeId; // Set first, so that `end` finds it even if a later step fails.
       const skew = { beforeMs: skewMsBefore, nowMs: proof.clockSkewMs };
       await recordSkew(deps, opened.nodeId, skew);
       agentClock = createAgentClock(deps.clock, proof.clockSkewMs);

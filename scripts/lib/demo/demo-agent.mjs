@@ -13,17 +13,17 @@ const bundle = join(root, 'dist/agent/opsbro.mjs');
 /**
  * @typedef {object} DemoAgentOptions
  * @property {import('./demo-names.mjs').DemoName} called
- * @property {string} directory its data
+ * @property {string} directory its data directory
  * @property {string} nodeId
  * @property {Awaited<ReturnType<typeof import('./demo-line.mjs').openDemoLine>>} line to the server
  * @property {string} serverKey
  * @property {readonly string[]} flags
- * @property {string} listen where it gossips: an address and a port, which stay when it is started again
+ * @property {string} listen the gossip address and port, stable across restarts
  */
 
 /**
- * A real agent as a process, with real gossip on loopback, to which things can happen. Keys and peers
- * of its zone it has from the server, as anywhere.
+ * A real agent process that gossips on loopback and supports fault injection. It gets its zone's
+ * keys and peers from the server as usual.
  * @param {DemoAgentOptions} options
  */
 export function startDemoAgent({ called, directory, nodeId, line, serverKey, flags, listen }) {
@@ -66,9 +66,9 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
       await promisify(execFile)(process.execPath, leaving, { cwd: root, env: environment });
       await stopProcess(child);
     },
-    /** Has its check fail, or be well again. @param {boolean} isRed */
+    /** Makes its check fail or recover. @param {boolean} isRed */
     turn: (isRed) => turnDemoCheck(directory, isRed),
-    /** Keeps one processor busy, for all agents to see. @param {number} durationMs */
+    /** Loads one CPU, which all agents observe. @param {number} durationMs */
     strain(durationMs) {
       strain = keepBusy(durationMs);
     },
@@ -83,7 +83,7 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
 }
 
 /**
- * One processor works for nothing, and gives way to everybody else.
+ * Keeps one CPU busy at low priority.
  * @param {number} durationMs
  */
 function keepBusy(durationMs) {
@@ -94,7 +94,7 @@ function keepBusy(durationMs) {
 }
 
 /**
- * Bytes of a process, its part of what it shares with others; 0 where that is not known.
+ * A process's proportional set size in bytes; 0 if unknown.
  * @param {number | undefined} pid
  */
 function memoryOf(pid) {

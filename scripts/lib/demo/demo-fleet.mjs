@@ -13,19 +13,19 @@ const STARTS_APART_MS = 150;
 
 /**
  * @typedef {object} DemoFleetOptions
- * @property {number} demo how many
- * @property {string} data of the launcher
- * @property {string} agentUrl where agents find the server
+ * @property {number} demo the number of agents
+ * @property {string} data the launcher's data directory
+ * @property {string} agentUrl the server URL for agents
  * @property {string} serverKey
  * @property {readonly string[]} flags
  * @property {Pick<import('../server-process.mjs').ServerProcess, 'enrol' | 'addZones' | 'demonstrate'>} server
- * @property {(detail: string) => void} say how far it is
+ * @property {(detail: string) => void} say reports progress
  */
 
 /**
- * Starts agents on this machine, enrolled as its own one is, with real gossip on loopback.
+ * Starts demo agents that enrol like the local agent and gossip on loopback.
  * @param {DemoFleetOptions} options
- * @returns {AsyncGenerator<DemoAgent, void>} one after the other, so that none is left behind
+ * @returns {AsyncGenerator<DemoAgent, void>} yields each as it starts, so that none is orphaned
  */
 export async function* startDemoFleet({ demo: count, data, server, agentUrl, say, ...rest }) {
   server.demonstrate({ agents: count, isPlaying: true, incidents: [], happening: [] });
@@ -45,14 +45,14 @@ export async function* startDemoFleet({ demo: count, data, server, agentUrl, say
 }
 
 /**
- * Linux has all of 127.0.0.0/8, so that each agent may have an address of its own, as machines do.
+ * Linux routes all of 127.0.0.0/8 to loopback, so each agent can have its own address.
  * @param {number} index
  */
 function hostOf(index) {
   return process.platform === 'linux' ? `127.0.1.${index + 1}` : '127.0.0.1';
 }
 
-/** A port that nobody listens on just now. @param {string} host */
+/** A currently unused port. @param {string} host */
 async function freePort(host) {
   const server = createServer().listen(0, host);
   await once(server, 'listening');

@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * The public key of an agent of a demo, which is made when there is none: as the agent would, but
- * without a process for each.
- * @param {string} directory its data
+ * A demo agent's public key. If missing, it is created as the agent would create it, but without
+ * spawning a process.
+ * @param {string} directory its data directory
  * @returns {string} 32 bytes in base64
  */
 export function demoPublicKey(directory) {

@@ -6,16 +6,16 @@
 /**
  * @typedef {object} Incident
  * @property {string} name
- * @property {string} title what a person asks for
- * @property {string} words what happens, behind the name of the agent
- * @property {string} [subject] whom it happens to instead
+ * @property {string} title the label of the action
+ * @property {string} words the description that follows the agent's name
+ * @property {string} [subject] replaces the agent's name
  * @property {number} endsMs
  * @property {(agent: Victim) => void | Promise<void>} begin
  * @property {(agent: Victim) => void} end
  */
 
 /**
- * What happens in a demo, again and again, each time to the next agent.
+ * The recurring demo incidents, applied to each agent in turn.
  * @type {readonly Incident[]}
  */
 export const INCIDENTS = [

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 
 /**
- * The way of one agent to its server, as a line that can be cut.
+ * A proxy between an agent and its server that can be disconnected.
  * @param {string} server its address
  */
 export async function openDemoLine(server) {

@@ -1,5 +1,5 @@
 /**
- * What the agents of a demo are called, and where they are.
+ * The names and zones of demo agents.
  * @typedef {{ name: string, zone: string, groups: readonly string[] }} DemoName
  */
 
@@ -21,7 +21,7 @@ const SORTS = [
 ];
 
 /**
- * Names as a small company would give them: `web-paris-1`, `db-lyon-1` …
+ * Realistic names, such as `web-paris-1` and `db-lyon-1`.
  * @param {number} count
  * @returns {DemoName[]}
  */

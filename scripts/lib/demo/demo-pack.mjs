@@ -14,8 +14,8 @@ const ROLES = [
 ];
 
 /**
- * Writes the files of an agent of a demo: few collectors, a check that can be made to fail, and roles.
- * @param {string} directory its data
+ * Writes a demo agent's files: a few collectors, a check that can be made to fail, and roles.
+ * @param {string} directory its data directory
  */
 export function writeDemoPack(directory) {
   const pack = join(directory, 'packs/local/demo');

@@ -8,9 +8,9 @@ export const INCIDENT_MS = 60_000;
 
 /**
  * @typedef {object} Seams
- * @property {(words: string) => void} log a line for whoever watches the terminal
+ * @property {(words: string) => void} log prints a line to the terminal
  * @property {(delayMs: number, act: () => void) => () => void} after
- * @property {(told: { isPlaying: boolean, happening: Happening[] }) => void} show as it is now
+ * @property {(told: { isPlaying: boolean, happening: Happening[] }) => void} show publishes the status
  */
 
 /** Causes a demo incident every minute and on request. */
@@ -39,7 +39,7 @@ export class DemoPlay {
     if (incident !== undefined) this.#happen(incident);
   }
 
-  /** What is under way comes to its end. @param {boolean} isWanted whether things happen by themselves */
+  /** Ongoing incidents still finish. @param {boolean} isWanted enables automatic incidents */
   play(isWanted) {
     if (isWanted === this.#isPlaying) return;
     this.#isPlaying = isWanted;
