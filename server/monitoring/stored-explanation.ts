@@ -12,7 +12,7 @@ export function storedExplanation(json: string): Json {
   return Array.isArray(parsed) ? (parsed as readonly Json[]) : null;
 }
 
-/** The maximum nesting depth. Brackets in strings count too, which is harmless. */
+/** The maximum nesting depth. Brackets in strings count too. */
 function depthOf(json: string): number {
   let depth = 0;
   let deepest = 0;

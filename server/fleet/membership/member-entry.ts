@@ -61,7 +61,7 @@ function relay(detail: string): string {
   return detail === '' ? 'changed its relay status' : detail;
 }
 
-/** `died: web-1 and web-3 did not reach it, nor did db-1 when asked`. */
+/** The timeline text for a failed member, with the peers that suspected it. */
 function death(accusations: readonly SuspicionReport[], nameOf: NameOf): string {
   const words = suspicionText(accusations, nameOf);
   return `died: ${words === '' ? 'unreachable from its peers' : words}`;
