@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { Wordmark } from '../_components/shell/logo';
 
-/** Before anyone has signed in: one thing to do. */
+/** Single-task layout for signed-out users. */
 export default function AuthLayout({ children }: { children: ReactNode }) {
   return (
     <div className="flex min-h-dvh flex-col items-center px-4 pt-[max(2rem,14vh)] pb-8">

@@ -7,7 +7,7 @@ interface ErrorPageProps {
   readonly retry: () => void;
 }
 
-/** A page that failed, in a shell that lives. */
+/** Page error boundary. The app shell stays usable. */
 export default function ErrorPage({ error, retry }: ErrorPageProps) {
   return (
     <>

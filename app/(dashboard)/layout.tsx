@@ -15,10 +15,10 @@ import { UserMenu } from '../_components/shell/user-menu';
 import { currentUser } from '../_lib/current-user';
 import { serverApi } from '../_lib/server-api';
 
-/** The frame around every page of someone who has signed in. */
+/** App shell for signed-in users. */
 export default async function DashboardLayout({ children }: { children: ReactNode }) {
   const user = await currentUser();
-  // The page leads to the login, as it knows where to come back to; until then there is no frame.
+  // Omit the shell. The page redirects to the login because it knows the return path.
   if (user === undefined) return children;
   const demonstration = await (await serverApi()).demonstration.show();
   return (

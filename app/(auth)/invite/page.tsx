@@ -2,7 +2,7 @@ import { AcceptForm } from './_components/accept-form';
 
 export const metadata = { title: 'Your account', referrer: 'no-referrer' };
 
-/** Where one-time links lead: a new account, or a new password for one. */
+/** Landing page for one-time invitation and password reset links. */
 export default function InvitePage() {
   return <AcceptForm />;
 }

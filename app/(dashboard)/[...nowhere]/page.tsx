@@ -7,7 +7,7 @@ interface UnknownPageProps {
 
 export const metadata = { title: 'Not found' };
 
-/** Addresses that lead nowhere say so within the frame, to those who have signed in. */
+/** Shows signed-in users a not-found page inside the app shell. */
 export default async function UnknownPage({ params }: UnknownPageProps) {
   const { nowhere } = await params;
   await requireUser(`/${nowhere.join('/')}`);

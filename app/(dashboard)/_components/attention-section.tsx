@@ -4,23 +4,23 @@ import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
 import { formatCount } from '@/common/base/format';
 
-/** Of one cause; the rest of a long list is one click away. */
+/** Maximum items per cause; a link leads to the rest. */
 const SHOWN_MAX = 5;
 
 interface AttentionSectionProps<Item> {
   readonly status: StatusKind;
   readonly title: string;
-  /** Where the rest of a long list is. */
+  /** Link to the full list. */
   readonly href: string;
   readonly items: readonly Item[];
-  /** Whether there are more than were read. */
+  /** Whether the list is truncated. */
   readonly isCut?: boolean;
   readonly keyOf: (item: Item) => string;
-  /** A line of one item. */
+  /** Renders one item. */
   readonly children: (item: Item) => ReactNode;
 }
 
-/** What asks for a person for one and the same cause; nothing where nothing does. */
+/** Items that need attention for the same cause. Renders nothing if empty. */
 export function AttentionSection<Item>(props: AttentionSectionProps<Item>) {
   const { status, title, href, items, isCut = false, keyOf, children } = props;
   if (items.length === 0) return null;

@@ -72,7 +72,7 @@ const ICONS: Readonly<Partial<Record<TimelineKind, LucideIcon>>> = {
   'user-created': UserPlus,
 };
 
-/** For kinds without an icon of their own, by their first word. */
+/** Fallback icons, keyed by the first word of the event kind. */
 const NOUN_ICONS: Readonly<Record<string, LucideIcon>> = {
   agent: Play,
   member: Network,
@@ -84,7 +84,7 @@ const NOUN_ICONS: Readonly<Record<string, LucideIcon>> = {
   server: Server,
 };
 
-/** What sort of thing happened; the sentence beside it says what. */
+/** Icon for an event kind. The adjacent text gives the details. */
 export function EventIcon({ kind }: { kind: TimelineKind }) {
   const Icon = iconOf(kind);
   return <Icon aria-hidden className="mt-0.5 size-4 shrink-0 text-ink-3" strokeWidth={1.75} />;

@@ -17,7 +17,7 @@ interface FleetCellsProps {
   readonly nowMs: number;
 }
 
-/** One small cell a node. One stop of the tab key; arrows go from cell to cell. */
+/** One small cell per node. The grid is a single tab stop with arrow key navigation. */
 export function FleetCells({ nodes, nowMs }: FleetCellsProps) {
   const list = useRef<HTMLUListElement>(null);
   const [pointed, setPointed] = useState<HTMLElement | null>(null);
@@ -64,7 +64,7 @@ function spoken(node: NodeRow): string {
 interface FleetCellProps {
   readonly id: string;
   readonly kind: StatusKind;
-  /** 0 to 100: how far the cell is filled. */
+  /** Fill level, 0 to 100. */
   readonly level: number;
   readonly label: string;
   readonly first: boolean;
@@ -113,11 +113,11 @@ const CELL_CLASSES: Readonly<Record<StatusKind, string>> = {
 
 interface FleetTipProps {
   readonly node: NodeRow;
-  /** The cell that it is about. */
+  /** The cell that the tooltip describes. */
   readonly anchor: HTMLElement;
 }
 
-/** What the cell's name says, for the eye. Nothing in it can be pressed. */
+/** Non-interactive tooltip that mirrors the cell's accessible name. */
 function FleetTip({ node, anchor }: FleetTipProps) {
   return (
     <Tip anchor={anchor}>

@@ -71,7 +71,7 @@ export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: F
 interface NumberCellProps {
   readonly href: string;
   readonly label: string;
-  /** Absent where there is nothing to say: a zero needs no shape. */
+  /** Undefined if no status icon is needed, as for a zero count. */
   readonly kind: StatusKind | undefined;
   readonly children: ReactNode;
 }

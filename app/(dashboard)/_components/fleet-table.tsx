@@ -36,7 +36,7 @@ interface FleetTableProps {
 
 export function FleetTable({ nodes, total, nowMs }: FleetTableProps) {
   const [sort, setSort] = useQueryState('sort', parseAsStringLiteral(SORTS).withDefault('health'));
-  // Rows keep their places under the pointer.
+  // Freezes the row order on hover.
   const [heldIds, setHeldIds] = useState<readonly string[]>();
   const rows =
     heldIds?.flatMap((id) => nodes.find((node) => node.id === id) ?? []) ??

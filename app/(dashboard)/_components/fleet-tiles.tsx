@@ -15,7 +15,7 @@ interface FleetTilesProps {
   readonly nowMs: number;
 }
 
-/** A name and three bars a node. */
+/** One tile per node, with its name and three usage bars. */
 export function FleetTiles({ nodes, nowMs }: FleetTilesProps) {
   const list = useRef<HTMLUListElement>(null);
   const onKeyDown = useGridKeys(list);

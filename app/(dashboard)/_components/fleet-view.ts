@@ -13,7 +13,7 @@ import {
   type Overview,
 } from '@/common/fleet/node';
 
-/** How much of each node there is room for. */
+/** Level of detail per node. */
 export type FleetDensity = 'cards' | 'tiles' | 'cells';
 
 const CARDS_MAX = 6;
@@ -24,7 +24,7 @@ export function fleetDensity(nodes: number): FleetDensity {
   return nodes <= TILES_MAX ? 'tiles' : 'cells';
 }
 
-/** The state of a node as one shape: whether it is let in, silence, its checks, what it says of itself. */
+/** Combines admission, staleness, checks and self-reported health into one status. */
 export function nodeKind(node: NodeRow, nowMs: number): StatusKind {
   const kind = nodeStatusKind(node, nowMs);
   if (kind !== 'ok') return kind;
@@ -79,7 +79,7 @@ export function countStatuses(nodes: readonly NodeRow[], nowMs: number): NodeCou
 
 export type FleetTotals = Pick<Overview, 'counts' | 'collectorsFailing'>;
 
-/** From the rows, which are live, where these are the whole fleet; else as the server counted last. */
+/** Uses the live rows if they cover the whole fleet, otherwise the server's latest counts. */
 export function fleetTotals(overview: Overview, nowMs: number): FleetTotals {
   if (overview.leftOut > 0) return overview;
   const { nodes } = overview;
@@ -89,7 +89,7 @@ export function fleetTotals(overview: Overview, nowMs: number): FleetTotals {
   };
 }
 
-/** The vitals in words, for those who do not see the bars: `CPU 12%, memory 45%, disk 71%`. */
+/** Text alternative for the usage bars: `CPU 12%, memory 45%, disk 71%`. */
 export function vitalsText({ vitals }: NodeRow): string {
   const said = [
     ['CPU', vitals.cpuPercent],
@@ -100,15 +100,15 @@ export function vitalsText({ vitals }: NodeRow): string {
 }
 
 /**
- * What stands beside the share of a disk: `29.7 GiB used`. Not "of the size": the share is of what
- * programs may use, as df counts it, and the file system keeps a part for itself.
+ * Caption for the disk percentage: `29.7 GiB used`. Omits the total size because the percentage, as
+ * in df, excludes reserved blocks.
  */
 export function diskText({ diskUsedBytes, diskTotalBytes }: NodeVitals): string {
   if (diskUsedBytes !== null) return `${formatBytes(diskUsedBytes)} used`;
   return diskTotalBytes === null ? '' : `of ${formatBytes(diskTotalBytes)}`;
 }
 
-/** `1 critical, 2 warning, 17 OK`; empty where there is no check. */
+/** `1 critical, 2 warning, 17 OK`; empty if there are no checks. */
 export function checksText({ checks }: Pick<NodeRow, 'checks'>): string {
   return CHECK_STATES_BY_RANK.filter((state) => checks[state] > 0)
     .map(

@@ -14,7 +14,7 @@ import { NodeCard } from './node-card';
 
 interface FleetProps {
   readonly nodes: readonly NodeRow[];
-  /** Of a fleet that is too large for a glance: how many nodes are not among those. */
+  /** Number of nodes omitted from a large fleet. */
   readonly leftOut: number;
   readonly nowMs: number;
 }
@@ -25,7 +25,7 @@ const VIEWS = [
   { value: 'group', label: 'By group' },
 ] as const;
 
-/** Every node at once: a few as cards, some as tiles, hundreds as cells. */
+/** Shows nodes as cards, tiles or cells, depending on fleet size. */
 export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
   const [by, setBy] = useQueryState(
     'by',

@@ -13,9 +13,9 @@ const NONE: readonly IncidentRow[] = [];
 
 /** Open incidents, for marking acknowledged and silenced items. */
 export function useOpenIncidents(): {
-  /** The worst first. */
+  /** Most severe first. */
   readonly incidents: readonly IncidentRow[];
-  /** Whether there are more than these. */
+  /** Whether the list is truncated. */
   readonly isCut: boolean;
 } {
   const trpc = useTRPC();

@@ -12,7 +12,7 @@ import { EventIcon } from './event-icon';
 
 const SHOWN_MAX = 20;
 
-/** What happened last, anywhere. */
+/** The latest events across the fleet. */
 export function LatestEvents({ first }: { first: readonly TimelineEntry[] }) {
   const trpc = useTRPC();
   const [entries, setEntries] = useState(first);
@@ -50,7 +50,7 @@ function latest(
 ): readonly TimelineEntry[] {
   const known = new Set(shown.map(({ id }) => id));
   const added = arrived.filter(({ id }) => !known.has(id)).reverse();
-  // One that is here may come again in other words, when more became known.
+  // An existing entry may be sent again with updated text.
   const newer = new Map(arrived.map((entry) => [entry.id, entry]));
   return [...added, ...shown.map((entry) => newer.get(entry.id) ?? entry)].slice(0, SHOWN_MAX);
 }

@@ -1,8 +1,8 @@
 import type { NodeRow } from '@/common/fleet/node';
 
 /**
- * The fleet with rows that came in: each in its place, new ones by name. A row that is older than
- * the one shown, as after a reconnect, changes nothing.
+ * Updates rows in place and inserts new ones by name. Ignores outdated rows, which can arrive after
+ * a reconnect.
  */
 export function mergeRows(
   shown: readonly NodeRow[],

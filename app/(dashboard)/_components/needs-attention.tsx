@@ -18,7 +18,7 @@ import { noProblemsText } from './prepare-attention';
 interface Cause {
   readonly status: StatusKind;
   readonly title: string;
-  /** Where the rest of a long list is. */
+  /** Link to the full list. */
   readonly href: string;
 }
 
@@ -62,17 +62,17 @@ const CAUSES: Readonly<Record<Attention['kind'], Cause>> = {
 
 interface NeedsAttentionProps {
   readonly nodes: readonly NodeRow[];
-  /** Nodes that need a look no more than those. */
+  /** Number of omitted nodes, none more urgent than those listed. */
   readonly leftOut: number;
   readonly counts: NodeCounts;
-  /** By checks. */
+  /** Grouped by check. */
   readonly problems: readonly CheckProblem[];
   readonly nowMs: number;
 }
 
 /**
- * What asks for a person, by cause: ten nodes behind one broken switch are one thing to read.
- * Derived from the displayed rows, so it stays consistent when the server is unreachable.
+ * Problems grouped by cause, so ten nodes behind a failed switch appear as one item. Derived from
+ * the displayed rows, so it stays consistent when the server is unreachable.
  */
 export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: NeedsAttentionProps) {
   const attention = attentionOf(nodes, problems, nowMs);
@@ -135,7 +135,7 @@ export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: Need
   );
 }
 
-/** Of the server itself, such as that it has no fresh backup; the same as the dot of every page. */
+/** Server health problems, such as an outdated backup. Matches the status dot on every page. */
 function useServerProblems(): readonly string[] {
   const trpc = useTRPC();
   const { data } = useQuery(trpc.health.server.queryOptions());
@@ -160,7 +160,7 @@ function NodeLine({ item, incidents }: LineProps) {
   );
 }
 
-/** Leads to why it is so, on the node that it is worst on. */
+/** Links to the check's explanation on the worst affected node. */
 function CheckLine({ item, incidents }: LineProps) {
   return (
     <AttentionLine href={`/checks/${item.check}?node=${item.nodeId}`} title={item.text}>
@@ -180,9 +180,9 @@ function CheckLine({ item, incidents }: LineProps) {
 }
 
 interface ExternalAlertsProps {
-  /** The worst first. */
+  /** Most severe first. */
   readonly incidents: readonly IncidentRow[];
-  /** Whether there are more than these. */
+  /** Whether the list is truncated. */
   readonly isCut: boolean;
 }
 

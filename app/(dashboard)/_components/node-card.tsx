@@ -17,7 +17,7 @@ import { VITALS_SERIES, type VitalsHistory, vitalsHistory } from './vitals-histo
 
 const HISTORY_MS = 15 * 60_000;
 
-/** The last quarter of an hour of a node, a bucket a report; undefined until it is here. */
+/** A node's last 15 minutes, one bucket per report; undefined while loading. */
 function useVitalsHistory(nodeId: string): VitalsHistory | undefined {
   const api = useTRPCClient();
   const paused = usePausedAtMs() !== null;
@@ -42,7 +42,7 @@ function useVitalsHistory(nodeId: string): VitalsHistory | undefined {
   return data;
 }
 
-/** A node of a small fleet, with what it does now and did in the last minutes. */
+/** A node's current and recent activity, for small fleets. */
 export function NodeCard({ node }: { node: NodeRow }) {
   return (
     <article className="relative min-w-0 overflow-hidden rounded-lg border border-line bg-surface transition-colors has-[h2_a:hover]:border-line-strong">
@@ -71,7 +71,7 @@ export function NodeCard({ node }: { node: NodeRow }) {
   );
 }
 
-/** Of a node that is let in; nothing is expected of the others. */
+/** For admitted nodes only; others are not expected to report. */
 function Activity({ node }: { node: NodeRow }) {
   const history = useVitalsHistory(node.id);
   const old = useNow((nowMs) => nodeState(node, nowMs) !== 'live');

@@ -18,13 +18,13 @@ const NONE: readonly null[] = [];
 interface NodePanelsProps {
   readonly nodeId: string;
   readonly vitals: NodeVitals;
-  /** Undefined until it is here. */
+  /** Undefined while loading. */
   readonly history: VitalsHistory | undefined;
-  /** The numbers are of an earlier time: the node has fallen silent. */
+  /** Whether the values are outdated because the node is stale. */
   readonly old: boolean;
 }
 
-/** Six things that a machine is asked first, as number and line. */
+/** Six key host metrics, each with a value and a sparkline. */
 export function NodePanels({ nodeId, vitals, history, old }: NodePanelsProps) {
   return (
     <dl
@@ -72,7 +72,7 @@ export function NodePanels({ nodeId, vitals, history, old }: NodePanelsProps) {
 interface PanelProps {
   readonly label: string;
   readonly value: string;
-  /** Of how much, or over how long. */
+  /** The total or the time window. */
   readonly note?: string | false;
   readonly children: ReactNode;
 }
@@ -94,7 +94,7 @@ function Panel({ label, value, note, children }: PanelProps) {
 
 interface HistoryProps {
   readonly label: string;
-  /** Undefined until they are here. */
+  /** Undefined while loading. */
   readonly values: readonly (number | null)[] | undefined;
   readonly valueMax?: number;
 }

@@ -30,10 +30,10 @@ import type { FleetHealth } from './use-fleet-health';
 import { useFleetHealth } from './use-fleet-health';
 import { WaitingForAgent } from './waiting-for-agent';
 
-/** A node that goes silent takes its problems along, and says nothing of it. */
+/** Poll, because a stale node's problems drop out without an event. */
 const REFRESH_MS = 10_000;
 
-/** What is wrong by checks, as the page was rendered with it, kept current over the socket. */
+/** Check problems, server-rendered and then updated over the socket. */
 function useProblems(first: readonly CheckProblem[]): readonly CheckProblem[] {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
@@ -60,11 +60,11 @@ interface OverviewLiveProps {
   readonly firstHealth: FleetHealth;
   readonly progress: SetUpProgress;
   readonly firstEvents: readonly TimelineEntry[];
-  /** Whether this person lets machines in. */
+  /** Whether the user may enrol nodes. */
   readonly mayAdd: boolean;
 }
 
-/** What a person who is woken up looks at: what needs them, then everything, then what happened. */
+/** The on-call overview: problems first, then the fleet, then recent events. */
 export function OverviewLive({
   first,
   firstEvents,

@@ -1,7 +1,7 @@
 import { formatPlural } from '@/common/base/format';
 import type { NodeCounts } from '@/common/fleet/node';
 
-/** What there is to say when nothing asks for a person. */
+/** Empty-state text for when nothing needs attention. */
 export function noProblemsText({ pending }: NodeCounts): string {
   if (pending === 0)
     return 'No problems. All nodes are reporting, and no checks or collectors are failing.';

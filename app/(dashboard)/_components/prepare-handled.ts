@@ -9,7 +9,7 @@ export function handledBy(item: Item, incidents: readonly IncidentRow[]): Incide
   return own.some(({ standing }) => standing === 'needs-you') ? undefined : own[0];
 }
 
-/** A check on many nodes is one item, and may be several alerts. */
+/** A check on many nodes is one item but may span several incidents. */
 function isAbout({ check, node }: IncidentRow, item: Item): boolean {
   if (check !== item.check) return false;
   return item.nodes > 1 || node?.id === item.nodeId;

@@ -12,7 +12,7 @@ import { mergeRows } from './merge-rows';
 /** Rows arrive over the socket. Other changes, such as removed nodes, are polled. */
 const REFRESH_MS = 10_000;
 
-/** The fleet as the page was rendered with it, kept current over the socket. */
+/** The fleet, server-rendered and then updated over the socket. */
 export function useFleet(first: Overview): Overview {
   const trpc = useTRPC();
   const cache = useQueryClient();
@@ -20,7 +20,7 @@ export function useFleet(first: Overview): Overview {
   const { queryKey, ...options } = trpc.nodes.overview.queryOptions(undefined, {
     initialData: first,
     staleTime: REFRESH_MS,
-    // The next visit begins with what the server renders then.
+    // Start each visit from fresh server-rendered data.
     gcTime: 0,
     refetchOnWindowFocus: !paused,
   });
@@ -31,7 +31,7 @@ export function useFleet(first: Overview): Overview {
     (rows: readonly NodeRow[]) => {
       cache.setQueryData(queryKey, (shown) => {
         if (shown === undefined) return undefined;
-        // Of a part of the fleet the server says who belongs to it.
+        // For a partial list, the server decides which nodes are included.
         const ids = new Set(shown.nodes.map(({ id }) => id));
         const wanted = shown.leftOut === 0 ? rows : rows.filter(({ id }) => ids.has(id));
         return { ...shown, nodes: mergeRows(shown.nodes, wanted) };

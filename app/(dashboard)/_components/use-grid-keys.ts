@@ -2,8 +2,8 @@
 import { type KeyboardEvent, type RefObject, useCallback } from 'react';
 
 /**
- * Arrow keys for a list of links that is laid out in lines: left and right in order, up and down to
- * the link above or below, wherever the lines break. The list is one stop of the tab key.
+ * Arrow key navigation for a wrapping list of links. Left and right follow list order; up and down
+ * follow the visual layout. The list is a single tab stop.
  */
 export function useGridKeys(list: RefObject<HTMLElement | null>) {
   return useCallback(

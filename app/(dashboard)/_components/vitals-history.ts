@@ -2,9 +2,9 @@ import type { Range, SeriesSelector } from '@/common/metrics/range';
 
 type Values = readonly (number | null)[];
 
-/** What a node did lately: shares in percent, rates in bytes a second. Null is a gap. */
+/** Recent node metrics: usage in percent, rates in bytes per second. Null is a gap. */
 export interface VitalsHistory {
-  /** What the values span, up to now. */
+  /** Time window, ending now. */
   readonly spanMs: number;
   readonly cpu: Values;
   readonly memory: Values;
@@ -19,7 +19,7 @@ const LOAD = 'loadaverage.load1';
 const RECEIVED = 'networktraffic.recv_bytes/s';
 const SENT = 'networktraffic.trans_bytes/s';
 
-/** The series that the vitals are made of, see server/ingest/vitals.ts. */
+/** Source series for the vitals; see server/ingest/vitals.ts. */
 export const VITALS_SERIES: readonly SeriesSelector[] = [
   { metric: IDLE, labels: { cpu: 'cpu_all' } },
   { metric: MEMORY, labels: {} },
@@ -30,7 +30,7 @@ export const VITALS_SERIES: readonly SeriesSelector[] = [
 
 const MINUTE_MS = 60_000;
 
-/** A node that has just come fills its lines at once; they grow with what is known of it. */
+/** The window grows with the available history, so a new node's charts fill quickly. */
 const SPANS_MS = [3, 5, 10, 15].map((minutes) => minutes * MINUTE_MS);
 
 export function vitalsHistory(range: Range): VitalsHistory {
@@ -55,13 +55,13 @@ export function vitalsHistory(range: Range): VitalsHistory {
   };
 }
 
-/** How many buckets there are from the first value on. */
+/** Number of buckets since the first value. */
 function bucketsSinceFirst(values: Values): number {
   const first = values.findIndex((value) => value !== null);
   return first < 0 ? 0 : values.length - first;
 }
 
-/** Over all series of a metric, such as all interfaces; a gap only where none has a value. */
+/** Sums a metric's series, such as all interfaces. A bucket is null only if all series are. */
 function sumOf(range: Range, metric: string): Values {
   const series = range.series.filter((one) => one.metric === metric);
   return Array.from({ length: range.buckets }, (_, bucket) => {
@@ -72,10 +72,10 @@ function sumOf(range: Range, metric: string): Values {
   });
 }
 
-/** The bucket that is being filled may still be empty. Older than this is not "now". */
+/** Buckets that count as current. The newest may still be empty. */
 const LATEST_BUCKETS = 3;
 
-/** The last value that is known; null when the last buckets have none. */
+/** The latest value; null if the recent buckets are empty. */
 export function latestOf(values: Values): number | null {
   return values.slice(-LATEST_BUCKETS).findLast((value) => value !== null) ?? null;
 }

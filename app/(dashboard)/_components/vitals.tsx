@@ -3,7 +3,7 @@ import { formatBytes } from '@/common/base/format';
 import type { NodeVitals } from '@/common/fleet/node';
 import { diskText, percentOrUnknown } from './fleet-view';
 
-/** CPU, memory and the fullest disk: bar, share, and of how much. */
+/** CPU, memory and the fullest disk, each with a bar, percentage and amount. */
 export function Vitals({ vitals }: { vitals: NodeVitals }) {
   const { cpuPercent, cpuCount, memoryPercent, memoryTotalBytes, diskPercent } = vitals;
   return (

@@ -6,7 +6,7 @@ import { formatDuration } from '@/common/base/format';
 
 const COMMAND = 'opsbro start';
 
-/** Before the first node: what is awaited, for how long, and what would bring it. */
+/** Empty state before the first node, with the time waited and how to connect an agent. */
 export function WaitingForAgent() {
   const [sinceMs, setSinceMs] = useState<number>();
   useEffect(() => setSinceMs(Date.now()), []);

@@ -19,7 +19,7 @@ export default async function AlertsPage({ searchParams }: AlertsPageProps) {
   const api = await serverApi();
   const [first, channels] = await Promise.all([
     api.alerts.list(openQueryOf(params)).catch((error: unknown) => {
-      // An address may hold an expression that is none; the page asks again, and says what is wrong.
+      // The URL may contain an invalid expression. The client refetches and shows the error.
       if (error instanceof Error && AppError.is(error.cause)) return undefined;
       throw error;
     }),

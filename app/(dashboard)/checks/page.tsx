@@ -29,7 +29,7 @@ export default async function ChecksPage({ searchParams }: ChecksPageProps) {
     return <CheckView first={{ page, groups }} firstParams={params} />;
   } catch (error) {
     const cause = error instanceof Error ? error.cause : undefined;
-    // An address may hold an expression that is none; the page says where it is wrong.
+    // The URL may contain an invalid expression. The page shows the error position.
     if (!AppError.is(cause)) throw error;
     return <CheckView first={{ fault: messageOf(cause) }} firstParams={params} />;
   }

@@ -12,5 +12,5 @@ export default async function LabPage() {
   return <Lab nodes={rows} functions={describeFunctions(FUNCTIONS)} />;
 }
 
-/** More are found by name. */
+/** Other nodes can be searched by name. */
 const NODES_OFFERED = 50;

@@ -42,7 +42,7 @@ export function AcceptForm() {
 interface Invite {
   readonly name: string;
   readonly email: string;
-  /** A new account, or a new password for one. */
+  /** Whether the link creates an account or resets a password. */
   readonly kind: 'invite' | 'reset';
 }
 
@@ -97,7 +97,7 @@ function Acceptance({ code, invite }: { code: string; invite: Invite }) {
   );
 }
 
-/** Takes the link's account over and signs in with it; a code that is asked for, the login asks. */
+/** Sets up the link's account and signs in. The login page handles any second factor. */
 function useAcceptance(code: string, email: string) {
   const api = useTRPCClient();
   return useMutation({
@@ -109,7 +109,7 @@ function useAcceptance(code: string, email: string) {
   });
 }
 
-/** The link says nothing to this server any more. */
+/** Shown when the link is no longer valid. */
 function UsedLink() {
   return (
     <>

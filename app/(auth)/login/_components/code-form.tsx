@@ -10,7 +10,7 @@ interface CodeFormProps {
   readonly onBack: () => void;
 }
 
-/** The second step: what the app on the phone shows, or a backup code when the phone is gone. */
+/** Second sign-in step: an authenticator code or a backup code. */
 export function CodeForm({ onDone, onBack }: CodeFormProps) {
   const [kind, setKind] = useState<'app' | 'backup'>('app');
   const [error, setError] = useState<string>();
@@ -74,7 +74,7 @@ export function CodeForm({ onDone, onBack }: CodeFormProps) {
   );
 }
 
-/** Apps show them as `123 456`. */
+/** Authenticator apps display codes as `123 456`. */
 function digitsOf(code: string): string {
   return code.replace(/\s/g, '');
 }

@@ -8,20 +8,20 @@ import { leaveForProvider, signIn } from '@/app/_lib/sign-in';
 import { CodeForm } from './code-form';
 
 interface LoginFormProps {
-  /** Where to go then: a path of ours. */
+  /** Local path to redirect to after sign-in. */
   readonly next: string;
-  /** What the organisation calls its own sign-in, where one is configured. */
+  /** Display name of the SSO provider, if configured. */
   readonly provider: string | undefined;
-  /** Why that one led back here. */
+  /** Why SSO failed. */
   readonly refused: string | undefined;
 }
 
-/** The password, then a code where the account asks for one. */
+/** Prompts for the password, then for a second factor if required. */
 export function LoginForm({ next, provider, refused }: LoginFormProps) {
   const [error, setError] = useState(refused);
   const [busy, setBusy] = useState(false);
   const [step, setStep] = useState<'password' | 'code'>('password');
-  // A new page, not a new route: nothing of who was here before may stay in this one.
+  // A full page load clears the previous user's state.
   const enter = () => location.assign(next);
 
   async function submit(event: FormEvent<HTMLFormElement>) {
@@ -66,20 +66,20 @@ export function LoginForm({ next, provider, refused }: LoginFormProps) {
 }
 
 interface ProviderButtonProps {
-  /** What the organisation calls it: `Example ID`. */
+  /** Provider display name, such as `Example ID`. */
   readonly name: string;
   readonly next: string;
   readonly onRefused: (reason: string) => void;
 }
 
-/** Signs in where the organisation keeps its people. */
+/** Signs in through the identity provider. */
 function ProviderButton({ name, next, onRefused }: ProviderButtonProps) {
   const [busy, setBusy] = useState(false);
 
   async function leave() {
     setBusy(true);
     const refused = await leaveForProvider(next);
-    // Without a reason the browser is on its way, and the button stays as it is.
+    // On success the browser is redirecting, so leave the button unchanged.
     if (refused === undefined) return;
     setBusy(false);
     onRefused(refused);

@@ -9,7 +9,7 @@ const WORDS: Readonly<Record<string, string>> = {
   state_mismatch: 'The sign-in did not start from this page. Try again here.',
 };
 
-/** Why the organisation's sign-in led back here, from the word in the address. */
+/** Maps the SSO error code in the URL to a message. */
 export function providerError(word: string): string {
   const known = Object.hasOwn(WORDS, word) ? WORDS[word] : undefined;
   return known ?? 'Single sign-on failed. See the server log for details.';

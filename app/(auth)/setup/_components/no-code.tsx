@@ -2,7 +2,7 @@ import { CodeLine } from '@/app/_components/ui/code-line';
 
 const COMMAND = 'opsbro start';
 
-/** The page without the link's code: how to get one. */
+/** Explains how to get a setup code when the URL has none. */
 export function NoCode() {
   return (
     <>

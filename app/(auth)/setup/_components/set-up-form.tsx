@@ -63,7 +63,7 @@ export function SetUpForm() {
 type Field = 'name' | 'email' | 'password';
 type FieldErrors = Partial<Record<Field, string>>;
 
-/** Creates the account, signs in with it, and goes to the Overview. */
+/** Creates the account, signs in and opens the Overview. */
 function useCreation() {
   const api = useTRPCClient();
   return useMutation({

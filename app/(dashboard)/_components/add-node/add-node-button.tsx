@@ -12,11 +12,11 @@ const AddNodeDialog = dynamic(
 interface AddNodeButtonProps {
   readonly variant?: ButtonVariant;
   readonly label?: string;
-  /** After the dialog was closed. */
+  /** Called after the dialog closes. */
   readonly onClosed?: () => void;
 }
 
-/** Opens what lets another machine in; `?add=true` leads straight to it. One of them a page. */
+/** Opens the enrolment dialog, as does `?add=true`. Render at most one per page. */
 export function AddNodeButton({
   variant = 'secondary',
   label = 'Add a node',

@@ -7,7 +7,7 @@ import { DEFAULT_JOIN_FIELDS } from './join-fields';
 import { JoinForm } from './join-form';
 import { JoinSteps } from './join-steps';
 
-/** What the new machine will be; then the line to paste there, and the wait for it. */
+/** Asks for enrolment options, then shows the install command and waits for the host. */
 export function AddNodeDialog({ onClose }: { onClose: () => void }) {
   const trpc = useTRPC();
   const [fields, setFields] = useState(DEFAULT_JOIN_FIELDS);

@@ -10,7 +10,7 @@ interface ApproveHereProps {
   readonly onDecided: (admitted: boolean) => void;
 }
 
-/** A machine that waits for approval: what it says of itself, and the two answers. */
+/** A pending host's reported details, with approve and reject actions. */
 export function ApproveHere({ nodeId, name, onDecided }: ApproveHereProps) {
   const trpc = useTRPC();
   const { data } = useQuery(trpc.enrolment.waiting.queryOptions());

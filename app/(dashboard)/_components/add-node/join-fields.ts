@@ -7,7 +7,7 @@ type Expiry = (typeof EXPIRIES)[number];
 export interface JoinFields {
   readonly note: string;
   readonly expiry: Expiry;
-  /** How many machines it lets in, as it was typed. */
+  /** Maximum token uses, as typed. */
   readonly uses: string;
   /** Separated by spaces or commas. */
   readonly groups: string;
@@ -45,7 +45,10 @@ const EXPIRY_MS: Readonly<Record<Expiry, number>> = {
 const USES_MAX = 10_000;
 const GROUPS_MAX = 64;
 const NOTE_LENGTH_MAX = 128;
-/** As in common/fleet/desired-state.ts, whose schemas a page need not load; a test holds them together. */
+/**
+ * Duplicates common/fleet/desired-state.ts to avoid bundling its schemas. A test keeps them in
+ * sync.
+ */
 const NAME = /^[a-z0-9][a-z0-9_.:-]{0,63}$/;
 
 export function usesError(text: string): string | undefined {
@@ -54,7 +57,7 @@ export function usesError(text: string): string | undefined {
   return `Enter a number of hosts from 1 to ${USES_MAX}.`;
 }
 
-/** One machine is let in soon; what lets in many may be written into an image. */
+/** Single-use tokens expire soon; multi-use tokens may be baked into an image. */
 export function expiriesFor(uses: string): readonly Expiry[] {
   return Number(uses) > 1 ? EXPIRIES : EXPIRIES.slice(0, 2);
 }
@@ -79,7 +82,6 @@ export function noteError(text: string): string | undefined {
   return `At most ${NOTE_LENGTH_MAX} characters.`;
 }
 
-/** What is asked of the server. */
 export interface TokenRequest {
   readonly note: string;
   readonly expiresInMs: number;
@@ -90,7 +92,7 @@ export interface TokenRequest {
   readonly needsApproval: boolean;
 }
 
-/** @returns undefined while any field is wrong */
+/** @returns undefined if any field is invalid */
 export function tokenRequestOf(fields: JoinFields): TokenRequest | undefined {
   const errors = [
     noteError(fields.note),

@@ -30,7 +30,7 @@ interface JoinFormProps {
   readonly onClose: () => void;
 }
 
-/** How many machines, for how long, into which groups; everything has a default that fits one. */
+/** Token uses, expiry and groups. The defaults suit a single host. */
 export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: JoinFormProps) {
   const wanted = tokenRequestOf(fields);
   const set = (change: Partial<JoinFields>) => onChange({ ...fields, ...change });

@@ -15,15 +15,15 @@ const WINDOWS_COMMANDS =
 
 interface JoinStepsProps {
   readonly token: IssuedEnrolmentToken;
-  /** How many machines it lets in. */
+  /** Maximum token uses. */
   readonly usesMax: number;
   readonly onClose: () => void;
 }
 
-/** The line to paste, what it does, other ways; and below them who comes. */
+/** The install command, its explanation and alternatives, followed by the enrolling hosts. */
 export function JoinSteps({ token, usesMax, onClose }: JoinStepsProps) {
   const element = useRef<HTMLDivElement>(null);
-  // The button that led here is gone with its form: reading goes on from the top.
+  // The focused button unmounted with its form, so move focus to the top.
   useEffect(() => {
     element.current?.focus({ preventScroll: true });
     element.current?.scrollIntoView({ block: 'start' });

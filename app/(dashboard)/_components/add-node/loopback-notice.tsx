@@ -5,11 +5,11 @@ import { useTRPC } from '@/app/_lib/trpc';
 
 const COMMAND = 'opsbro start --host 0.0.0.0';
 
-/** Says so while no other machine can reach this server: the line would fail there. */
+/** Warns that other hosts cannot reach this server, so the install command would fail. */
 export function LoopbackNotice() {
   const trpc = useTRPC();
   const { data } = useQuery(trpc.enrolment.keys.queryOptions());
-  // Behind a proxy the server may listen here alone and still be reached by another name.
+  // Behind a proxy, a server bound to loopback may still be reachable under another name.
   if (data?.tls.mode !== 'off' || !isLoopback(location.hostname)) return null;
   return (
     <p className="flex items-start gap-2 rounded-md bg-warning-tint px-3 py-2 text-warning">

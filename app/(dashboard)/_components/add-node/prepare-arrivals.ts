@@ -1,6 +1,6 @@
 import type { EnrolmentNews } from '@/common/fleet/enrolment';
 
-/** What became of a machine that came with a token. */
+/** Enrolment status of a host that used a token. */
 export interface Arrival extends Pick<EnrolmentNews, 'nodeId' | 'name'> {
   readonly kind: 'enrolled' | 'pending' | 'quarantined' | 'refused';
 }
@@ -19,7 +19,7 @@ export function arrivalsWith(known: readonly Arrival[], news: News): readonly Ar
     : [...known, arrival];
 }
 
-/** Left out is what says nothing of whether it is let in. */
+/** Omits events that do not affect admission. */
 const ARRIVALS: Readonly<Partial<Record<EnrolmentNews['kind'], Arrival['kind']>>> = {
   enrolled: 'enrolled',
   pending: 'pending',

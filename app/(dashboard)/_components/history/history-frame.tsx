@@ -14,12 +14,12 @@ const PAGES = [
 
 interface PastFrameProps {
   readonly title: string;
-  /** The page of now. */
+  /** Path of the live page. */
   readonly path: string;
   readonly atMs: number;
-  /** Since when anything is known. */
+  /** Start of the recorded history. */
   readonly sinceMs: number | null;
-  /** Whether anything was known then. */
+  /** Whether data exists for the selected time. */
   readonly isKnown: boolean;
   readonly children: ReactNode;
 }

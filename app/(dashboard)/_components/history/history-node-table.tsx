@@ -9,18 +9,18 @@ import { formatPlural } from '@/common/base/format';
 import { HistoryStatus } from './history-status';
 
 const GROUPS_SHOWN = 4;
-/** More of them take longer to write and to read than anybody has. */
+/** Larger pages are too slow to render and read. */
 const PER_PAGE = 50;
 
 interface PastNodeTableProps {
   readonly title: string;
   readonly nodes: readonly PastNode[];
   readonly atMs: number;
-  /** From 1; the others are on the page of all nodes. */
+  /** 1-based. Further pages are in the node list. */
   readonly page?: number;
 }
 
-/** Nodes as they were; what needed people most first. */
+/** Nodes in a snapshot, most urgent first. */
 export function HistoryNodeTable({ title, nodes, atMs, page = 1 }: PastNodeTableProps) {
   const pages = Math.max(1, Math.ceil(nodes.length / PER_PAGE));
   const shown = Math.min(Math.max(1, page), pages);

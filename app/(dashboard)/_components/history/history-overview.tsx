@@ -13,11 +13,11 @@ import { HistoryNodeTable } from './history-node-table';
 interface PastOverviewProps {
   readonly fleet: PastFleet;
   readonly compliance: PastCompliance;
-  /** The last before that moment, newest first. */
+  /** The latest events before the snapshot, newest first. */
   readonly events: readonly TimelineEntry[];
 }
 
-/** The whole fleet at a moment: its numbers, what needed people, and what had just happened. */
+/** A fleet snapshot: totals, problems and preceding events. */
 export function HistoryOverview({ fleet, compliance, events }: PastOverviewProps) {
   const { nodes, atMs, sinceMs } = fleet;
   const needy = nodes.filter(needsPeople);

@@ -1,6 +1,6 @@
 import type { TimelineEntry } from '@/common/fleet/timeline';
 
-/** Both lists as one, each entry once: by time, the newest first, then by the order of writing. */
+/** Merges and deduplicates entries, sorted newest first and then by insertion order. */
 export function mergeEntries(
   shown: readonly TimelineEntry[],
   arrived: readonly TimelineEntry[],

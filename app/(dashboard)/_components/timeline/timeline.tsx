@@ -16,14 +16,14 @@ interface TimelineProps {
   readonly of: TimelineFilter;
   readonly first: readonly TimelineEntry[];
   readonly pageSize: number;
-  /** Entries of several nodes: each begins with its node's name. */
+  /** Prefixes each entry with its node name, for multi-node timelines. */
   readonly isOfMany?: boolean;
-  /** Where there is nothing yet: what will be here. */
+  /** Empty-state content. */
   readonly empty: ReactNode;
   readonly actions?: ReactNode;
 }
 
-/** What happened, the newest first, live at the upper end. */
+/** Live event timeline, newest first. */
 export function Timeline({ of, first, pageSize, isOfMany = false, empty, actions }: TimelineProps) {
   const { entries, older } = useTimeline(of, first, pageSize);
   useCopyCall({
@@ -69,7 +69,7 @@ interface EntryProps {
   readonly entry: TimelineEntry;
   readonly isNew: boolean;
   readonly isNamed: boolean;
-  /** Of the node's page, where its name leads. */
+  /** The tab that node names link to. */
   readonly tab: string;
 }
 

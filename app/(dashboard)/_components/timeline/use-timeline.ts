@@ -7,7 +7,7 @@ import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import type { TimelineEntry, TimelineFilter } from '@/common/fleet/timeline';
 import { mergeEntries } from './merge-entries';
 
-/** Entries of a node or of all: live at the upper end, by the page at the lower. */
+/** Node or fleet timeline. New entries arrive live; older ones are paginated. */
 export function useTimeline(of: TimelineFilter, first: readonly TimelineEntry[], pageSize: number) {
   const trpc = useTRPC();
   const client = useTRPCClient();
@@ -50,7 +50,7 @@ function idsOf(entries: readonly TimelineEntry[]): string[] {
   return entries.map(({ id }) => id);
 }
 
-/** Ids grow as entries are written, which is not always the order in which things happened. */
+/** IDs follow insertion order, which may differ from event order. */
 function newestId(entries: readonly TimelineEntry[]): string | null {
   const newest = entries.reduce((id, entry) => (BigInt(entry.id) > id ? BigInt(entry.id) : id), 0n);
   return newest === 0n ? null : String(newest);

@@ -22,9 +22,9 @@ const ENDS = [
 ] as const;
 
 interface AcknowledgeDialogProps {
-  /** Numbers of incidents. */
+  /** Incident numbers. */
   readonly ids: readonly string[];
-  /** What is acknowledged, where it is one. */
+  /** Set when acknowledging a single incident. */
   readonly title?: string | undefined;
   readonly onDone: () => void;
   readonly onClose: () => void;

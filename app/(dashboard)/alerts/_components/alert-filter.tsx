@@ -17,7 +17,7 @@ interface AlertFilterProps {
   readonly onChange: (change: AlertChange) => void;
 }
 
-/** Words, a group set expression, severities, standings, and what a link narrowed it to. */
+/** Filters by text, group set expression, severity, status and any scope set by a link. */
 export function AlertFilter({ params, counts, onChange }: AlertFilterProps) {
   const linked = [
     { name: 'check', label: 'Check', value: params.check },

@@ -7,7 +7,7 @@ import {
   type IncidentStatus,
 } from '@/common/alerting/alert-query';
 
-/** `critical,warning`; what there is not is left out. */
+/** Parses `critical,warning`, dropping unknown values. */
 function someOf<T extends string>(all: readonly T[]) {
   return createParser<readonly T[]>({
     parse: (text) => all.filter((one) => text.split(',').includes(one)),
@@ -41,7 +41,7 @@ export function historyQueryOf(params: AlertParams): IncidentHistoryQuery {
   return { ...filterOf(params), limit: HISTORY_SHOWN };
 }
 
-/** An address may hold anything, so it is cut to what is allowed. */
+/** Clamps untrusted URL input to the allowed limits. */
 function filterOf({ q, group, severity, node, check, after }: AlertParams) {
   return {
     query: q.trim().slice(0, LENGTH_MAX.query),
@@ -53,7 +53,7 @@ function filterOf({ q, group, severity, node, check, after }: AlertParams) {
   };
 }
 
-/** Whether something narrows what is shown. */
+/** Whether any filter is active. */
 export function isFiltered({ q, group, severity, standing, node, check }: AlertParams): boolean {
   const words = [q, group, node ?? '', check ?? ''];
   return words.some((word) => word.trim() !== '') || severity.length + standing.length > 0;

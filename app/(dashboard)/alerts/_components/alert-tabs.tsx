@@ -7,7 +7,7 @@ const TABS = [
   { href: '/alerts/noise', label: 'Noise' },
 ];
 
-/** What is wrong, what is kept quiet, what was, and what was too much. */
+/** Tabs for open alerts, silences, history and noise. */
 export function AlertTabs() {
   return <PageTabs label="Alerts" tabs={TABS} />;
 }

@@ -5,7 +5,7 @@ const UNITS = [
   ['s', 1_000],
 ] as const;
 
-/** As `parseDuration` reads it: `1h30m`; empty for none. */
+/** Formats a duration for `parseDuration`: `1h30m`; empty for zero. */
 export function durationText(durationMs: number): string {
   let restMs = durationMs;
   return UNITS.map(([unit, unitMs]) => {

@@ -9,7 +9,7 @@ import type { Picked } from './use-selection';
 interface IncidentListProps {
   readonly page: OpenIncidentPage;
   readonly picked: Picked;
-  /** Whether this person may act on them. */
+  /** Whether the user may act on incidents. */
   readonly mayAct: boolean;
 }
 
@@ -61,11 +61,11 @@ export function IncidentList({ page, picked, mayAct }: IncidentListProps) {
 
 interface SelectAllProps {
   readonly picked: Picked;
-  /** Alerts of the list. */
+  /** Number of listed alerts. */
   readonly count: number;
 }
 
-/** After a storm they are taken together. */
+/** Allows bulk acknowledgement after an alert storm. */
 function SelectAll({ picked: { selected, toggleAll }, count }: SelectAllProps) {
   return (
     <input

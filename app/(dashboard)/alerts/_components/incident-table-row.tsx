@@ -66,7 +66,7 @@ export function IncidentTableRow({ row, isSelected, onSelect }: IncidentTableRow
   );
 }
 
-/** Whether people know of it. Silence always has a reason. */
+/** Whether a notification was sent, or why not. */
 function NotificationStatus({ row: { held, toldMs } }: Pick<IncidentTableRowProps, 'row'>) {
   return (
     <>

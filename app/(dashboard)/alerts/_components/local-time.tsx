@@ -5,13 +5,13 @@ import { momentText, spanText } from './span-text';
 
 interface LocalTimeProps {
   readonly atMs: number;
-  /** Of a stretch of time. */
+  /** End time, for a range. */
   readonly untilMs?: number;
-  /** Whose clocks count instead of the reader's. */
+  /** Overrides the browser's time zone. */
   readonly timeZone?: string | undefined;
 }
 
-/** A moment or a stretch by the reader's own clocks, which the server does not know. */
+/** A time or range in the browser's time zone, which the server does not know. */
 export function LocalTime({ atMs, untilMs, timeZone: own }: LocalTimeProps) {
   const write = (timeZone?: string) =>
     untilMs === undefined ? momentText(atMs, timeZone) : spanText(atMs, untilMs, timeZone);

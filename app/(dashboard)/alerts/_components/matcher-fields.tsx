@@ -1,7 +1,7 @@
 import { GroupSetField } from '@/app/_components/group-set-field';
 import { TextField } from '@/app/_components/ui/text-field';
 
-/** Of nodes and what runs on them, as people type it. */
+/** Matcher fields as typed. */
 export interface TypedMatcher {
   readonly group: string;
   /** `web.shop web.*` */
@@ -11,14 +11,14 @@ export interface TypedMatcher {
 }
 
 interface MatcherFieldsProps {
-  /** What the field of groups is called: `On nodes in groups`. */
+  /** Label of the group field: `On nodes in groups`. */
   readonly groupLabel: string;
   readonly fields: TypedMatcher;
   readonly errors: { readonly [Field in keyof TypedMatcher]?: string | undefined };
   readonly onChange: (change: Partial<TypedMatcher>) => void;
 }
 
-/** Which alerts a route or a silence is about, by groups, roles and checks. */
+/** Group, role and check matchers for a route or silence. */
 export function MatcherFields({ groupLabel, fields, errors, onChange }: MatcherFieldsProps) {
   return (
     <div className="grid items-start gap-5 sm:grid-cols-2">

@@ -4,14 +4,14 @@ import { formatPlural } from '@/common/base/format';
 
 export const ROLES_EXPECTED = 'Enter roles such as web.shop, or web.* for all roles in a pack.';
 
-/** Checks or roles as people type them, with spaces or commas between. */
+/** Splits check or role names on spaces or commas. */
 export function namesOf(text: string): string[] {
   return [...new Set(text.split(/[\s,]+/).filter((word) => word !== ''))];
 }
 
 /**
- * `linux.* on web & !db, critical only`; `everything` where nothing is left out.
- * @param nodeNames of the nodes that it lists; where they are unknown or many, they are counted
+ * `linux.* on web & !db, critical only`; `everything` for an empty matcher.
+ * @param nodeNames names of the matched nodes; a count is shown if they are unknown or too many
  */
 export function matcherText(matcher: AlertMatcher, nodeNames: readonly string[] = []): string {
   if (isEverything(matcher)) return 'everything';

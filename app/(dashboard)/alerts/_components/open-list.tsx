@@ -20,7 +20,7 @@ interface OpenListProps {
   readonly mayAct: boolean;
 }
 
-/** A page of what is open; where nothing is, why that can be trusted. */
+/** A page of open alerts, or an empty state that shows why it can be trusted. */
 export function OpenList(props: OpenListProps) {
   const { page, isOld, params, onChange, onHold, picked, mayAct } = props;
   const isEmpty = page.rows.length === 0;
@@ -53,12 +53,12 @@ export function OpenList(props: OpenListProps) {
 
 interface AlertPagerProps {
   readonly page: Pick<OpenIncidentPage, 'rows' | 'total' | 'next'>;
-  /** Where this page begins; null for the first. */
+  /** Page cursor; null for the first page. */
   readonly after: string | null;
   readonly onAfter: (after: string | null) => void;
 }
 
-/** The way to the other pages; nothing where there is one. */
+/** Pagination, hidden if there is only one page. */
 export function AlertPager({ page, after, onAfter }: AlertPagerProps) {
   if (after === null && page.next === null) return null;
   return (

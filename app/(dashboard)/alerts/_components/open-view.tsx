@@ -19,14 +19,14 @@ import { useOpenAlerts } from './use-open-alerts';
 import { useSelection } from './use-selection';
 
 interface OpenViewProps {
-  /** Undefined where what the address asks for could not be read. */
+  /** Undefined if the query in the URL failed. */
   readonly first: OpenIncidentPage | undefined;
   readonly firstParams: AlertParams;
   readonly channels: readonly ChannelRow[];
   readonly mayAct: boolean;
 }
 
-/** What is wrong now, and who sees to it. */
+/** Open alerts and who is handling them. */
 export function OpenView({ first, firstParams, channels, mayAct }: OpenViewProps) {
   const [params, change] = useAlertParams();
   const [held, setHeld] = useState(false);
@@ -94,7 +94,7 @@ interface SelectionBarProps {
   readonly onClear: () => void;
 }
 
-/** What can be done with all that is selected; within reach wherever the list was scrolled to. */
+/** Bulk actions that stay visible while scrolling. */
 function SelectionBar({ count, onAcknowledge, onSilence, onClear }: SelectionBarProps) {
   if (count === 0) return null;
   return (

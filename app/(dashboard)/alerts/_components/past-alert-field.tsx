@@ -9,19 +9,19 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentRow } from '@/common/alerting/incident';
 import { SEVERITY_STATUS } from './severity-status';
 
-/** Of the open ones, and of those that are over. */
+/** Limit for each of open and resolved alerts. */
 const OFFERED = 10;
 
 interface PastAlertFieldProps {
   readonly label: string;
-  /** Undefined for none of them. */
+  /** Undefined if none is selected. */
   readonly value: IncidentRow | undefined;
-  /** What none of them is called: `an invented one`. */
+  /** Label for the empty selection: `an invented one`. */
   readonly none: string;
   readonly onChange: (value: IncidentRow | undefined) => void;
 }
 
-/** One of the latest real alerts; found by its title, a node, a check or an output while one types. */
+/** Selects a recent alert, with incremental search by title, node, check or output. */
 export function PastAlertField({ label, value, none, onChange }: PastAlertFieldProps) {
   const id = useId();
   /** Undefined unless the user is searching. */

@@ -3,7 +3,7 @@ import { formatAge, formatCount } from '@/common/base/format';
 
 type FailingChannel = Pick<ChannelRow, 'name' | 'trouble' | 'waiting'>;
 
-/** `Mail to ops has failed for 20 min: 3 messages wait.` */
+/** Summarises how long a channel has been failing and how many messages are queued. */
 export function failureText({ name, trouble, waiting }: FailingChannel, nowMs: number): string {
   const age = formatAge(Math.max(1_000, nowMs - (trouble?.sinceMs ?? nowMs)));
   const failed = `${name} has been failing for ${age}`;

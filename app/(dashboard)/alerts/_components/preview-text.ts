@@ -2,7 +2,9 @@ import type { SilencePreview } from '@/common/alerting/silence-view';
 import { formatPlural } from '@/common/base/format';
 import { isTimeZone, spanText } from './span-text';
 
-/** `Holds back 2 problems of now, on 3 nodes:`; one that begins later holds back nothing yet. */
+/**
+ * Summarises the current problems that a silence suppresses. A future silence suppresses none yet.
+ */
 export function effectText(
   { nodes, conditionsTotal, windows }: SilencePreview,
   nowMs: number,
@@ -15,8 +17,8 @@ export function effectText(
 }
 
 /**
- * `Holds Thu 24 Dec 02:00–04:00; Fri 25 Dec 02:00–04:00 …, by the clocks of Europe/Paris`
- * @param timeZone of one that comes again; else the reader's own clocks count
+ * Lists a silence's windows, such as `Thu 24 Dec 02:00–04:00; Fri 25 Dec 02:00–04:00`.
+ * @param timeZone zone of a recurring silence; defaults to the browser's
  */
 export function windowText({ windows }: SilencePreview, timeZone: string | undefined): string {
   if (windows.length === 0) return 'This silence would never be active.';

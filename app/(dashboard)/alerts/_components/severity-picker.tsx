@@ -5,12 +5,12 @@ import { SEVERITIES, type Severity } from '@/common/alerting/alert';
 import { SEVERITY_STATUS } from './severity-status';
 
 interface SeverityPickerProps {
-  /** Empty for all of them. */
+  /** Empty matches all severities. */
   readonly value: readonly Severity[];
   readonly onChange: (value: readonly Severity[]) => void;
 }
 
-/** How bad something has to be to be meant. */
+/** Selects the severities to match. */
 export function SeverityPicker({ value, onChange }: SeverityPickerProps) {
   return (
     <ChipSet label="Severities">

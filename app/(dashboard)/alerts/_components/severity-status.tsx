@@ -13,7 +13,7 @@ export const SEVERITY_STATUS: Readonly<Record<Severity | 'ok', SeverityShown>> =
   critical: { kind: 'critical', word: 'Critical' },
 };
 
-/** How bad something is; a thing that is over says so. */
+/** Shows the severity, or that the alert is resolved. */
 export function SeverityStatus({ severity }: { readonly severity: Severity | 'ok' }) {
   const { kind, word } = SEVERITY_STATUS[severity];
   return <Status kind={kind} word={word} />;

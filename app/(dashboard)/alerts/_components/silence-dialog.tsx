@@ -23,7 +23,7 @@ import { SilencePreview } from './silence-preview';
 import { SilenceTime } from './silence-time';
 
 interface SilenceDialogProps {
-  /** What is to be silenced, where it is known already: by one silence for each, at most two. */
+  /** Prefilled scopes, at most two. Each creates one silence. */
   readonly starts?: readonly SilenceStart[];
   readonly onDone: () => void;
   readonly onClose: () => void;
@@ -33,16 +33,16 @@ interface SilenceDialogProps {
 export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogProps) {
   const [start, along] = starts;
   const client = useTRPCClient();
-  /** Of those that are wanted, how many were made before one failed. */
+  /** Number of silences created before a failure. */
   const made = useRef(0);
   const [fields, setFields] = useState(() =>
     fieldsFor(start, Intl.DateTimeFormat().resolvedOptions().timeZone),
   );
   const [isTried, setIsTried] = useState(false);
-  // What is previewed does not change by the second.
+  // Round to the minute so that the preview does not change every second.
   const minuteMs = useNow((nowMs) => Math.floor(nowMs / 60_000) * 60_000);
   const { edit, errors } = silenceOf(fields, minuteMs);
-  // The reason is for people: what is held back is known before it is written.
+  // The reason does not affect matching, so preview with a placeholder.
   const previewed = silenceOf({ ...fields, reason: 'preview', ticket: '' }, minuteMs).edit;
   const all = (one: SilenceEdit) =>
     along === undefined ? [one] : [one, relatedSilence(one, along)];

@@ -27,12 +27,12 @@ export interface SilenceFields {
   readonly checks: string;
   readonly severities: readonly Severity[];
   readonly isMaintenance: boolean;
-  /** `2026-11-22T14:00` by the clocks of the zone; empty for now. */
+  /** `2026-11-22T14:00` in the selected time zone; empty for now. */
   readonly starts: string;
   /** `2h` */
   readonly duration: string;
   readonly repeat: Repeat;
-  /** RFC 5545, where it repeats by a rule of its own. */
+  /** Custom RFC 5545 recurrence rule. */
   readonly rule: string;
   readonly timeZone: string;
   readonly endsWhenWell: boolean;
@@ -49,7 +49,7 @@ export type SilenceErrors = {
   readonly [Field in keyof SilenceFields]?: string | undefined;
 };
 
-/** What is known before anybody typed. */
+/** Prefilled values. */
 export interface SilenceStart {
   readonly nodes: readonly NamedNode[];
   readonly checks: readonly string[];
@@ -75,8 +75,8 @@ export function fieldsFor(start: SilenceStart | undefined, timeZone: string): Si
 }
 
 /**
- * What the form asks for, and what is wrong with it by its fields.
- * @param nowMs when it begins, where no other moment is said
+ * Builds a silence from the form, with errors by field.
+ * @param nowMs default start time
  */
 export function silenceOf(
   fields: SilenceFields,
@@ -102,14 +102,14 @@ export function silenceOf(
   };
 }
 
-/** The same silence for something else: what is typed of nodes and checks is about the first alone. */
+/** Copies a silence for another scope. The form's node and check fields apply only to the first. */
 export function relatedSilence(edit: SilenceEdit, { nodes, checks }: SilenceStart): SilenceEdit {
   const nodeIds = nodes.map(({ id }) => id);
   return { ...edit, matcher: { ...edit.matcher, nodeIds, checks: [...checks] } };
 }
 
 interface FieldError {
-  /** Of what is sent. */
+  /** Path in the request payload. */
   readonly path: string;
   readonly field: keyof SilenceFields;
   readonly words: string;

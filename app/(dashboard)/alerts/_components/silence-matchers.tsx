@@ -10,7 +10,7 @@ export interface SilencePartProps {
   readonly onChange: (change: Partial<SilenceFields>) => void;
 }
 
-/** Which alerts are meant. */
+/** Selects the alerts to silence. */
 export function SilenceMatchers({ fields, errors, onChange }: SilencePartProps) {
   const { nodes } = fields;
   return (

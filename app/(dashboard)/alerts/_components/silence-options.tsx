@@ -4,7 +4,7 @@ import { TextField } from '@/app/_components/ui/text-field';
 import { SeverityPicker } from './severity-picker';
 import type { SilencePartProps } from './silence-matchers';
 
-/** What few silences need. */
+/** Advanced options. */
 export function SilenceOptions({ fields, errors, onChange }: SilencePartProps) {
   return (
     <Disclosure

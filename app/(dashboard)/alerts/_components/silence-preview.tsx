@@ -12,7 +12,9 @@ import { SEVERITY_STATUS } from './severity-status';
 
 const SHOWN_MAX = 6;
 
-/** What a silence would hold back right now, and when it holds; undefined while a field is wrong. */
+/**
+ * Previews a silence's current matches and schedule. `edit` is undefined while the form is invalid.
+ */
 export function SilencePreview({ edit }: { readonly edit: SilenceEdit | undefined }) {
   const trpc = useTRPC();
   const { data, error } = useQuery(

@@ -5,8 +5,8 @@ const NODES_MAX = 500;
 const CHECKS_MAX = 100;
 
 /**
- * What silences have to be about, to hold back what is open of these: nodes that are wrong themselves,
- * with all of their checks, and checks on other nodes. One matcher cannot say both.
+ * Silence scopes that cover these incidents' open problems: failing nodes with all their checks,
+ * and checks on other nodes. One matcher cannot express both.
  */
 export function silenceStartsOf(
   incidents: readonly Pick<IncidentDetail, 'members'>[],

@@ -7,7 +7,7 @@ import { TimeZoneField } from './time-zone-field';
 
 const DURATIONS = ['30m', '2h', '8h', '1d', '7d'] as const;
 
-/** From when, for how long, and whether it comes again. */
+/** Start, duration and recurrence. */
 export function SilenceTime({ fields, errors, onChange }: SilencePartProps) {
   const { starts, duration, repeat, rule } = fields;
   return (

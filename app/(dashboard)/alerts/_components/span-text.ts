@@ -1,4 +1,7 @@
-/** `Sun 22 Nov 02:00–04:00`, `Sun 22 Nov 23:00 – Mon 23 Nov 01:00`; by the reader's clocks without a zone. */
+/**
+ * `Sun 22 Nov 02:00–04:00`, `Sun 22 Nov 23:00 – Mon 23 Nov 01:00`. Defaults to the browser's time
+ * zone.
+ */
 export function spanText(startMs: number, endMs: number, timeZone?: string): string {
   const { day, time } = formatsOf(timeZone);
   const isOneDay = day.format(startMs) === day.format(endMs);
@@ -12,7 +15,7 @@ export function momentText(atMs: number, timeZone?: string): string {
   return `${day.format(atMs).replace(',', '')} ${time.format(atMs)}`;
 }
 
-/** Whether there are clocks of that name: `Europe/Paris`, `UTC`. */
+/** Whether the name is a valid time zone, such as `Europe/Paris` or `UTC`. */
 export function isTimeZone(name: string): boolean {
   try {
     Intl.DateTimeFormat('en', { timeZone: name });
@@ -27,7 +30,7 @@ interface Formats {
   readonly time: Intl.DateTimeFormat;
 }
 
-/** Making one costs fifty times what using it does. */
+/** Cached, because creating a formatter costs 50 times as much as using it. */
 const known = new Map<string | undefined, Formats>();
 
 function formatsOf(timeZone: string | undefined): Formats {

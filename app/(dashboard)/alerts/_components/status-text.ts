@@ -18,7 +18,7 @@ export function byStatus(rows: readonly IncidentRow[]) {
   })).filter((part) => part.rows.length > 0);
 }
 
-/** `1 of 3`, `12`: how many subjects of an incident are wrong now. */
+/** Number of an incident's subjects that are still failing: `1 of 3`, `12`. */
 export function openText({ open, subjects }: Pick<IncidentRow, 'open' | 'subjects'>): string {
   return open === subjects ? String(open) : `${open} of ${subjects}`;
 }

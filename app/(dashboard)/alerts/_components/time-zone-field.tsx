@@ -9,7 +9,7 @@ interface TimeZoneFieldProps {
   readonly onChange: (value: string) => void;
 }
 
-/** By whose clocks; the browser knows all zones, and completes them. */
+/** Time zone input with autocompletion from the browser's zone list. */
 export function TimeZoneField({ name, value, error, onChange }: TimeZoneFieldProps) {
   const id = useId();
   return (

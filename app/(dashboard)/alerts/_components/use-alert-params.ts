@@ -2,13 +2,13 @@
 import { useQueryStates } from 'nuqs';
 import { type AlertParams, alertParams } from './alert-params';
 
-/** Null takes a filter away. */
+/** Null clears a filter. */
 export type AlertChange = { readonly [Name in keyof AlertParams]?: AlertParams[Name] | null };
 
-/** The filters of the address, and what changes them: a change begins at the first page. */
+/** URL filters and their setter. Any change resets to the first page. */
 export function useAlertParams() {
   const [params, setParams] = useQueryStates(alertParams, { history: 'push', scroll: false });
-  // What is typed is one step back, however many times the writer paused.
+  // Typing creates a single history entry, regardless of pauses.
   const change = (wanted: AlertChange) =>
     void setParams(
       { after: null, ...wanted },

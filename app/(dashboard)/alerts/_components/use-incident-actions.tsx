@@ -29,11 +29,11 @@ type Opened =
   | { readonly is: 'acknowledge'; readonly ids: readonly string[] }
   | { readonly is: 'silence'; readonly starts: readonly SilenceStart[] };
 
-/** `e` acknowledges and `s` silences what is meant; the dialogs are to be rendered. */
+/** `e` acknowledges and `s` silences the targeted incidents. The caller must render the dialogs. */
 export function useIncidentActions({ rows, picked, mayAct }: ActedOn) {
   const client = useTRPCClient();
   const [opened, setOpened] = useState<Opened>();
-  /** A silence is about nodes and checks: the alerts themselves know which. */
+  /** Fetch the incidents to find the nodes and checks to silence. */
   const silence = useMutation({
     mutationFn: (ids: readonly string[]) =>
       Promise.all(ids.map((id) => client.alerts.one.query({ id }))),

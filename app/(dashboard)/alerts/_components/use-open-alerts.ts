@@ -7,7 +7,7 @@ import { useStableRows } from '@/app/_lib/use-stable-rows';
 import type { IncidentQuery } from '@/common/alerting/alert-query';
 import type { IncidentRow, OpenIncidentPage } from '@/common/alerting/incident';
 
-/** An acknowledgement may end without anybody saying so. */
+/** Poll, because acknowledgements can expire without an event. */
 const REFRESH_MS = 15_000;
 
 interface OpenAlertsQuery {
@@ -17,7 +17,7 @@ interface OpenAlertsQuery {
   readonly held: boolean;
 }
 
-/** A page of what is open, asked for again whenever something of it changes. */
+/** A page of open alerts, refetched on changes. */
 export function useOpenAlerts({ query, first, firstQuery, held }: OpenAlertsQuery) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
@@ -37,7 +37,7 @@ export function useOpenAlerts({ query, first, firstQuery, held }: OpenAlertsQuer
   const page = data ?? first;
   const rows = useStableRows({ rows: page?.rows ?? [], idOf, held, of });
   return {
-    /** The old page stays until the new one is here; undefined where none could be read. */
+    /** Keeps the previous page while loading; undefined if none has loaded. */
     page: page === undefined ? undefined : { ...page, rows },
     isOld: isPlaceholderData || data === undefined,
     error: error?.message,

@@ -3,17 +3,17 @@ import { useState } from 'react';
 import { useHotkey } from '@/app/_lib/hotkeys';
 
 export interface Picked {
-  /** Those that are still there. */
+  /** Selected IDs that are still listed. */
   readonly selected: ReadonlySet<string>;
   readonly toggle: (id: string) => void;
-  /** Selects all of the list, or none where all are selected. */
+  /** Selects all, or clears a full selection. */
   readonly toggleAll: () => void;
   readonly clear: () => void;
-  /** What an action is meant for: what is selected, else the one that has the focus. */
+  /** Action targets: the selection, or else the focused alert. */
   readonly meant: () => readonly string[];
 }
 
-/** Which alerts of a list are picked, by `x` or by hand; `j` and `k` go from one to the next. */
+/** Alert selection by click or `x`. `j` and `k` move the focus. */
 export function useSelection(ids: readonly string[]): Picked {
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const selected = new Set(ids.filter((id) => chosen.has(id)));
@@ -41,7 +41,7 @@ export function useSelection(ids: readonly string[]): Picked {
   };
 }
 
-/** By their links: a press of Enter opens the one that has the focus. */
+/** Focus moves between links, so Enter opens the focused alert. */
 function linksOfAlerts(): readonly HTMLElement[] {
   return [...document.querySelectorAll<HTMLElement>('a[data-alert]')];
 }

@@ -3,7 +3,7 @@ import type { CheckRow } from '@/common/monitoring/check-view';
 
 const HEAD = ['node_id', 'node', 'check', 'pack', 'state', 'since', 'last_report', 'output'];
 
-/** Rows as RFC 4180 has it, with a head; times are in UTC. */
+/** RFC 4180 CSV with a header row and UTC times. */
 export function checksAsCsv(rows: readonly CheckRow[]): string {
   const time = (atMs: number | null) => (atMs === null ? null : new Date(atMs).toISOString());
   return asCsv([

@@ -15,7 +15,7 @@ interface CheckFilterProps {
   readonly onChange: (change: CheckChange) => void;
 }
 
-/** Words, a group set expression, states with their numbers, and what a link narrowed it to. */
+/** Filters by text, group set expression, state (with counts) and any scope set by a link. */
 export function CheckFilter({ params, page, onChange }: CheckFilterProps) {
   const linked = [
     { name: 'check', label: 'Check', value: params.check },

@@ -28,7 +28,7 @@ interface CheckGroupsProps {
   readonly by: CheckGrouping | 'state';
   readonly totals: CheckTotals;
   readonly params: CheckParams;
-  /** As the page was rendered with them. */
+  /** Server-rendered initial rows. */
   readonly first: readonly CheckGroupRow[] | undefined;
   readonly onChange: (change: CheckChange) => void;
 }
@@ -98,7 +98,7 @@ function useGroups(
   return isAsked ? (data ?? first ?? []) : undefined;
 }
 
-/** One row a state: nothing but that one is in it. */
+/** One row per state, counting only that state. */
 function statesOf({ counts, silent }: CheckTotals): CheckGroupRow[] {
   return CHECK_STATES_BY_RANK.filter((state) => counts[state] + silent[state] > 0).map((state) => {
     const only = (all: CheckTotals['counts']) =>
@@ -112,7 +112,7 @@ function statesOf({ counts, silent }: CheckTotals): CheckGroupRow[] {
   });
 }
 
-/** The list of what a row counts. */
+/** Filters that list the checks counted in a row. */
 function opened(
   by: CheckGroupsProps['by'],
   { key }: CheckGroupRow,
@@ -162,7 +162,7 @@ function GroupRow({ row: { label, counts, silent }, onOpen }: GroupRowProps) {
   );
 }
 
-/** A zero is no news. */
+/** Zero counts are de-emphasised. */
 function StateCount({ state, count }: { readonly state: CheckState; readonly count: number }) {
   if (count === 0) return <span className="text-ink-3">·</span>;
   const { kind } = CHECK_STATUS[state];
@@ -174,7 +174,7 @@ function StateCount({ state, count }: { readonly state: CheckState; readonly cou
   );
 }
 
-/** On a phone there is room for what is wrong. */
+/** Phones only have room for problem states. */
 function isWide(state: CheckState): boolean {
   return rankOf(state) > rankOf('unknown') && state !== 'ok';
 }

@@ -20,7 +20,7 @@ interface CheckListProps {
   readonly onHold: (held: boolean) => void;
 }
 
-/** Checks one by one; on a phone each is a card. */
+/** Individual checks, shown as cards on phones. */
 export function CheckList({ page, params, isOld, onChange, onHold }: CheckListProps) {
   return (
     <>
@@ -83,7 +83,7 @@ interface SortedThProps {
   readonly children: string;
 }
 
-/** Each order has one direction that makes sense: the worst, the newest, the first by name. */
+/** Each sort has a fixed direction: worst first, newest first or alphabetical. */
 function SortedTh({ sort, params, onChange, children }: SortedThProps) {
   const isNow = params.sort === sort;
   const direction = sort === 'since' ? 'descending' : 'ascending';

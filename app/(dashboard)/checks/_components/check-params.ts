@@ -19,7 +19,7 @@ const CHECK_VIEWS = ['list', 'state', ...CHECK_GROUPINGS] as const;
 
 const ANY = 'any';
 
-/** `critical,stale`; `any` for all of them. What there is not is left out. */
+/** Parses `critical,stale`, or `any` for all states. Drops unknown values. */
 const states = createParser<readonly CheckState[]>({
   parse: (text) =>
     text === ANY ? [] : CHECK_STATES.filter((state) => text.split(',').includes(state)),
@@ -49,7 +49,7 @@ const PAGE_SIZE = 100;
 
 const LENGTH_MAX = { query: 128, group: 1_024, pack: 64, check: 200, node: 64, after: 1_024 };
 
-/** What to ask of the server; an address may hold anything, so it is cut to what is allowed. */
+/** Builds the server filter, clamping untrusted URL input to the allowed limits. */
 export function checkFilterOf(params: CheckParams): CheckFilter {
   const { q, group, pack, check, node, silent, all } = params;
   return {
@@ -70,7 +70,7 @@ export function checkQueryOf(params: CheckParams): CheckQuery {
     states: [...state],
     sort,
     ...(after === null ? {} : { after: after.slice(0, LENGTH_MAX.after) }),
-    // Where they are added up, only the counts are shown.
+    // Grouped views only need the counts.
     limit: view === 'list' ? PAGE_SIZE : 1,
   };
 }
@@ -83,7 +83,7 @@ export function isDefaultFilter({ state }: Pick<CheckParams, 'state'>): boolean 
   return state.join() === PROBLEM_STATES.join();
 }
 
-/** Whether something beside the states narrows what is shown. */
+/** Whether any filter other than state is active. */
 export function isFiltered({ q, group, pack, check, node, silent }: CheckParams): boolean {
   return (
     [q, group, pack, check, node].some((word) => word !== null && word.trim() !== '') ||

@@ -9,7 +9,7 @@ import { useNow } from '@/app/_lib/now';
 import { nodeStatus } from '@/common/fleet/node';
 import type { CheckRow } from '@/common/monitoring/check-view';
 
-/** One check of one node. */
+/** One check on one node. */
 export function CheckTableRow({ row }: { readonly row: CheckRow }) {
   const isOld = useNow((nowMs) => nodeStatus(row, nowMs) !== 'live');
   return (

@@ -42,7 +42,7 @@ interface CheckViewProps {
 /** The fleet's checks, filtered to problems by default. */
 export function CheckView({ first, firstParams }: CheckViewProps) {
   const [params, setParams] = useQueryStates(checkParams, { history: 'push', scroll: false });
-  // What is typed is one step back, however many times the writer paused.
+  // Typing creates a single history entry, regardless of pauses.
   const change = (wanted: CheckChange) =>
     void setParams(
       { after: null, ...wanted },

@@ -7,7 +7,7 @@ import { useStableRows } from '@/app/_lib/use-stable-rows';
 import type { CheckQuery } from '@/common/monitoring/check-query';
 import type { CheckPage, CheckRow } from '@/common/monitoring/check-view';
 
-/** Nodes that go silent say nothing of it. */
+/** Poll, because nodes go stale without an event. */
 const REFRESH_MS = 10_000;
 
 export interface ChecksQuery {
@@ -19,14 +19,14 @@ export interface ChecksQuery {
 }
 
 export interface ChecksData {
-  /** The old page stays until the new one is here; undefined where none could be read. */
+  /** Keeps the previous page while loading; undefined if none has loaded. */
   readonly page: CheckPage | undefined;
   readonly isOld: boolean;
   readonly error: string | undefined;
   readonly refresh: () => void;
 }
 
-/** A page of checks, asked for again whenever one of them changes. */
+/** A page of checks, refetched on changes. */
 export function useChecks({ query, first, firstQuery, held }: ChecksQuery): ChecksData {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;

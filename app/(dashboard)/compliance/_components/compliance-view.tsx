@@ -47,7 +47,7 @@ interface ComplianceViewProps {
   readonly mayResume: boolean;
 }
 
-/** Whether machines are as their rules want them: the score, and what keeps it from a hundred. */
+/** The compliance score and the rules that lower it. */
 export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: ComplianceViewProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;

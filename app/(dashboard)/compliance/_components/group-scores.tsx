@@ -23,7 +23,7 @@ const WORDS: Readonly<Record<ComplianceGrouping, string>> = {
   zone: 'Zone',
 };
 
-/** The score of each pack, group or zone, the least kept first. */
+/** Score per pack, group or zone, least compliant first. */
 export function GroupScores({ by }: { readonly by: ComplianceGrouping }) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(trpc.compliance.groups.queryOptions({ by }));

@@ -1,10 +1,10 @@
 import { RULE_STATUSES, type RuleStatusName } from '@/common/compliance/compliance-view';
 
-/** A cell is so wide and high; the drawing is stretched to its room. */
+/** Cell size. The drawing scales to fit its container. */
 export const CELL = { width: 4, height: 16 } as const;
 
 interface Look {
-  /** Of the cell, so that it needs no eye for colour: what is wrong is tall. */
+  /** Fraction of the cell height. Failures are taller, so status does not rely on colour. */
   readonly share: number;
   readonly className: string;
 }
@@ -31,7 +31,7 @@ export function statusAt(cells: string, at: number): RuleStatusName | undefined 
   return RULE_STATUSES[Number.parseInt(cells[at] ?? '', 10)];
 }
 
-/** One path for each state, however many nodes there are: a row of 300 costs as much as one of 10. */
+/** One path per state, so a row of 300 nodes costs as much as a row of 10. */
 export function cellPaths(cells: string): CellPath[] {
   const drawn = new Map<RuleStatusName, string>();
   for (let at = 0; at < cells.length; ) {

@@ -6,7 +6,7 @@ import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
 import { HistoryFrame } from '../../_components/history/history-frame';
 import { RuleTable } from './rule-table';
 
-/** How much of what rules want was so. */
+/** Compliance in a snapshot. */
 export function PastComplianceView({ past }: { readonly past: PastCompliance }) {
   const { atMs, sinceMs, counts, rows, files } = past;
   const score = scoreOf(counts);

@@ -9,7 +9,7 @@ import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import { PAUSE_REASON_LENGTH_MAX } from '@/common/compliance/fleet-pause';
 
-/** The kill switch: asks for a reason and for nothing else. */
+/** The kill switch. Prompts only for a reason. */
 export function PauseButton({ onPaused }: { readonly onPaused: () => Promise<unknown> }) {
   const trpc = useTRPC();
   const [isOpen, setOpen] = useState(false);

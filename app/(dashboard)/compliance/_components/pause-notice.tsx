@@ -16,7 +16,7 @@ interface PauseNoticeProps {
   readonly onResumed: () => Promise<unknown>;
 }
 
-/** Who paused the fleet and why, and which nodes are not known to follow. */
+/** Who paused the fleet and why, and which nodes have not confirmed. */
 export function PauseNotice({ view, mayResume, onResumed }: PauseNoticeProps) {
   const { pause, nodes, confirmed } = view;
   if (pause === null && confirmed === nodes) return null;

@@ -7,7 +7,7 @@ interface RuleLinkProps {
   readonly className?: string;
 }
 
-/** Leads to a rule on all nodes. */
+/** Links to a rule's fleet-wide page. */
 export function RuleLink({ rules, rule, title, className = '' }: RuleLinkProps) {
   return (
     <Link

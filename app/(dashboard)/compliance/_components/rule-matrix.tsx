@@ -20,11 +20,11 @@ interface Pointed {
   readonly at: number;
 }
 
-/** Beyond so many nodes the cells share the room that there is. */
+/** Above this node count, cells shrink to fit. */
 const WIDE_NODES_MAX = 48;
 const WIDE_CELL_PX = 16;
 
-/** Rules down, nodes across: a column that is wrong is a node, a row that is wrong is a rule. */
+/** Compliance matrix with one row per rule and one column per node. */
 export function RuleMatrix() {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(trpc.compliance.matrix.queryOptions());
@@ -68,7 +68,7 @@ interface PointedCellProps {
   readonly nodes: ComplianceMatrix['nodes'];
 }
 
-/** In a place of its own, so that nothing moves under the pointer. */
+/** Details of the hovered cell, in reserved space to avoid layout shift. */
 function PointedCell({ pointed: { row, at }, nodes }: PointedCellProps) {
   const node = nodes[at];
   const standing = statusAt(row.cells, at);

@@ -16,7 +16,7 @@ interface RuleTableProps {
   readonly files: readonly RulesHead[];
 }
 
-/** Every rule over all nodes, the least kept first. */
+/** All rules across the fleet, least compliant first. */
 export function RuleTable({ rows, files }: RuleTableProps) {
   const heads = new Map(files.map((file) => [file.id, file]));
   return (

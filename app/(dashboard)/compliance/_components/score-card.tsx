@@ -15,7 +15,7 @@ interface ScoreCardProps {
   readonly days: readonly DayScore[];
 }
 
-/** How much of what rules want is so, now and since then. */
+/** The current compliance score and its trend. */
 export function ScoreCard({ counts, days }: ScoreCardProps) {
   const score = scoreOf(counts);
   const percent = scorePercent(score);

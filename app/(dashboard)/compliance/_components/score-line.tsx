@@ -6,7 +6,7 @@ interface ScoreLineProps {
   readonly label: string;
 }
 
-/** The last ninety days; one on which nothing was written down is a gap. */
+/** The last 90 days. Days without data are gaps. */
 export function ScoreLine({ days, label }: ScoreLineProps) {
   if (days.length < 2) return <p className="text-small text-ink-3">No trend yet</p>;
   const last = days.at(-1)?.day ?? 0;

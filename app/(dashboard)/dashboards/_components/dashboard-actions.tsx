@@ -17,7 +17,7 @@ interface DashboardActionsProps {
   readonly onEdit: () => void;
 }
 
-/** What can be done with a dashboard: on a wall, edited, removed. */
+/** Kiosk, edit and delete actions. */
 export function DashboardActions({
   dashboard: { id, text },
   mayEdit,

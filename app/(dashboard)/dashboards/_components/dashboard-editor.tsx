@@ -13,7 +13,7 @@ interface DashboardEditorProps {
   readonly onClose: () => void;
 }
 
-/** The file of a dashboard. What is wrong with it is said with its line, and nothing is lost. */
+/** Edits a dashboard file. Errors show line numbers and preserve the draft. */
 export function DashboardEditor({ name, text: first, onClose }: DashboardEditorProps) {
   const trpc = useTRPC();
   const router = useRouter();

@@ -14,7 +14,7 @@ interface DashboardTableProps {
   readonly mayEdit: boolean;
 }
 
-/** Every dashboard: own ones first, then those that come with packs. */
+/** All dashboards: custom first, then those from packs. */
 export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
   const { dashboards, faults } = list;
   return (

@@ -29,7 +29,7 @@ const LayoutEditor = dynamic(
   { ssr: false },
 );
 
-/** A dashboard on one of its nodes, or on all of them at once where its panels are so. */
+/** A dashboard for one node, or for all nodes if its panels are fleet-wide. */
 export function DashboardView({ dashboard, mayEdit }: DashboardViewProps) {
   const { panels, title, pack, group, id } = dashboard;
   const [chosen, setChosen] = useQueryState('node', parseAsString.withOptions({ history: 'push' }));
@@ -91,7 +91,7 @@ type PanelsOfNodeProps = Pick<Parameters<typeof PanelGrid>[0], 'panels' | 'time'
   readonly nodeId: string;
 };
 
-/** The panels with what a node has for them. */
+/** Panels with one node's data. */
 export function PanelsOfNode({ nodeId, ...rest }: PanelsOfNodeProps) {
   const rows = useSeriesRows(nodeId);
   const collectors = useCollectors(nodeId, NONE);
@@ -103,7 +103,7 @@ interface DashboardNodeProps {
   readonly onNode: (nodeId: string) => void;
 }
 
-/** Which node a dashboard shows. */
+/** Node selector. */
 function DashboardNode({ nodeId, onNode }: DashboardNodeProps) {
   const trpc = useTRPC();
   const { data } = useQuery(trpc.nodes.find.queryOptions({ nodeId }, { retry: false }));

@@ -23,7 +23,7 @@ export const WIDTH_CLASSES: Readonly<Record<PanelWidth, string>> = {
 
 interface PanelGridProps {
   readonly panels: readonly ShownPanel[];
-  /** Whose series panels with `series` show. */
+  /** The node used by panels that define `series`. */
   readonly nodeId: string | null;
   readonly rows: readonly SeriesRow[];
   readonly collectors: readonly CollectorView[];
@@ -75,7 +75,7 @@ interface LinePanelProps extends Omit<PanelProps, 'panel'> {
 }
 
 function LinePanel({ panel, rows, nodeId, collectors, time, onTime }: LinePanelProps) {
-  // Last values come every half minute; what the chart is made of changes when other series are shown.
+  // Latest values refresh every 30 s. Rebuild the chart only when the set of series changes.
   const known = panelRows(panel, rows)
     .map(({ row }) => row.seriesId)
     .join();

@@ -6,12 +6,12 @@ import type { RangeSeries, SeriesRow } from '@/common/metrics/range';
 
 const COLOURS = 8;
 
-/** Of the panel, else of the series that it shows. */
+/** The panel's unit, falling back to that of its series. */
 export function panelUnit(panel: DashboardPanel, rows: readonly SeriesRow[]): Unit {
   return panel.unit ?? panelRows(panel, rows)[0]?.row.unit ?? 'count';
 }
 
-/** A panel of lines as a chart; undefined while a node has nothing of it. */
+/** Chart spec for a line panel; undefined if the node has no matching series. */
 export function panelSpec(
   panel: DashboardPanel,
   rows: readonly SeriesRow[],

@@ -18,7 +18,7 @@ interface TargetPanelProps {
 const NONE: readonly string[] = [];
 const INTERVAL_MS = 10_000;
 
-/** Lines of many nodes as a panel. */
+/** A panel of series from multiple nodes. */
 export function TargetPanel({ panel, time, onTime }: TargetPanelProps) {
   const frame = useRef<HTMLElement>(null);
   const isWanted = useWasVisible(frame);

@@ -3,9 +3,9 @@ import { parseAsBoolean, useQueryState } from 'nuqs';
 import { useEffect } from 'react';
 
 /**
- * A page for a wall: charts alone, the screen kept awake. It stands in the address, so that a screen
- * can be started on it; Escape ends it.
- * @returns what opens it
+ * Kiosk mode shows only charts and keeps the screen awake. It is stored in the URL so that a
+ * display can start in it. Escape exits.
+ * @returns a function that enters kiosk mode
  */
 export function useKiosk(): () => void {
   const [isOn, setOn] = useQueryState('kiosk', parseAsBoolean.withDefault(false));
@@ -33,7 +33,10 @@ export function useKiosk(): () => void {
   };
 }
 
-/** A browser takes the lock away from a page that is hidden, and does not give it back. @returns what ends it */
+/**
+ * Browsers release the wake lock of a hidden page and do not restore it.
+ * @returns a cleanup function
+ */
 function keepAwake(): () => void {
   let wake: Promise<WakeLockSentinel | undefined> | undefined;
   const ask = () => {

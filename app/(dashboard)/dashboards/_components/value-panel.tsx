@@ -14,7 +14,7 @@ interface ValuePanelProps {
 
 const SHOWN_MAX = 24;
 
-/** The last values, as numbers or as bars beside one another, the largest first. */
+/** Latest values as numbers or bars, largest first. */
 export function ValuePanel({ panel, rows }: ValuePanelProps) {
   const unit = panelUnit(panel, rows);
   const values = panelRows(panel, rows).map(({ row, label }) => ({

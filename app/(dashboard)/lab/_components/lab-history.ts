@@ -1,7 +1,6 @@
 'use client';
 import { createStore, useStore } from '@/app/_lib/store';
 
-/** One thing that was tried. */
 export interface LabHistoryEntry {
   readonly expression: string;
   readonly pack: string;
@@ -14,7 +13,7 @@ const NONE: readonly LabHistoryEntry[] = [];
 const history = createStore(NONE);
 let isLoaded = false;
 
-/** What was tried in this browser, the newest first. */
+/** This browser's expression history, newest first. */
 export function useLabHistory(): readonly LabHistoryEntry[] {
   return useStore(history, NONE);
 }
@@ -35,7 +34,7 @@ export function clearLabHistory(): void {
   localStorage.removeItem(KEY);
 }
 
-/** Once, at the top, however often it is tried. */
+/** Prepends an entry and removes its duplicates. */
 export function withHistoryEntry(
   kept: readonly LabHistoryEntry[],
   tried: LabHistoryEntry,

@@ -11,7 +11,7 @@ interface LabAnswerProps {
   readonly nodeName: string;
 }
 
-/** What it came to and why; what is wrong with it, and where; why there is no answer. */
+/** The explained result, an expression error with its position, or a request failure. */
 export function LabResponse({ evaluation, nodeName }: LabAnswerProps) {
   const { data, error, isPlaceholderData, isFetching } = evaluation;
   if (error !== null) {
@@ -41,7 +41,7 @@ export function LabResponse({ evaluation, nodeName }: LabAnswerProps) {
   );
 }
 
-/** By what the server answers. */
+/** Keyed by server error code. */
 const TITLES: Readonly<Record<string, string>> = {
   BAD_REQUEST: 'Invalid expression',
   TOO_MANY_REQUESTS: 'Too many requests',

@@ -15,14 +15,14 @@ const SAMPLES: readonly LabHistoryEntry[] = [
 ];
 
 interface LabSideProps {
-  /** At the caret. */
+  /** Documentation of the function at the caret. */
   readonly doc: Doc | undefined;
-  /** Whose packs may add functions. */
+  /** The node whose packs may add functions. */
   readonly nodeId: string;
   readonly onTry: (tried: LabHistoryEntry) => void;
 }
 
-/** The function at the caret, what was tried before, and something to begin with. */
+/** Help for the function at the caret, history and examples. */
 export function LabSide({ doc, nodeId, onTry }: LabSideProps) {
   const history = useLabHistory();
   return (

@@ -35,12 +35,12 @@ const labParams = {
 const EXPRESSION_LENGTH_MAX = 4_096;
 
 interface LabProps {
-  /** Some of all, those that reported last first. */
+  /** A subset of nodes, most recently seen first. */
   readonly nodes: readonly NodeRow[];
   readonly functions: readonly FunctionDoc[];
 }
 
-/** An expression, tried on a node: what it comes to there now, and why. */
+/** Evaluates an expression on a node and explains the result. */
 export function Lab({ nodes, functions: ofLanguage }: LabProps) {
   const [params, setParams] = useQueryStates(labParams, { history: 'push', scroll: false });
   const [text, setText] = useState(params.expression);
@@ -130,7 +130,7 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
   );
 }
 
-/** Names of the packs that are in force on a node. */
+/** Names of a node's active packs. */
 function usePacks(nodeId: string | undefined): readonly string[] {
   const trpc = useTRPC();
   const { data } = useQuery(
@@ -146,7 +146,7 @@ function withChosen(packs: readonly string[], chosen: string): readonly string[]
   return chosen === '' || packs.includes(chosen) ? packs : [chosen, ...packs];
 }
 
-/** On the node itself, where files and the network may be asked too. */
+/** The equivalent command on the node, where file and network access is also allowed. */
 function commandOf(asked: EvaluationRequest | undefined): string | undefined {
   if (asked === undefined) return undefined;
   const pack = asked.pack === '' ? '' : ` --pack ${asked.pack}`;

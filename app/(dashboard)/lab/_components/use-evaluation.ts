@@ -11,9 +11,8 @@ export interface EvaluationRequest {
 const FOLLOW_MS = 3_000;
 
 /**
- * What an expression comes to on a node: asked once, or again and again. Nothing is asked of a node
- * before somebody wants it.
- * @param turn grows with each wish, so that the same can be asked again
+ * Evaluates an expression on a node, once or repeatedly, and only on user request.
+ * @param turn incremented per request, so that the same expression can be rerun
  */
 export function useEvaluation(
   asked: EvaluationRequest | undefined,
@@ -34,5 +33,5 @@ export function useEvaluation(
   });
 }
 
-/** Never asked: the question is off without one. */
+/** Placeholder that is never sent: the query is disabled without a request. */
 const NOTHING: EvaluationRequest = { nodeId: '', expression: '', pack: '' };

@@ -18,8 +18,7 @@ interface FunctionsPageProps {
 }
 
 /**
- * Every function that comes with the language, and those that the packs of a node add, as `opsbro
- * evaluator list --details` prints them there.
+ * Built-in functions and those from a node's packs, as listed by `opsbro evaluator list --details`.
  */
 export default async function FunctionsPage({ searchParams }: FunctionsPageProps) {
   await requireUser('/lab/functions');
@@ -52,7 +51,7 @@ export default async function FunctionsPage({ searchParams }: FunctionsPageProps
   );
 }
 
-/** @returns `undefined` where the node does not say: it is away, or of an older version */
+/** @returns `undefined` if the node is offline or runs an older version */
 async function functionsOfPacks(nodeId: string): Promise<readonly Doc[] | undefined> {
   const api = await serverApi();
   return api.lab.functions({ nodeId }).catch(() => undefined);

@@ -27,7 +27,7 @@ import { ProbeResults } from './monitor-status';
 
 interface MonitorDialogProps {
   readonly type: MonitorType;
-  /** Absent for a new one. */
+  /** Absent when creating a monitor. */
   readonly monitor?: MonitorRow;
   readonly onClose: () => void;
 }

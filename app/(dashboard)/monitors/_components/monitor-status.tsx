@@ -17,7 +17,7 @@ export function MonitorState({ monitor: { definition, status } }: { monitor: Mon
   return <StateLabel state={status?.state ?? 'pending'} />;
 }
 
-/** What each probing node found. */
+/** Results per probing node. */
 export function ProbeResults({ result }: { result: MonitorResult }) {
   const rows = result.nodes.length > 0 ? result.nodes : [{ ...result, node: '' }];
   return (

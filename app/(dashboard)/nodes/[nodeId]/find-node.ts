@@ -5,12 +5,12 @@ import { isMissing } from '@/app/_lib/is-missing';
 import { serverApi } from '@/app/_lib/server-api';
 import type { NodeDetail } from '@/common/fleet/node';
 
-/** The node of the address; without it there is no such page. */
+/** Loads the node in the URL, or responds with not found. */
 export async function findNode(nodeId: string): Promise<NodeDetail> {
   return (await lookUpNode(nodeId)) ?? notFound();
 }
 
-/** Asked for once a request. */
+/** Cached per request. */
 export const lookUpNode = cache(async (nodeId: string): Promise<NodeDetail | undefined> => {
   const api = await serverApi();
   try {

@@ -16,7 +16,7 @@ export async function generateMetadata({ params }: NodeLayoutProps) {
   return { title: { default: name, template: `%s · ${name} · OpsBro` } };
 }
 
-/** What stays while one goes from tab to tab: which node this is, and how it is. */
+/** Node header and status, shared by all tabs. */
 export default async function NodeLayout({ params, children }: NodeLayoutProps) {
   const { nodeId } = await params;
   const user = await requireUser(`/nodes/${nodeId}`);

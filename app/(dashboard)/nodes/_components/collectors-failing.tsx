@@ -3,11 +3,11 @@ import { NOT_KNOWN } from '@/common/base/format';
 
 interface CollectorsFailingProps {
   readonly failing: number;
-  /** Whether the agent ever said anything: silence is not "fine". */
+  /** Whether the agent has ever reported. No data does not mean healthy. */
   readonly isKnown: boolean;
 }
 
-/** How many collectors are in error or lack their configuration. */
+/** Number of failing or unconfigured collectors. */
 export function CollectorsFailing({ failing, isKnown }: CollectorsFailingProps) {
   if (!isKnown) return NOT_KNOWN;
   if (failing === 0) return <span className="text-ink-3">OK</span>;

@@ -9,7 +9,7 @@ const TABS = [
   { href: '/exec', label: 'Run a command' },
 ];
 
-/** The ways of looking at all nodes. */
+/** Tabs for the fleet views. */
 export function FleetTabs() {
   return <PageTabs label="Nodes" tabs={TABS} />;
 }

@@ -25,7 +25,7 @@ const HEAD = [
   'agent_version',
 ];
 
-/** Rows as RFC 4180 has it, with a head; what is not known is empty, times are in UTC. */
+/** RFC 4180 CSV with a header row and UTC times. Unknown values are empty. */
 export function nodesAsCsv(rows: readonly NodeRow[]): string {
   return asCsv([HEAD, ...rows.map(cellsOf)]);
 }

@@ -17,7 +17,7 @@ interface NodeFilterProps {
   readonly onChange: (change: FilterChange) => void;
 }
 
-/** Words, states with their numbers, a set of groups. */
+/** Filters by text, state (with counts) and group set. */
 export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
   const toState = (state: NodeStatusName | null) => onChange({ state, page: 0 });
   return (

@@ -30,14 +30,14 @@ const NO_FILTER = { q: null, group: null, state: null, page: null };
 interface NodeListProps {
   readonly first: NodePage;
   readonly firstQuery: NodeQuery;
-  /** Whether this person lets machines in. */
+  /** Whether the user may enrol nodes. */
   readonly mayAdd: boolean;
 }
 
 /** Nodes, filtered, sorted and paged by the server according to the URL. */
 export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
   const [params, setParams] = useQueryStates(nodeParams, { history: 'push', scroll: false });
-  // What is typed is one step back, however many times the writer paused.
+  // Typing creates a single history entry, regardless of pauses.
   const change = (wanted: FilterChange) =>
     void setParams(wanted, { history: wanted.q === undefined ? 'push' : 'replace' });
   const [held, setHeld] = useState(false);
@@ -126,12 +126,12 @@ function NothingMatches({ onClear }: { onClear: () => void }) {
 
 interface NodePagerProps {
   readonly page: NodePage;
-  /** From 0. */
+  /** 0-based. */
   readonly index: number;
   readonly onPage: (index: number) => void;
 }
 
-/** Which of the rows are shown, and the way to the others; nothing where all are. */
+/** Row range and pagination, hidden if there is only one page. */
 function NodePager({ page, index, onPage }: NodePagerProps) {
   if (page.total <= PAGE_SIZE && index === 0) return null;
   const first = index * PAGE_SIZE;
@@ -166,7 +166,7 @@ interface OrderNoteProps {
   readonly onSort: () => void;
 }
 
-/** Rows do not move under the pointer: this says that they would, and lets them. */
+/** Offers to re-sort when the frozen row order is outdated. */
 function OrderNote({ rows, params, onSort }: OrderNoteProps) {
   const moved = useNow((nowMs) => outOfOrder(rows, params, nowMs));
   if (moved === 0) return null;

@@ -7,7 +7,7 @@ export const PAGE_SIZE = 50;
 
 const SORTS = NODE_SORTS;
 
-/** From 1 in the address, as people count. */
+/** 1-based in the URL. */
 const page = createParser({
   parse: (text) => Math.max(0, (parseAsInteger.parse(text) ?? 1) - 1),
   serialize: (index: number) => String(index + 1),
@@ -37,7 +37,7 @@ export interface NodeParams {
 const QUERY_LENGTH_MAX = 128;
 const PAGE_MAX = 100_000;
 
-/** What to ask of the server; an address may hold anything, so it is cut to what is allowed. */
+/** Builds the server query, clamping untrusted URL input to the allowed limits. */
 export function nodeQueryOf({ q, group, state, sort, dir, page: index }: NodeParams): NodeQuery {
   return {
     query: q.trim().slice(0, QUERY_LENGTH_MAX),
@@ -54,7 +54,7 @@ export function isFiltered({ q, group, state }: NodeParams): boolean {
   return q.trim() !== '' || group !== null || state !== null;
 }
 
-/** What a press on a column's head asks for: the first is what people look for, the worst. */
+/** Sort order after a header click. The first click sorts worst first. */
 export function sortedBy(sort: NodeSort, now: Pick<NodeParams, 'sort' | 'dir'>) {
   const dir = now.sort === sort ? turned(now.dir) : firstDirection(sort);
   return { sort, dir, page: 0 } as const;

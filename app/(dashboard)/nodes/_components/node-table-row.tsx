@@ -17,7 +17,7 @@ import { CpuUse, DiskUse, MemoryUse } from './vital-use';
 
 const SHOWN_MAX = 2;
 
-/** The groups of a node; a press on one shows who else is in it. */
+/** A node's groups, each linking to its members. */
 function GroupBadges({ groups }: { groups: readonly string[] }) {
   const [, setGroup] = useQueryState('group', parseAsString.withOptions({ history: 'push' }));
   const hidden = groups.slice(SHOWN_MAX);

@@ -11,14 +11,14 @@ import type { Density } from './use-density';
 
 interface NodeTableProps {
   readonly rows: readonly NodeRow[];
-  /** Over all pages. */
+  /** Total across all pages. */
   readonly total: number;
   readonly density: Density;
   readonly params: NodeParams;
   readonly onSort: (change: ReturnType<typeof sortedBy>) => void;
 }
 
-/** The list on screens that have room for a table. */
+/** The node list on wide screens. */
 export function NodeTable({ rows, total, density, params, onSort }: NodeTableProps) {
   const marked = useMarkedRow(rows);
   const head = (sort: NodeSort) => ({ sort, params, onSort: () => onSort(sortedBy(sort, params)) });
@@ -66,7 +66,9 @@ export function NodeTable({ rows, total, density, params, onSort }: NodeTablePro
   );
 }
 
-/** The row that `j` and `k` move over, and Enter opens; undefined until one of them is pressed. */
+/**
+ * The row selected with `j` and `k` and opened with Enter; undefined before the first key press.
+ */
 function useMarkedRow(rows: readonly NodeRow[]): string | undefined {
   const router = useRouter();
   const [marked, setMarked] = useState<string>();

@@ -3,8 +3,7 @@ import { type NodeRow, type NodeStatusName, nodeStatus } from '@/common/fleet/no
 import type { NodeSort } from './node-params';
 
 /**
- * How many rows stand elsewhere than their values say by now: rows keep their place while somebody
- * looks at them, and are sorted again when asked to.
+ * Number of rows out of sort order. Rows stay in place while viewed and are re-sorted on request.
  */
 export function outOfOrder(
   rows: readonly NodeRow[],
@@ -23,19 +22,19 @@ const KEYS: Readonly<Record<NodeSort, (row: NodeRow, nowMs: number) => Key>> = {
   state: (row, nowMs) => {
     return STATE_RANKS[nodeStatus(row, nowMs)] ?? null;
   },
-  // The first number that differs decides, as the server sorts them.
+  // Compares counts lexicographically, as the server does.
   checks: ({ checks }) => (sumOfCounts(checks) === 0 ? null : weightOf(checks)),
   cpu: ({ vitals }) => vitals.cpuPercent,
   memory: ({ vitals }) => vitals.memoryPercent,
   disk: ({ vitals }) => vitals.diskPercent,
   load: ({ vitals }) => vitals.load1,
-  // It changes with a new session only, and the server compares it number by number.
+  // Versions change only on reconnect, and the server compares them by component.
   version: () => null,
-  // By whole seconds, as ages are shown.
+  // Whole seconds, matching the display.
   age: ({ lastReportMs }) => (lastReportMs === null ? null : -Math.floor(lastReportMs / 1_000)),
 };
 
-/** As the server sorts them; what is not here comes last. */
+/** Matches the server's order. Unlisted states come last. */
 const STATE_RANKS: Readonly<Partial<Record<NodeStatusName, number>>> = {
   down: 2,
   stale: 1,
@@ -44,12 +43,12 @@ const STATE_RANKS: Readonly<Partial<Record<NodeStatusName, number>>> = {
   left: -1,
 };
 
-/** Sorts as the numbers do, the worst state first. */
+/** Sort key for the counts, with the worst state most significant. */
 function weightOf(checks: CheckCounts): string {
   return CHECK_STATES_BY_RANK.map((state) => String(checks[state]).padStart(6, '0')).join();
 }
 
-/** What is not known comes last, whichever way the rest is sorted; equals keep their order. */
+/** Stable comparison. Unknown values come last in either direction. */
 function compare(
   keyOf: (row: NodeRow, nowMs: number) => Key,
   [a, b]: readonly [NodeRow, NodeRow],

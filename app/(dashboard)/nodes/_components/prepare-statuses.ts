@@ -1,9 +1,6 @@
 import { NODE_STATUSES, type NodeCounts, type NodeStatusName } from '@/common/fleet/node';
 
-/**
- * By what the list can be narrowed down: the states that every fleet has, and of those that are not
- * let in only what there is, or what is asked for.
- */
+/** Status filter options. Unadmitted statuses appear only if present or selected. */
 export function statusesShown(
   counts: NodeCounts,
   chosen: NodeStatusName | null,

@@ -12,8 +12,8 @@ interface SortThProps {
 }
 
 /**
- * A column header that sorts without a page load.
- * The words alone carry the baseline, on whichever side the arrow is.
+ * A column header that sorts without a page load. The label sets the baseline, whichever side the
+ * arrow is on.
  */
 export function SortTh({ sort, params, onSort, children, numeric, className }: SortThProps) {
   const isHere = params.sort === sort;

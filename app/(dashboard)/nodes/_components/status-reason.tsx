@@ -10,7 +10,7 @@ import { type NodeRow, nodeStatus } from '@/common/fleet/node';
 
 const REFRESH_MS = 3_000;
 
-/** The status of a node; pointed at, what its peers say of it. Pressed, all of their evidence. */
+/** Node status. Hover shows a peer summary; a click opens the full evidence. */
 export function StatusReason({ node }: { node: NodeRow }) {
   const [anchor, setAnchor] = useState<HTMLElement | null>(null);
   const id = useId();

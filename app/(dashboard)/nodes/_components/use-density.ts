@@ -1,13 +1,13 @@
 'use client';
 import { useSyncExternalStore } from 'react';
 
-/** How tall the rows are. */
+/** Row heights. */
 export const DENSITIES = ['comfortable', 'compact', 'dense'] as const;
 export type Density = (typeof DENSITIES)[number];
 
 const KEY = 'opsbro-density';
 
-/** What this reader chose, in this browser. */
+/** The density preference stored in this browser. */
 export function useDensity(): readonly [Density, (density: Density) => void] {
   const density = useSyncExternalStore(subscribe, chosen, (): Density => 'comfortable');
   return [density, choose];

@@ -20,14 +20,14 @@ export interface NodeListQuery {
 }
 
 export interface NodeListData {
-  /** The old page stays until the new one is here, which may be never while the server is away. */
+  /** Keeps the previous page while loading, including while the server is unreachable. */
   readonly page: NodePage;
   readonly isOld: boolean;
   readonly error: string | undefined;
   readonly refresh: () => void;
 }
 
-/** A page of the list, its rows kept current over the socket in their places. */
+/** A page of nodes, updated in place over the socket. */
 export function useNodeList({ query, first, firstQuery, held }: NodeListQuery): NodeListData {
   const trpc = useTRPC();
   const cache = useQueryClient();

@@ -18,7 +18,7 @@ const WORDS: Readonly<Record<Density, string>> = {
   dense: 'Dense rows',
 };
 
-/** How the list looks, and taking it along. */
+/** Display and export options. */
 export function ViewMenu({ rows, density, onDensity }: ViewMenuProps) {
   return (
     <Menu

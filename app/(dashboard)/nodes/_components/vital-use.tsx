@@ -48,7 +48,7 @@ interface UseProps {
   readonly title?: string | undefined;
 }
 
-/** Bar, share, and of how much; what is not known is a dash and an empty bar. */
+/** Usage bar, percentage and amount. Unknown values show a dash and an empty bar. */
 function Use({ nodeId, vital, percent, absolute, title }: UseProps) {
   return (
     <div className="min-w-24" title={title}>
@@ -61,7 +61,7 @@ function Use({ nodeId, vital, percent, absolute, title }: UseProps) {
   );
 }
 
-/** `6.2 of 15.6 GiB`: the unit once where both have the same. */
+/** `6.2 of 15.6 GiB`. A shared unit appears once. */
 function partOf(percent: number | null, totalBytes: number | null): string {
   if (percent === null || totalBytes === null) return '';
   const total = formatBytes(totalBytes);

@@ -50,7 +50,7 @@ export default async function ComparePage({ searchParams }: PageProps<'/nodes/co
   );
 }
 
-/** Of a node that there is not the page asks again. */
+/** If the node does not exist, the page prompts for another. */
 function none(error: unknown): undefined {
   if (isMissing(error)) return undefined;
   throw error;

@@ -72,7 +72,7 @@ function EventLine({ event: { kind, text, actor, atMs } }: { readonly event: Inc
   );
 }
 
-/** What others should know; what is typed stays until the server has it. */
+/** Adds a note. The draft is kept until the server saves it. */
 function NoteForm({ id }: { readonly id: string }) {
   const trpc = useTRPC();
   const [text, setText] = useState('');

@@ -20,7 +20,7 @@ interface IncidentViewProps {
   readonly mayAct: boolean;
 }
 
-/** One thing that went wrong: what, why, who knows of it, and what else changed then. */
+/** An incident with its cause, notifications and related changes. */
 export function IncidentView({ first, mayAct }: IncidentViewProps) {
   const trpc = useTRPC();
   const {
@@ -76,11 +76,11 @@ export function IncidentView({ first, mayAct }: IncidentViewProps) {
 
 interface ExplainedCheckProps {
   readonly member: CheckMember;
-  /** Whether this person may have checks run. */
+  /** Whether the user may run checks. */
   readonly mayRun: boolean;
 }
 
-/** Why one check of an alert is as it is. */
+/** Explains the state of one of the incident's checks. */
 function ExplainedCheck({ member, mayRun }: ExplainedCheckProps) {
   const { nodeId, nodeName, check } = member;
   const trpc = useTRPC();

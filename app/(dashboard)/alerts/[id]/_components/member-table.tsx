@@ -13,7 +13,7 @@ import { isCheck } from './prepare-incident';
 
 interface MemberTableProps {
   readonly members: readonly IncidentMember[];
-  /** With those that are not in the list. */
+  /** Includes members omitted from the list. */
   readonly total: number;
   /** The member whose explanation is shown. */
   readonly explained: string | undefined;

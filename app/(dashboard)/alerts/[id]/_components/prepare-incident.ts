@@ -1,12 +1,12 @@
 import type { DeliveryRow, IncidentEvent, IncidentMember } from '@/common/alerting/incident';
 
-/** A member that is a check of a node of ours. */
+/** An incident member that is a check on a managed node. */
 export interface CheckMember extends IncidentMember {
   readonly nodeId: string;
   readonly check: string;
 }
 
-/** Whose reason is shown: the one that was asked for, else the worst that is open. */
+/** The member to explain: the selected one, or else the most severe open one. */
 export function explainedMember(
   members: readonly IncidentMember[],
   wanted: string | null,
@@ -24,8 +24,8 @@ export type TimelineLine =
   | { readonly is: 'delivery'; readonly atMs: number; readonly delivery: DeliveryRow };
 
 /**
- * What happened and who was told, the newest first. Of what was told the messages themselves say more;
- * where they are no longer kept, the event stays.
+ * Events and notifications, newest first. Delivery records are more detailed, so they replace
+ * notification events for as long as they are retained.
  */
 export function timelineOf(
   events: readonly IncidentEvent[],

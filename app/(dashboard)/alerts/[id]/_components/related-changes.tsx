@@ -9,7 +9,7 @@ interface RelatedChangesProps {
   readonly openedMs: number;
 }
 
-/** What else happened around the beginning: most often it is the cause. */
+/** Changes around the incident's start, which often include the cause. */
 export function RelatedChanges({ entries, openedMs }: RelatedChangesProps) {
   return (
     <Card flush title="Related changes" note="±30 min">
@@ -53,7 +53,7 @@ export function RelatedChanges({ entries, openedMs }: RelatedChangesProps) {
   );
 }
 
-/** How long before or after the beginning: `4 min before`, `12 s after`, `at once`. */
+/** Offset from the incident's start: `4 min before`, `12 s after`, `at once`. */
 function distanceText(distanceMs: number): string {
   if (Math.abs(distanceMs) < 1_000) return 'at the same time';
   return `${formatAge(Math.abs(distanceMs))} ${distanceMs < 0 ? 'before' : 'after'}`;

@@ -4,7 +4,7 @@ import type { IncidentDetail } from '@/common/alerting/incident';
 const BEFORE_MS = 30 * 60_000;
 const LAST_MS_MAX = 7 * 86_400_000;
 
-/** From half an hour before something began; until now while it lasts, else half an hour after. */
+/** From 30 minutes before the start until 30 minutes after the end, or until now if ongoing. */
 export function timeAround(
   { openedMs, closedMs }: Pick<IncidentDetail, 'openedMs' | 'closedMs'>,
   nowMs: number,

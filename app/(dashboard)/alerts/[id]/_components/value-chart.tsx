@@ -18,7 +18,7 @@ interface ValueChartProps {
   readonly incident: Pick<IncidentDetail, 'openedMs' | 'closedMs'>;
 }
 
-/** The value that made a check red, with its thresholds; nothing where no series is behind it. */
+/** Charts the failing value with its thresholds. Renders nothing if it has no series. */
 export function ValueChart({ nodeId, check, incident }: ValueChartProps) {
   const trpc = useTRPC();
   const { data: why } = useQuery(

@@ -2,11 +2,11 @@ import type { ExplainedNode } from '@/common/expression/explain';
 import type { SeriesRow } from '@/common/metrics/range';
 import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 
-/** What a check compares, as a line over time, and what it compares it with. */
+/** The time series that a check evaluates, with its thresholds. */
 export interface ValueLine {
-  /** `diskusage.*.pct_used`: the series that it is made of. */
+  /** Source series pattern: `diskusage.*.pct_used`. */
   readonly path: string;
-  /** From a sample to what is compared. */
+  /** Converts a sample to the compared value. */
   readonly of: (sample: number) => number;
   readonly thresholds: readonly Threshold[];
 }
@@ -21,9 +21,9 @@ const VARIABLE = /^\{\{\s*(variables\.[^}]+?)\s*\}\}$/;
 const CONDITIONS = { critical_if: 'critical', warning_if: 'warning' } as const;
 
 /**
- * Finds the value behind a check's conditions: `{{collector.memory.phys_used}} >= 95`, also through a
- * variable, the largest of several series, or a sum with a number that stands still.
- * @returns undefined where a condition compares no series with a number
+ * Finds the value in a condition such as `{{collector.memory.phys_used}} >= 95`. Follows variables,
+ * the maximum of several series, and arithmetic with a constant.
+ * @returns undefined if no condition compares a series with a number
  */
 export function valueLineOf(parts: readonly CheckExplanationPart[]): ValueLine | undefined {
   const found = Object.entries(CONDITIONS).flatMap(([key, name]) => {
@@ -40,7 +40,7 @@ export function valueLineOf(parts: readonly CheckExplanationPart[]): ValueLine |
   return { ...first.line, thresholds: same.map(({ threshold }) => threshold) };
 }
 
-/** Every series that a path with `*` in it means. */
+/** All series that match a path with `*` wildcards. */
 export function rowsOf(rows: readonly SeriesRow[], path: string): readonly SeriesRow[] {
   const parts = path.split('*').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   const pattern = new RegExp(`^${parts.join('.+')}$`);
@@ -55,7 +55,7 @@ function comparisonIn(
   }
   const [left, limit] = node.children;
   if (left === undefined) return undefined;
-  // A constant explains itself, and so is no child.
+  // Constants have no child node in the explanation tree.
   const text = node.text.slice(left.end - node.start).replace(/^[\s)]*[<>=!]+\s*/, '');
   const right = limit === undefined ? Number(text) : numberOf(limit);
   return right === undefined || !Number.isFinite(right) ? undefined : { left, right };
@@ -78,7 +78,7 @@ function lineOf(node: ExplainedNode, parts: readonly CheckExplanationPart[]): Li
   return node.kind === 'binary' ? lineOfSum(node, parts) : undefined;
 }
 
-/** `100 - x`, `x / 4`: the other side is taken as it is now. */
+/** Handles `100 - x` and `x / 4`, using the other operand's current value. */
 function lineOfSum(node: ExplainedNode, parts: readonly CheckExplanationPart[]): Line | undefined {
   const [first, second] = node.children;
   if (first === undefined) return undefined;

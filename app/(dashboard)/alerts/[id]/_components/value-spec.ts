@@ -4,7 +4,7 @@ import { rowsOf, type ValueLine } from './value-line';
 
 const LINES_MAX = 8;
 
-/** The value of a check with its thresholds as a chart; undefined where its series are not there. */
+/** Chart spec for a check's value and thresholds; undefined if the series are missing. */
 export function valueSpecOf(
   check: string,
   line: ValueLine,
@@ -32,7 +32,7 @@ export function valueSpecOf(
 function lineFor(series: RangeSeries, index: number, { of }: ValueLine): ChartSeries {
   const taken = (values: readonly (number | null)[]) =>
     values.map((value) => (value === null ? null : of(value)));
-  // What falls while the sample grows has its least where the sample is most.
+  // A decreasing transform swaps the minimum and maximum.
   const [least, most] = of(1) <= of(2) ? [series.min, series.max] : [series.max, series.min];
   return {
     key: series.path,

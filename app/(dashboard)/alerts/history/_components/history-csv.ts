@@ -3,7 +3,7 @@ import { asCsv } from '@/common/base/csv';
 
 const HEAD = ['number', 'title', 'worst', 'opened', 'closed', 'seconds', 'problems', 'told'];
 
-/** Rows as RFC 4180 has it, with a head; times are in UTC. */
+/** RFC 4180 CSV with a header row and UTC times. */
 export function historyAsCsv(rows: readonly IncidentRow[]): string {
   const time = (atMs: number | null) => (atMs === null ? null : new Date(atMs).toISOString());
   return asCsv([

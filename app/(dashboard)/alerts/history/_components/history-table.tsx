@@ -5,7 +5,7 @@ import type { IncidentPage } from '@/common/alerting/incident';
 import { formatCount, formatDuration } from '@/common/base/format';
 import { SeverityStatus } from '../../_components/severity-status';
 
-/** Alerts that are over: how bad each was, and for how long. */
+/** Resolved alerts with severity and duration. */
 export function HistoryTable({ page }: { readonly page: IncidentPage }) {
   return (
     <Table

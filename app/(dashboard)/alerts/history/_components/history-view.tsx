@@ -26,12 +26,12 @@ import { historyAsCsv } from './history-csv';
 import { HistoryTable } from './history-table';
 
 interface HistoryViewProps {
-  /** Undefined where what the address asks for could not be read. */
+  /** Undefined if the query in the URL failed. */
   readonly first: IncidentPage | undefined;
   readonly firstParams: AlertParams;
 }
 
-/** What was wrong and is over, the last that ended first. */
+/** Resolved alerts, most recently resolved first. */
 export function HistoryView({ first, firstParams }: HistoryViewProps) {
   const trpc = useTRPC();
   const [params, change] = useAlertParams();

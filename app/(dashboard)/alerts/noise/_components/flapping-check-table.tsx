@@ -4,7 +4,7 @@ import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import type { Flapper } from '@/common/alerting/incident';
 import { formatCount } from '@/common/base/format';
 
-/** Checks of nodes that come and go. */
+/** Flapping checks by node. */
 export function FlappingCheckTable({ flappers }: { readonly flappers: readonly Flapper[] }) {
   return (
     <Card flush title="Flapping checks">

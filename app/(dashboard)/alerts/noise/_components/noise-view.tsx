@@ -25,7 +25,7 @@ interface NoiseViewProps {
   readonly firstDays: (typeof DAYS)[number]['value'];
 }
 
-/** What alerts people most, and what would make it quieter. */
+/** The noisiest alerts, with tuning suggestions. */
 export function NoiseView({ first, firstDays }: NoiseViewProps) {
   const trpc = useTRPC();
   const [days, setDays] = useQueryState('days', noiseParams.days);

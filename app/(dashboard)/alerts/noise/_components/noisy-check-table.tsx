@@ -4,7 +4,7 @@ import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import type { NoisyCheck } from '@/common/alerting/incident';
 import { formatCount, formatDuration } from '@/common/base/format';
 
-/** Checks by how often they alerted, each with what would make it quieter. */
+/** Checks ranked by alert count, with tuning suggestions. */
 export function NoisyCheckTable({ talkers }: { readonly talkers: readonly NoisyCheck[] }) {
   const most = Math.max(1, ...talkers.map(({ incidents }) => incidents));
   return (
@@ -75,7 +75,10 @@ function TalkerName({ check }: { readonly check: string | null }) {
   );
 }
 
-/** Beside its number, which says the same. @param share from 0 to 1 */
+/**
+ * Decorative bar for the adjacent number.
+ * @param share from 0 to 1
+ */
 function Share({ share }: { readonly share: number }) {
   return (
     <svg

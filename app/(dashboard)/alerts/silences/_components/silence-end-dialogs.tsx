@@ -52,7 +52,7 @@ const LONGER = [
   { value: '168', label: '1 week' },
 ] as const;
 
-/** Has a silence go on; one that comes again lasts longer each time. */
+/** Extends a silence, or each occurrence of a recurring one. */
 export function ExtendDialog({ silence, onDone, onClose }: SilenceVerbProps) {
   const trpc = useTRPC();
   const extend = useMutation(trpc.silences.extend.mutationOptions({ onSuccess: onDone }));

@@ -2,8 +2,8 @@ import { parseAsBoolean } from 'nuqs/server';
 
 /** URL parameters. */
 export const silenceParams = {
-  /** Also those of the last year that are over. */
+  /** Includes silences that expired in the last year. */
   all: parseAsBoolean.withDefault(false),
-  /** The form for a new one is open. */
+  /** Opens the new silence form. */
   new: parseAsBoolean.withDefault(false),
 };

@@ -24,7 +24,7 @@ const STATES: Readonly<Record<SilenceRow['state'], { kind: StatusKind; word: str
   over: { kind: 'stale', word: 'Expired' },
 };
 
-/** Silences, those that hold now first. */
+/** Silences, active first. */
 export function SilenceTable({ silences, mayAct, onChanged }: SilenceTableProps) {
   const [open, setOpen] = useState<{ readonly of: SilenceRow; readonly verb: 'extend' | 'end' }>();
   const dialog = {

@@ -23,7 +23,7 @@ const SilenceDialog = dynamic(
   { ssr: false },
 );
 
-/** One begins or ends without anybody doing anything. */
+/** Poll, because silences start and expire without user action. */
 const REFRESH_MS = 15_000;
 
 interface SilenceViewProps {

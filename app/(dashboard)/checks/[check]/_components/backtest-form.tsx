@@ -18,7 +18,7 @@ interface BacktestFormProps {
   readonly onTry: (values: BacktestValues) => void;
 }
 
-/** The values of a check, to be tried and not to be kept; what is empty stays as it is. */
+/** Trial values for a check, which are not saved. Empty fields use the current value. */
 export function BacktestForm({ card, offered, tried, isBusy, mayKeep, onTry }: BacktestFormProps) {
   const [values, setValues] = useState(tried);
   const [isTried, setIsTried] = useState(false);

@@ -6,7 +6,7 @@ const LOOKS = {
   unknown: { className: 'fill-unknown', y: 14, height: 8 },
 } as const;
 
-/** Problems along the time, the worse the higher. */
+/** Problems over time; height indicates severity. */
 export function BacktestStrip({ ticks }: Pick<PastAlerts, 'ticks'>) {
   const marks = ticks.flatMap((severity, at) => (severity === null ? [] : [{ severity, at }]));
   return (

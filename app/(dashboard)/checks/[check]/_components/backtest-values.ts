@@ -11,18 +11,18 @@ export const backtestParams = {
   with: parseAsArrayOf(parseAsString).withDefault([]),
 };
 
-/** As the page of a pack reads it. */
+/** Must match the pack page's URL parameters. */
 const keepParams = { set: parseAsArrayOf(parseAsString) };
 
-/** How long a problem must last, beside the parameters; no parameter of a check is called so. */
+/** Key for the minimum problem duration. No check parameter has this name. */
 export const FOR = 'for';
 
-/** As people type them, by name; what is empty is as it is now. */
+/** Values as typed, by name. Empty means the current value. */
 export type BacktestValues = Readonly<Record<string, string>>;
 
 export interface ReadValues {
   readonly request: Pick<BacktestRequest, 'parameters' | 'forMs'>;
-  /** By the names of the values, what was expected. */
+  /** Validation errors by value name. */
   readonly errors: BacktestValues;
 }
 
@@ -50,7 +50,7 @@ export function textFrom(values: BacktestValues): string[] {
   });
 }
 
-/** Where the values that were tried can be given to all nodes; undefined where none is a parameter. */
+/** Link for applying the trial values to all nodes; undefined if none is a parameter. */
 export function applyValuesPath(pack: string, tried: BacktestValues): string | undefined {
   const words = textFrom({ ...tried, [FOR]: '' });
   const path = `/packs/${encodeURIComponent(pack)}`;

@@ -30,12 +30,12 @@ const DAYS = [
 
 interface CheckBacktestProps {
   readonly detail: CheckDetail;
-  /** Of this node alone. */
+  /** Restricts the backtest to this node. */
   readonly nodeId: string | undefined;
   readonly mayKeep: boolean;
 }
 
-/** What the check alerted people of, and what it would have with other values. */
+/** Compares a check's past alerts with those that other values would have raised. */
 export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
   const trpc = useTRPC();
   const [params, setParams] = useQueryStates(backtestParams, { history: 'replace', scroll: false });
@@ -101,7 +101,7 @@ interface PastAlertsProps {
   readonly alerts: Alerts;
 }
 
-/** What a check alerted people of, or would have: how often, when, whom, and where most. */
+/** Actual or simulated alerts: count, timing, recipients and most affected nodes. */
 export function PastAlerts({ title, alerts }: PastAlertsProps) {
   const messages = messageText(alerts);
   return (

@@ -4,7 +4,7 @@ import { formatPlural } from '@/common/base/format';
 import type { CheckDefinitionView, CheckDetail } from '@/common/monitoring/check-view';
 import { definitionLines } from './prepare-definition';
 
-/** What the check says, in which file of which level; where nodes differ, each way with its number. */
+/** The check's definition, file and level. Lists each variant with its node count. */
 export function CheckDefinitions({ detail }: { readonly detail: CheckDetail }) {
   const { definitions, nodesLookedAt } = detail;
   return (

@@ -15,14 +15,14 @@ import type { CheckHistoryRow } from '@/common/monitoring/check-view';
 
 interface CheckHistoryProps {
   readonly check: string;
-  /** Of this node alone. */
+  /** Restricts the history to this node. */
   readonly nodeId: string | undefined;
   readonly first: readonly CheckHistoryRow[];
   readonly pageSize: number;
   readonly onAllNodes: () => void;
 }
 
-/** What happened to a check, the newest first. */
+/** A check's events, newest first. */
 export function CheckHistory({ check, nodeId, first, pageSize, onAllNodes }: CheckHistoryProps) {
   const { rows, older } = useHistory({ check, nodeId, first, pageSize });
   return (
@@ -100,7 +100,7 @@ function useHistory({ check, nodeId, first, pageSize }: AlertHistoryQuery) {
   };
 }
 
-/** Events may come late: the order is by time, then as they were written. */
+/** Events may arrive late, so sort by time and then by insertion order. */
 function merged(
   shown: readonly CheckHistoryRow[],
   found: readonly CheckHistoryRow[],

@@ -22,11 +22,11 @@ interface CheckNodesProps {
   readonly check: string;
   readonly page: CheckPage;
   readonly firstSpans: readonly (readonly CheckSpan[])[];
-  /** The node that the page explains it on. */
+  /** The node whose explanation is shown. */
   readonly explained: string | undefined;
   readonly onExplain: (nodeId: string) => void;
   readonly onAfter: (after: string | null) => void;
-  /** Whether this is not the first page of them. */
+  /** Whether this is past the first page. */
   readonly isFurther: boolean;
 }
 

@@ -3,9 +3,9 @@ import { type CheckQuery, checkQuery } from '@/common/monitoring/check-query';
 
 /** URL parameters. */
 export const checkPageParams = {
-  /** The node that it is explained on. */
+  /** The node whose explanation is shown. */
   node: parseAsString,
-  /** Where its list of nodes goes on. */
+  /** Node list cursor. */
   after: parseAsString,
 };
 

@@ -32,7 +32,7 @@ interface CheckPageViewProps {
     readonly spans: readonly (readonly CheckSpan[])[];
     readonly history: readonly CheckHistoryRow[];
   };
-  /** On the node of the address, or on all. */
+  /** For the node in the URL, or for all nodes. */
   readonly availability: readonly Availability[];
   readonly firstParams: CheckPageParams;
   readonly historySize: number;
@@ -130,7 +130,7 @@ function Note({ detail, page }: { readonly detail: CheckDetail; readonly page: C
   );
 }
 
-/** The thresholds in force, and who set them where. */
+/** Effective thresholds and their sources. */
 function CheckParameters({ detail }: { readonly detail: CheckDetail }) {
   const { parameters, definitions } = detail;
   const pack = definitions[0]?.card.pack;

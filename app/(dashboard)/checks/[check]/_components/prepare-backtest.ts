@@ -1,7 +1,7 @@
 import type { PastAlerts } from '@/common/alerting/incident';
 import { formatCount, formatDuration, formatPlural } from '@/common/base/format';
 
-/** `7 problems, half of them up to 6 min long` */
+/** Formats the problem count and median duration. */
 export function problemText({ problems, medianMs }: PastAlerts): string {
   if (problems === 0) return 'no problems';
   const length = formatDuration(medianMs / 1_000);

@@ -7,7 +7,7 @@ export interface DefinitionLine {
   readonly value: string;
 }
 
-/** A check as its file says it, line by line, in the file's own words. */
+/** A check's definition as lines, using the keys of its file. */
 export function definitionLines(card: CheckDescriptor): DefinitionLine[] {
   const { expressions, command, group, intervalMs, retryMs, attempts, forMs } = card;
   const { expectEveryMs, delay } = card;

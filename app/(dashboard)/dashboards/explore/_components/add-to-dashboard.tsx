@@ -15,7 +15,7 @@ interface AddToDashboardProps {
   readonly group: string;
 }
 
-/** Keeps what is explored, as a panel of an own dashboard. */
+/** Saves the query as a panel on a custom dashboard. */
 export function AddToDashboard(props: AddToDashboardProps) {
   const [isOpen, setOpen] = useState(false);
   return (

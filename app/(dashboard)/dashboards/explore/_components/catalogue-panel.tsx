@@ -23,9 +23,9 @@ interface CataloguePanelProps {
   readonly catalogue: Catalogue | undefined;
   readonly error: string | undefined;
   readonly group: string;
-  /** Id of the one node that is meant; empty for all. */
+  /** Selected node ID; empty for all nodes. */
   readonly node: string;
-  /** Whether metrics are listed that had no sample in the time that is shown. */
+  /** Whether to list metrics with no samples in the time range. */
   readonly over: boolean;
   readonly onChoice: (choice: Partial<Choice>) => void;
   readonly onAdd: (target: string) => void;
@@ -33,7 +33,7 @@ interface CataloguePanelProps {
   readonly className?: string;
 }
 
-/** Which nodes, and what there is to see of them. */
+/** Node selector and metric catalogue. */
 export function CataloguePanel(props: CataloguePanelProps) {
   const { catalogue, error, group, node, over, onChoice, onAdd, className } = props;
   const [query, setQuery] = useState('');
@@ -118,7 +118,7 @@ function ChosenNode({ node, onNode }: ChosenNodeProps) {
   );
 }
 
-/** Those that have every word of a query in their name, their help or what their labels say. */
+/** Metrics whose name, help or label values contain every query word. */
 function foundMetrics(
   metrics: readonly CatalogueMetric[],
   query: string,

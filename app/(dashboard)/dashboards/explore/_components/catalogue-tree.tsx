@@ -7,12 +7,12 @@ import { patternOf } from './target-text';
 
 interface CatalogueTreeProps {
   readonly metrics: readonly CatalogueMetric[];
-  /** Then all that was found is open. */
+  /** Search results are fully expanded. */
   readonly isSearch: boolean;
   readonly onAdd: (target: string) => void;
 }
 
-/** Collectors, their metrics, and what the labels of these say. */
+/** Tree of collectors, metrics and label values. */
 export function CatalogueTree({ metrics, isSearch, onAdd }: CatalogueTreeProps) {
   const collectors = grouped(metrics, ({ metric }) => metric.split('.', 1)[0] ?? '');
   return (
@@ -37,7 +37,7 @@ interface BranchProps {
   readonly children: React.ReactNode;
 }
 
-/** What is closed is not rendered: there are hundreds of metrics, and thousands of labels. */
+/** Collapsed branches are not rendered: there are hundreds of metrics and thousands of labels. */
 function Branch({ name, note, isOpen = false, children }: BranchProps) {
   const [open, setOpen] = useState(isOpen);
   return (

@@ -23,7 +23,7 @@ interface ExploreChartsProps {
 
 const DAY_MS = 86_400_000;
 
-/** A chart for each unit that the targets have. */
+/** One chart per unit. */
 export function ExploreCharts({ targets, choice, compare, answer, ...rest }: ExploreChartsProps) {
   const { time } = rest;
   const { explored, error, retry } = answer;

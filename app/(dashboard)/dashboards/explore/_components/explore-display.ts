@@ -9,7 +9,7 @@ const COLOURS = 8;
 /** Constant reference lines. */
 const REFERENCE = /^(threshold|constantLine)\(/;
 
-/** Another time, moved under this one. */
+/** An earlier period, shifted onto the current one. */
 export interface Before {
   readonly range: Range;
   readonly shiftMs: number;
@@ -17,7 +17,7 @@ export interface Before {
   readonly words: string;
 }
 
-/** A chart for each unit, since one axis has one. */
+/** One chart per unit, since an axis has a single unit. */
 export function exploreDisplays(
   explored: Explored,
   targets: readonly string[],
@@ -75,7 +75,7 @@ function lookOf(
   };
 }
 
-/** Graphite gives such a line three points; it is the same all along. */
+/** Expands Graphite's three-point constant line across the range. */
 function flat(line: RangeSeries): RangeSeries {
   const value = line.mean.find((one) => one !== null) ?? null;
   const column = line.mean.map(() => value);
@@ -88,7 +88,7 @@ function drawn({ mean, min, max }: RangeSeries, index: number) {
   return { key: `${index}`, mean, min, max };
 }
 
-/** The same line as it was, in the buckets of now. */
+/** The earlier series, aligned to the current buckets. */
 function earlier(
   { metric }: RangeSeries,
   { label, colour }: Named,

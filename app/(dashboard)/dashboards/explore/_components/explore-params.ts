@@ -8,16 +8,16 @@ import {
 } from 'nuqs';
 import { TARGETS_MAX } from '@/common/metrics/target-limit';
 
-/** What each line is compared with: as long before, or the same time of another day. */
+/** Comparison baselines: the previous period, day or week. */
 export const COMPARISONS = ['nothing', 'period', 'day', 'week'] as const;
 export type Comparison = (typeof COMPARISONS)[number];
 
 const exploreParams = {
-  /** Targets in Graphite's language. */
+  /** Graphite target expressions. */
   t: parseAsArrayOf(parseAsString, ';').withDefault([]),
   group: parseAsString.withDefault(''),
   node: parseAsString.withDefault(''),
-  /** Whether metrics are offered that have had no sample for long. */
+  /** Whether to list inactive metrics. */
   over: parseAsBoolean.withDefault(false),
   compare: parseAsStringLiteral(COMPARISONS).withDefault('nothing'),
 };

@@ -30,7 +30,7 @@ const COMPARED: readonly { readonly value: Comparison; readonly label: string }[
 
 const DAY_MS = 86_400_000;
 
-/** Any series of any nodes: found, put together, compared. */
+/** Finds, combines and compares series across nodes. */
 export function ExploreView({ mayEdit }: { mayEdit: boolean }) {
   const { targets, setTargets, setParams, group, node, compare, over } = useExploreParams();
   const [time, onTime] = useTimeRange();
@@ -46,7 +46,7 @@ export function ExploreView({ mayEdit }: { mayEdit: boolean }) {
       {
         staleTime: 60_000,
         retry: false,
-        // A node that has just joined appears by itself.
+        // Poll so that a newly enrolled node appears automatically.
         refetchInterval: ({ state }) => (state.data?.metrics.length === 0 ? 5_000 : false),
       },
     ),

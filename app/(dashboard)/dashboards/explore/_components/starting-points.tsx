@@ -5,12 +5,12 @@ import type { Catalogue } from '@/common/metrics/explore';
 import { patternOf } from './target-text';
 
 interface StartingPointsProps {
-  /** Undefined until they are known. */
+  /** Undefined while loading. */
   readonly catalogue: Catalogue | undefined;
   readonly onAdd: (target: string) => void;
 }
 
-/** What people look at first, where nodes have it. */
+/** Common metrics, suggested if available. */
 const POINTS: readonly (readonly [metric: string, words: string])[] = [
   ['loadaverage.load1', 'Load'],
   ['memory.phys_used_pct', 'Memory usage'],
@@ -19,7 +19,7 @@ const POINTS: readonly (readonly [metric: string, words: string])[] = [
   ['networktraffic.recv_bytes/s', 'Network received'],
 ];
 
-/** The page before anything was chosen. */
+/** Suggestions shown before any target is selected. */
 export function StartingPoints({ catalogue, onAdd }: StartingPointsProps) {
   if (catalogue?.nodes === 0) {
     return (

@@ -9,12 +9,12 @@ import { TargetRow } from './target-row';
 
 interface TargetListProps {
   readonly targets: readonly string[];
-  /** What came of each; undefined until that is known. */
+  /** Result per target; undefined while loading. */
   readonly told: readonly ExploredTarget[] | undefined;
   readonly onChange: (targets: readonly string[]) => void;
 }
 
-/** What is drawn, in Graphite's language; each can be written over, or put into a function. */
+/** The charted Graphite targets. Each can be edited or wrapped in a function. */
 export function TargetList({ targets, told, onChange }: TargetListProps) {
   const trpc = useTRPC();
   const { data: functions = {} } = useQuery(
@@ -25,7 +25,7 @@ export function TargetList({ targets, told, onChange }: TargetListProps) {
     <section aria-label="Queries" className="flex flex-col gap-2">
       {targets.map((target, index) => (
         <TargetRow
-          // A target that is written over is another one, with a text of its own.
+          // Remount an edited target to reset its text state.
           key={target}
           number={index + 1}
           target={target}

@@ -85,7 +85,7 @@ interface FunctionPickerProps {
   readonly onPick: (picked: FunctionDoc) => void;
 }
 
-/** The browser's own list, which takes typing and thumbs. */
+/** A native select, which supports type-ahead and touch. */
 function FunctionPicker({ label, functions, onPick }: FunctionPickerProps) {
   const groups = grouped(Object.values(functions), ({ group }) => group);
   return (

@@ -1,8 +1,8 @@
 import type { CatalogueMetric, PathWord } from '@/common/metrics/explore';
 
 /**
- * `*.diskusage.*.pct_used`: a metric on every node.
- * @param said words for some of its labels; the others are any
+ * Pattern for a metric on every node: `*.diskusage.*.pct_used`.
+ * @param said values for some labels; the rest become wildcards
  */
 export function patternOf(
   { words }: Pick<CatalogueMetric, 'words'>,
@@ -29,7 +29,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   aggFunc: '"average"',
 };
 
-/** A target inside a function, with something in each place that must be filled. */
+/** Wraps a target in a function, with placeholders for required arguments. */
 export function wrapped(
   target: string,
   { name, params }: { readonly name: string; readonly params: readonly FunctionParameter[] },
@@ -42,8 +42,8 @@ export function wrapped(
 }
 
 /**
- * What tells names apart: `web-1.cpu.user` and `web-2.cpu.user` are `web-1` and `web-2`. A single one,
- * and what functions and people named, stays whole.
+ * Strips common segments: `web-1.cpu.user` and `web-2.cpu.user` become `web-1` and `web-2`. Single
+ * names, function results and aliases are unchanged.
  */
 export function shortNames(names: readonly string[]): readonly string[] {
   if (names.length < 2 || names.some((name) => /[\s(]/.test(name))) return names;

@@ -11,19 +11,19 @@ const REFRESH_MS_MAX = 300_000;
 export interface ExploredQuery extends NodeChoice {
   readonly targets: readonly string[];
   readonly time: TimeRange;
-  /** How much earlier than what is shown. */
+  /** Offset back from the displayed range. */
   readonly shiftMs?: number;
   readonly isWanted?: boolean;
 }
 
 export interface ExploredResponse {
-  /** The old one stays until the new one is here. */
+  /** Keeps the previous result while loading. */
   readonly explored: Explored | undefined;
   readonly error: Error | undefined;
   readonly retry: () => void;
 }
 
-/** Lines of many nodes, asked for again as time goes on. */
+/** Series across nodes, refetched as time advances. */
 export function useExplored(query: ExploredQuery): ExploredResponse {
   const { targets, time, shiftMs = 0, isWanted = true, group, nodeId } = query;
   const trpc = useTRPC();

@@ -12,12 +12,12 @@ import type { NodeDetail } from '@/common/fleet/node';
 
 interface AdmissionBannerProps {
   readonly node: NodeDetail;
-  /** Whether this person lets machines in. */
+  /** Whether the user may approve nodes. */
   readonly mayDecide: boolean;
   readonly onChanged: () => void;
 }
 
-/** Why nothing comes from a node that is not let in, and what to do about it. */
+/** Explains why an unadmitted node has no data and how to resolve it. */
 export function AdmissionBanner({ node, mayDecide, onChanged }: AdmissionBannerProps) {
   if (node.admission === 'active') return null;
   const { kind, word } = NODE_STATUS[node.admission === 'pending' ? 'waiting' : node.admission];

@@ -10,7 +10,7 @@ import type { Range } from '@/common/metrics/range';
 
 const ALL = { cpu: 'cpu_all' };
 
-/** From the bottom up. Idle time is the room above. */
+/** Stacked bottom to top. The space above is idle time. */
 const SHARES: readonly (readonly [name: string, label: string, colour: ChartColour])[] = [
   ['system', 'system', 2],
   ['user', 'user', 1],
@@ -47,7 +47,7 @@ export const CPU: ChartSpec = {
   },
 };
 
-/** How busy at most within a bucket: a mean over minutes hides what a second felt. */
+/** Peak usage per bucket, since averages hide short spikes. */
 function peakOf(range: Range): ChartSeries[] {
   const idle = seriesOf(range, 'cpustats.%idle');
   if (idle === undefined) return [];
@@ -73,7 +73,7 @@ const AVERAGES: readonly (readonly [name: string, label: string, colour: ChartCo
   ['load15', '15 min', 8],
 ];
 
-/** @param cpuCount drawn as a line to compare with: above it tasks wait */
+/** @param cpuCount drawn as a reference line; above it, tasks queue */
 export function loadChart(cpuCount: number | null): ChartSpec {
   return {
     id: 'load',
@@ -91,7 +91,10 @@ export function loadChart(cpuCount: number | null): ChartSpec {
   };
 }
 
-/** Far above a calm load the line would make that flat: then it is in the legend only. */
+/**
+ * If the CPU count far exceeds the load, it appears only in the legend to avoid flattening the
+ * chart.
+ */
 function processorsOf(averages: readonly ChartSeries[], cpuCount: number | null): ChartSeries[] {
   const [first] = averages;
   if (first === undefined || cpuCount === null) return [];

@@ -75,11 +75,14 @@ export const TEMPERATURES: ChartSpec = {
 
 interface Way {
   readonly metric: string;
-  /** With an arrow to where it is drawn. */
+  /** Includes an arrow for its side of the axis. */
   readonly word: string;
 }
 
-/** One way above zero, the other below and dashed: one colour a device, the busiest by name. */
+/**
+ * Draws one direction above zero and the other dashed below. One colour per device; the busiest are
+ * named.
+ */
 function bothWays(
   range: Range,
   label: string,
@@ -100,10 +103,7 @@ function bothWays(
   );
 }
 
-/**
- * What a machine says to itself is no traffic, and devices that never did anything are no lines,
- * unless there is nothing else.
- */
+/** Excludes loopback and idle devices unless there are no others. */
 function busiest(series: readonly RangeSeries[], label: string): readonly string[] {
   const totals = new Map<string, number>();
   for (const one of series) {

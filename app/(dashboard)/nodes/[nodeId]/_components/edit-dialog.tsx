@@ -14,12 +14,12 @@ import { type EditFields, editOf, fieldsOf, groupsError, nameError } from './edi
 import { IntervalFields } from './interval-fields';
 
 interface EditDialogProps {
-  /** Kept current, so that the dialog sees the agent confirm. */
+  /** Updated live, so that the dialog sees the agent's confirmation. */
   readonly node: NodeDetail;
   readonly onClose: () => void;
 }
 
-/** What people say of a node. It goes down to the agent, which takes it over while it runs. */
+/** Edits node settings, which the agent applies without a restart. */
 export function EditDialog({ node, onClose }: EditDialogProps) {
   const [fields, setFields] = useState<EditFields>(() => fieldsOf(node));
   const { save, sentRevision } = useSave(node);
@@ -118,7 +118,7 @@ interface SentProps {
   readonly onClose: () => void;
 }
 
-/** Saved is not running: waits with the person until the agent has confirmed. */
+/** Waits for the agent to confirm the saved settings. */
 function Sent({ node, revision, onClose }: SentProps) {
   const isRunning = node.appliedRevision >= revision;
   return (

@@ -6,7 +6,7 @@ export interface EditFields {
   readonly displayName: string;
   /** Separated by spaces or commas. */
   readonly groups: string;
-  /** By collector, as `30 s` or `2 min`; empty is the pack's own interval. */
+  /** By collector, as `30 s` or `2 min`. Empty uses the pack default. */
   readonly intervals: Readonly<Record<string, string>>;
 }
 
@@ -24,7 +24,7 @@ export function fieldsOf(node: NodeDetail): EditFields {
   };
 }
 
-/** @returns what is wrong, in a sentence; undefined when nothing is */
+/** @returns an error message, or undefined if valid */
 export function nameError(name: string): string | undefined {
   if (name.trim().length <= NAME_LENGTH_MAX) return undefined;
   return `The name must be at most ${NAME_LENGTH_MAX} characters.`;
@@ -62,7 +62,7 @@ function intervalSecondsOf(text: string): number | undefined {
   return isFine ? seconds : undefined;
 }
 
-/** @returns undefined while any field is wrong */
+/** @returns undefined if any field is invalid */
 export function editOf(nodeId: string, fields: EditFields): NodeEdit | undefined {
   const intervals = Object.entries(fields.intervals).filter(([, text]) => text.trim() !== '');
   const errors = [
@@ -81,7 +81,7 @@ export function editOf(nodeId: string, fields: EditFields): NodeEdit | undefined
   };
 }
 
-/** What the interval field of a collector shows while it is empty. */
+/** Placeholder for a collector's interval field. */
 export function intervalHint({ collector, intervalMs }: CollectorView, node: NodeDetail): string {
   const isOwn = node.collectorIntervalsMs[collector] === undefined;
   return isOwn ? `default, ${intervalMs / 1_000} s` : 'default';

@@ -11,7 +11,7 @@ interface EnrolmentDialogProps {
   readonly onClose: () => void;
 }
 
-/** By what the server knows this node, and how it came. */
+/** The node's identity and enrolment details. */
 export function EnrolmentDialog({ node, onClose }: EnrolmentDialogProps) {
   const lines = [
     { name: 'Enrolled by', value: node.enrolledBy || 'the server at startup (local agent)' },

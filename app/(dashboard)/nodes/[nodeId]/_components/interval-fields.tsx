@@ -7,12 +7,12 @@ import { intervalError, intervalHint } from './edit-form';
 interface IntervalFieldsProps {
   readonly node: NodeDetail;
   readonly collectors: readonly CollectorView[];
-  /** As they are written, by collector. */
+  /** Values as typed, by collector. */
   readonly values: Readonly<Record<string, string>>;
   readonly onChange: (values: Readonly<Record<string, string>>) => void;
 }
 
-/** How often each collector runs: an empty field leaves it to the pack. */
+/** Collector intervals. Empty fields use the pack default. */
 export function IntervalFields({ node, collectors, values, onChange }: IntervalFieldsProps) {
   return (
     <ul className="mt-1 flex max-h-64 flex-col gap-2 overflow-y-auto py-1 pr-1">
@@ -70,7 +70,7 @@ function IntervalField({ name, placeholder, value, onChange }: IntervalFieldProp
   );
 }
 
-/** What is wrong must not lie below the edge of the list. */
+/** Scrolls an error into view. */
 function show(element: HTMLElement | null): void {
   element?.scrollIntoView({ block: 'nearest' });
 }

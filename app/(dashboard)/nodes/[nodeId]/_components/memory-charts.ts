@@ -40,7 +40,7 @@ export const MEMORY: ChartSpec = {
   },
 };
 
-/** Swap that is in use; nothing on machines without swap. */
+/** Swap usage; empty on hosts without swap. */
 export const SWAP: ChartSpec = {
   id: 'swap',
   title: 'Swap',
@@ -61,7 +61,7 @@ export const SWAP: ChartSpec = {
   },
 };
 
-/** The least of a difference is where the whole is least and the part is most. */
+/** The difference's minimum is the total's minimum less the part's maximum. */
 function difference(
   label: string,
   colour: ChartColour,

@@ -10,7 +10,7 @@ interface NewKeyDialogProps {
   readonly onClose: () => void;
 }
 
-/** Another key for the agent, while it goes on being the same node. */
+/** Rotates the agent's key, preserving the node identity. */
 export function NewKeyDialog({ node, onDone, onClose }: NewKeyDialogProps) {
   const trpc = useTRPC();
   const ask = useMutation(trpc.enrolment.rotateNodeKey.mutationOptions({ onSuccess: onDone }));

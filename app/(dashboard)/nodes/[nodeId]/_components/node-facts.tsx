@@ -79,7 +79,7 @@ function Revision({
   );
 }
 
-/** Times on this page are the agent's: when its clock is off, people must know. */
+/** Warns of clock skew, since this page shows the agent's timestamps. */
 function ClockSkew({ clockSkewMs }: Pick<NodeDetail, 'clockSkewMs'>) {
   if (clockSkewMs === null || Math.abs(clockSkewMs) < SKEW_MS_SHOWN) return null;
   const direction = clockSkewMs > 0 ? 'ahead of' : 'behind';

@@ -31,7 +31,7 @@ import { useNode } from './use-node';
 const DOUBTED_MS = 3_000;
 const CALM_MS = 20_000;
 
-/** What its peers say of the node, in one line: who suspects it by which probes, or who reaches it. */
+/** One-line summary of the peers that suspect the node, with their probes, or that can reach it. */
 function PeerEvidence({ node }: { node: NodeDetail }) {
   const standing = useNow((nowMs) => nodeStatus(node, nowMs));
   const isDoubted = standing !== 'live' || node.peers !== null;
@@ -57,11 +57,11 @@ const EditDialog = dynamic(() => import('./edit-dialog').then((module) => module
 interface NodeHeaderProps {
   readonly first: NodeDetail;
   readonly mayEdit: boolean;
-  /** Whether this person lets machines in and shuts them out. */
+  /** Whether the user may approve and revoke nodes. */
   readonly mayDecide: boolean;
 }
 
-/** Which node this is, how it is and why we think so, and what it is made of. */
+/** The node's name, status, supporting evidence and host details. */
 export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
   const { node, refresh } = useNode(first);
   useCopyCall({
@@ -151,7 +151,7 @@ const SILENCES: Readonly<Partial<Record<NodeState, string>>> = {
 
 const HOUR_MS = 3_600_000;
 
-/** Everything stays readable; what is shown is as old as this says. */
+/** Shows the age of an offline node's data, which remains readable. */
 function OfflineBanner({ node }: { node: NodeDetail }) {
   const { id, lastReportMs } = node;
   const state = useNow((nowMs) => nodeState(node, nowMs));

@@ -38,12 +38,12 @@ const ICON = { className: 'size-4 text-ink-3', strokeWidth: 1.75 } as const;
 
 interface NodeMenuProps {
   readonly node: NodeDetail;
-  /** Whether this person lets machines in and shuts them out. */
+  /** Whether the user may approve and revoke nodes. */
   readonly mayDecide: boolean;
   readonly onChanged: () => void;
 }
 
-/** How the node came here, and what is seldom done to it. */
+/** Enrolment details and infrequent actions. */
 export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
   const [open, setOpen] = useState<'enrolment' | 'zone' | 'key' | 'revoke' | 'remove'>();
   const router = useRouter();

@@ -19,7 +19,7 @@ const TABS = [
   { path: '/timeline', label: 'Timeline' },
 ];
 
-/** The parts of a node's page. The time range goes along, so that it is there on return. */
+/** Node page tabs. Links preserve the time range. */
 export function NodeTabs({ nodeId }: { nodeId: string }) {
   const path = usePathname();
   const kept = keptParams(useSearchParams());

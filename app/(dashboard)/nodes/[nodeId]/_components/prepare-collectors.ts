@@ -13,7 +13,7 @@ export const COLLECTOR_STATUS: Readonly<Record<State, readonly [StatusKind, stri
 
 const ORDER: readonly State[] = ['error', 'missing-configuration', 'pending', 'ok', 'not-eligible'];
 
-/** What asks for a person first, then by name; what this machine does not have last. */
+/** Sorts by urgency, then by name. Inapplicable collectors come last. */
 export function byUrgency(collectors: readonly CollectorView[]): readonly CollectorView[] {
   return [...collectors].sort(
     (a, b) =>
@@ -22,13 +22,13 @@ export function byUrgency(collectors: readonly CollectorView[]): readonly Collec
 }
 
 export interface Cost {
-  /** Milliseconds of running in a minute. */
+  /** Run time in milliseconds per minute. */
   readonly msPerMinute: number;
-  /** Of all collectors of the node; null while nothing has run. */
+  /** Share of the node's total collector time; null before any run. */
   readonly sharePercent: number | null;
 }
 
-/** What each collector costs, from how long it takes and how often it runs. */
+/** Cost per collector, from its run duration and interval. */
 export function costsOf(collectors: readonly CollectorView[]): ReadonlyMap<string, Cost> {
   const perMinute = (view: CollectorView) =>
     view.runs === 0 ? 0 : (view.durationMsMean * 60_000) / view.intervalMs;

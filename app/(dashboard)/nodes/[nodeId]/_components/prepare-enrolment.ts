@@ -1,10 +1,10 @@
 import { formatMs } from '@/common/base/format';
 import { CLOCK_SKEW_MS_MAX, type NodeDetail } from '@/common/fleet/node';
 
-/** Below this, two clocks are taken to agree. */
+/** Smaller skew is ignored. */
 const SKEW_MS_SHOWN = 2_000;
 
-/** How far a node's clock is off, and whether that matters. */
+/** Describes a node's clock skew and its significance. */
 export function clockText(clockSkewMs: number | null): string {
   if (clockSkewMs === null) return 'not measured yet';
   const offMs = Math.abs(clockSkewMs);

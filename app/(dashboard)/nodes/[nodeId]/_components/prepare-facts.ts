@@ -1,10 +1,9 @@
 import type { FactValue } from '@/common/base/fact';
 
 /**
- * What of a tree of facts matches: a branch whose name matches is kept whole, of others the leaves
- * that do.
- * @param name what the tree itself is called
- * @returns undefined when nothing does
+ * Filters a fact tree. Keeps whole branches whose name matches, otherwise only matching leaves.
+ * @param name name of the root
+ * @returns undefined if nothing matches
  */
 export function filterFacts(facts: FactValue, filter: string, name: string): FactValue | undefined {
   const wanted = filter.trim().toLowerCase();
@@ -23,7 +22,7 @@ export function filterFacts(facts: FactValue, filter: string, name: string): Fac
   return kept.length === 0 ? undefined : Object.fromEntries(kept);
 }
 
-/** How a value is best read: a list of like objects is a table, short ones are a line. */
+/** Display form: lists of similar objects become tables, and short values a single line. */
 export type FactForm =
   | { readonly is: 'leaf'; readonly text: string }
   | { readonly is: 'line'; readonly items: readonly string[] }
@@ -50,7 +49,7 @@ export function factForm(value: FactValue): FactForm {
 
 type Named = readonly [name: string, value: FactValue];
 
-/** `{ eth0: { state, mtu }, lo: { state, mtu } }` reads best as a table with a row for each. */
+/** Converts `{ eth0: { state, mtu }, lo: { state, mtu } }` to a table with one row per key. */
 function tableOfObject(value: Readonly<Record<string, FactValue>>): FactForm | undefined {
   const entries = Object.entries(value);
   return entries.length < 2 ? undefined : tableOf(entries);

@@ -4,12 +4,12 @@ export interface MountUse {
   readonly mount: string;
   readonly percent: number;
   readonly usedBytes: number | null;
-  /** What programs may still write; with `usedBytes` it is what `percent` is a share of. */
+  /** Space available to programs. `percent` is relative to this plus `usedBytes`. */
   readonly freeBytes: number | null;
   readonly totalBytes: number | null;
 }
 
-/** How long a file system may be silent until it counts as unmounted. */
+/** A file system without samples for this long counts as unmounted. */
 const GONE_AFTER_MS = 300_000;
 
 /** The file systems that still report, the fullest first. */

@@ -5,7 +5,7 @@ export interface TopProcess {
   readonly pid: number;
   readonly name: string;
   readonly user: string;
-  /** Of one processor; null until it was seen twice. */
+  /** Percent of one CPU; null until the second sample. */
   readonly cpuPercent: number | null;
   readonly residentBytes: number;
 }
@@ -15,7 +15,7 @@ export interface TopProcesses {
   readonly byMemory: readonly TopProcess[];
 }
 
-/** The largest processes, from the facts of `processes`; undefined where there are none. */
+/** Top processes from the `processes` facts; undefined if absent. */
 export function topProcessesOf(
   collectors: readonly Pick<CollectorView, 'collector' | 'facts'>[],
 ): TopProcesses | undefined {
@@ -25,7 +25,7 @@ export function topProcessesOf(
   return byMemory.length === 0 ? undefined : { byCpu, byMemory };
 }
 
-/** Facts come from machines, and may be of another version than this page. */
+/** Facts come from agents, which may run a different version. */
 function listOf(value: FactValue | undefined): readonly TopProcess[] {
   if (!Array.isArray(value)) return [];
   return value.flatMap((item: FactValue): TopProcess[] => {

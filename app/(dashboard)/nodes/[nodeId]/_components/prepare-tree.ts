@@ -2,22 +2,22 @@ import type { FactValue } from '@/common/base/fact';
 import { formatValue } from '@/common/base/format';
 import type { SeriesRow } from '@/common/metrics/range';
 
-/** One leaf of what a collector gave, as expressions and the command name it. */
+/** A leaf of a collector's output, named as in expressions and the CLI. */
 export interface TreeLine {
   /** `collector.diskusage./var.pct_used` */
   readonly path: string;
-  /** With its unit; facts as JSON writes them. */
+  /** Metrics include their unit; facts are JSON. */
   readonly value: string;
-  /** What it means; empty for facts. */
+  /** Metric description; empty for facts. */
   readonly help: string;
-  /** When it was measured; null for facts, and for series without a sample. */
+  /** Sample time; null for facts and for series without samples. */
   readonly atMs: number | null;
 }
 
 /** `load5` comes before `load15`. */
 const BY_NUMBER = new Intl.Collator('en', { numeric: true });
 
-/** Numbers and facts of one collector in one list, by path. */
+/** A collector's metrics and facts, sorted by path. */
 export function treeLines(
   collector: string,
   rows: readonly SeriesRow[],
@@ -40,7 +40,7 @@ export function treeLines(
   return [...numbers, ...told].sort((a, b) => BY_NUMBER.compare(a.path, b.path));
 }
 
-/** Every word must be in the path or the value, in any case. */
+/** Every word must occur in the path or value, case-insensitively. */
 export function filterLines(lines: readonly TreeLine[], filter: string): readonly TreeLine[] {
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   return lines.filter(({ path, value }) => {
@@ -58,7 +58,7 @@ interface FactLeaf {
   readonly value: string | number | boolean | null | readonly [] | Readonly<Record<string, never>>;
 }
 
-/** The ends of a tree of facts; an empty list or object is an end too. */
+/** Leaves of a fact tree, including empty lists and objects. */
 function factLeaves(facts: FactValue, path: string): readonly FactLeaf[] {
   if (typeof facts !== 'object' || facts === null) return [{ path, value: facts }];
   const entries = Object.entries(facts);

@@ -11,7 +11,7 @@ interface RemoveDialogProps {
   readonly onClose: () => void;
 }
 
-/** The end of a node, with everything that is known of it. */
+/** Deletes a node and all its data. */
 export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
   const trpc = useTRPC();
   const router = useRouter();

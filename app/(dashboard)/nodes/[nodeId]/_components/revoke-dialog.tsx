@@ -11,7 +11,7 @@ interface RevokeDialogProps {
   readonly onClose: () => void;
 }
 
-/** Shuts a node out; what it sent stays. */
+/** Revokes a node's access and keeps its data. */
 export function RevokeDialog({ node, onDone, onClose }: RevokeDialogProps) {
   const trpc = useTRPC();
   const revoke = useMutation(trpc.enrolment.revokeNode.mutationOptions({ onSuccess: onDone }));

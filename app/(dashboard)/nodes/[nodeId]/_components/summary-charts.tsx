@@ -27,7 +27,7 @@ interface SummaryChartsProps {
   readonly first: readonly CollectorView[];
 }
 
-/** What a machine does, on one page: every chart over the same time, under one cross-hair. */
+/** Host summary charts with a shared time range and crosshair. */
 export function SummaryCharts({ node, first }: SummaryChartsProps) {
   const [time, onTime] = useTimeRange();
   const collectors = useCollectors(node.id, first);
@@ -83,7 +83,7 @@ export function SummaryCharts({ node, first }: SummaryChartsProps) {
   );
 }
 
-/** What arrived while the socket was down is in the database only: ask for it. */
+/** Refetches data missed while the socket was down. */
 function useFreshAfterLoss(): void {
   const { state } = useConnection();
   const cache = useQueryClient();
@@ -97,7 +97,7 @@ function useFreshAfterLoss(): void {
   }, [state, cache, trpc]);
 }
 
-/** Every file system and how full it is, the fullest first. */
+/** Usage per file system, fullest first. */
 function DiskBars({ nodeId, rows }: { nodeId: string; rows: readonly SeriesRow[] }) {
   const mounts = mountsOf(rows);
   if (mounts.length === 0) return null;

@@ -4,7 +4,7 @@ import { formatBytes, formatValue } from '@/common/base/format';
 import type { CollectorView } from '@/common/fleet/node';
 import { type TopProcess, topProcessesOf } from './prepare-processes';
 
-/** Who uses the processor and the memory now. */
+/** Current top processes by CPU and memory. */
 export function TopProcesses({
   collectors,
 }: {

@@ -5,7 +5,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import type { CollectorView } from '@/common/fleet/node';
 
-/** The collectors of a node as the page was rendered with them, kept current over the socket. */
+/** A node's collectors, server-rendered and then updated over the socket. */
 export function useCollectors(
   nodeId: string,
   first: readonly CollectorView[],

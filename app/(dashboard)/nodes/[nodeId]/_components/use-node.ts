@@ -8,10 +8,10 @@ import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodeDetail, NodeRow } from '@/common/fleet/node';
 
 const REFRESH_MS = 10_000;
-/** While an edit is on its way down and back. */
+/** Poll interval while an edit awaits the agent's confirmation. */
 const AWAITING_MS = 1_000;
 
-/** A node as the page was rendered with it, kept current over the socket. */
+/** A node, server-rendered and then updated over the socket. */
 export function useNode(first: NodeDetail) {
   const trpc = useTRPC();
   const cache = useQueryClient();

@@ -7,7 +7,7 @@ import type { SeriesRow } from '@/common/metrics/range';
 const REFRESH_MS = 30_000;
 const NONE: readonly SeriesRow[] = [];
 
-/** Every series of a node with its last value; empty until they are here. */
+/** A node's series with their latest values; empty while loading. */
 export function useSeriesRows(nodeId: string): readonly SeriesRow[] {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;

@@ -1,4 +1,4 @@
-/** What becomes of the keys that a node has when it is shut out. */
+/** Explains what happens to a revoked node's zone keys. */
 export function ZoneKeyNote() {
   return (
     <p>

@@ -15,7 +15,7 @@ const MomentDialog = dynamic(
 
 interface Side {
   readonly node: NodeRow | undefined;
-  /** Undefined for now. */
+  /** Undefined means the current time. */
   readonly atMs: number | undefined;
 }
 

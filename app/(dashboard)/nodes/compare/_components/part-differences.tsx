@@ -4,7 +4,7 @@ import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { formatCount } from '@/common/base/format';
 import type { PartDifference } from '@/common/fleet/node-snapshot';
 
-/** What of one part is not the same on both sides. */
+/** Differences between the two sides in one section. */
 export function PartDifferences({ difference }: { readonly difference: PartDifference }) {
   const { part, differences, total, same, isKnown } = difference;
   const title = PART_LABELS[part];
@@ -49,7 +49,7 @@ function Side({ label, text }: { readonly label: string; readonly text: string |
   );
 }
 
-/** Nothing known is not the same as nothing there. */
+/** Distinguishes unknown data from empty data. */
 function missingWords([left, right]: PartDifference['isKnown']): string | undefined {
   if (left && right) return undefined;
   if (!left && !right) return 'no data on either side';

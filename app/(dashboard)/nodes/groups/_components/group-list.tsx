@@ -25,7 +25,7 @@ const REFRESH_MS = 30_000;
 
 const params = { q: parseAsString.withDefault(''), set: parseAsString.withDefault('') };
 
-/** Every group: how many nodes are in it, and why. */
+/** All groups with node counts and membership sources. */
 export function GroupList({ first }: { first: Groups }) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(

@@ -3,7 +3,7 @@ import type { GroupSource } from '@/common/monitoring/detection';
 import { GROUP_SOURCES } from '@/common/monitoring/detection';
 import type { SourceCounts } from '@/common/monitoring/group-view';
 
-/** How each reason reads, and what it means. */
+/** Label and help text per membership source. */
 export const SOURCE_LABELS: Readonly<Record<GroupSource, { word: string; help: string }>> = {
   given: { word: 'assigned', help: 'Assigned on the node page or by its join token.' },
   configured: { word: 'configured', help: 'Set in the agent configuration.' },
@@ -14,7 +14,7 @@ export const SOURCE_LABELS: Readonly<Record<GroupSource, { word: string; help: s
   },
 };
 
-/** `10 detected, 2 given`; the most common first. */
+/** Counts by membership source, most common first. */
 export function sourcesText(counts: SourceCounts): string {
   return GROUP_SOURCES.filter((source) => counts[source] > 0)
     .sort((one, other) => counts[other] - counts[one])

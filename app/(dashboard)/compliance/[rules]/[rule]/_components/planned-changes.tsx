@@ -8,7 +8,7 @@ interface PlannedChangesProps {
 
 type Planned = ReportedPlan[number]['planned'][number];
 
-/** The rules of a file that are not kept, each with its changes in their order. */
+/** A file's non-compliant rules, each with its changes in order. */
 export function PlannedChanges({ plan, nodeName }: PlannedChangesProps) {
   const open = plan.filter(({ state }) => state !== 'compliant' && state !== 'not-eligible');
   if (open.length === 0) return <p>{nodeName} now complies with these rules.</p>;
@@ -34,7 +34,7 @@ export function PlannedChanges({ plan, nodeName }: PlannedChangesProps) {
 
 interface PlannedChangeProps {
   readonly change: Planned;
-  /** Of the command that shows a private text on the node. */
+  /** Verb of the CLI command that shows private content on the node. */
   readonly verb: string;
 }
 
@@ -58,7 +58,7 @@ export function PlannedChange({
   );
 }
 
-/** Signs say it, and colours too. */
+/** Marks changes with both signs and colour. */
 function Diff({ text }: { readonly text: string }) {
   return (
     <pre className="mt-1.5 rounded-md bg-canvas px-3 py-2 font-mono text-small leading-5 whitespace-pre-wrap [overflow-wrap:anywhere]">

@@ -19,7 +19,7 @@ interface FixDialogProps {
   readonly onClose: () => void;
 }
 
-/** What a file of rules would change on a node, and the button that has it done now. */
+/** Previews a rule file's changes on a node and offers to apply them now. */
 export function RemediateDialog({ rules, nodeId, nodeName, mayEnforce, onClose }: FixDialogProps) {
   const trpc = useTRPC();
   const input = { nodeId, rules };

@@ -19,7 +19,7 @@ interface RuleHistoryProps {
 
 const SHOWN = 100;
 
-/** What happened to a rule, the newest first. */
+/** A rule's events, newest first. */
 export function RuleHistory({ rules, rule, maySeeDiffs }: RuleHistoryProps) {
   const trpc = useTRPC();
   const { data = [], refetch } = useQuery(

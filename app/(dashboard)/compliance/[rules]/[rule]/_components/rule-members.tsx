@@ -14,7 +14,7 @@ interface RuleMembersProps {
   readonly rules: string;
   readonly rule: string;
   readonly members: readonly RuleMember[];
-  /** Undefined for those who may not. */
+  /** Undefined without permission. */
   readonly onWaive: ((what: Waived) => void) | undefined;
   /** Previews remediation; undefined without permission. */
   readonly onFix: ((what: Waived) => void) | undefined;

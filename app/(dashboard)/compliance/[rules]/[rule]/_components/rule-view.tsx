@@ -26,7 +26,7 @@ interface RuleViewProps {
   readonly mayEnforce: boolean;
 }
 
-/** A rule on all nodes: why it is there, where it is not kept, and what was found in place of it. */
+/** A rule across the fleet: rationale, non-compliant nodes and actual values. */
 export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
   const trpc = useTRPC();
   const asked = { rules: first.rules, rule: first.rule };

@@ -10,7 +10,7 @@ import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { GroupName } from '@/common/monitoring/group-view';
 
-/** On which node; on all where it is empty. */
+/** The target node; empty means all nodes. */
 export interface Waived {
   readonly nodeId: string;
   readonly nodeName: string;

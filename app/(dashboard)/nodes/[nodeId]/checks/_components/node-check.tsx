@@ -25,7 +25,7 @@ interface NodeCheckProps {
   readonly mayRun: boolean;
 }
 
-/** One check of a node; opened, which value from where made it what it is. */
+/** A node's check. Expands to show the values behind its state and their sources. */
 export function NodeCheck({ row, mayRun }: NodeCheckProps) {
   const id = useId();
   const [isOpen, setOpen] = useState(false);
@@ -105,7 +105,7 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
   );
 }
 
-/** How often it runs, and what a run costs. */
+/** Run interval and duration. */
 function Pace({ row: { intervalMs, durationMs } }: { readonly row: NodeCheckRow }) {
   if (intervalMs === null || intervalMs === 0) return NOT_KNOWN;
   const cost = durationMs === null ? undefined : `${formatMs(durationMs)} per run`;

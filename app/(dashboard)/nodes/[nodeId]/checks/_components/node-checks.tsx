@@ -23,7 +23,7 @@ interface NodeChecksProps {
   readonly mayRun: boolean;
 }
 
-/** The checks of a node, worst first; each opens to why it is as it is. */
+/** A node's checks, worst first, with expandable explanations. */
 export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;

@@ -13,7 +13,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { formatMs, formatPlural, NOT_KNOWN } from '@/common/base/format';
 import type { MemberSeen } from '@/common/fleet/reported-membership';
 
-/** What the agent itself holds of everybody, asked for when the page is opened. */
+/** The agent's own member list, fetched when the page opens. */
 export function AgentMemberList({ nodeId }: { nodeId: string }) {
   const trpc = useTRPC();
   const { data, error, isFetching, refetch } = useQuery(

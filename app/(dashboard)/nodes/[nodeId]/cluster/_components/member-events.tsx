@@ -9,7 +9,7 @@ interface MemberEventsProps {
   readonly names: Readonly<Record<string, string>>;
 }
 
-/** Everything that its peers saw of it, suspicions that it refuted too. */
+/** Membership events observed by peers, including refuted suspicions. */
 export function MemberEvents({ events, names }: MemberEventsProps) {
   if (events.length === 0) return null;
   return (

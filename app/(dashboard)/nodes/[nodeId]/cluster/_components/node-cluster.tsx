@@ -23,7 +23,7 @@ interface NodeClusterProps {
   readonly events: readonly MemberEventView[];
 }
 
-/** A node in the cluster: what its peers hold of it and why, and what it holds of them. */
+/** The node's status according to its peers, with evidence, and its own view of them. */
 export function NodeCluster({ first, events }: NodeClusterProps) {
   const { nodeId } = first;
   const trpc = useTRPC();

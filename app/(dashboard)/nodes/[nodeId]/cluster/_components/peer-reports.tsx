@@ -14,7 +14,7 @@ interface FailedProbesProps {
   readonly names: MembershipEvidence['names'];
 }
 
-/** Who asked the node whether it is there, when, and whom they had ask as well. */
+/** Failed probes with their source, time and indirect probers. */
 function FailedProbes({ probes, names }: FailedProbesProps) {
   if (probes.length === 0) return null;
   const nameOf = (id: string) => names[id] ?? id.slice(0, 8);
@@ -56,7 +56,7 @@ const ICONS: Readonly<Record<MemberState, StatusKind>> = {
   left: 'revoked',
 };
 
-/** Whether peers hold the node for gone, by which probes, and who they are. */
+/** The peers that consider the node down, with their probes. */
 export function PeerReports({ evidence }: { evidence: MembershipEvidence }) {
   const { heldBy, heldByCount, names } = evidence;
   const { state, words } = verdictOf(evidence);

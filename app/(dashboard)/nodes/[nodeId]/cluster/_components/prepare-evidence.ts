@@ -2,7 +2,7 @@ import { formatPlural } from '@/common/base/format';
 import type { MemberState, SuspicionReport } from '@/common/fleet/member';
 import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
 
-/** What its accuser tried itself, rather than had from others. */
+/** A suspicion from a peer's own probe rather than from gossip. */
 export type FailedProbe = SuspicionReport & { readonly failure: 'no-answer' | 'refused' };
 
 /** Failed probes, oldest first, deduplicated across peers. */
@@ -23,11 +23,11 @@ function isProbe(accusation: SuspicionReport): accusation is FailedProbe {
 
 export interface Verdict {
   readonly state: MemberState;
-  /** `8 peers hold it for dead. web-1 was the first that did not reach it.` */
+  /** Summary of how many peers agree and whose probe failed first. */
   readonly words: string;
 }
 
-/** What those peers that report hold of a node. */
+/** The node's status according to the reporting peers. */
 export function verdictOf({ heldBy, names }: MembershipEvidence): Verdict {
   const heard = heldBy.filter(({ reports }) => reports);
   const state = WORST_FIRST.find((one) => heard.some((witness) => witness.state === one));

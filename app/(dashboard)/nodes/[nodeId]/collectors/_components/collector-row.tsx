@@ -28,7 +28,7 @@ interface CollectorRowProps {
   readonly mayRun: boolean;
   readonly view: CollectorView;
   readonly cost: Cost;
-  /** Undefined until they have been asked for. */
+  /** Undefined until fetched. */
   readonly rows: readonly SeriesRow[] | undefined;
   readonly isOpen: boolean;
   readonly onToggle: () => void;
@@ -36,7 +36,7 @@ interface CollectorRowProps {
 
 const COLUMNS = 9;
 
-/** One collector; opened, everything that it last gave. */
+/** A collector. Expands to show its latest output. */
 export function CollectorRow({
   nodeId,
   mayRun,
@@ -119,7 +119,7 @@ interface RunCollectorProps {
   readonly collector: string;
 }
 
-/** Has a collector run now instead of at its next turn; what it gives arrives below. */
+/** Runs a collector immediately. Its output appears below. */
 function RunCollector({ nodeId, collector }: RunCollectorProps) {
   const trpc = useTRPC();
   const cache = useQueryClient();

@@ -20,11 +20,11 @@ const NO_COST: Cost = { msPerMinute: 0, sharePercent: null };
 interface CollectorTableProps {
   readonly nodeId: string;
   readonly first: readonly CollectorView[];
-  /** Whether this person may have one run now. */
+  /** Whether the user may run collectors. */
   readonly mayRun: boolean;
 }
 
-/** What the agent collects: whether it works, what it costs, and everything that it gave. */
+/** The agent's collectors with status, cost and output. */
 export function CollectorTable({ nodeId, first, mayRun }: CollectorTableProps) {
   const collectors = useCollectors(nodeId, first);
   useCopyCall({

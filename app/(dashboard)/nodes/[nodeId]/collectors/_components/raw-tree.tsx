@@ -18,7 +18,7 @@ interface RawTreeProps {
   readonly rows: readonly SeriesRow[] | undefined;
 }
 
-/** Everything that a collector last gave, one line each, named as expressions name it. */
+/** A collector's latest output, one line per expression path. */
 export function RawTree({ nodeId, view, rows }: RawTreeProps) {
   const [filter, setFilter] = useState('');
   const { collector, facts } = view;

@@ -25,7 +25,7 @@ interface ConfigViewProps {
   readonly first: NodeConfiguration;
 }
 
-/** How a node is set up: what is wrong with it, its groups and why, packs with their parameters. */
+/** A node's configuration: errors, groups with their sources, and packs with their parameters. */
 export function ConfigView({ node, first }: ConfigViewProps) {
   const trpc = useTRPC();
   const query = { nodeId: node.id };
@@ -95,7 +95,7 @@ export function ConfigView({ node, first }: ConfigViewProps) {
   );
 }
 
-/** What is wrong with files of packs, with their lines; nothing where all of them are right. */
+/** Pack file errors with line numbers. Renders nothing if there are none. */
 function PackErrors({ faults }: { faults: ReportedPackErrors['faults'] }) {
   if (faults.length === 0) return null;
   return (

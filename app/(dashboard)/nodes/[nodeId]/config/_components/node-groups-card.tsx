@@ -19,7 +19,7 @@ interface NodeGroupsCardProps {
 
 const COLUMNS = 4;
 
-/** The groups of a node, each with every reason; a rule is explained by the node itself. */
+/** A node's groups and their sources. Rule explanations are fetched from the node. */
 export function NodeGroupsCard({ node, configuration }: NodeGroupsCardProps) {
   const [open, setOpen] = useState<string>();
   const reasons = groupsWithSources(node.groups, configuration.memberships);

@@ -9,11 +9,11 @@ import { isOverridden } from './prepare-packs';
 
 interface PackPartProps {
   readonly pack: PackDescriptor;
-  /** Its parameters are in sight. */
+  /** Whether the parameters are expanded. */
   readonly isOpen: boolean;
 }
 
-/** A pack in force: where it is from, its parameters with their place, its files. */
+/** An active pack: origin, parameters with their sources, and files. */
 export function PackPart({ pack, isOpen }: PackPartProps) {
   const { name, version, summary, level, directories, parameters, notLoaded } = pack;
   const overridden = parameters.filter(isOverridden).length;

@@ -8,8 +8,8 @@ export interface GroupWithSources extends Omit<GroupMembership, 'sinceMs'> {
 }
 
 /**
- * Every reason for every group, by group. What people gave stands at the server: what the node told
- * of it says since when, and one that people took away is gone at once.
+ * Membership sources by group. The server is authoritative for manual assignments, so removals show
+ * immediately; the node's report only supplies the start time.
  */
 export function groupsWithSources(
   given: readonly string[],

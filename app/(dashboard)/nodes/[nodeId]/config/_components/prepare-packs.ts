@@ -1,6 +1,8 @@
 import type { PackDescriptor, ReportedParameter } from '@/common/base/pack-descriptor';
 
-/** Every word must be in a pack's name or in its parameters; of these only such that have them. */
+/**
+ * Every word must match the pack name or its parameters. Parameters are narrowed to the matches.
+ */
 export function filterPacks(
   packs: readonly PackDescriptor[],
   filter: string,

@@ -15,7 +15,7 @@ interface FactTreeProps {
   readonly first: readonly CollectorView[];
 }
 
-/** What is known of the machine rather than measured on it, collector by collector. */
+/** Host facts by collector. */
 export function FactTree({ nodeId, first }: FactTreeProps) {
   const collectors = useCollectors(nodeId, first);
   const [filter, setFilter] = useState('');

@@ -8,7 +8,7 @@ interface FactViewProps {
   readonly value: FactValue;
 }
 
-/** A fact in the form in which it is read best. */
+/** Renders a fact in its most readable form. */
 export function FactView({ name, value }: FactViewProps) {
   const form = factForm(value);
   switch (form.is) {
@@ -78,7 +78,7 @@ function FactTable({ name, columns, rows }: FactTableProps) {
 
 const SHORT_LENGTH_MAX = 28;
 
-/** A short value that is broken is hard to read; a long one would push the others out of sight. */
+/** Short values do not wrap. Long ones do, to keep other columns visible. */
 function widthOf(cell: string): string {
   return cell.length <= SHORT_LENGTH_MAX
     ? 'whitespace-nowrap'

@@ -20,7 +20,7 @@ const OPTIONS = [
   { value: 'cluster', label: 'Cluster' },
 ] as const;
 
-/** What happened to a node and what was done to it; or what its peers saw of it alone. */
+/** A node's events and user actions, optionally limited to peer observations. */
 export function NodeTimeline({ nodeId, first, pageSize }: NodeTimelineProps) {
   const [about, setAbout] = useQueryState(
     'about',

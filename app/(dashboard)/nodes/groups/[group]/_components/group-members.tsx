@@ -19,7 +19,7 @@ interface GroupMembersProps {
 
 const COLUMNS = 4;
 
-/** The nodes of a group with every reason; a rule is explained on the node itself. */
+/** A group's nodes and membership sources. Rule explanations are fetched from the node. */
 export function GroupMembers({ members, group }: GroupMembersProps) {
   const [open, setOpen] = useState<string>();
   if (members.length === 0) {

@@ -24,11 +24,11 @@ const REFRESH_MS = 30_000;
 
 interface GroupViewProps {
   readonly first: GroupPage;
-  /** Of the page of members, from 0. */
+  /** 0-based page of members. */
   readonly firstIndex: number;
 }
 
-/** A group: who is in it for which reasons, what puts nodes into it, who came and who went. */
+/** A group's members, sources, detectors and membership changes. */
 export function GroupView({ first, firstIndex }: GroupViewProps) {
   const trpc = useTRPC();
   const [page, setPage] = useQueryState('page', parseAsInteger.withDefault(1));

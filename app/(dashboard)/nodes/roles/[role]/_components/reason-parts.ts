@@ -1,14 +1,14 @@
-/** A piece of a reason; `check` where it is the id of one. */
+/** A segment of a reason. `check` is set if it is a check ID. */
 export interface ReasonPart {
   readonly text: string;
   readonly check: boolean;
 }
 
-/** How the agent begins a sentence of a check: `shop.mem is critical: …`, several parted by `; `. */
+/** Matches the agent's check prefix, `shop.mem is critical: …`. Clauses are separated by `; `. */
 const CHECK =
   /(?<=^|; |^the check )[a-z][a-z0-9-]*\.[a-z0-9][\w/.-]*(?= is (?:critical|warning|unknown|stale|pending|not applicable|not for this machine)(?:[:;]|$))/g;
 
-/** Why a role is not healthy, parted at the checks that it names. */
+/** Splits an unhealthy role's reason at check IDs. */
 export function reasonParts(reason: string): ReasonPart[] {
   const parts: ReasonPart[] = [];
   let end = 0;
