@@ -22,13 +22,13 @@ const NOTES: Readonly<Record<Language, string>> = {
 
 interface CallShownProps {
   readonly call: ApiCall;
-  /** No token may do this, so there is only the command. */
+  /** Tokens cannot make this call, so only the CLI command is shown. */
   readonly isProven?: boolean;
-  /** The same on a terminal of the node itself. */
+  /** Equivalent command on the node. */
   readonly onNode?: string | undefined;
 }
 
-/** One call of the API in three ways of making it. */
+/** Shows an API call in three formats. */
 export function ApiCallView({ call, isProven = false, onNode }: CallShownProps) {
   const [language, setLanguage] = useState<Language>('command');
   const trpc = useTRPC();
@@ -60,7 +60,7 @@ export function ApiCallView({ call, isProven = false, onNode }: CallShownProps) 
   );
 }
 
-/** Where the page is from: only the browser knows. */
+/** The page origin, which only the browser knows. */
 function useOrigin(): string {
   return useSyncExternalStore(
     () => () => undefined,

@@ -7,7 +7,7 @@ interface AvailabilityCardProps {
   readonly note?: string | undefined;
 }
 
-/** How much of the time something was up, and what of the time did not count. */
+/** Uptime and excluded time. */
 export function AvailabilityCard({ availability, note }: AvailabilityCardProps) {
   return (
     <Card title="Availability" note={note}>

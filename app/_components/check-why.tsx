@@ -14,11 +14,11 @@ import { Skeleton } from './ui/skeleton';
 interface CheckWhyProps {
   readonly nodeId: string;
   readonly check: string;
-  /** Whether this person may have it run now. */
+  /** Whether the user may run the check. */
   readonly mayRun: boolean;
 }
 
-/** Why a check of a node is as it is, evaluated there just now, or as it was kept. */
+/** Explains a check's state, from a live evaluation on the node or a stored one. */
 export function CheckWhy({ nodeId, check, mayRun }: CheckWhyProps) {
   const trpc = useTRPC();
   const client = useTRPCClient();

@@ -7,15 +7,15 @@ interface CopyAsProps {
   /** The procedure that the form calls: `nodes.edit`. */
   readonly path: string;
   readonly type?: ApiCall['type'];
-  /** Dangerous: a person at the dashboard or at the server does it, and no token. */
+  /** A sensitive action that requires a dashboard user or the server's CLI; tokens are rejected. */
   readonly isProven?: boolean;
-  /** The same on a terminal of the node itself. */
+  /** Equivalent command on the node. */
   readonly onNode?: string | undefined;
-  /** With what it would be called now; undefined while a field is wrong. */
+  /** The current input; undefined while the form is invalid. */
   readonly input: object | undefined;
 }
 
-/** What a form does, for a script or a terminal. */
+/** Copies a form's action for use in a script or terminal. */
 export function CopyAs({ path, type = 'mutation', isProven = false, onNode, input }: CopyAsProps) {
   return (
     <Disclosure

@@ -31,11 +31,11 @@ const KINDS: Readonly<Record<DeliveryRow['kind'], string>> = {
 
 interface DeliveryLineProps {
   readonly delivery: DeliveryRow;
-  /** Where the channel is known: what was sent through it. */
+  /** In a single channel's list, shows what was sent instead of the channel. */
   readonly isOfChannel?: boolean;
 }
 
-/** One message: to whom, why, and what the receiver said. */
+/** A delivery with its recipient, reason and response. */
 export function DeliveryLine({ delivery, isOfChannel = false }: DeliveryLineProps) {
   const { state, channelName, kind, title, createdMs, attempts, atMs, response } = delivery;
   const { kind: status, word, verb } = SHOWN[state];

@@ -9,16 +9,16 @@ import { ErrorCard } from './ui/error-card';
 interface FailureProps {
   readonly error: unknown;
   readonly retry: () => void;
-  /** What else a person can do, beside trying again. */
+  /** Actions in addition to retry. */
   readonly children?: ReactNode;
 }
 
-/** A page that failed, for want of its code or on the server. */
+/** Error page for a chunk load failure or server error. */
 export function Failure(props: FailureProps) {
   return isPartMissing(props.error) ? <PartMissing /> : <ServerFailure {...props} />;
 }
 
-/** What still works, what to do, and what to look for in the server's log. */
+/** Server error with its impact, next steps and a log reference. */
 function ServerFailure({ error, retry, children }: FailureProps) {
   const path = usePathname();
   const [at, setAt] = useState('');
@@ -45,18 +45,18 @@ function ServerFailure({ error, retry, children }: FailureProps) {
   );
 }
 
-/** What Next shows of an error of the server: under the same digest its log has the cause. */
+/** Next's digest for a server error, which identifies the cause in the log. */
 function digestOf(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null || !('digest' in error)) return undefined;
   return `error ${String(error.digest)}`;
 }
 
-/** Of the bundler: code that a page wanted later and did not get. It does not ask for it again. */
+/** Whether a lazy chunk failed to load. The bundler does not retry. */
 function isPartMissing(error: unknown): boolean {
   return error instanceof Error && error.name === 'ChunkLoadError';
 }
 
-/** Where the page has to be loaded anew, which must not replace it by nothing at all. */
+/** Offers the required page reload without risking a blank page. */
 function PartMissing() {
   const [asking, setAsking] = useState(false);
   const [silent, setSilent] = useState(false);

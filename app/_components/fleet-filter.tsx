@@ -7,22 +7,22 @@ import { QueryField } from './ui/query-field';
 interface FleetFilterProps<Name extends string> {
   /** `alerts` */
   readonly of: string;
-  /** What the words are looked for in. */
+  /** Describes the searched fields. */
   readonly placeholder: string;
   readonly params: { readonly q: string; readonly group: string };
   readonly onChange: (change: { readonly q: string } | { readonly group: string }) => void;
-  /** What a link narrowed the list to. */
+  /** Filters set by a link. */
   readonly linked: readonly {
     readonly name: Name;
     readonly label: string;
     readonly value: string | null;
   }[];
   readonly onUnlink: (name: Name) => void;
-  /** What only this list can be narrowed by. */
+  /** List-specific filters. */
   readonly children: ReactNode;
 }
 
-/** Narrows a list of what there is on nodes: by words, by a group set, and by what else it knows. */
+/** Filters a fleet list by text, group set and list-specific options. */
 export function FleetFilter<Name extends string>(props: FleetFilterProps<Name>) {
   const { of, placeholder, params, onChange, linked, onUnlink, children } = props;
   return (
@@ -59,7 +59,7 @@ interface UnlinkChipProps {
   readonly children: ReactNode;
 }
 
-/** A filter that was set elsewhere: a press takes it away. */
+/** A filter set elsewhere. Clicking clears it. */
 export function UnlinkChip({ onPress, children }: UnlinkChipProps) {
   return (
     <Chip pressed onPress={onPress}>

@@ -1,6 +1,6 @@
 import type { FunctionDoc as Doc } from '@/common/expression/function-table';
 
-/** What there is to know of a function of expressions; the command `opsbro evaluator list` says the same. */
+/** Documentation for an expression function, as in `opsbro evaluator list`. */
 export function FunctionDoc({ doc }: { doc: Doc }) {
   const { signature, summary, returns, needsHost, parameters, examples } = doc;
   return (

@@ -8,9 +8,9 @@ import { Input } from './ui/input';
 import { SuggestionList } from './ui/suggestion-list';
 
 interface GroupSetFieldProps {
-  /** Empty for every node. */
+  /** Empty matches all nodes. */
   readonly value: string;
-  /** Called with what is right, or empty: on Enter, on leaving, on choosing a group. */
+  /** Called with a valid or empty value on Enter, blur or group selection. */
   readonly onChange: (value: string) => void;
   readonly label: string;
   readonly placeholder?: string;
@@ -18,8 +18,8 @@ interface GroupSetFieldProps {
 }
 
 /**
- * Which nodes are meant, by their groups: `debian & !db`. Says while one types how many these are, or
- * what is wrong and where; completes names.
+ * Group set input, such as `debian & !db`, with name completion and a live match count or error
+ * position.
  */
 export function GroupSetField(props: GroupSetFieldProps) {
   const { value, onChange, label, placeholder = 'debian & !db', className } = props;

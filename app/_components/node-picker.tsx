@@ -11,13 +11,13 @@ interface NodePickerProps {
   readonly node: NodeRow | undefined;
   readonly onPick: (node: NodeRow) => void;
   readonly placeholder?: string;
-  /** In a row of filters the placeholder says enough. */
+  /** In a filter row, the placeholder replaces the label. */
   readonly isInline?: boolean;
 }
 
 const OFFERED = 8;
 
-/** One node of all, found by the server while one types. */
+/** Node selector with incremental server-side search. */
 export function NodePicker(props: NodePickerProps) {
   const { node, onPick, placeholder = 'Select a node', isInline = false } = props;
   const id = useId();

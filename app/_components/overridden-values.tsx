@@ -4,7 +4,7 @@ interface HiddenValuesProps {
   readonly parameter: Pick<ReportedParameter, 'hides' | 'isSecret'>;
 }
 
-/** What weaker levels say of a parameter, the strongest first, and where. */
+/** A parameter's overridden values and their sources, highest precedence first. */
 export function OverriddenValues({ parameter: { hides, isSecret } }: HiddenValuesProps) {
   return hides.map(({ level, place, value }) => (
     <span

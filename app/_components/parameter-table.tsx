@@ -6,11 +6,11 @@ import type { ParameterView } from '@/common/monitoring/check-view';
 
 interface ParameterTableProps {
   readonly parameters: readonly ParameterView[];
-  /** Nodes that were looked at: a value that fewer have says how many. */
+  /** Total nodes examined. Values used by fewer show a count. */
   readonly of: number;
 }
 
-/** Values in force, each with the level that supplied it and the place where it is set. */
+/** Effective values with their level and source location. */
 export function ParameterTable({ parameters, of }: ParameterTableProps) {
   return (
     <Table caption="Parameters" className="cards-on-phones">

@@ -1,6 +1,6 @@
 import type { ReportedRule } from '@/common/compliance/reported-rules';
 
-/** What was expected and what was found, one under the other, and why it was left so. */
+/** Expected and actual values, and why the difference was not remediated. */
 export function Evidence({ differences, reason }: Pick<ReportedRule, 'differences' | 'reason'>) {
   if (differences.length === 0 && reason === '')
     return <span className="text-ink-3">compliant</span>;

@@ -1,6 +1,6 @@
 import type { SnapshotPart } from '@/common/fleet/node-snapshot';
 
-/** What parts of a node are called. */
+/** Labels for node snapshot sections. */
 export const PART_LABELS: Readonly<Record<SnapshotPart, string>> = {
   node: 'Node details',
   groups: 'Groups',

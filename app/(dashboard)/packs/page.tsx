@@ -11,7 +11,7 @@ import type { CatalogueRow } from '@/common/packs/pack-revision';
 
 export const metadata = { title: 'Packs' };
 
-/** Every pack there is, with its levels; what they are changes with files, and seldom. */
+/** All packs with their levels. The list changes only when files do, which is rare. */
 export default async function PacksPage() {
   await requireUser('/packs');
   const packs = await (await serverApi()).packs.catalogue();

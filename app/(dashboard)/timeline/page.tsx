@@ -21,7 +21,7 @@ export default async function TimelinePage({ searchParams }: TimelinePageProps) 
   const api = await serverApi();
   const [first, zones] = await Promise.all([
     api.timeline.list({ ...filter, limit: ENTRIES_SHOWN }).catch((error: unknown) => {
-      // A group set that is none: the page says so beside the field.
+      // The page reports an invalid group set beside the field.
       if (error instanceof Error && AppError.is(error.cause)) return undefined;
       throw error;
     }),

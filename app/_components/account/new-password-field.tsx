@@ -29,7 +29,7 @@ export function NewPasswordField({ label, error }: NewPasswordFieldProps) {
   );
 }
 
-/** Three bars; the hint beside them says the same in words. */
+/** Three bars. The adjacent hint is the text equivalent. */
 function StrengthMeter({ score }: { score: 0 | 1 | 2 | 3 }) {
   return (
     <div aria-hidden className="flex gap-1">

@@ -11,7 +11,7 @@ import { PasswordField } from '../ui/password-field';
 import { TextField } from '../ui/text-field';
 import { HiddenUsername } from './hidden-username';
 
-/** Asks who it is before something dangerous; what waited for the answer then goes on by itself. */
+/** Reauthenticates before a sensitive action, which then resumes automatically. */
 export function ReauthDialog() {
   const trpc = useTRPC();
   const api = useTRPCClient();
@@ -23,7 +23,7 @@ export function ReauthDialog() {
 
   async function submit(event: FormEvent<HTMLFormElement>) {
     event.preventDefault();
-    // Forms around this one, in the tree of React, are not meant.
+    // Do not submit ancestor forms in the React tree.
     event.stopPropagation();
     const form = new FormData(event.currentTarget);
     const code = String(form.get('code') ?? '').replace(/\s/g, '');
@@ -75,7 +75,9 @@ export function ReauthDialog() {
   );
 }
 
-/** Who came by the organisation's sign-in proves it there: a new session is as good as a password. */
+/**
+ * SSO users reauthenticate with their provider. A fresh session counts as a password confirmation.
+ */
 function NoPassword({ onClose }: { onClose: () => void }) {
   return (
     <Dialog title="Confirm your identity" onClose={onClose} className="sm:max-w-sm">

@@ -17,7 +17,7 @@ interface ChangesButtonProps {
   readonly time: TimeRange;
 }
 
-/** The marks above the charts as a list: in words, for keyboards and for those who do not see them. */
+/** Lists the chart change markers for keyboard and screen reader users. */
 export function ChangesButton({ nodeIds, time }: ChangesButtonProps) {
   const changes = useChanges(nodeIds, time);
   const [isOpen, setOpen] = useState(false);

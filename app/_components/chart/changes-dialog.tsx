@@ -10,7 +10,7 @@ interface ChangesDialogProps {
   readonly onClose: () => void;
 }
 
-/** What was changed while the charts show, newest first. */
+/** Changes in the charted range, newest first. */
 export function ChangesDialog({ changes, onClose }: ChangesDialogProps) {
   return (
     <Dialog title="Changes in this period" onClose={onClose} className="sm:max-w-xl">

@@ -16,12 +16,12 @@ import { type TimeRange, type TimeSpan, zoomOut, zoomTo } from './time-range';
 
 let Loaded: typeof ChartPlot | undefined;
 
-// While the samples are on their way, not after them.
+// Load in parallel with the samples.
 const loading = typeof window === 'undefined' ? undefined : load();
 
 /**
- * `ChartPlot`, whose script is no part of the page's first. Not by `next/dynamic`: that suspends even when
- * the script is there, and React then keeps the placeholder for 300 ms.
+ * Loads `ChartPlot` outside the initial bundle. Avoids `next/dynamic`, which suspends even when the
+ * script is loaded, so that React keeps the placeholder for 300 ms.
  */
 function LazyPlot(props: ChartPlotProps) {
   const Plot = useSyncExternalStore(
@@ -62,7 +62,7 @@ interface ChartBodyProps extends Omit<LinesProps, 'range'> {
   readonly retry: () => void;
 }
 
-/** What a chart has to show: its lines or its table, or why there is neither. */
+/** The plot, the table, or the reason that neither is available. */
 export function ChartBody({ range, asTable, cursor, ...rest }: ChartBodyProps) {
   const { spec, rows, span, collector } = rest;
   if (range === undefined) return <ChartPlaceholder {...rest} />;
@@ -94,7 +94,7 @@ interface LinesProps {
   readonly marks: readonly ChangeMark[];
 }
 
-/** Not touched by the pointer, which the legend follows. */
+/** Memoised so that pointer movement only re-renders the legend. */
 const Lines = memo(function Lines(props: LinesProps) {
   const { spec, range, rows, span, intervalMs, time, marks, ...on } = props;
   const { onTime, onCursor } = on;
@@ -118,7 +118,7 @@ const Lines = memo(function Lines(props: LinesProps) {
   );
 });
 
-/** Where the bucket begins that is still being filled, when it is wide enough to be seen. */
+/** Start of the incomplete bucket, if it is wide enough to be visible. */
 function partialFrom(range: Range, { fromMs, toMs }: TimeSpan, time: TimeRange) {
   if (time.kind === 'fixed' || range.stepMs < (toMs - fromMs) / 400) return undefined;
   return range.firstMs + Math.floor((toMs - range.firstMs) / range.stepMs) * range.stepMs;

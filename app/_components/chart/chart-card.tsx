@@ -19,7 +19,7 @@ interface ChartCardProps {
   readonly onTime: (time: TimeRange) => void;
 }
 
-/** One chart of a node, kept current by the samples that arrive. */
+/** A node chart, updated by live samples. */
 export function ChartCard({ nodeId, spec, collector, time, onTime }: ChartCardProps) {
   const frame = useRef<HTMLElement>(null);
   const seen = useWasVisible(frame);

@@ -28,7 +28,7 @@ interface ChartMenuProps {
   readonly span: TimeSpan;
 }
 
-/** What can be done with one chart: its numbers as a file. */
+/** Chart menu for exporting data. */
 const ChartMenu = memo(function ChartMenu({ spec, range, rows, span }: ChartMenuProps) {
   const { title, unit } = spec;
   const series = rows.map((row) => row.series);
@@ -55,13 +55,13 @@ const ChartMenu = memo(function ChartMenu({ spec, range, rows, span }: ChartMenu
 
 interface ChangeTipProps {
   readonly mark: ChangeMark | undefined;
-  /** On the side where the pointer is not. */
+  /** The side opposite the pointer. */
   readonly side: 'left' | 'right';
 }
 
 const SHOWN = 4;
 
-/** What happened at the mark under the pointer. The list of all of them is in the page's own words. */
+/** Tooltip for the hovered change marker. The page also lists all changes as text. */
 function ChangeTip({ mark, side }: ChangeTipProps) {
   if (mark === undefined) return null;
   const { atMs, changes } = mark;
@@ -85,19 +85,19 @@ function ChangeTip({ mark, side }: ChangeTipProps) {
   );
 }
 
-/** Marks, as a part of the chart's width: what is closer shares one, and the pointer reaches so far. */
+/** Marker merge distance and hover radius, as a fraction of the chart width. */
 const MARKS_APART = 1 / 60;
 
 interface ChartFigureProps {
   readonly frame: RefObject<HTMLElement | null>;
   readonly spec: ChartDisplay;
-  /** Undefined until it is here. */
+  /** Undefined while loading. */
   readonly range: Range | undefined;
-  /** Whether gaps were filled by what the node keeps itself. */
+  /** Whether gaps were filled from the node's local history. */
   readonly isFromNode?: boolean;
   readonly error: Error | undefined;
   readonly retry: () => void;
-  /** How far apart samples are. */
+  /** Sample interval. */
   readonly intervalMs: number;
   readonly collector?: CollectorView | undefined;
   readonly changes: readonly TimelineEntry[];
@@ -105,7 +105,7 @@ interface ChartFigureProps {
   readonly onTime: (time: TimeRange) => void;
 }
 
-/** One chart: a figure with a caption, its lines, their legend, and the same as a table and a file. */
+/** A chart with caption, plot, legend, table view and export. */
 export function ChartFigure({ range, ...rest }: ChartFigureProps) {
   const { time, frame } = rest;
   const span = useShownSpan(time);

@@ -8,11 +8,11 @@ interface ChartLegendProps {
   readonly title: string;
   readonly rows: readonly LegendRow[];
   readonly unit: Unit;
-  /** The bucket under the pointer: its values take the place of the last ones. */
+  /** The hovered bucket, whose values replace the latest ones. */
   readonly cursor: number | undefined;
 }
 
-/** What each line is, and how large it was. Values are as old as the page says the node is. */
+/** Series names and statistics. Values are as of the node's last report. */
 export function ChartLegend({ title, rows, unit, cursor }: ChartLegendProps) {
   return (
     <table className="w-full text-small">
@@ -81,7 +81,7 @@ interface SwatchProps {
   readonly down: boolean | undefined;
 }
 
-/** As the line is drawn: thick, dashed, or thin. */
+/** Matches the line style: thick, dashed or thin. */
 function Swatch({ colour, role, down = false }: SwatchProps) {
   return (
     <span

@@ -2,7 +2,7 @@
 import { useSyncExternalStore } from 'react';
 import type { ChartColour } from './chart-series';
 
-/** What a canvas needs of the theme; canvases know no CSS variables. */
+/** Resolved theme values, since a canvas cannot use CSS variables. */
 export interface ChartPalette {
   readonly series: Readonly<Record<ChartColour, string>>;
   readonly grid: string;
@@ -14,7 +14,7 @@ export interface ChartPalette {
 
 const COLOURS = [1, 2, 3, 4, 5, 6, 7, 8] as const;
 
-/** The colours as the page shows them now. */
+/** The current theme's colours. */
 export function chartPalette(): ChartPalette {
   const style = getComputedStyle(document.documentElement);
   const colour = (name: string) => style.getPropertyValue(`--${name}`).trim();
@@ -29,7 +29,7 @@ export function chartPalette(): ChartPalette {
   };
 }
 
-/** The theme that is on, so that charts are drawn again when it changes, by whatever cause. */
+/** The active theme, so that charts redraw on any theme change. */
 export function useShownTheme(): string {
   return useSyncExternalStore(
     subscribe,

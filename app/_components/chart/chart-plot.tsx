@@ -13,7 +13,7 @@ import type { TimeSpan } from './time-range';
 
 const STRIPES_PX = 6;
 
-/** Stripes behind what is not complete yet, from `fromMs` to the right edge. */
+/** Hatches the incomplete region from `fromMs` to the right edge. */
 function hatch(chart: uPlot, fromMs: number | undefined, colour: string): void {
   if (fromMs === undefined) return;
   const { ctx, bbox } = chart;
@@ -39,9 +39,9 @@ function hatch(chart: uPlot, fromMs: number | undefined, colour: string): void {
 interface Drawing {
   readonly plot: Plot;
   readonly span: TimeSpan;
-  /** From here on the last bucket is not full yet; undefined where that does not show. */
+  /** Start of the incomplete last bucket; undefined if not visible. */
   readonly partialFromMs: number | undefined;
-  /** What was changed meanwhile. */
+  /** Change markers. */
   readonly marks: readonly ChangeMark[];
 }
 
@@ -56,7 +56,7 @@ const HEIGHT = 190;
 
 /** A time series canvas. Pointer, drag and double-click go to `events`. */
 export function ChartPlot(props: ChartPlotProps) {
-  // What the canvas is made of; when it stays the same, new data need no new canvas.
+  // The canvas is reused for new data as long as its structure is unchanged.
   const theme = useShownTheme();
   const lines = props.plot.lines.map((line) => `${line.colour}${line.style}${line.offScale}`);
   const bands = props.plot.bands.map(({ upper, lower }) => `${upper}-${lower}`);

@@ -4,7 +4,7 @@ import type { Range, RangeSeries, SeriesRow, SeriesSelector } from '@/common/met
 /** One of eight colours, used consistently across charts. */
 export type ChartColour = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
 
-/** One value a bucket; null where there was no sample. */
+/** One value per bucket; null if there was no sample. */
 export type Values = readonly (number | null)[];
 
 /** One line of a chart and of its legend. */
@@ -15,33 +15,33 @@ export interface ChartSeries {
   readonly mean: Values;
   readonly min: Values;
   readonly max: Values;
-  /** `peak`: a thin line over a stack; `reference`: dashed, to compare with. */
+  /** `peak`: a thin line over a stack; `reference`: a dashed comparison line. */
   readonly role?: 'peak' | 'reference';
-  /** Drawn below zero and dashed; words and numbers stay positive. */
+  /** Drawn dashed below zero. Displayed values stay positive. */
   readonly down?: boolean;
-  /** Left out when the height of the chart is chosen. */
+  /** Excluded from axis scaling. */
   readonly offScale?: boolean;
 }
 
-/** How what was asked for becomes lines. */
+/** Converts query results to chart series. */
 export interface ChartDisplay {
   readonly title: string;
   readonly unit: Unit;
   readonly stacked?: boolean;
-  /** The upper end of the axis where it is known, such as 100 for percent. */
+  /** Fixed axis maximum, such as 100 for percent. */
   readonly valueMax?: number;
   /** The metric that "Create alert" preselects. */
   readonly alertMetric?: string;
   prepare(range: Range): readonly ChartSeries[];
 }
 
-/** What a chart of a node is about: what it asks for, and how the answer becomes lines. */
+/** A node chart's query and display settings. */
 export interface ChartSpec extends ChartDisplay {
   readonly id: string;
   /** Its interval gives the sample spacing, and its state explains missing data. */
   readonly collector: string;
   readonly select: readonly SeriesSelector[];
-  /** Where many machines have no such thing: whether this one does, by its series. */
+  /** For optional features: whether the node's series show that the chart applies. */
   isThere?(rows: readonly SeriesRow[]): boolean;
 }
 
@@ -58,7 +58,7 @@ export function seriesOf(
   );
 }
 
-/** A value made of several, bucket by bucket; null where one of them is. */
+/** Combines series by bucket; null if any input is null. */
 export function combine(
   columns: readonly Values[],
   of: (...values: readonly number[]) => number,
@@ -70,7 +70,7 @@ export function combine(
   });
 }
 
-/** Whether a series ever was anything but zero. */
+/** Whether a series has any positive value. */
 export function isEverPositive({ max }: Pick<ChartSeries, 'max'>): boolean {
   return max.some((value) => value !== null && value > 0);
 }

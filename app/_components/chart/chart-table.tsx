@@ -14,7 +14,7 @@ interface ChartTableProps {
   readonly buckets: readonly [first: number, end: number];
 }
 
-/** The chart in numbers, newest first; a bucket without samples is left out. */
+/** Chart data as a table, newest first, omitting empty buckets. */
 export function ChartTable({ title, range, rows, unit, buckets }: ChartTableProps) {
   const known = indicesOf(buckets).filter((index) =>
     rows.some(({ series }) => (series.mean[index] ?? null) !== null),

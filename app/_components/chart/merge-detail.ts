@@ -3,13 +3,12 @@ import type { StoredSamples } from '@/common/metrics/stored-samples';
 import type { TimeSpan } from './time-range';
 
 const DAY_MS = 86_400_000;
-/** A sample late by less than this many intervals is not missed. */
+/** Delays shorter than this many intervals are not gaps. */
 const GAP_INTERVALS = 2.5;
 
 /**
- * What a node may know better than the server: a stretch of its last day, seen sample by sample, of
- * which some did not arrive.
- * @returns which samples to ask the node for; undefined where that is no use
+ * Finds gaps that the node may be able to fill: within the last day, at raw resolution.
+ * @returns the samples to request; undefined if a request would not help
  */
 export function missingDetail(
   { firstMs, stepMs, buckets, resolution, series }: Range,
@@ -36,7 +35,7 @@ function longestGap(values: RangeSeries['mean']): number {
   return longest;
 }
 
-/** A range with its empty buckets filled by what the node kept itself; the same one where nothing was. */
+/** Fills empty buckets from the node's local samples. Returns the same range if none are filled. */
 export function mergeDetail(range: Range, stored: readonly StoredSamples[]): Range {
   let filled = 0;
   const series = range.series.map((one) => {

@@ -9,10 +9,10 @@ interface Bucket {
 }
 
 /**
- * A range with the samples that arrived since it was asked for, each in its bucket. Where buckets
- * hold one sample each, what the server gave stands; in wider ones its mean counts for as many
- * samples as fit between the start of the bucket and the first that arrived.
- * @param intervalMs how often the series have a sample
+ * Merges live samples into a fetched range. In single-sample buckets the server's value wins. In
+ * wider ones, the server's mean is weighted by the number of samples that fit between the bucket
+ * start and the first live sample.
+ * @param intervalMs sample interval
  */
 export function mergeLive(range: Range, live: readonly LiveSamples[], intervalMs: number): Range {
   const arrived = intoBuckets(range, live);

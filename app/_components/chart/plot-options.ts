@@ -14,19 +14,19 @@ export interface PlotDisplay {
 }
 
 export interface PlotEvents {
-  /** The moment under the pointer of this chart or of another one; undefined when it left. */
+  /** The hovered time on this or a synchronised chart; undefined when the pointer leaves. */
   onCursor(atMs: number | undefined): void;
   onZoom(fromMs: number, toMs: number): void;
   onZoomOut(): void;
 }
 
 const LINE_WIDTH = 1.5;
-/** More are hairlines: they hide less of one another, and without a graphics card take a third of the time. */
+/** Above this count, use hairlines: they overlap less and draw three times faster without a GPU. */
 const WIDE_LINES_MAX = 8;
 const AREA_OPACITY = 0.12;
 const AXIS_WIDTH = 62;
 
-/** How uPlot draws a plot: everything but its data and its size. */
+/** uPlot options, excluding data and size. */
 export function plotOptions(
   plot: Plot,
   look: PlotDisplay,
@@ -63,7 +63,7 @@ export function plotOptions(
 function cursorOf({ lines }: Plot, events: PlotEvents): uPlot.Cursor {
   return {
     y: false,
-    // Edges of a band are no lines: no dot on them.
+    // No cursor points on band edges.
     points: { size: (_, index) => (lines[index - 1]?.style === 'edge' ? 0 : 7), width: 1.5 },
     drag: { x: true, y: false, setScale: false },
     bind: {
@@ -75,7 +75,7 @@ function cursorOf({ lines }: Plot, events: PlotEvents): uPlot.Cursor {
     sync: {
       key: SYNC_KEY,
       scales: ['x', null],
-      // Others follow the pointer; what is dragged is one chart's business, and goes by the address.
+      // Synchronise only the cursor. Drag selection propagates through the URL.
       filters: { pub: (type) => type === 'mousemove' || type === 'mouseleave' },
     },
   };
@@ -152,7 +152,9 @@ function isBetweenLines(band: PlotBand): band is PlotBand & { readonly lower: nu
   return band.lower !== 'zero';
 }
 
-/** A sample between two gaps is no line, and must not be lost. Lines pass over what is undefined. */
+/**
+ * Finds isolated samples between gaps, which a line would not show. Lines bridge undefined values.
+ */
 function alone(chart: uPlot, seriesIndex: number): number[] {
   const values = Array.from(chart.data[seriesIndex] ?? []);
   const isBreak = (index: number) => !(index in values) || values[index] === null;

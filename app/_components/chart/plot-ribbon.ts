@@ -7,7 +7,7 @@ export const RIBBON_PX = 14;
 
 const HALF_PX = 3.5;
 
-/** A mark above the lines for whatever was changed, and a thin line down through them. */
+/** Draws a marker above the plot and a vertical line for each change. */
 export function drawRibbon(
   chart: uPlot,
   marks: readonly ChangeMark[],

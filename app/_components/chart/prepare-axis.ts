@@ -3,7 +3,7 @@ import type { Unit } from '@/common/base/metric';
 
 const KIB_UNITS: ReadonlySet<Unit> = new Set(['bytes', 'bytes/s', 'kB', 'MB']);
 
-/** Distances between grid lines that read as round numbers in this unit, the smallest first. */
+/** Round grid increments for a unit, ascending. */
 export function incrementsOf(unit: Unit): readonly number[] {
   return KIB_UNITS.has(unit) ? POWERS_OF_TWO : DECIMAL;
 }
@@ -17,8 +17,8 @@ const DECIMAL = Array.from({ length: 16 }, (_, exponent) =>
 const HEADROOM = 1.08;
 
 /**
- * From where to where an axis goes: zero is always in it, and nothing flat lies on its edge.
- * @param valueMax the end of the scale where it is known, such as 100 for percent
+ * Axis bounds that include zero and keep flat lines off the edge.
+ * @param valueMax fixed maximum, such as 100 for percent
  */
 export function axisRange(
   dataMin: number | null,
@@ -38,7 +38,7 @@ function smallestRange(unit: Unit): number {
   return unit === 'percent' ? 5 : 1;
 }
 
-/** A value beside the axis; what is drawn downwards is as positive as the rest. */
+/** Value axis label. Values mirrored below zero are shown as positive. */
 export function axisLabel(value: number, unit: Unit): string {
   if (value === 0) return '0';
   return formatValue(Math.abs(value), unit).replace('−', '');
@@ -48,9 +48,8 @@ const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 
 /**
- * A moment under the axis, in the reader's zone: the time of day, with seconds where they matter;
- * the date at midnight.
- * @param incrementMs distance to the next label
+ * Time axis label in the browser's time zone. Shows seconds if needed, and the date at midnight.
+ * @param incrementMs interval between labels
  */
 export function timeLabel(atMs: number, incrementMs: number): string {
   const at = new Date(atMs);

@@ -3,17 +3,17 @@ import type { Unit } from '@/common/base/metric';
 import type { Range } from '@/common/metrics/range';
 import type { ChartSeries } from './chart-series';
 
-/** A chart as it is in sight. */
+/** The visible part of a chart. */
 export interface ShownChart {
   readonly title: string;
   readonly unit: Unit;
   readonly range: Range;
   readonly series: readonly ChartSeries[];
-  /** From the first bucket to before the end. */
+  /** Half-open range of bucket indices. */
   readonly buckets: readonly [first: number, end: number];
 }
 
-/** One row a bucket, oldest first: its beginning in UTC, then the mean of each line; a gap is empty. */
+/** One row per bucket, oldest first: UTC start time, then each series' mean. Gaps are empty. */
 export function chartCsv({ unit, range, series, buckets: [first, end] }: ShownChart): string {
   const rows: Cell[][] = [['time', ...series.map(({ label }) => `${label} (${unit})`)]];
   for (let index = first; index < end; index++) {

@@ -4,7 +4,7 @@ import type { Range } from '@/common/metrics/range';
 import type { ChartSeries } from './chart-series';
 import type { TimeSpan } from './time-range';
 
-/** Of what is in sight; null where nothing is known. */
+/** Statistics for the visible range; null without data. */
 export interface Statistics {
   readonly last: number | null;
   readonly min: number | null;
@@ -12,7 +12,6 @@ export interface Statistics {
   readonly max: number | null;
 }
 
-/** A line of the legend. */
 export interface LegendRow {
   readonly series: ChartSeries;
   readonly statistics: Statistics;
@@ -27,14 +26,14 @@ export function legendRows(
   return series.map((one) => ({ series: one, statistics: statisticsOf(one, buckets) }));
 }
 
-/** The bucket of a moment; undefined outside of the range. */
+/** The bucket containing a time; undefined if out of range. */
 export function bucketAt(range: Range, atMs: number | undefined): number | undefined {
   if (atMs === undefined) return undefined;
   const index = Math.floor((atMs - range.firstMs) / range.stepMs);
   return index >= 0 && index < range.buckets ? index : undefined;
 }
 
-/** The buckets that lie in `span`, as indices: from the first to before the end. */
+/** Half-open range of the bucket indices in `span`. */
 export function bucketsIn(range: Range, span: TimeSpan): readonly [first: number, end: number] {
   const first = Math.floor((span.fromMs - range.firstMs) / range.stepMs);
   const end = Math.ceil((span.toMs - range.firstMs) / range.stepMs);
@@ -54,7 +53,7 @@ function statisticsOf(series: ChartSeries, [first, end]: readonly [number, numbe
   };
 }
 
-/** A chart in a sentence, for those who do not see it. */
+/** One-sentence chart summary for screen readers. */
 export function summaryOf(title: string, unit: Unit, rows: readonly LegendRow[]): string {
   const known = rows.filter(({ statistics }) => statistics.last !== null);
   if (known.length === 0) return `${title}: no data in this range.`;

@@ -1,12 +1,12 @@
 import type { Range } from '@/common/metrics/range';
 import type { ChartColour, ChartSeries, Values } from './chart-series';
 
-/** What the canvas draws: null breaks a line, undefined is passed over. */
+/** Plot values: null breaks a line, undefined is bridged. */
 export type Column = readonly (number | null | undefined)[];
 
 export interface PlotLine {
   readonly colour: ChartColour;
-  /** `edge` of a band is not drawn itself. */
+  /** A band's `edge` is not stroked. */
   readonly style: 'line' | 'down' | 'edge' | 'peak' | 'reference';
   readonly offScale: boolean;
   readonly values: Column;
@@ -29,10 +29,10 @@ export interface Plot {
 /** A sample late by less than this many intervals is not a gap. */
 const GAP_INTERVALS = 2.5;
 
-/** More bands on top of one another hide their lines: there is one around all of them then. */
+/** Above this count, bands would hide their lines, so one envelope is drawn instead. */
 const BANDS_MAX = 4;
 
-/** Lines and fills from series: stacked ones on top of one another, others with their extremes. */
+/** Builds lines and fills: stacked layers, or individual series with min/max bands. */
 export function preparePlot(
   range: Range,
   series: readonly ChartSeries[],
@@ -53,7 +53,7 @@ interface Parts {
   readonly bands: PlotBand[];
 }
 
-/** The lowest layer is drawn last: thin layers above must not paint over the line that they lie on. */
+/** Draws the lowest layer last so that thin upper layers do not cover its line. */
 function stackParts(series: readonly ChartSeries[]): Parts {
   const layers = series.filter(({ role }) => role === undefined);
   const sums = stack(layers.map(({ mean }) => mean));
@@ -93,7 +93,7 @@ function lineParts(series: readonly ChartSeries[], withExtremes: boolean): Parts
   return { lines, bands };
 }
 
-/** The extreme in each bucket of some series that go the same way. */
+/** Per-bucket extreme of series drawn in the same direction. */
 function edgeOf(series: readonly ChartSeries[], edge: 'min' | 'max'): Values {
   const [first] = series;
   if (first === undefined) return [];
@@ -116,7 +116,7 @@ function signed({ down = false }: ChartSeries, values: Values): Values {
   return down ? values.map((value) => (value === null ? null : -value)) : values;
 }
 
-/** Each layer on top of those before it; where a layer is missing it is thin, where all are, a gap. */
+/** Cumulative layers. Missing values count as zero; a bucket missing from all layers is a gap. */
 export function stack(layers: readonly Values[]): Values[] {
   const length = layers[0]?.length ?? 0;
   const known = Array.from({ length }, (_, index) =>
@@ -132,8 +132,8 @@ export function stack(layers: readonly Values[]): Values[] {
 }
 
 /**
- * Samples come a little early or late, so that a bucket may be empty without one being missed: a
- * hole between two values at most `reach` buckets apart is passed over, a longer one stays a gap.
+ * Jitter can leave a bucket empty without data loss. Bridges values at most `reach` buckets apart
+ * and preserves longer gaps.
  */
 export function bridge(values: Column, reach: number): Column {
   const bridged = [...values];

@@ -3,9 +3,9 @@ import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 /** The kind of change, which selects the marker's shape. */
 export type ChangeSort = 'push' | 'restart' | 'run' | 'group' | 'silence' | 'other';
 
-/** Changes so close to one another that they share a mark. */
+/** Nearby changes that share a marker. */
 export interface ChangeMark {
-  /** Of the first of them. */
+  /** Time of the first change. */
   readonly atMs: number;
   readonly sort: ChangeSort;
   readonly changes: readonly TimelineEntry[];
@@ -28,7 +28,7 @@ const SORTS: Readonly<Partial<Record<TimelineKind, ChangeSort>>> = {
   'silence-ended': 'silence',
 };
 
-/** Of several in one mark the one that is most likely a cause gives it its shape. */
+/** A shared marker takes the shape of the most likely cause. */
 const RANKS: readonly ChangeSort[] = ['push', 'run', 'restart', 'silence', 'group', 'other'];
 
 function sortOf({ kind }: TimelineEntry): ChangeSort {
@@ -36,7 +36,7 @@ function sortOf({ kind }: TimelineEntry): ChangeSort {
 }
 
 /**
- * One mark for all that happened within `apartMs`, oldest first.
+ * Groups changes within `apartMs` into markers, oldest first.
  * @param changes oldest first
  */
 export function changeMarks(
@@ -57,7 +57,7 @@ export function changeMarks(
   });
 }
 
-/** The mark that the pointer is at; undefined where none is within `reachMs`. */
+/** The hovered marker; undefined if none is within `reachMs`. */
 export function markAt(
   marks: readonly ChangeMark[],
   atMs: number | undefined,

@@ -1,27 +1,27 @@
 import { spanOf, type TimeRange } from './time-range';
 
-/** What to ask of the server for a chart; changes only now and then while the chart slides. */
+/** A chart's server query. It changes only occasionally as the window slides. */
 export interface RangeRequest {
   readonly fromMs: number;
   readonly toMs: number;
   readonly points: number;
 }
 
-/** More cannot be told apart… */
+/** More points are visually indistinguishable. */
 const POINTS_MAX = 720;
-/** …but where these are the samples themselves, four hours of every ten seconds are shown as they are. */
+/** Higher limit for raw samples, enough for four hours at 10 s intervals. */
 const SAMPLES_MAX = 1_500;
 const HOUR_MS = 3_600_000;
-/** From here on a bucket is an hour, which the server keeps ready. */
+/** Ranges of this length or more use the server's hourly rollups. */
 const HOURS_FROM_MS = 48 * HOUR_MS;
 
 const AHEAD_MS_MIN = 60_000;
 const AHEAD_MS_MAX = 300_000;
 
 /**
- * A sliding range is asked for up to a little ahead of now: what arrives fills the empty buckets at
- * its end, and the server is asked again when these are used up.
- * @param intervalMs how often the series have a sample: narrower buckets would be mostly empty
+ * Sliding ranges extend slightly into the future. Live samples fill the trailing buckets, and the
+ * range is refetched when they run out.
+ * @param intervalMs sample interval; narrower buckets would be mostly empty
  */
 export function rangeRequest(range: TimeRange, nowMs: number, intervalMs: number): RangeRequest {
   if (range.kind === 'fixed') {
@@ -33,13 +33,13 @@ export function rangeRequest(range: TimeRange, nowMs: number, intervalMs: number
   return { fromMs, toMs, points: pointsFor({ fromMs, toMs }, intervalMs) };
 }
 
-/** How often the right edge of a sliding chart moves: by less than one would see. */
+/** Update interval of a sliding chart, short enough that steps are imperceptible. */
 function slideMs(durationMs: number): number {
   const wantedMs = durationMs / 900;
   return Math.min(60_000, Math.max(1_000, Math.floor(wantedMs / 1_000) * 1_000));
 }
 
-/** What is drawn at this moment. */
+/** The currently visible span. */
 export function shownSpan(range: TimeRange, nowMs: number) {
   if (range.kind === 'fixed') return spanOf(range, nowMs);
   const everyMs = slideMs(range.durationMs);
@@ -51,7 +51,7 @@ function aheadOf(durationMs: number): number {
   return Math.min(AHEAD_MS_MAX, Math.max(AHEAD_MS_MIN, wantedMs));
 }
 
-/** One bucket more than the range has intervals: alignment may cost one. */
+/** Adds one bucket to allow for alignment. */
 function pointsFor({ fromMs, toMs }: { fromMs: number; toMs: number }, intervalMs: number): number {
   const spanMs = toMs - fromMs;
   const bucketMs = spanMs > HOURS_FROM_MS ? Math.max(HOUR_MS, intervalMs) : intervalMs;

@@ -1,4 +1,4 @@
-/** Where frames come from: the browser's, or a test's. */
+/** Animation frame source, replaceable in tests. */
 interface FrameSource {
   /** Calls back before the next frame is drawn. */
   next(draw: () => void): void;
@@ -9,9 +9,8 @@ interface FrameSource {
 const FRAME_SHARE_MS = 6;
 
 /**
- * Work that would take many frames at once is done in turns, as much in each frame as leaves room for the
- * pointer and for scrolling. Fifty charts get their samples at the same moment, and each takes some
- * milliseconds to draw.
+ * Spreads rendering across frames to keep the pointer and scrolling responsive. Fifty charts can
+ * receive samples at once, and each takes several milliseconds to draw.
  */
 export class RenderQueue {
   readonly #frames: FrameSource;
@@ -22,7 +21,7 @@ export class RenderQueue {
     this.#frames = frames;
   }
 
-  /** Does it when it is its turn; what `who` wanted before and did not get is forgotten. */
+  /** Queues work, replacing any pending work for `who`. */
   wait(who: object, work: () => void): void {
     this.#waiting.set(who, work);
     this.#await();

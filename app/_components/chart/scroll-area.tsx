@@ -1,16 +1,16 @@
 import type { ReactNode } from 'react';
 
 interface ScrollAreaProps {
-  /** What is in it. */
+  /** Accessible label. */
   readonly label: string;
   readonly className: string;
   readonly children: ReactNode;
 }
 
-/** Without a tab stop of its own, what does not fit could not be reached by the keyboard. */
+/** A tab stop makes overflowing content reachable by keyboard. */
 const REACHABLE = { tabIndex: 0 };
 
-/** A part of the page that scrolls by itself. */
+/** An independently scrolling region. */
 export function ScrollArea({ label, className, children }: ScrollAreaProps) {
   return (
     <section {...REACHABLE} aria-label={label} className={className}>

@@ -4,10 +4,10 @@ import uPlot from 'uplot';
 export const SYNC_KEY = 'charts';
 
 /**
- * Has a chart follow the cross-hair of the others only while it can be seen: a page may have fifty of
- * them, and each of them costs as much as the one under the pointer.
- * @param chart follows already, as uPlot has it
- * @returns what ends it
+ * Synchronises a chart's crosshair only while it is visible. A page may have fifty charts, each as
+ * costly to update as the hovered one.
+ * @param chart already subscribed by uPlot
+ * @returns a cleanup function
  */
 export function syncWhileVisible(chart: uPlot, element: Element): () => void {
   const others = uPlot.sync(SYNC_KEY);
@@ -19,7 +19,7 @@ export function syncWhileVisible(chart: uPlot, element: Element): () => void {
     if (isSeen) others.sub(chart);
     else {
       others.unsub(chart);
-      // So that it does not come back with a cross-hair where the pointer was long ago.
+      // Clear the crosshair so that it does not reappear at an outdated position.
       chart.setCursor({ left: -10, top: -10 });
     }
   });

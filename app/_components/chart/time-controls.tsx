@@ -26,7 +26,7 @@ interface TimeControlsProps {
   readonly onTime: (time: TimeRange) => void;
 }
 
-/** Which stretch of time the charts show: presets, steps, and any other. */
+/** Time range controls: presets, stepping and a custom range. */
 export function TimeControls({ time, onTime }: TimeControlsProps) {
   const [choosing, setChoosing] = useState(false);
   usePublishTime(time);

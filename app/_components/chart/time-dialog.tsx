@@ -13,7 +13,7 @@ interface TimeDialogProps {
   readonly onClose: () => void;
 }
 
-/** Any range: two moments in the reader's zone. */
+/** Selects a custom range in the browser's time zone. */
 export function TimeDialog({ time, onTime, onClose }: TimeDialogProps) {
   const [{ fromMs, toMs }] = useState(() => spanOf(time, shownNowMs()));
   const [from, setFrom] = useState(localText(fromMs));

@@ -1,7 +1,7 @@
 import { formatDuration } from '@/common/base/duration';
 import type { TimeRange } from './time-range';
 
-/** What a range is, short: `last 45 min`, `22 Nov 14:03 – 14:20`. In the reader's zone. */
+/** Short range label in the browser's time zone: `last 45 min`, `22 Nov 14:03 – 14:20`. */
 export function timeRangeText(time: TimeRange): string {
   if (time.kind === 'last') return `last ${formatDuration(time.durationMs)}`;
   const from = moment(time.fromMs);

@@ -1,6 +1,6 @@
 import { parseDuration } from '@/common/base/duration';
 
-/** The stretch of time that charts show: the last so much, sliding with the clock, or a fixed one. */
+/** A chart time range, either relative to now or fixed. */
 export type TimeRange =
   | { readonly kind: 'last'; readonly durationMs: number }
   | { readonly kind: 'fixed'; readonly fromMs: number; readonly toMs: number };
@@ -21,7 +21,7 @@ const DEFAULT: TimeRange = { kind: 'last', durationMs: 15 * 60_000 };
 const DURATION_MS_MIN = 10_000;
 const DURATION_MS_MAX = 400 * 86_400_000;
 
-/** What an address asks for; what makes no sense there is the last 15 minutes. */
+/** Parses the URL's time range. Falls back to the last 15 minutes if invalid. */
 export function parseTimeRange({ range, from, to }: TimeRangeParams): TimeRange {
   if (from !== null && to !== null && isSpan(to - from) && from >= 0) {
     return { kind: 'fixed', fromMs: from, toMs: to };
@@ -42,7 +42,7 @@ export function presetOf(range: TimeRange): Preset | undefined {
   return PRESETS.find((preset) => parseDuration(preset) === range.durationMs);
 }
 
-/** A stretch of time with both ends. */
+/** An absolute time range. */
 export interface TimeSpan {
   readonly fromMs: number;
   readonly toMs: number;
@@ -53,14 +53,14 @@ export function spanOf(range: TimeRange, nowMs: number): TimeSpan {
   return { fromMs: nowMs - range.durationMs, toMs: nowMs };
 }
 
-/** As long, half of it earlier or later; what would reach into the future slides with the clock. */
+/** Shifts a range by half its length. A range that would reach the future becomes relative. */
 export function stepTimeRange(range: TimeRange, direction: -1 | 1, nowMs: number): TimeRange {
   const { fromMs, toMs } = spanOf(range, nowMs);
   const moveMs = (direction * (toMs - fromMs)) / 2;
   return settled(fromMs + moveMs, toMs + moveMs, nowMs);
 }
 
-/** Twice as long around the same middle. */
+/** Doubles the range around its centre. */
 export function zoomOut(range: TimeRange, nowMs: number): TimeRange {
   const { fromMs, toMs } = spanOf(range, nowMs);
   const halfMs = (toMs - fromMs) / 2;
@@ -69,7 +69,7 @@ export function zoomOut(range: TimeRange, nowMs: number): TimeRange {
   return settled(Math.max(0, endMs - longestMs), endMs, nowMs);
 }
 
-/** The stretch that was dragged, never so short that nothing can be in it. */
+/** Zooms to the dragged range, enforcing a minimum length. */
 export function zoomTo(fromMs: number, toMs: number): TimeRange {
   const middleMs = (fromMs + toMs) / 2;
   const halfMs = Math.max(DURATION_MS_MIN, toMs - fromMs) / 2;
@@ -97,7 +97,7 @@ const UNITS_MS = [
   ['s', 1_000],
 ] as const;
 
-/** The preset's own word where there is one (`24h`, not `1d`), else the largest exact unit. */
+/** Uses the preset label if one exists (`24h`, not `1d`), otherwise the largest exact unit. */
 function shortDuration(durationMs: number): string {
   const preset = PRESETS.find((word) => parseDuration(word) === durationMs);
   if (preset !== undefined) return preset;

@@ -5,7 +5,7 @@ import type { TimeRange } from './time-range';
 
 const shown = createStore<TimeRange | null>(null);
 
-/** While the component is there, the page shows this stretch of time. */
+/** Publishes the page's time range while the component is mounted. */
 export function usePublishTime(time: TimeRange): void {
   useEffect(() => {
     shown.set(time);
@@ -13,5 +13,5 @@ export function usePublishTime(time: TimeRange): void {
   }, [time]);
 }
 
-/** What the charts of this page show; null where it has none. */
+/** The page's chart time range; null if it has no charts. */
 export const useTimeShown = () => useStore(shown, null);

@@ -12,8 +12,8 @@ const NODES_MAX = 100;
 const NONE: readonly TimelineEntry[] = [];
 
 /**
- * What may have moved the charts of some nodes, oldest first: pushes, restarts, runs, groups, silences.
- * Every chart of a page asks for the same, and so one answer serves them all.
+ * Changes that may affect the nodes' charts, oldest first: pushes, restarts, runs, groups and
+ * silences. All charts on a page share the query.
  */
 export function useChanges(
   nodeIds: readonly string[],

@@ -12,12 +12,12 @@ import { mergeLive } from './merge-live';
 import { rangeRequest } from './range-request';
 import type { TimeRange } from './time-range';
 
-/** Series that a node is asked for at a time. */
+/** Maximum series selectors per node request. */
 const SELECTORS_MAX = 8;
 
 /**
- * What a chart shows that was zoomed in until single samples are seen: those that never arrived at the
- * server come from the node itself. Where it does not answer, a gap stays a gap.
+ * At raw resolution, fetches samples missing on the server from the node. Gaps remain if it does
+ * not respond.
  */
 function useNodeDetail(query: ChartQuery, range: Range | undefined): Range | undefined {
   const { nodeId, spec, time, intervalMs, seen } = query;
@@ -52,15 +52,15 @@ export interface ChartQuery {
 }
 
 export interface ChartData {
-  /** The old one stays until the new one is here; undefined only before the first. */
+  /** Keeps the previous range while loading; undefined before the first response. */
   readonly range: Range | undefined;
-  /** Whether some of it never arrived at the server. */
+  /** Whether some samples came from the node instead of the server. */
   readonly isFromNode: boolean;
   readonly error: Error | undefined;
   readonly retry: () => void;
 }
 
-/** What a chart shows, asked for once in a while and kept current by the samples that arrive. */
+/** Chart data, fetched periodically and updated by live samples. */
 export function useChartData({ nodeId, spec, time, intervalMs, seen }: ChartQuery): ChartData {
   const trpc = useTRPC();
   const request = useRequest(time, intervalMs);
@@ -86,13 +86,13 @@ export function useChartData({ nodeId, spec, time, intervalMs, seen }: ChartQuer
   };
 }
 
-/** A new request only when the old one does not reach far enough any more. */
+/** Changes the request only when it no longer covers the range. */
 function useRequest(time: TimeRange, intervalMs: number) {
   const text = useNow((nowMs) => JSON.stringify(rangeRequest(time, nowMs, intervalMs)));
   return useMemo(() => JSON.parse(text) as ReturnType<typeof rangeRequest>, [text]);
 }
 
-/** Samples since the last answer. Those of the last moments stay: the answer may not have them. */
+/** Samples since the last response. Keeps the most recent ones, which the response may lack. */
 function useLiveSamples({ nodeId, spec, time, intervalMs, seen }: ChartQuery, answer?: Range) {
   const trpc = useTRPC();
   const [live, setLive] = useState<readonly LiveSamples[]>([]);

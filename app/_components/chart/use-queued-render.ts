@@ -9,10 +9,11 @@ const turns = new RenderQueue({
 });
 
 /**
- * A value that is costly to show, and changes on all charts of a page at once: each takes it up in its
- * turn, and those out of sight when they come into it.
- * @param isEmpty of a value in whose place the next one is taken at once: people wait for it
- * @returns the value as it is shown now
+ * Defers an expensive value that changes on all charts at once. Charts update in turn, and
+ * off-screen charts when they become visible.
+ * @param isEmpty identifies placeholders, which are replaced immediately because the user is
+ *   waiting
+ * @returns the currently displayed value
  */
 export function useQueuedRender<T>(
   value: T,
@@ -27,7 +28,7 @@ export function useQueuedRender<T>(
 
   useEffect(() => {
     take.current = () => {
-      // At once, so that its cost counts for this frame.
+      // Render synchronously so that the cost counts towards this frame's budget.
       if (value !== shown) turns.wait(take, () => flushSync(() => setShown(() => value)));
     };
     if (isInSight.current) take.current();

@@ -1,10 +1,10 @@
 'use client';
 import { type RefObject, useEffect, useState } from 'react';
 
-/** So far below the screen things begin to load, so that they are there when they are reached. */
+/** Preload margin below the viewport. */
 const AHEAD = '240px';
 
-/** Whether an element has been on the screen, or nearly. */
+/** Whether an element has been in or near the viewport. */
 export function useWasVisible(element: RefObject<HTMLElement | null>): boolean {
   const [seen, setSeen] = useState(false);
   useEffect(() => {

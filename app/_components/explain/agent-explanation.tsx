@@ -7,7 +7,7 @@ import { ErrorCard } from '../ui/error-card';
 import { Skeleton } from '../ui/skeleton';
 import { ExplanationView } from './explanation-view';
 
-/** As asked just now; nothing of it is kept, and a node that is away is not asked again and again. */
+/** Always fetch fresh results, and do not retry an offline node. */
 const LIVE = { gcTime: 0, staleTime: 0, retry: false } as const;
 
 interface DetectorDiagnosisProps {
@@ -15,7 +15,7 @@ interface DetectorDiagnosisProps {
   readonly detector: string;
 }
 
-/** Why a detector of a node gives what it gives: asked of its agent now. */
+/** Fetches a detector's explanation from the agent. */
 export function DetectorDiagnosis({ nodeId, detector }: DetectorDiagnosisProps) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(
@@ -56,7 +56,7 @@ interface RoleDiagnosisProps {
   readonly role: string;
 }
 
-/** Why a role does as it does on a node: asked of its agent now. */
+/** Fetches a role's health explanation from the agent. */
 export function RoleDiagnosis({ nodeId, role }: RoleDiagnosisProps) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(

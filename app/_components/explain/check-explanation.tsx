@@ -12,7 +12,9 @@ interface CheckExplanationViewProps {
   readonly parts: readonly CheckExplanationPart[];
 }
 
-/** Why a check is as it is: which value, from where, against what; then every expression of it. */
+/**
+ * Explains a check's state: the deciding value, its source and threshold, then every expression.
+ */
 export function CheckExplanationView({ state, parts }: CheckExplanationViewProps) {
   const decided = decidingPart(state, parts);
   const variables = variablesOf(parts);

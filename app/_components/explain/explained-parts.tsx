@@ -4,11 +4,11 @@ import { ExplanationTree } from './explanation-tree';
 
 interface ExplainedPartsProps {
   readonly parts: readonly CheckExplanationPart[];
-  /** Which of them are open at first; all without it. */
+  /** Selects the initially expanded parts. Default: all. */
   readonly isOpen?: (key: string) => boolean;
 }
 
-/** Expressions by their keys in a file, each with what it came to and why. */
+/** A file's expressions by key, with results and explanations. */
 export function ExplainedParts({ parts, isOpen = () => true }: ExplainedPartsProps) {
   return (
     <div className="flex flex-col">

@@ -3,9 +3,9 @@ import { Button } from '@/app/_components/ui/button';
 import { Td } from '@/app/_components/ui/table';
 
 interface ExplainedRowProps {
-  /** Its cells, without that of the button. */
+  /** Row cells, excluding the button cell. */
   readonly children: ReactNode;
-  /** With that of the button. */
+  /** Includes the button column. */
   readonly columns: number;
   readonly isOpen: boolean;
   /** Undefined where there is nothing to explain. */
@@ -14,7 +14,7 @@ interface ExplainedRowProps {
   readonly explanation: ReactNode;
 }
 
-/** A row of a table with a button that explains it, below. */
+/** A table row with an expandable explanation. */
 export function ExplainedRow(props: ExplainedRowProps) {
   const { children, columns, isOpen, onToggle, explanation } = props;
   return (

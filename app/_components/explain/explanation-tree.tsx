@@ -3,7 +3,7 @@ import type { ExplainedNode, Outcome } from '@/common/expression/explain';
 import { StatusIcon } from '../ui/status';
 import { originText } from './origin-text';
 
-/** Each part of an expression with its value; of each leaf where that is from and how old it is. */
+/** An expression tree with values, and each leaf's source and age. */
 export function ExplanationTree({ root }: { readonly root: ExplainedNode }) {
   return (
     <ul className="min-w-0 text-small">

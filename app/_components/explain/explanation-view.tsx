@@ -5,11 +5,11 @@ import { ReasonText } from './reason-text';
 
 interface ExplanationViewProps {
   readonly explanation: Explanation;
-  /** Of a check: what its variables came to, so that the sentence can look through them. */
+  /** A check's evaluated variables, which the summary expands. */
   readonly variables?: Variables;
 }
 
-/** Why an expression came to what it did: a sentence, then all of it as a tree. */
+/** Explains an expression's result with a summary sentence and a tree. */
 export function ExplanationView({ explanation, variables }: ExplanationViewProps) {
   return (
     <div className="flex min-w-0 flex-col gap-3">

@@ -12,13 +12,13 @@ export function originText({ source, ageMs, pack, level }: ExplainedOrigin): str
   return parts.filter((part) => part !== null).join(', ');
 }
 
-/** What a sentence has room for; the tree below it says the rest. */
+/** Short form for the summary. The tree shows the details. */
 export function originInBrief({ source, pack, level }: ExplainedOrigin): string {
   const parts = [pack === null ? source : `pack ${pack}`, level === null ? null : `level ${level}`];
   return parts.filter((part) => part !== null).join(', ');
 }
 
-/** The age that the value had when it was looked at. */
+/** The value's age at evaluation time. */
 function ageWords(ageMs: number): string {
   return ageMs < 1_000 ? 'just measured' : `measured ${formatDuration(ageMs)} earlier`;
 }

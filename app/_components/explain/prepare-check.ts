@@ -4,10 +4,10 @@ import type { Variables } from './prepare-reasons';
 
 type Parts = readonly CheckExplanationPart[];
 
-/** The expression that made the check what it is. */
+/** The expression that determined the check's state. */
 export interface DecidingExpression {
   readonly part: CheckExplanationPart;
-  /** False where the expressions say something else by now than the state does. */
+  /** False if the current evaluation no longer matches the state. */
   readonly holds: boolean;
 }
 
@@ -18,7 +18,7 @@ export function variablesOf(parts: Parts): Variables {
   );
 }
 
-/** @returns nothing for a check that no expression explains: a plugin, a passive one */
+/** @returns undefined for checks without expressions, such as plugins and passive checks */
 export function decidingPart(state: CheckState, parts: Parts): DecidingExpression | undefined {
   const of = (key: string) => parts.find((part) => part.key === key);
   switch (state) {
@@ -50,7 +50,7 @@ function worstOf(
   return critical !== undefined && isTrue(critical) ? critical : (warning ?? critical);
 }
 
-/** A condition before a variable: it says which of them it was about. */
+/** Prefers a condition to a variable, since it identifies the variable involved. */
 function untold(parts: Parts): DecidingExpression | undefined {
   const told = parts.filter(({ explanation }) => explanation.outcome.is !== 'value');
   const part = told.find(({ key }) => key.endsWith('_if')) ?? told[0];

@@ -1,15 +1,15 @@
 import type { ExplainedNode, ExplainedOrigin, Explanation } from '@/common/expression/explain';
 
-/** One side of a comparison, or a value that decided by itself. */
+/** A comparison operand, or a single deciding value. */
 export interface Side {
   /** The source text; for a variable, its definition. */
   readonly text: string;
-  /** What it came to; null for a constant, which says so itself. */
+  /** The evaluated value; null for a literal. */
   readonly shown: string | null;
   readonly origin: ExplainedOrigin | undefined;
 }
 
-/** Why an expression came out as it did. */
+/** The reason for an expression's result. */
 export type Reason =
   | {
       readonly is: 'compared';
@@ -22,15 +22,12 @@ export type Reason =
   | { readonly is: 'missing'; readonly text: string; readonly reason: string }
   | { readonly is: 'failed'; readonly text: string; readonly sentence: string };
 
-/** What the variables of a check came to, by name. */
+/** A check's evaluated variables by name. */
 export type Variables = ReadonlyMap<string, Explanation>;
 
 const NO_VARIABLES: Variables = new Map();
 
-/**
- * The parts that decided, in the order of the text: of what is true and of what is missing, not
- * more than it takes to understand it.
- */
+/** The deciding subexpressions in source order, limited to those needed to explain the outcome. */
 export function reasonsOf(
   { root, outcome }: Explanation,
   variables: Variables = NO_VARIABLES,
@@ -62,7 +59,7 @@ function missingAt(root: ExplainedNode, variables: Variables): Reason {
   return { is: 'missing', text: flat(place.text), reason };
 }
 
-/** Below `and`, `or` and `not`: the conditions that made it so. */
+/** The deciding conditions under `and`, `or` and `not`. */
 function decidersOf(node: ExplainedNode): ExplainedNode[] {
   if (node.kind === 'not') return node.children.flatMap(decidersOf);
   if (node.kind !== 'logic' || node.outcome.is !== 'value') return [node];
@@ -105,7 +102,7 @@ function comparisonOf(node: ExplainedNode, variables: Variables): Reason | undef
     const child = node.children.find((each) => each.start >= start && each.end <= end);
     if (child !== undefined) return sideOf(child, variables);
     const text = flat(node.text.slice(start - node.start, end - node.start));
-    // Of a comparison in parentheses, they are part of its text.
+    // A parenthesised comparison's text includes the parentheses.
     return { text: text.replace(/^\( ?| ?\)$/g, ''), shown: null, origin: undefined };
   };
   return {
@@ -116,7 +113,7 @@ function comparisonOf(node: ExplainedNode, variables: Variables): Reason | undef
   };
 }
 
-/** The text without what its parts and its constants say, each character still in its place. */
+/** Blanks out subexpressions and literals, preserving character positions. */
 function blanked({ text, start, children }: ExplainedNode): string {
   let rest = text;
   for (const child of children) {
@@ -126,7 +123,7 @@ function blanked({ text, start, children }: ExplainedNode): string {
   return rest.replace(/'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"/g, (word) => ' '.repeat(word.length));
 }
 
-/** A variable is shown as what it was made of: its name says nothing of where its value is from. */
+/** Expands a variable to its definition, since the name does not show the value's source. */
 function sideOf(node: ExplainedNode, variables: Variables): Side {
   const variable = variableOf(node, variables);
   if (variable !== undefined) return sideOf(variable.root, variables);
@@ -134,7 +131,7 @@ function sideOf(node: ExplainedNode, variables: Variables): Side {
   return { text: flat(node.text), shown, origin: node.origin ?? originBelow(node, variables) };
 }
 
-/** Where a side was computed from one value alone, also by way of a variable. */
+/** The origin of an operand derived from a single value, following variables. */
 function originBelow(node: ExplainedNode, variables: Variables): ExplainedOrigin | undefined {
   const only = onlyReference(node);
   if (only === undefined) return undefined;
@@ -143,7 +140,7 @@ function originBelow(node: ExplainedNode, variables: Variables): ExplainedOrigin
   return inside ?? only.origin;
 }
 
-/** Where something was computed from one value alone, that one's place is its own. */
+/** The only reference in a subtree, whose origin the result inherits. */
 function onlyReference(node: ExplainedNode): ExplainedNode | undefined {
   const references = referencesOf(node);
   return references.length === 1 ? references[0] : undefined;

@@ -2,7 +2,7 @@ import { Fragment, type ReactNode } from 'react';
 import { originInBrief, originText } from './origin-text';
 import type { Reason, Side } from './prepare-reasons';
 
-/** What decided, in words: `{{collector.memory.phys_used}} is 93.2, above {{parameters.x}} 90`. */
+/** Formats the reasons: `{{collector.memory.phys_used}} is 93.2, above {{parameters.x}} 90`. */
 export function ReasonText({ reasons }: { readonly reasons: readonly Reason[] }) {
   return (
     <>

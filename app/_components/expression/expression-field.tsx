@@ -2,7 +2,7 @@
 import { ExpressionInput } from './expression-input';
 import type { ExpressionInputOptions } from './use-expression-input';
 
-/** Where an expression is written: completes paths and functions; Enter evaluates. */
+/** Expression editor with path and function completion. Enter evaluates. */
 export function ExpressionField(props: ExpressionInputOptions) {
   const area = {
     'data-filter': true,

@@ -10,7 +10,7 @@ interface ExpressionInputProps extends ExpressionInputOptions {
   readonly area: ComponentProps<'textarea'>;
 }
 
-/** A text area that offers how what is written there may go on. */
+/** A text area with autocompletion. */
 export function ExpressionInput({
   label,
   area: { className, ...own },

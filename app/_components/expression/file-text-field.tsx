@@ -9,18 +9,18 @@ import { useSuggestions } from './use-suggestions';
 
 interface FileTextFieldProps {
   readonly label: string;
-  /** Where the file lies: `linux/checks/memory.yaml`. */
+  /** File path, such as `linux/checks/memory.yaml`. */
   readonly path: string;
   readonly value: string;
   readonly disabled: boolean;
   readonly onChange: (value: string) => void;
-  /** Of the language. */
+  /** Built-in functions. */
   readonly functions: readonly Doc[];
-  /** Whose collectors are offered; nothing while there is no node. */
+  /** The node used for collector completion, if any. */
   readonly nodeId: string | undefined;
 }
 
-/** Where a file of a pack is written: completes what collectors have, parameters and functions. */
+/** Pack file editor with completion for collector paths, parameters and functions. */
 export function FileTextField({
   label,
   path,

@@ -1,7 +1,7 @@
 import { findAll } from '@/common/base/fuzzy';
 import type { FunctionDoc } from '@/common/expression/function-table';
 
-/** What is being written at the caret. */
+/** The completion context at the caret. */
 export interface Writing {
   /** `path` inside of `{{…}}`, `name` outside of it and outside of quotes. */
   readonly is: 'path' | 'name';
@@ -39,14 +39,14 @@ export function completionInFile(text: string, caret: number): Writing | undefin
   const isPath = open > line.lastIndexOf('}}');
   if (!isPath && key === undefined) return undefined;
   const from = isPath ? open : (key?.length ?? 0);
-  // The quotes of YAML are none of the expression's.
+  // YAML quotes are not part of the expression.
   if (!isPath && quote !== '' && line.includes(quote, from)) return undefined;
   const writing = completionAt(line.slice(from), line.length - from);
   const by = start + from;
   return writing && { ...writing, start: writing.start + by, end: writing.end + by };
 }
 
-/** Whether a quote before the caret has no end yet. */
+/** Whether the caret is inside an unclosed string. */
 function isQuoted(before: string): boolean {
   let quote = '';
   for (let at = 0; at < before.length; at++) {
@@ -77,7 +77,7 @@ export function functionSuggestions(
   return found.slice(0, OFFERED_MAX);
 }
 
-/** @param notes what paths have, by path */
+/** @param notes current values by path */
 export function pathSuggestions(
   keys: readonly string[],
   text: string,
@@ -90,7 +90,7 @@ export function pathSuggestions(
   return found.filter(({ label }) => label !== text).slice(0, OFFERED_MAX);
 }
 
-/** The expression with an offer in place of what was being written, and where the caret is then. */
+/** Applies a suggestion and returns the new expression and caret position. */
 export function accepted(
   expression: string,
   { is, start, end }: Writing,

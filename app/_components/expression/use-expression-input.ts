@@ -7,15 +7,15 @@ export interface ExpressionInputOptions {
   readonly onChange: (value: string) => void;
   readonly caret: number;
   readonly onCaret: (caret: number) => void;
-  /** For what is written at the caret. */
+  /** Suggestions at the caret. */
   readonly offers: readonly Suggestion[];
-  /** What Enter does; a new line without it. */
+  /** Called on Enter. If omitted, Enter inserts a newline. */
   readonly onSubmit?: () => void;
-  /** Finds what is written at a caret; of an expression by default. */
+  /** Finds the completion context. Defaults to expression syntax. */
   readonly find?: (text: string, caret: number) => Writing | undefined;
 }
 
-/** What keys do while an expression is written: choose among offers, take one, evaluate. */
+/** Keyboard handling for navigating suggestions, accepting one and evaluating. */
 export function useExpressionInput(props: ExpressionInputOptions) {
   const { value, onChange, caret, onCaret, onSubmit, find = completionAt } = props;
   const area = useRef<HTMLTextAreaElement>(null);
@@ -32,7 +32,7 @@ export function useExpressionInput(props: ExpressionInputOptions) {
     onCaret(next.caret);
     setChosen(undefined);
     setOffering(false);
-    // Once the text is there; React would put the caret at the end of it.
+    // Wait for the render, which would otherwise move the caret to the end.
     requestAnimationFrame(() => area.current?.setSelectionRange(next.caret, next.caret));
   }
 
@@ -56,7 +56,7 @@ export function useExpressionInput(props: ExpressionInputOptions) {
     Escape: () => setOffering(false),
   };
 
-  /** Shift and Enter begin a line, Shift and Tab go back to the field before. */
+  /** Shift+Enter inserts a newline; Shift+Tab moves to the previous field. */
   function actionFor({ key, shiftKey }: KeyboardEvent): (() => void) | undefined {
     if (shiftKey) return undefined;
     if (key === 'Enter') return taken ?? submit;

@@ -7,8 +7,8 @@ import type { FunctionDoc } from '@/common/expression/function-table';
 const FRESH_MS = 60_000;
 
 /**
- * What an expression may call on a node: the functions of the language, and those that its packs
- * add as soon as it has told them; a node that is away or refuses to tell adds none.
+ * Built-in functions, plus the node's pack functions once fetched. If the node is offline or
+ * refuses the request, only built-ins are returned.
  */
 export function useFunctions(
   ofLanguage: readonly FunctionDoc[],

@@ -14,13 +14,13 @@ interface SuggestionQuery {
   readonly nodeId: string | undefined;
   readonly pack: string;
   readonly functions: readonly FunctionDoc[];
-  /** At the caret. */
+  /** The completion context at the caret. */
   readonly writing: Writing | undefined;
 }
 
 const LENGTH_MAX = 200;
 
-/** What completes the word at the caret: functions are known here, paths the node knows. */
+/** Suggestions at the caret. Functions are completed locally and paths by the node. */
 export function useSuggestions(wanted: SuggestionQuery): readonly Suggestion[] {
   const { nodeId = '', pack, functions, writing } = wanted;
   const isPath = writing?.is === 'path';
@@ -43,7 +43,7 @@ export function useSuggestions(wanted: SuggestionQuery): readonly Suggestion[] {
     : functionSuggestions(functions, writing.text);
 }
 
-/** What the series of a node are, by the paths that expressions have for them. */
+/** A node's series values, keyed by expression path. */
 function useNotes(nodeId: string, isWanted: boolean): ReadonlyMap<string, string> {
   const trpc = useTRPC();
   const { data } = useQuery(

@@ -3,13 +3,13 @@ import { ExpressionError, type Span } from '@/common/expression/errors';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import type { GroupName } from '@/common/monitoring/group-view';
 
-/** What is wrong with an expression, and which of its characters. */
+/** An expression error and its character range. */
 export interface SetProblem {
   readonly sentence: string;
   readonly span: Span;
 }
 
-/** @returns undefined for an expression, and for nothing typed */
+/** @returns undefined for valid or empty input */
 export function problemOf(text: string): SetProblem | undefined {
   if (text.trim() === '') return undefined;
   try {
@@ -34,7 +34,7 @@ export function nameAt(text: string, caret: number): Span {
 
 const OFFERED_MAX = 8;
 
-/** Groups that may be meant at the caret; none once the name is whole. */
+/** Group suggestions at the caret; empty once the name is complete. */
 export function suggestionsAt(
   groups: readonly GroupName[],
   text: string,
@@ -48,7 +48,7 @@ export function suggestionsAt(
   return isWhole ? [] : found.slice(0, OFFERED_MAX);
 }
 
-/** The text with a name in place of the one at the caret, and where the caret is then. */
+/** Replaces the name at the caret and returns the new text and caret position. */
 export function withName(
   text: string,
   caret: number,

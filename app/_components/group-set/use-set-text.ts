@@ -4,7 +4,7 @@ import { stepped } from '../ui/suggestion-list';
 import { problemOf, suggestionsAt, withName } from './prepare-group-set';
 import { useGroupNames } from './use-set-count';
 
-/** The text of a group set while it is typed, what is offered for it, and when it counts. */
+/** Draft text, suggestions and commit handling for a group set input. */
 export function useSetText(value: string, onChange: (value: string) => void) {
   const input = useRef<HTMLInputElement>(null);
   const [text, setText] = useFollowing(value);
@@ -67,7 +67,7 @@ export function useSetText(value: string, onChange: (value: string) => void) {
   };
 }
 
-/** What is typed, until the value is changed by other means. */
+/** Draft text that resets when the value changes externally. */
 function useFollowing(value: string) {
   const [followed, setFollowed] = useState(value);
   const [text, setText] = useState(value);

@@ -8,7 +8,7 @@ const LOOKS: Readonly<Record<MemberState, { readonly kind: StatusKind; readonly 
   left: { kind: 'revoked', word: 'Left' },
 };
 
-/** What an agent holds of a member; null for one that it does not know. */
+/** A member's state according to an agent; null if unknown to it. */
 export function MemberStatus({ state }: { state: MemberState | null }) {
   return state === null ? <Status kind="unknown" word="Unknown" /> : <Status {...LOOKS[state]} />;
 }

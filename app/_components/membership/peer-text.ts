@@ -3,7 +3,9 @@ import type { MembershipEvidence } from '@/common/fleet/membership-view';
 import type { NodeStatusName } from '@/common/fleet/node';
 import { suspicionText } from '@/common/fleet/suspicion-text';
 
-/** `dead for 3 peers: web-1 did not reach it`, `answers 24 peers, the nearest web-2 in 0.4 ms`. */
+/**
+ * Summarises the peers that consider a node down, or those that reach it and the lowest latency.
+ */
 export function peerText(evidence: MembershipEvidence, standing: NodeStatusName): string {
   const { heldBy, reachedBy, reachedByCount, names } = evidence;
   const witnesses = heldBy.filter(({ reports }) => reports);

@@ -4,7 +4,10 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { MembershipEvidence } from '@/common/fleet/membership-view';
 
-/** Why a node is taken to be as it is. @param everyMs how fresh it has to be */
+/**
+ * Evidence for a node's status.
+ * @param everyMs refresh interval
+ */
 export function useEvidence(nodeId: string, everyMs: number, first?: MembershipEvidence) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;

@@ -2,7 +2,7 @@
 import { Code } from 'lucide-react';
 import { openShellWindow } from './shell-window';
 
-/** Opens what the page can be copied as; the same as the key `.`. */
+/** Opens the copy dialog, as does the `.` key. */
 export function CopyPageButton() {
   return (
     <button

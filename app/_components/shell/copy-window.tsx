@@ -9,7 +9,7 @@ import { Dialog } from '../ui/dialog';
 import { pageLink } from './page-link';
 import { closeShellWindow } from './shell-window';
 
-/** This page as a link, and what it asks of the server as a command, curl and TypeScript. */
+/** The page as a link, and its API calls as CLI, curl and TypeScript snippets. */
 export function CopyWindow() {
   const path = usePathname();
   const params = useSearchParams();

@@ -36,7 +36,7 @@ export function DemoBanner({ first, role }: DemoBannerProps) {
   );
 }
 
-/** `Now web-paris-1 is killed, and comes back.` */
+/** Describes the current demo event. */
 function Happening({ happening }: Pick<Demonstration, 'happening'>) {
   return (
     <span className="text-ink">

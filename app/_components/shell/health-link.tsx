@@ -7,7 +7,7 @@ import { HEALTH_STATUS } from './health-status';
 
 const REFRESH_MS = 15_000;
 
-/** How the server itself is doing, at a glance; leads to the page that says why. */
+/** Server health indicator that links to the details. */
 export function HealthLink() {
   const trpc = useTRPC();
   const { data, isError } = useQuery(

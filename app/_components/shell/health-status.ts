@@ -7,7 +7,7 @@ interface HealthStatus {
   readonly sentence: string;
 }
 
-/** How the three states of the server look and read, wherever they are shown. */
+/** Shared icons and labels for the three server health states. */
 export const HEALTH_STATUS: Readonly<Record<ServerHealth['state'], HealthStatus>> = {
   ok: { kind: 'ok', word: 'OK', sentence: 'The server is healthy.' },
   degraded: {

@@ -4,7 +4,7 @@ import { Dialog } from '../ui/dialog';
 import { Kbd } from '../ui/kbd';
 import { closeShellWindow } from './shell-window';
 
-/** What can be pressed on this page. */
+/** This page's keyboard shortcuts. */
 export function KeyList() {
   const hotkeys = useHotkeys().filter(({ keys }) => keys !== '/' || hasFilter());
   const off = useSingleKeysOff();
@@ -35,7 +35,7 @@ export function KeyList() {
   );
 }
 
-/** Where a page has no filter, its key is no more than another one for the palette. */
+/** On pages without a filter, the filter shortcut just opens the palette. */
 function hasFilter(): boolean {
   return document.querySelector('[data-filter]') !== null;
 }

@@ -12,14 +12,16 @@ const TOLD_AFTER_MS: Readonly<Record<Connection['state'], number>> = {
   lost: 2_000,
 };
 
-/** Says that the page no longer follows, since when, and that it tries. Ages below keep counting. */
+/**
+ * Shows when live updates stopped and that the page is reconnecting. Displayed ages keep advancing.
+ */
 export function LiveBanner() {
   const { state, sinceMs } = useConnection();
   const age = useRunningNow((nowMs) =>
     nowMs - sinceMs >= TOLD_AFTER_MS[state] ? formatAge(nowMs - sinceMs) : '',
   );
   return (
-    // The status element is there before its words are: only then they are read out.
+    // Screen readers announce text only if the status element already exists.
     <div role="status" className="contents">
       {age !== '' && (
         <p className="flex items-center gap-2 border-b border-line bg-warning-tint px-4 py-2 text-warning sm:px-6">

@@ -5,7 +5,7 @@ import { pause, resume, useConnection, usePausedAtMs } from '@/app/_lib/live-sto
 import { useRunningNow } from '@/app/_lib/now';
 import { formatAge } from '@/common/base/format';
 
-/** Whether the page follows what happens; pressed, it becomes a picture of this moment. */
+/** Pauses and resumes live updates. */
 export function LiveSwitch() {
   const pausedAtMs = usePausedAtMs();
   const connection = useConnection();
@@ -37,7 +37,7 @@ export function LiveSwitch() {
   );
 }
 
-/** Nothing to say in the first second. */
+/** Empty during the first second. */
 function ageOf(ageMs: number): string {
   return ageMs < 1_000 ? '' : ` ${formatAge(ageMs)}`;
 }

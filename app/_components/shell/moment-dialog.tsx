@@ -20,7 +20,7 @@ interface MomentDialogProps {
   readonly onClose: () => void;
 }
 
-/** A moment that has passed, in the reader's zone. */
+/** Selects a past time in the browser's time zone. */
 export function MomentDialog({ onMoment, onClose }: MomentDialogProps) {
   const [text, setText] = useState(() => localText(shownNowMs() - 24 * HOUR_MS));
   const [error, setError] = useState<string>();

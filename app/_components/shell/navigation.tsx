@@ -16,7 +16,7 @@ import { UnhandledCount } from './unhandled-count';
 
 const REFRESH_MS = 15_000;
 
-/** How many checks are wrong just now; nothing where none is. */
+/** The number of failing checks, hidden at zero. */
 function ProblemCount() {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
@@ -79,7 +79,7 @@ export function SideNavigation() {
 const NOT_ON_PHONES = ['/compliance', '/monitors', '/lab', '/packs', '/timeline'];
 const ON_PHONES = SECTIONS.filter(({ href }) => !NOT_ON_PHONES.includes(href));
 
-/** Along the lower edge of a phone, where a thumb is. */
+/** Bottom navigation bar for phones. */
 export function BottomNavigation() {
   const path = usePathname();
   return (

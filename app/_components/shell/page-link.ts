@@ -1,10 +1,9 @@
 import { spanOf, type TimeRange } from '../chart/time-range';
 
 /**
- * The address of a page for somebody else, who may open it tomorrow: what slides with the clock
- * becomes the stretch of time that is shown now.
- * @param path with its query
- * @param time what its charts show; null for a page without any
+ * Builds a permalink, converting a relative time range to the absolute range now shown.
+ * @param path includes the query string
+ * @param time chart range; null if the page has no charts
  */
 export function pageLink(
   origin: string,

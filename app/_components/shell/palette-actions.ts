@@ -21,7 +21,10 @@ import type { PaletteItem } from './palette-item';
 import { openShellWindow } from './shell-window';
 import { THEME_LABELS } from './user-menu';
 
-/** What can be done from every page. @param go to a page */
+/**
+ * Global actions.
+ * @param go navigates to a page
+ */
 export function paletteActions(role: Role, go: (href: string) => void): readonly PaletteItem[] {
   const add: PaletteItem = {
     key: 'add node',
@@ -57,7 +60,7 @@ export function paletteActions(role: Role, go: (href: string) => void): readonly
   ];
 }
 
-/** An expression is no name: the Lab is where it is tried. */
+/** Offers to evaluate an expression query in the Lab. */
 export function labAction(query: string, go: (href: string) => void): readonly PaletteItem[] {
   if (!/\{\{|[()<>=]/.test(query)) return [];
   return [

@@ -3,7 +3,7 @@ import { Search } from 'lucide-react';
 import { Kbd } from '../ui/kbd';
 import { openShellWindow } from './shell-window';
 
-/** Looks like the field that it opens. */
+/** Styled like the search field that it opens. */
 export function PaletteButton() {
   return (
     <button

@@ -6,8 +6,8 @@ interface Grouped extends Findable {
 }
 
 /**
- * Items group by group, the group with the nearest one first: who types `sign out` means that, and
- * not a check with these letters in its name.
+ * Orders groups by their best match, so that `sign out` ranks the action above checks that contain
+ * those letters.
  */
 export function arrange<T extends Grouped>(items: readonly T[], query: string): readonly T[] {
   const words = queryWords(query);
@@ -15,18 +15,18 @@ export function arrange<T extends Grouped>(items: readonly T[], query: string): 
     const members = items.filter((item) => item.group === group);
     return { members, distance: nearestOf(members, words) };
   });
-  // Where nothing was typed all are as near, and stay in their order.
+  // With an empty query all groups tie and keep their order.
   return groups
     .sort((left, right) => left.distance - right.distance)
     .flatMap(({ members }) => members);
 }
 
-/** Whole steps: that a name is a letter shorter is no reason to turn groups around. */
+/** Uses whole scores so that small differences in name length do not reorder groups. */
 function nearestOf(items: readonly Grouped[], words: readonly string[]): number {
   if (words.length === 0) return 0;
   const distances = items.map(({ label }) => fuzzyDistance(words, label) ?? FAR);
   return Math.floor(Math.min(FAR, ...distances));
 }
 
-/** Found by its keywords alone, or handed in as it is. */
+/** Score for keyword-only matches and unfiltered items. */
 const FAR = 1_000;

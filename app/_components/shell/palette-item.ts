@@ -15,16 +15,15 @@ export const PALETTE_GROUPS = [
 
 export type PaletteGroup = (typeof PALETTE_GROUPS)[number];
 
-/** One thing that the palette offers. */
 export interface PaletteItem extends Findable {
   readonly key: string;
   readonly group: PaletteGroup;
   readonly icon: LucideIcon;
-  /** Beside the label, quieter. */
+  /** Secondary text beside the label. */
   readonly note?: string;
-  /** Of a node: shown as its state. */
+  /** For nodes: rendered as a status. */
   readonly standing?: NodeSigns;
-  /** At the end of the line: how many nodes have it. */
+  /** Node count, shown at the end of the row. */
   readonly count?: string;
   readonly run: () => void;
 }

@@ -8,18 +8,18 @@ import type { PaletteItem } from './palette-item';
 import { closeShellWindow } from './shell-window';
 import { usePaletteItems } from './use-palette-items';
 
-/** One field for everything that has a name, and for actions, by the ARIA combobox pattern. */
+/** Searches named resources and actions, following the ARIA combobox pattern. */
 export function Palette({ role }: { role: Role }) {
   const id = useId();
   const input = useRef<HTMLInputElement>(null);
   const [query, setQuery] = useState('');
   const [chosen, setChosen] = useState<string>();
   const items = usePaletteItems(query, role);
-  // Until an arrow was pressed it is the first, also when the server's answer puts another there.
+  // The first item stays selected until an arrow key is pressed, even as results change.
   const current = items.find(({ key }) => key === chosen) ?? items[0];
   const optionId = (item: PaletteItem) => `${id}-${items.indexOf(item)}`;
 
-  // After the window has opened, which puts the focus on its first part.
+  // Runs after the dialog opens and focuses its first element.
   useEffect(() => input.current?.focus(), []);
 
   function onKeyDown(event: KeyboardEvent) {
@@ -111,7 +111,7 @@ interface PaletteOptionProps {
   readonly onRun: () => void;
 }
 
-/** One thing that was found. The keys stay with the field; a pointer may press it as well. */
+/** A clickable result. Keyboard focus stays in the input. */
 function PaletteOption({ id, item, selected, onPoint, onRun }: PaletteOptionProps) {
   const { icon: Icon, label, note, standing, count } = item;
   return (

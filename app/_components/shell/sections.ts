@@ -24,11 +24,11 @@ export interface Section {
   readonly icon: LucideIcon;
   /** Second key after `g`. */
   readonly key: string;
-  /** What else it is looked for by. */
+  /** Additional search terms. */
   readonly keywords?: string;
 }
 
-/** What the navigation leads to: pages that exist. */
+/** Navigation destinations. */
 export const SECTIONS: readonly Section[] = [
   { href: '/', label: 'Overview', icon: LayoutGrid, key: 'o' },
   { href: '/nodes', label: 'Nodes', icon: Server, key: 'n' },
@@ -73,7 +73,7 @@ export const SECTIONS: readonly Section[] = [
   { href: '/settings', label: 'Settings', icon: Settings, key: 's' },
 ];
 
-/** Also those below a section that have a key and a line in the palette of their own. */
+/** Includes subpages with their own shortcut and palette entry. */
 export const PLACES: readonly Section[] = [
   ...SECTIONS,
   {
@@ -115,7 +115,7 @@ export const PLACES: readonly Section[] = [
   },
 ];
 
-/** Whether a page lies in a section. */
+/** Whether a path belongs to a section. */
 export function isWithin(section: Section, path: string): boolean {
   return section.href === '/' ? path === '/' : `${path}/`.startsWith(`${section.href}/`);
 }

@@ -1,7 +1,7 @@
 'use client';
 import { createStore, useStore } from '@/app/_lib/store';
 
-/** The windows that any page can open; each is loaded when it is first asked for. */
+/** Global dialogs, loaded on first use. */
 export type ShellWindow = 'palette' | 'keys' | 'copy';
 
 const opened = createStore<ShellWindow | null>(null);

@@ -18,7 +18,7 @@ const ReauthDialog = dynamic(
   { ssr: false },
 );
 
-/** The keys that work on every page, and the windows that they open. */
+/** Global shortcuts and their dialogs. */
 export function ShellWindows({ role }: { role: Role }) {
   const opened = useShellWindow();
   const proofWanted = useReauthRequested();
@@ -49,7 +49,7 @@ function SectionKey({ section: { key, label, href } }: { section: Section }) {
   return null;
 }
 
-/** The page's filter says so by `data-filter`; a page without one has the palette. */
+/** Focuses the `data-filter` element, or opens the palette if there is none. */
 function focusFilter(): void {
   const filter = document.querySelector<HTMLInputElement | HTMLTextAreaElement>('[data-filter]');
   if (filter === null) openShellWindow('palette');

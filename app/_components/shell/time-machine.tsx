@@ -12,10 +12,10 @@ const MomentDialog = dynamic(
   },
 );
 
-/** Pages that can be shown as they were. */
+/** Pages that support snapshots. */
 const WITH_PAST = ['/', '/nodes', '/compliance'];
 
-/** Which time the page shows: now, or a moment that has passed. */
+/** Switches between live data and a past snapshot. */
 export function TimeMachine() {
   const path = usePathname();
   const at = useSearchParams().get('at');

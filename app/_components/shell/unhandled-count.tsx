@@ -20,7 +20,7 @@ export function UnhandledCount() {
   );
   useAlertUpdates(() => void refetch());
   const needing = data?.counts['needs-you'] ?? 0;
-  // The worst comes first.
+  // Rows are sorted by severity.
   const severity = data?.rows[0]?.severity ?? 'ok';
   if (needing === 0) return null;
   return (

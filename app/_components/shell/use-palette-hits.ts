@@ -38,7 +38,7 @@ const KINDS: Readonly<Record<SearchKind, KindShown>> = {
   },
 };
 
-/** What the server finds: it knows all that this page does not show. */
+/** Server search results, which cover resources beyond this page. */
 export function usePaletteHits(query: string, go: (href: string) => void): readonly PaletteItem[] {
   const trpc = useTRPC();
   const { data } = useQuery(

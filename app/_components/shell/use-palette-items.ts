@@ -9,7 +9,7 @@ import type { PaletteItem } from './palette-item';
 import { PLACES } from './sections';
 import { usePaletteHits } from './use-palette-hits';
 
-/** What the palette offers for a query: what the server finds once something is asked for, pages, actions. */
+/** Palette items: server results for a non-empty query, pages and actions. */
 export function usePaletteItems(query: string, role: Role): readonly PaletteItem[] {
   const router = useRouter();
   const go = (href: string) => router.push(href);

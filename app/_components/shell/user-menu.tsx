@@ -7,7 +7,7 @@ import type { User } from '@/common/admin/user';
 import { Menu, MenuChoice, MenuItem } from '../ui/menu';
 import { openShellWindow } from './shell-window';
 
-/** Who is signed in, how the page looks, the way out. */
+/** The current user, appearance settings and sign-out. */
 export function UserMenu({ user }: { user: User }) {
   const [chosen, choose] = useTheme();
   return (
@@ -51,7 +51,7 @@ export const THEME_LABELS: Readonly<Record<Theme, { icon: typeof Sun; label: str
   dark: { icon: Moon, label: 'Dark theme' },
 };
 
-/** Of the first and the last name. */
+/** Initials of the first and last name. */
 function initialsOf(name: string): string {
   const words = name.trim().split(/\s+/);
   const first = [...(words[0] ?? '')][0] ?? '';

@@ -5,7 +5,7 @@ import { KvView } from './_components/kv-view';
 
 export const metadata = { title: 'Key-value store' };
 
-/** More are found by name. */
+/** Other nodes can be searched by name. */
 const NODES_OFFERED = 50;
 
 export default async function KvPage() {

@@ -6,11 +6,11 @@ import { formatDuration, formatExact } from '@/common/base/format';
 
 interface OneTimeLinkProps {
   readonly link: Link;
-  /** Whom to hand it to, and what it lets them do. */
+  /** Describes the link's recipient and purpose. */
   readonly children: string;
 }
 
-/** A link that is shown once and works once. */
+/** A single-use link, shown only once. */
 export function OneTimeLink({ link, children }: OneTimeLinkProps) {
   const left = useNow((nowMs) =>
     formatDuration(Math.floor((link.expiresMs - nowMs) / 3_600_000) * 3_600),

@@ -2,7 +2,7 @@ import type { Grant, Role } from '@/common/admin/user';
 
 interface Words {
   readonly label: string;
-  /** What it allows, in a line. */
+  /** One-line summary of permissions. */
   readonly help: string;
 }
 
@@ -26,7 +26,7 @@ export const GRANT_LABELS: Readonly<Record<Grant, Words>> = {
   },
 };
 
-/** From the least to the most. */
+/** From least to most privileged. */
 export const ROLE_OPTIONS = (['viewer', 'operator', 'admin'] as const).map((value) => ({
   value,
   label: ROLE_LABELS[value].label,

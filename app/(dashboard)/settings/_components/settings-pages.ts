@@ -3,15 +3,15 @@ import type { Role } from '@/common/admin/user';
 export interface SettingsPage {
   readonly href: string;
   readonly label: string;
-  /** Who has a use for it; the server checks by itself. */
+  /** Roles that see the page. The server enforces access separately. */
   readonly roles: readonly Role[];
-  /** What else it is looked for by. */
+  /** Additional search terms. */
   readonly keywords: string;
 }
 
 const EVERYBODY = ['viewer', 'operator', 'admin'] as const;
 
-/** In this order on every settings page. */
+/** In display order. */
 const SETTINGS_PAGES: readonly SettingsPage[] = [
   {
     href: '/settings/account',

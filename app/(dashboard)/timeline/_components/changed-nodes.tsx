@@ -11,7 +11,7 @@ interface ChangedNodesProps {
   readonly isUpToNow: boolean;
 }
 
-/** Which nodes are not as they were, those with most of it first. */
+/** Changed nodes, most changes first. */
 export function ChangedNodes({ changes, isUpToNow }: ChangedNodesProps) {
   const { nodes, total, fromMs, toMs } = changes;
   const note =

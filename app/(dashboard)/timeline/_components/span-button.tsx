@@ -10,7 +10,7 @@ const TimeDialog = dynamic(
   { ssr: false },
 );
 
-/** Chooses the two moments that are compared. */
+/** Selects the two times to compare. */
 export function SpanButton({ fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }) {
   const [choosing, setChoosing] = useState(false);
   const router = useRouter();

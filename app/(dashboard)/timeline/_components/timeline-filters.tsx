@@ -44,7 +44,7 @@ interface TimelineFiltersProps {
   ) => void;
 }
 
-/** What sort of thing, where, and when. */
+/** Filters by event kind, scope and time. */
 export function TimelineFilters({ params, zones, onChange }: TimelineFiltersProps) {
   const [choosing, setChoosing] = useState(false);
   const { kind, node, group, zone, from, to } = params;

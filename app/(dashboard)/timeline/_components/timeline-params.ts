@@ -1,7 +1,7 @@
 import { createParser, type inferParserType, parseAsInteger, parseAsString } from 'nuqs/server';
 import { TIMELINE_TOPICS, type TimelineFilter, type TimelineTopic } from '@/common/fleet/timeline';
 
-/** `rule,push`; what there is not is left out. */
+/** Parses `rule,push`, dropping unknown values. */
 const topics = createParser<readonly TimelineTopic[]>({
   parse: (text) => TIMELINE_TOPICS.filter((topic) => text.split(',').includes(topic)),
   serialize: (wanted) => wanted.join(','),
@@ -25,7 +25,7 @@ export const NO_FILTER = { kind: null, node: null, group: null, zone: null, from
 
 const LENGTH_MAX = { node: 64, group: 1_024, zone: 128 };
 
-/** An address may hold anything, so it is cut to what is allowed. */
+/** Clamps untrusted URL input to the allowed limits. */
 export function filterOf({ kind, node, group, zone, from, to }: TimelineParams): TimelineFilter {
   const set = group.trim().slice(0, LENGTH_MAX.group);
   return {

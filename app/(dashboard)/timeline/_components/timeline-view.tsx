@@ -13,14 +13,14 @@ import { TimelineFilters } from './timeline-filters';
 import { filterOf, NO_FILTER, timelineParams } from './timeline-params';
 
 interface TimelineViewProps {
-  /** Undefined where what the address asks for could not be read. */
+  /** Undefined if the query in the URL failed. */
   readonly first: readonly TimelineEntry[] | undefined;
   readonly firstFilter: TimelineFilter;
   readonly zones: readonly string[];
   readonly pageSize: number;
 }
 
-/** Everything that happened, as one stream. */
+/** All events in one stream. */
 export function TimelineView({ first, firstFilter, zones, pageSize }: TimelineViewProps) {
   const trpc = useTRPC();
   const [params, setParams] = useQueryStates(timelineParams, { history: 'push', scroll: false });

@@ -24,7 +24,7 @@ summary: The shop is available.
 group: web & !staging
 healthy_if: '{{checks.http.shop.state}} == "ok"'`;
 
-/** Every role that nodes play, what fails first. */
+/** All roles in use, failing first. */
 export function RoleList({ first }: { first: readonly RoleRow[] }) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(

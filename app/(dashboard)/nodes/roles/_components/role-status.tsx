@@ -9,13 +9,13 @@ const HEALTH_STATUS: Readonly<Record<RoleHealth, readonly [StatusKind, string]>>
   unknown: ['unknown', 'Unknown'],
 };
 
-/** How a role does on a node; of a silent one what it was. */
+/** A role's health on a node, or its last known health if the node is stale. */
 export function RoleStatus({ health, isOld = false }: { health: RoleHealth; isOld?: boolean }) {
   const [kind, word] = HEALTH_STATUS[health];
   return isOld ? <Status kind="stale" word={`was ${word}`} /> : <Status kind={kind} word={word} />;
 }
 
-/** How a role does over its nodes: what is worst, with how many. */
+/** A role's worst status across its nodes, with a count. */
 export function RoleHealthSummary({ passing, failing, unknown, silent }: RoleCounts) {
   const all = passing + failing + unknown;
   if (failing > 0) {

@@ -5,7 +5,7 @@ import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { formatCount, formatPlural } from '@/common/base/format';
 import type { ZonePartition, ZoneView } from '@/common/fleet/membership-view';
 
-/** Views as columns, members on which they do not agree as rows. */
+/** One column per membership view and one row per disputed member. */
 export function DisagreementTable({ partition }: { partition: ZonePartition }) {
   const { views, disagreements, disagreementCount } = partition;
   return (

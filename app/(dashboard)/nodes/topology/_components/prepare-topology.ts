@@ -11,10 +11,7 @@ export interface Zone {
   readonly nodes: readonly TopologyNode[];
 }
 
-/**
- * Zones with their nodes, relays first, each behind the one that it stands in; what is in no zone comes
- * last.
- */
+/** Zones in tree order with their nodes, relays first. Nodes without a zone come last. */
 export function zonesOf({ nodes, zones: places }: Omit<Topology, 'edges'>): Zone[] {
   const tree = new ZoneTree(places);
   const byZone = new Map<string, TopologyNode[]>();
@@ -41,7 +38,7 @@ function relaysFirst(nodes: readonly TopologyNode[]): TopologyNode[] {
 
 export interface ZoneCounts {
   readonly standings: Readonly<Partial<Record<NodeStatusName, number>>>;
-  /** How many ways of seeing the zone its reporting agents have. */
+  /** Number of distinct membership views among reporting agents. */
   readonly views: number;
   /** From one member's list, which represents all if they agree. */
   readonly list: string;
@@ -59,7 +56,7 @@ export function countZone({ nodes }: Pick<Zone, 'nodes'>, nowMs: number): ZoneCo
   return { standings, views: lists.size, list };
 }
 
-/** What a node has on its own list: `10 members, 2 not alive`. */
+/** Summarises a node's member list: `10 members, 2 not alive`. */
 export function listText({ members, gone }: Pick<TopologyNode, 'members' | 'gone'>): string {
   if (members === 0) return NOT_KNOWN;
   if (members === 1) return 'no peers';
@@ -67,7 +64,7 @@ export function listText({ members, gone }: Pick<TopologyNode, 'members' | 'gone
   return `${formatPlural(members, 'member')}, ${states}`;
 }
 
-/** A part of the map: nodes of one zone, and the edges between them. */
+/** One zone's nodes and the edges between them. */
 export function filterByZone(topology: Topology, zone: string | null): Topology {
   if (zone === null) return topology;
   const { nodes, edges } = topology;
@@ -80,7 +77,7 @@ export function filterByZone(topology: Topology, zone: string | null): Topology 
   };
 }
 
-/** The nearest to a node, over the edges that are known. */
+/** A node's shortest known edge. */
 export function nearestOf(id: string, edges: readonly TopologyEdge[]): TopologyEdge | undefined {
   return edges
     .filter(({ from, to }) => from === id || to === id)

@@ -3,14 +3,14 @@ import type { Zone } from './prepare-topology';
 
 export interface PlacedNode {
   readonly node: TopologyNode;
-  /** Its middle. */
+  /** Centre position. */
   readonly x: number;
   readonly y: number;
 }
 
 export interface PlacedZone {
   readonly zone: Zone;
-  /** Nodes in a row. */
+  /** Nodes per row. */
   readonly columns: number;
   readonly x: number;
   readonly y: number;
@@ -30,7 +30,7 @@ export interface Layout {
   readonly zones: readonly PlacedZone[];
   readonly nodes: readonly PlacedNode[];
   readonly edges: readonly PlacedEdge[];
-  /** Whether there is room for names; else they are said where the pointer is. */
+  /** Whether labels fit. Otherwise names appear on hover. */
   readonly isNamed: boolean;
 }
 
@@ -39,7 +39,7 @@ interface Cell {
   readonly height: number;
 }
 
-/** So many nodes have their names beside them. */
+/** Maximum node count for showing labels. */
 const NAMED_MAX = 60;
 const NAMED: Cell = { width: 116, height: 74 };
 const BARE: Cell = { width: 34, height: 34 };
@@ -50,9 +50,9 @@ const ZONE_WIDTH_MIN = 184;
 const STRETCH_MAX = 1.6;
 
 /**
- * Places zones as boxes that flow like words, and in each its nodes in rows, every other one shifted
- * by half a place, so that a line between two seldom runs through a third.
- * @param width pixels that there are
+ * Lays out zones as wrapping boxes with rows of nodes. Alternate rows are offset by half a cell so
+ * that edges rarely cross a third node.
+ * @param width available width in pixels
  */
 export function layoutTopology(
   zones: readonly Zone[],
@@ -85,7 +85,7 @@ type Box = Pick<PlacedZone, 'zone' | 'columns' | 'width' | 'height'>;
 
 function columnsOf(count: number, cell: Cell, innerWidth: number): number {
   const square = Math.ceil(Math.sqrt((count * cell.height * 1.8) / cell.width));
-  // The shifted row needs half a place more.
+  // Offset rows need an extra half cell.
   const fitting = Math.floor(innerWidth / cell.width - (count > 1 ? 0.5 : 0));
   return Math.max(1, Math.min(count, square, fitting));
 }
@@ -123,7 +123,10 @@ function flow(boxes: readonly Box[], width: number): PlacedZone[] {
   });
 }
 
-/** Boxes of a row are equally high, and end where the page does, unless that would tear them apart. */
+/**
+ * Gives a row's boxes equal height and stretches them to full width, unless that spreads them too
+ * far.
+ */
 function placeRow(row: readonly Box[], y: number, width: number): PlacedZone[] {
   const height = Math.max(...row.map((box) => box.height));
   const inner = row.reduce((sum, box) => sum + box.width, 0);

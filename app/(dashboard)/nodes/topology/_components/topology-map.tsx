@@ -17,10 +17,7 @@ import {
 
 const WIDTH_GUESS = 1_100;
 
-/**
- * Zones with their nodes, and how far the nearest are from one another. For those who do not see it
- * the table says the same.
- */
+/** Zones, nodes and nearest-neighbour distances. The table is the accessible alternative. */
 export function TopologyMap({ topology }: { topology: Topology }) {
   const { element, width } = useWidth<HTMLDivElement>(WIDTH_GUESS);
   const [chosen, setChosen] = useState<string | null>(null);
@@ -128,7 +125,7 @@ function Edges({ layout, chosen }: { layout: Layout; chosen: string | null }) {
   );
 }
 
-/** Of many nodes only the edges of the chosen one, and those between relays. */
+/** Large maps show only the selected node's edges and those between relays. */
 function edgeOpacity(layout: Layout, placed: PlacedEdge, chosen: string | null): number {
   if (isOf(placed, chosen)) return 1;
   if (chosen !== null) return 0.15;
@@ -141,7 +138,7 @@ function isOf({ edge }: PlacedEdge, chosen: string | null): boolean {
   return chosen !== null && (edge.from === chosen || edge.to === chosen);
 }
 
-/** How far: of the chosen node's edges. */
+/** Distance labels for the selected node's edges. */
 function EdgeLabels({ layout, chosen }: { layout: Layout; chosen: string | null }) {
   const shown = layout.edges.filter((placed) => isOf(placed, chosen));
   return (
@@ -211,7 +208,7 @@ function MapNode({ placed: { node, x, y }, isNamed, isChosen, onChoose }: MapNod
   );
 }
 
-/** How wide an element is, in pixels; before it is known, what the server guesses. */
+/** An element's width in pixels. Returns the server's estimate until measured. */
 function useWidth<Of extends HTMLElement>(guess: number) {
   const element = useRef<Of>(null);
   const [width, setWidth] = useState(guess);

@@ -10,7 +10,7 @@ import type { Topology, TopologyEdge, TopologyNode } from '@/common/fleet/member
 import { nodeStatus } from '@/common/fleet/node';
 import { listText, nearestOf, type Zone, zonesOf } from './prepare-topology';
 
-/** What the map shows, in words. */
+/** Text equivalent of the map. */
 export function TopologyTable({ topology }: { topology: Topology }) {
   const names = new Map(topology.nodes.map(({ id, name }) => [id, name]));
   return zonesOf(topology).map((zone) => (
@@ -49,7 +49,7 @@ interface NodeRowProps extends Pick<ZoneTableProps, 'edges' | 'names'> {
   readonly node: TopologyNode;
 }
 
-/** Of a node that is not there, or says nothing, only what it said last is known. */
+/** Offline and stale nodes show their last reported data. */
 function NodeRow({ node, edges, names }: NodeRowProps) {
   const standing = useNow((nowMs) => nodeStatus(node, nowMs));
   const isLive = standing === 'live';

@@ -23,7 +23,7 @@ import { TopologyTable } from './topology-table';
 import { ZoneRaft } from './zone-raft';
 import { ZoneViews } from './zone-views';
 
-/** What there is to see once there are more. */
+/** Describes what appears once more nodes join. */
 function StandaloneCluster() {
   return (
     <div className="rounded-lg border border-line bg-surface">
@@ -71,7 +71,7 @@ interface TopologyViewProps {
   readonly pageSize: number;
 }
 
-/** The cluster: zones, relays, nodes and how far they are apart; and whether they see the same. */
+/** Cluster zones, relays, nodes, distances and membership consistency. */
 export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;

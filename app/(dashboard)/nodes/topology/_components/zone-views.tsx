@@ -11,7 +11,7 @@ import type { Topology, ZonePartition } from '@/common/fleet/membership-view';
 import { DisagreementTable } from './disagreement-table';
 import { countZone, type Zone, zonesOf } from './prepare-topology';
 
-/** Zone by zone, whether its agents see the same; where they do not, each view is asked for its list. */
+/** Membership consistency by zone. On disagreement, fetches each view's member list. */
 export function ZoneViews({ topology }: { topology: Topology }) {
   const zones = zonesOf(topology).filter(({ name }) => name !== '');
   return zones.map((zone) => <ZoneView key={zone.name} zone={zone} />);

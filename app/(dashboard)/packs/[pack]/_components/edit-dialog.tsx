@@ -65,7 +65,7 @@ function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
   }));
   const isOpen = changes.some(({ text }) => text !== null && /^(?:<{7}|>{7}) /m.test(text));
   const isReady = changes.length > 0 && !isOpen && reason.trim() !== '';
-  // A file that is to be changed is written here; one that both sides changed is settled here.
+  // Overridden files are edited here, and conflicts are resolved here.
   const edited = edit.does === 'overload' ? changes.map(({ path }) => path) : conflicts;
 
   function submit(event: FormEvent) {

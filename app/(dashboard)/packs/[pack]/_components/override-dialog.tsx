@@ -19,7 +19,7 @@ const WAYS = [
   { value: 'copy', label: 'Copy to a new pack' },
 ] as const;
 
-/** Which file to change, or how a copy is called; what comes of it is shown next. */
+/** Selects a file to override or names a copy. The next dialog previews the result. */
 export function OverrideDialog({ name: pack, scopes, onChoose, onClose }: OverrideDialogProps) {
   const [way, setWay] = useState<(typeof WAYS)[number]['value']>('overload');
   const [scope, setScope] = useState(scopes[0] ?? 'global');

@@ -37,7 +37,7 @@ const LINEAGES: Readonly<Record<CatalogueFile['lineage'], string>> = {
   unknown: 'overrides built-in file (base version unknown)',
 };
 
-/** What this server lays over a pack, and what can be done with all of it at once. */
+/** The server's overrides for a pack, with pack-wide actions. */
 export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevelsProps) {
   const router = useRouter();
   const [wanted, setWanted] = useState<RequestedEdit>();

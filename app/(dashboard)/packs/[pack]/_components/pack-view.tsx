@@ -19,14 +19,14 @@ import { PackLevels } from './pack-levels';
 interface PackViewProps {
   readonly detail: PackDetail;
   readonly checks: readonly CheckGroupRow[];
-  /** What this server lays over it. */
+  /** The server's overrides. */
   readonly levels: readonly CatalogueLevel[];
   readonly scopes: readonly string[];
   readonly mayChange: boolean;
   readonly known: KnownNames;
 }
 
-/** A pack: what it is, what is wrong with it, its checks, its parameters as they are in force. */
+/** A pack's description, errors, checks and effective parameters. */
 export function PackView({ detail, checks, ...server }: PackViewProps) {
   const { name, forms, parameters, faults, nodesLookedAt } = detail;
   const summary = forms[0]?.card.summary ?? '';
@@ -120,7 +120,7 @@ function PackChecks({
   );
 }
 
-/** What is wrong with files of a pack, and on how many nodes; nothing where all are right. */
+/** Pack file errors with node counts. Renders nothing if there are none. */
 function PackErrorList({ faults }: Pick<PackDetail, 'faults'>) {
   if (faults.length === 0) return null;
   return (
@@ -142,7 +142,7 @@ function PackErrorList({ faults }: Pick<PackDetail, 'faults'>) {
   );
 }
 
-/** Where nodes have a pack from: versions, levels, files. */
+/** The pack's variants across nodes: versions, levels and files. */
 function PackForms({ forms }: { readonly forms: readonly PackForm[] }) {
   return (
     <Card

@@ -7,12 +7,12 @@ import type { ParameterField } from '@/common/packs/edits/parameter-fields';
 
 interface ParameterInputProps {
   readonly field: ParameterField;
-  /** Empty where the levels below have the say. */
+  /** Empty inherits from lower levels. */
   readonly text: string;
   readonly onChange: (text: string) => void;
 }
 
-/** A field for one parameter, as its type asks for, with what it is for. */
+/** A type-specific parameter input with help text. */
 export function ParameterInput({ field, text, onChange }: ParameterInputProps) {
   const { name, type, help, unit, isSecret, isSet } = field;
   const otherwise = textOfParameter(field.inherited).replaceAll('\n', ', ');
@@ -52,7 +52,7 @@ export function textOfParameter(value: ParameterValue | null): string {
   return typeof value === 'object' ? value.join('\n') : String(value);
 }
 
-/** As on a command line. */
+/** Formats a parameter in command-line syntax. */
 export function writtenParameter({ type }: ParameterField, text: string): string {
   return type === 'strings' ? JSON.stringify(text.split('\n').filter((line) => line !== '')) : text;
 }

@@ -9,20 +9,20 @@ import { KvStatus } from './kv-status';
 
 interface KvDialogProps {
   readonly nodeId: string;
-  /** The key; empty for one that is not there yet. */
+  /** The key; empty for a new entry. */
   readonly name: string;
   readonly mayWrite: boolean;
   readonly onClose: () => void;
 }
 
-/** One value as a whole, read anew when it is opened. */
+/** A full value, refetched when the dialog opens. */
 export function KvDialog({ nodeId, name, mayWrite, onClose }: KvDialogProps) {
   const { kv } = useTRPC();
   const isNew = name === '';
   const { data, error } = useQuery(
     kv.get.queryOptions(
       { nodeId, key: name },
-      // What is written next is held against what was read here: it may not change meanwhile.
+      // The next write is a compare-and-set against this read, so do not refetch.
       { enabled: !isNew, staleTime: Number.POSITIVE_INFINITY, gcTime: 0, retry: false },
     ),
   );

@@ -5,9 +5,9 @@ import type { KvRecord, KvWrite } from '@/common/fleet/kv';
 const NEVER = 'never';
 
 /**
- * When a value ends, as a write says it.
- * @param span of the field: empty to leave the end as it is
- * @returns nothing for a value without end; a span that cannot be for what is none
+ * Builds the expiry fields of a write.
+ * @param span the typed duration; empty keeps the current expiry
+ * @returns nothing if the value never expires; an invalid duration if the input is invalid
  */
 export function endOf(
   span: string,
@@ -18,7 +18,7 @@ export function endOf(
   return text === NEVER ? {} : { ttlMs: parseDuration(text) ?? 0 };
 }
 
-/** @returns what is wrong with a span */
+/** @returns the validation error for a duration, if any */
 export function errorOfSpan(span: string): string | undefined {
   return endOf(span, null).ttlMs === 0 ? `Expected ${DURATION_FORM}, or ${NEVER}.` : undefined;
 }

@@ -13,9 +13,9 @@ import { useKvWrite } from './use-kv-write';
 
 interface KvFormProps {
   readonly nodeId: string;
-  /** The key; empty for one that is not there yet. */
+  /** The key; empty for a new entry. */
   readonly name: string;
-  /** As it was when the form was opened; null for nothing. */
+  /** The record when the form opened; null if absent. */
   readonly first: KvRecord | null;
   readonly onClose: () => void;
 }

@@ -8,7 +8,7 @@ interface KvStatusProps {
   readonly isBeaten: boolean;
 }
 
-/** Who wrote what is there; its value too where that is not what the form began with. */
+/** Shows the last writer, and the current value if it changed since the form opened. */
 export function KvStatus({ known, isBeaten }: KvStatusProps) {
   if (known === null) {
     return isBeaten && <p role="alert">This key was deleted while you were editing.</p>;

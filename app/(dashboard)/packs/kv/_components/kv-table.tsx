@@ -8,7 +8,7 @@ interface KvTableProps {
   readonly onOpen: (key: string) => void;
 }
 
-/** Keys with the start of their values, and who wrote them. */
+/** Keys with value previews and writers. */
 export function KvTable({ list: { records }, onOpen }: KvTableProps) {
   if (records.length === 0) {
     return (

@@ -20,23 +20,23 @@ import { KvTable } from './kv-table';
 
 /** URL parameters. */
 const kvParams = {
-  /** Whose agent is asked. */
+  /** The node to query. */
   node: parseAsString,
-  /** What keys begin with. */
+  /** Key prefix. */
   prefix: parseAsString.withDefault(''),
-  /** The one that is open; empty for one that is not there yet. */
+  /** The open key; empty for a new entry. */
   key: parseAsString,
 };
 
 interface KvViewProps {
-  /** Some of all, those that reported last first. */
+  /** A subset of nodes, most recently seen first. */
   readonly nodes: readonly NodeRow[];
   readonly mayWrite: boolean;
 }
 
 const REFRESH_MS = 5_000;
 
-/** The values that a zone shares, as one of its agents knows them now. */
+/** A zone's key-value store, as seen by one of its agents. */
 export function KvView({ nodes, mayWrite }: KvViewProps) {
   const [params, setParams] = useQueryStates(kvParams, { history: 'push', scroll: false });
   const node = useChosenNode(nodes, params.node);

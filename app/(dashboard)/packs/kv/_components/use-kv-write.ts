@@ -14,8 +14,8 @@ interface Refusal {
 }
 
 /**
- * Writes and deletes against what was read before. Where somebody else was faster, `isBeaten` is true
- * and `known` is what stands there by now, against which the next write is held.
+ * Compare-and-set writes and deletes. After a conflict, `isBeaten` is true and `known` is the
+ * current record, which the next write compares against.
  */
 export function useKvWrite(place: Place, first: KvRecord | null, onDone: () => void) {
   const { kv } = useTRPC();
@@ -40,7 +40,7 @@ export function useKvWrite(place: Place, first: KvRecord | null, onDone: () => v
     known,
     isBeaten,
     expected,
-    /** What was refused for another reason. */
+    /** Reports errors other than conflicts. */
     state: {
       isPending: saving.isPending || deleting.isPending,
       error: error?.data?.code === 'CONFLICT' ? null : error,

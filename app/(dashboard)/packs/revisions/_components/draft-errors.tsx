@@ -3,10 +3,10 @@ import { useEffect } from 'react';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { PackDraft } from '@/common/packs/pack-revision';
 
-/** Since the last key. */
+/** Debounce delay. */
 const PAUSE_MS = 600;
 
-/** What is wrong with a draft, as a node finds it, said while it is written. */
+/** Validates a draft while typing, as a node would. */
 export function DraftErrors({ draft }: { readonly draft: PackDraft }) {
   const { packs } = useTRPC();
   const { mutate, data, variables, error } = useMutation(packs.check.mutationOptions());

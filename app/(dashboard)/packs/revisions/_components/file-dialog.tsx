@@ -15,9 +15,9 @@ import { DEFAULT_WAVES, rolloutOf, WavesField } from './waves-field';
 
 interface FileDialogProps {
   readonly scope: string;
-  /** The revision that it is of. */
+  /** The file's base revision. */
   readonly base: number;
-  /** A new one without. */
+  /** Undefined for a new file. */
   readonly file: PackFileText | undefined;
   readonly known: KnownNames;
   readonly onClose: () => void;

@@ -4,7 +4,7 @@ import type { TextDifference } from '@/common/packs/pack-revision';
 
 const SIGNS = { same: ' ', added: '+', removed: '−' } as const;
 
-/** What became of a file, line by line. */
+/** A file's line diff. */
 export function FileDifference({ file }: { readonly file: TextDifference }) {
   const lines = lineDifference(file.before ?? '', file.after ?? '');
   return (

@@ -15,19 +15,19 @@ import { DraftErrors } from './draft-errors';
 /** Names for completion. */
 export interface KnownNames {
   readonly functions: readonly FunctionDoc[];
-  /** Whose collectors are offered, and where expressions are tried, until another one is chosen. */
+  /** Default node for collector completion and expression evaluation. */
   readonly node: NodeRow | undefined;
 }
 
 interface FileEditorProps {
   readonly label: string;
-  /** Where the file lies: `linux/checks/memory.yaml`. */
+  /** File path, such as `linux/checks/memory.yaml`. */
   readonly path: string;
   readonly value: string;
   readonly onChange: (value: string) => void;
-  /** All that would be pushed with it. */
+  /** The full draft to be pushed. */
   readonly draft: PackDraft;
-  /** Something of it is changed. */
+  /** Whether the draft has changes. */
   readonly isDrafted: boolean;
   readonly isRemoved?: boolean;
   readonly known: KnownNames;
@@ -55,12 +55,12 @@ interface ExplainFileProps {
   readonly onNode: (node: NodeRow) => void;
 }
 
-/** What the expressions of a file that is being written come to on a node now, part by part. */
+/** Evaluates and explains a draft file's expressions on a node. */
 function ExplainFile({ draft, path, node, onNode }: ExplainFileProps) {
   const { packs } = useTRPC();
   const asking = useMutation(packs.explain.mutationOptions());
   const wanted = { ...draft, path, nodeId: node.id };
-  // An answer is about what was asked, and not about what was typed since.
+  // The result is outdated if the input changed after the request.
   const isOld = JSON.stringify(asking.variables) !== JSON.stringify(wanted);
   return (
     <section aria-label="Test on node" className="flex flex-col gap-3">

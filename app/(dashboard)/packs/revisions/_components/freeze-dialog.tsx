@@ -16,7 +16,7 @@ interface FreezeDialogProps {
   readonly onClose: () => void;
 }
 
-/** A time in which no packs change, once or again and again: said as that of a silence is. */
+/** Configures a one-off or recurring deployment freeze, scheduled like a silence. */
 export function FreezeDialog({ policy, onClose }: FreezeDialogProps) {
   const { rollouts } = useTRPC();
   const [fields, setFields] = useState(() =>

@@ -9,10 +9,10 @@ interface LastRolloutProps {
   readonly mayChange: boolean;
 }
 
-/** As often as the server looks at the nodes. */
+/** Matches the server's node polling interval. */
 const REFRESH_MS = 2_000;
 
-/** What is on its way, or was last; kept current. */
+/** The current or most recent rollout, updated live. */
 export function LastRollout({ scope, first, mayChange }: LastRolloutProps) {
   const { rollouts } = useTRPC();
   const live = { initialData: [...first], refetchInterval: REFRESH_MS };

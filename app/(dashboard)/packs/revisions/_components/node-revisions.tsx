@@ -5,11 +5,11 @@ import type { PackNodeRow } from '@/common/packs/pack-revision';
 
 interface NodeRevisionsProps {
   readonly nodes: readonly PackNodeRow[];
-  /** What they are to run. */
+  /** The desired revision. */
   readonly present: number;
 }
 
-/** Those that are as they shall be are a number; the others are named, with the reason. */
+/** Counts up-to-date nodes and lists the others with a reason. */
 export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
   const others = nodes.filter(({ revision, refused }) => revision !== present || refused > 0);
   return (

@@ -14,11 +14,11 @@ import { FreezeDialog } from './freeze-dialog';
 
 interface PolicyCardProps {
   readonly first: RolloutPolicy;
-  /** Admins alone: they prove themselves for it. */
+  /** Admins only, after reauthentication. */
   readonly mayChange: boolean;
 }
 
-/** When packs may change, and by how many people. */
+/** Deployment freezes and approval requirements. */
 export function PolicyCard({ first, mayChange }: PolicyCardProps) {
   const { rollouts } = useTRPC();
   const { data: policy, refetch } = useQuery(

@@ -11,11 +11,11 @@ interface PushPreviewProps {
   readonly disabled: boolean;
 }
 
-/** What a push would change on each node; nothing of it is applied. */
+/** Dry run of a push on each node. */
 export function PushPreview({ draft, disabled }: PushPreviewProps) {
   const { packs } = useTRPC();
   const asking = useMutation(packs.preview.mutationOptions());
-  // An answer is about what was asked, and not about what was typed since.
+  // The result is outdated if the draft changed after the request.
   const isOld = JSON.stringify(asking.variables) !== JSON.stringify(draft);
   return (
     <div className="flex flex-col items-start gap-3">

@@ -11,12 +11,12 @@ import { FileDifference } from './file-difference';
 interface RevisionDialogProps {
   readonly revision: RevisionRow;
   readonly present: number;
-  /** The one before it; 0 for none. */
+  /** The previous revision; 0 if none. */
   readonly former: number;
   readonly onClose: () => void;
 }
 
-/** What a revision changed; of a former one, what would change by having it back. */
+/** A revision's changes or, for an older revision, the effect of restoring it. */
 export function RevisionDialog({ revision, present, former, onClose }: RevisionDialogProps) {
   const { packs } = useTRPC();
   const { scope, number } = revision;

@@ -35,7 +35,7 @@ interface RevisionViewProps {
   readonly known: KnownNames;
 }
 
-/** How soon a node that took or refused a revision is shown as that. */
+/** Poll interval for nodes applying or rejecting a revision. */
 const REFRESH_MS = 2_000;
 
 /** Deployed files, the nodes that run them, and revision history. */
@@ -122,7 +122,7 @@ export function RevisionView({
   );
 }
 
-/** Whose packs are shown, by the address of the page. */
+/** Scope selector, stored in the URL. */
 function ScopeChoice({ scope, scopes }: Pick<RevisionViewProps, 'scope' | 'scopes'>) {
   const router = useRouter();
   return (
@@ -141,7 +141,7 @@ function nameOf(scope: string): string {
 }
 
 interface FileListProps {
-  /** Not there while they are fetched. */
+  /** Undefined while loading. */
   readonly files: readonly PackFileText[] | undefined;
   readonly onEdit: (path: string) => void;
 }
@@ -178,7 +178,7 @@ function FileList({ files = [], onEdit }: FileListProps) {
 
 interface RevisionHistoryProps {
   readonly rows: readonly RevisionRow[];
-  /** Where what files say may be read. */
+  /** Set if the user may read file contents. */
   readonly onShow: ((row: RevisionRow) => void) | undefined;
 }
 

@@ -36,7 +36,7 @@ const LOOKS: Readonly<Record<RolloutState, { readonly kind: StatusKind; readonly
     undone: { kind: 'critical', word: 'Rolled back' },
   };
 
-/** How far a revision has come, wave by wave, and what it waits for. */
+/** Rollout progress by wave, and what blocks it. */
 export function RolloutBoard({ rollout, mayChange, onChange }: RolloutBoardProps) {
   const { revision, state, reason, plan, nodes, fleet, heldMs, wave } = rollout;
   const isHeld = state === 'running' && wave > 0;

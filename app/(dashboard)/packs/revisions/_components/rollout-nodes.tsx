@@ -21,13 +21,13 @@ const SHOWN_MAX = 50;
 
 interface RolloutNodesProps {
   readonly nodes: readonly RolloutNodeRow[];
-  /** By now they run something else. */
+  /** Whether the rollout was rolled back. */
   readonly isUndone: boolean;
 }
 
 const HAD_IT = { kind: 'revoked', word: 'Rolled back' } as const;
 
-/** Nodes whose turn has come; those with trouble first. */
+/** Nodes that the rollout has reached, failing first. */
 export function RolloutNodes({ nodes, isUndone }: RolloutNodesProps) {
   if (nodes.length === 0) return null;
   const place = ({ state }: RolloutNodeRow) => ROLLOUT_NODE_STATES.indexOf(state);

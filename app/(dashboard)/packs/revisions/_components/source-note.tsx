@@ -8,13 +8,13 @@ import { FileDifference } from './file-difference';
 interface SourceNoteProps {
   readonly scope: string;
   readonly revision: number;
-  /** As people call the folder. */
+  /** Display name of the source directory. */
   readonly source: string;
-  /** The revision that was what it held. */
+  /** The revision that matched the source. */
   readonly sourced: number;
 }
 
-/** Where files were taken from, such as a repository, and what was edited here since. */
+/** The files' source, such as a repository, and subsequent edits on the server. */
 export function SourceNote({ scope, revision, source, sourced }: SourceNoteProps) {
   const { packs } = useTRPC();
   const { data = [] } = useQuery(

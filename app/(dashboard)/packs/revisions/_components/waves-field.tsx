@@ -7,7 +7,7 @@ interface WavesFieldProps {
   readonly onChange: (waves: string) => void;
 }
 
-/** How something goes out. */
+/** Rollout wave settings. */
 export function WavesField({ waves, onChange }: WavesFieldProps) {
   return (
     <TextField
@@ -22,7 +22,7 @@ export function WavesField({ waves, onChange }: WavesFieldProps) {
   );
 }
 
-/** Nothing for all at once; what is wrong with a wave is for the server to say. */
+/** Undefined deploys to all nodes at once. The server validates the waves. */
 export function rolloutOf(waves: string): { readonly waves: string[] } | undefined {
   if (waves.trim() === '') return undefined;
   return { waves: waves.split(',').map((wave) => wave.trim()) };

@@ -13,7 +13,7 @@ interface BackupCodesProps {
   readonly onDone: () => void;
 }
 
-/** Shown once; the window stays until its reader says that they are kept. */
+/** Shown once. The dialog stays open until the user confirms saving the codes. */
 export function BackupCodes({ codes, email, children, onDone }: BackupCodesProps) {
   const [kept, setKept] = useState(false);
   const text = `${codes.join('\n')}\n`;

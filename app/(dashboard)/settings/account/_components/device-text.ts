@@ -1,5 +1,5 @@
 const BROWSERS: readonly (readonly [RegExp, string])[] = [
-  // Before those that they also claim to be.
+  // Match these before the browsers that their user agents also name.
   [/\bEdg(?:e|A|iOS)?\//, 'Edge'],
   [/\bOPR\//, 'Opera'],
   [/\bVivaldi\//, 'Vivaldi'],
@@ -21,7 +21,7 @@ const SYSTEMS: readonly (readonly [RegExp, string])[] = [
   [/\bLinux\b/, 'Linux'],
 ];
 
-/** `Firefox on Linux`: what a browser says of itself, as far as people can use it. */
+/** Summarises a user agent: `Firefox on Linux`. */
 export function deviceText(userAgent: string): string {
   const browser = firstOf(BROWSERS, userAgent);
   const system = firstOf(SYSTEMS, userAgent);
@@ -29,7 +29,7 @@ export function deviceText(userAgent: string): string {
   return system === undefined ? browser : `${browser} on ${system}`;
 }
 
-/** Whether it is something that is carried around. */
+/** Whether the user agent is a mobile device. */
 export function isHandheld(userAgent: string): boolean {
   return /\b(?:iPhone|iPad|Android)\b/.test(userAgent);
 }

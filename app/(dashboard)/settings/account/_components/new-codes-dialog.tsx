@@ -11,7 +11,7 @@ interface NewCodesDialogProps {
   readonly onClose: () => void;
 }
 
-/** Other backup codes, for when the old ones are used up or were seen. */
+/** Regenerates backup codes that are used up or exposed. */
 export function NewCodesDialog({ email, onClose }: NewCodesDialogProps) {
   const [codes, setCodes] = useState<readonly string[]>();
 

@@ -9,17 +9,17 @@ export const WRONG_PASSWORD = { INVALID_PASSWORD: 'Incorrect password.' };
 
 interface PasswordStepProps {
   readonly email: string;
-  /** What the button says. */
+  /** Button label. */
   readonly does: string;
   readonly dangerous?: boolean;
-  /** Why it is asked for, or what will happen. */
+  /** Explains the prompt or the action. */
   readonly children: ReactNode;
-  /** @returns why not, in a sentence; undefined when it was taken */
+  /** @returns an error message, or undefined on success */
   readonly onSubmit: (password: string) => Promise<string | undefined>;
   readonly onCancel: () => void;
 }
 
-/** Asks for the password before something about the account itself. */
+/** Confirms the password before an account change. */
 export function PasswordStep({
   email,
   does,

@@ -11,7 +11,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { AccountDetail } from '@/common/admin/account';
 import { GRANT_LABELS, ROLE_LABELS } from '../../_components/role-text';
 
-/** Who this is here, and what this account may do. */
+/** The user's profile and permissions. */
 export function ProfileCard({ first }: { first: AccountDetail }) {
   const { user } = first;
   const trpc = useTRPC();

@@ -21,7 +21,7 @@ interface ScanStepProps {
   readonly onCancel: () => void;
 }
 
-/** The secret as a picture for the app's camera, and a first code back from it. */
+/** Shows the secret as a QR code and verifies the first code. */
 export function ScanStep({ address, onProved, onCancel }: ScanStepProps) {
   const [error, setError] = useState<string>();
   const [busy, setBusy] = useState(false);
@@ -87,12 +87,12 @@ function secretOf(address: string): string {
 
 interface QrCodeProps {
   readonly text: string;
-  /** What it is, for those who do not see it. */
+  /** Accessible label. */
   readonly label: string;
   readonly className?: string;
 }
 
-/** For a camera: dark on light in either theme, with the quiet zone of four modules (ISO 18004). */
+/** Dark on light in both themes for scanning, with a four-module quiet zone (ISO 18004). */
 function QrCode({ text, label, className }: QrCodeProps) {
   const { data, size } = encode(text, { ecc: 'M', border: 4 });
   return (

@@ -13,7 +13,7 @@ import { deviceText, isHandheld } from './device-text';
 
 const REFRESH_MS = 30_000;
 
-/** Where this account is signed in; an ended session is out within a second. */
+/** Active sessions. Revocation takes effect within a second. */
 export function SessionList({ first }: { first: readonly SessionRow[] }) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(

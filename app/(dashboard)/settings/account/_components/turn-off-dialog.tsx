@@ -8,7 +8,7 @@ interface TurnOffDialogProps {
   readonly onClose: () => void;
 }
 
-/** Back to a password alone. */
+/** Disables two-factor authentication. */
 export function TurnOffDialog({ email, onClose }: TurnOffDialogProps) {
   async function turnOff(password: string): Promise<string | undefined> {
     const answer = await authRequest('/two-factor/disable', { password });

@@ -17,7 +17,7 @@ interface Secret {
   readonly backupCodes: readonly string[];
 }
 
-/** The password, the picture for the app, a first code that proves that it works, the codes to keep. */
+/** Two-factor setup: password, QR code, verification and backup codes. */
 export function TurnOnDialog({ email, onClose }: TurnOnDialogProps) {
   const [secret, setSecret] = useState<Secret>();
   const [proved, setProved] = useState(false);

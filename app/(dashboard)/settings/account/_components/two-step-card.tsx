@@ -10,7 +10,7 @@ import { NewCodesDialog } from './new-codes-dialog';
 import { TurnOffDialog } from './turn-off-dialog';
 import { TurnOnDialog } from './turn-on-dialog';
 
-/** Whether signing in needs more than a password. */
+/** Two-factor authentication status. */
 export function TwoStepCard({ first }: { first: AccountDetail }) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(

@@ -15,7 +15,7 @@ const HEAD = [
   'after',
 ];
 
-/** Times in UTC, what changed as JSON. */
+/** CSV with UTC times and changes as JSON. */
 export function auditAsCsv(entries: readonly AuditRow[]): string {
   const rows = entries.map((entry) => [
     entry.seq,

@@ -13,7 +13,7 @@ interface AuditEntryProps {
   readonly onFilter: (change: AuditChange) => void;
 }
 
-/** One change; a press on who, what or on which shows the others like it. */
+/** An audit entry. Clicking the actor, action or target filters by it. */
 export function AuditEntry({ entry, onFilter }: AuditEntryProps) {
   const [whole, setWhole] = useState(false);
   const changes = changesOf(entry.before, entry.after);
@@ -73,7 +73,7 @@ function Part({ onPress, hint, children }: PartProps) {
   );
 }
 
-/** What each part was and what it became; the words say it too, not only the colours. */
+/** Old and new values, marked with text as well as colour. */
 function AuditDiff({ changes }: { changes: readonly Change[] }) {
   return (
     <dl className="mt-1.5 grid gap-x-4 gap-y-1 rounded-md bg-canvas px-3 py-2 sm:grid-cols-[auto_minmax(0,1fr)]">

@@ -14,7 +14,7 @@ interface AuditFilterProps {
   readonly onChange: (change: AuditChange) => void;
 }
 
-/** Words, and what a press on a part of a row asked for. */
+/** Text search and the filters set by clicking a row. */
 export function AuditFilter({ params, onChange }: AuditFilterProps) {
   const chosen = [
     { name: 'action', label: 'Action', value: params.action },
@@ -38,7 +38,7 @@ export function AuditFilter({ params, onChange }: AuditFilterProps) {
   );
 }
 
-/** Asks when the writer pauses; follows the address when that changes by other means. */
+/** Debounced search input that follows external URL changes. */
 function WordField({ value, onChange }: { value: string; onChange: (value: string) => void }) {
   const [text, setText] = useState(value);
   const [asked, setAsked] = useState(value);

@@ -22,7 +22,7 @@ interface AuditLogProps {
   readonly firstQuery: AuditListQuery;
 }
 
-/** Every change: who, through which door, what it was and what it became. */
+/** All changes with actor, source, and old and new values. */
 export function AuditLog({ first, firstQuery }: AuditLogProps) {
   const trpc = useTRPC();
   const [params, setParams] = useQueryStates(auditParams, { history: 'push', scroll: true });

@@ -8,7 +8,7 @@ export const auditParams = {
   action: parseAsString,
   actor: parseAsString,
   target: parseAsString,
-  /** Rows before this one. */
+  /** Pagination cursor. */
   before: parseAsString,
 };
 
@@ -31,7 +31,7 @@ export interface AuditListQuery {
 
 const WORD_LENGTH_MAX = 256;
 
-/** What to ask of the server; an address may hold anything, so it is cut to what is allowed. */
+/** Builds the server query, clamping untrusted URL input to the allowed limits. */
 export function auditQueryOf({ q, action, actor, target, before }: AuditParams): AuditListQuery {
   return {
     limit: PAGE_SIZE,

@@ -1,16 +1,15 @@
 import type { Json } from '@/common/base/json';
 
-/** One value that changed; undefined where there was or is none. */
+/** A changed value. An absent side is undefined. */
 export interface Change {
-  /** `groups`, `collectorIntervalsMs.cpustats`; `value` where the whole is one value. */
+  /** `groups`, `collectorIntervalsMs.cpustats`; `value` for a scalar root. */
   readonly path: string;
   readonly before: string | undefined;
   readonly after: string | undefined;
 }
 
 /**
- * What differs between two states, leaf by leaf; lists of plain values are one leaf. What something
- * new leaves empty is no change.
+ * Diffs two states by leaf. A list of scalars is one leaf. Empty fields of new objects are ignored.
  */
 export function changesOf(before: Json, after: Json): Change[] {
   const old = leavesOf(before);
@@ -47,7 +46,7 @@ function collect(value: Json, path: string, leaves: Map<string, string>): void {
 
 type Branch = { readonly [key: string]: Json } | readonly Json[];
 
-/** An object with something in it, or a list of objects. */
+/** A non-empty object or a list of objects. */
 function isBranch(value: Json): value is Branch {
   if (typeof value !== 'object' || value === null) return false;
   if (Array.isArray(value)) return value.some((item) => typeof item === 'object' && item !== null);

@@ -9,7 +9,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { AuditVerdict } from '@/common/admin/audit';
 import { formatPlural } from '@/common/base/format';
 
-/** Whether anybody altered the log behind the server's back; asked for, since it reads all of it. */
+/** Checks the audit log for tampering. Runs on demand because it reads the whole log. */
 export function VerifyCard() {
   const trpc = useTRPC();
   const { data, error, isFetching, dataUpdatedAt, refetch } = useQuery(

@@ -15,7 +15,7 @@ import { BackupStateCard } from './backup-state';
 import { BackupTable } from './backup-table';
 
 const REFRESH_MS = 15_000;
-/** While one is being written or restored for its test. */
+/** Poll interval during a backup or restore test. */
 const RUNNING_MS = 1_000;
 
 interface BackupListProps {
@@ -23,7 +23,7 @@ interface BackupListProps {
   readonly firstState: BackupState;
 }
 
-/** What could be restored, and whether it was shown that it can. */
+/** Backups and their restore test results. */
 export function BackupList({ first, firstState }: BackupListProps) {
   const { backups, state, error, refresh } = useBackups(first, firstState);
   const [making, setMaking] = useState(false);
@@ -73,7 +73,7 @@ export function BackupList({ first, firstState }: BackupListProps) {
   );
 }
 
-/** List and state, asked again more often while something is under way. */
+/** Backup list and state, polled faster while a job runs. */
 function useBackups(first: readonly BackupRow[], firstState: BackupState) {
   const trpc = useTRPC();
   const state = useQuery(

@@ -7,7 +7,7 @@ import type { BackupState } from '@/common/admin/backup';
 import { formatDuration, formatMs } from '@/common/base/format';
 import { backupStatus } from './prepare-backups';
 
-/** Whether there is something to go back to, where it lies, and how to go back. */
+/** Backup availability, location and restore instructions. */
 export function BackupStateCard({ state }: { state: BackupState }) {
   const { lastFailure, running } = state;
   const kind = useNow((nowMs) => backupStatus(state, nowMs).kind);

@@ -7,10 +7,10 @@ interface BackupSummary {
   readonly words: string;
 }
 
-/** Without a success for so long a person should look. */
+/** Backups are overdue after this long without a success. */
 const OVERDUE_MS = 2 * 86_400_000;
 
-/** Whether there is something to go back to, in a line. */
+/** One-line backup status. */
 export function backupStatus({ lastOkMs, lastFailure }: BackupState, nowMs: number): BackupSummary {
   const failing = lastFailure !== null && lastFailure.atMs > (lastOkMs ?? 0);
   if (lastOkMs === null) {

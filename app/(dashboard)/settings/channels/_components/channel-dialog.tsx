@@ -18,7 +18,7 @@ import { KindFields } from './kind-fields';
 import { TestChannel } from './test-channel';
 
 interface ChannelDialogProps {
-  /** The one to edit; a new one without. */
+  /** Omit to create a channel. */
   readonly channel?: ChannelRow;
   /** True without routes, when a channel would receive nothing. */
   readonly isFirst?: boolean;
@@ -28,7 +28,7 @@ interface ChannelDialogProps {
 
 const KINDS = Object.values(CHANNEL_KINDS).map(({ name, label }) => ({ value: name, label }));
 
-/** Where it leads and what it takes; tried before it is saved. */
+/** Edits a channel's destination and filters, with a test before saving. */
 export function ChannelDialog(props: ChannelDialogProps) {
   const { channel, isFirst = false, onDone, onClose } = props;
   const client = useTRPCClient();
@@ -113,7 +113,7 @@ export function ChannelDialog(props: ChannelDialogProps) {
 function useDraft(channel: ChannelRow | undefined) {
   const [fields, setFields] = useState(() => channelFieldsOf(channel));
   const [isTried, setIsTried] = useState(false);
-  /** What its templates could not write, until something is changed. */
+  /** Template rendering errors, cleared on the next edit. */
   const [unwritten, setUnwritten] = useState<ChannelPreview['problems']>({});
   const { edit, errors } = channelOf(fields, channel);
   return {
@@ -134,7 +134,7 @@ function everythingTo(channelId: string) {
   return { name: 'All alerts', matcher: {}, steps };
 }
 
-/** What is copied is pasted into shells and files, where a secret would stay. */
+/** Strips secrets, which would otherwise persist in shell history and files. */
 function withoutSecrets(edit: ChannelEdit) {
   const secret = new Set(
     CHANNEL_KINDS[edit.kind].fields.filter(({ isSecret }) => isSecret).map(({ name }) => name),

@@ -11,7 +11,7 @@ import { messageOf } from '@/common/base/errors';
 export interface ChannelFields {
   readonly name: string;
   readonly kind: ChannelKindName;
-  /** By the names of the kind's own fields. */
+  /** Keyed by the channel type's field names. */
   readonly values: Readonly<Record<string, string>>;
   readonly severity: ChannelEdit['terms']['severity'];
   readonly tellsRecovery: boolean;
@@ -22,7 +22,7 @@ export interface ChannelFields {
 export interface ChannelErrors {
   readonly name?: string;
   readonly hourlyMax?: string;
-  /** By the names of the kind's own fields. */
+  /** Keyed by the channel type's field names. */
   readonly values: Readonly<Record<string, string>>;
 }
 
@@ -39,7 +39,10 @@ export function channelFieldsOf(channel: ChannelRow | undefined): ChannelFields 
   };
 }
 
-/** What the form asks for, and what is wrong with it. @param channel the one that is edited */
+/**
+ * Builds the request and validation errors from the form.
+ * @param channel the channel being edited
+ */
 export function channelOf(
   fields: ChannelFields,
   channel: ChannelRow | undefined,
@@ -70,7 +73,7 @@ function filled(values: ChannelFields['values'], kind: ChannelKindName): Record<
   return Object.fromEntries(own);
 }
 
-/** A secret that is kept is not missing. */
+/** A stored secret satisfies a required field. */
 function problemsOf({ kind, values }: ChannelFields, channel: ChannelRow | undefined) {
   const read = channelSettings.safeParse({ kind, values: filled(values, kind) });
   const problems = (read.error?.issues ?? []).map(({ path, message }) => {
@@ -81,7 +84,7 @@ function problemsOf({ kind, values }: ChannelFields, channel: ChannelRow | undef
   );
 }
 
-/** Whether a secret stays as it is: it is stored, and nothing was typed over it. */
+/** Whether a stored secret is left unchanged. */
 export function isKept(
   field: string,
   { kind, values }: Pick<ChannelFields, 'kind' | 'values'>,
@@ -91,7 +94,7 @@ export function isKept(
   return isStored && (values[field] ?? '') === '';
 }
 
-/** @returns what a line such as `slack://…` says, or what is wrong with it */
+/** @returns the settings parsed from a URL such as `slack://…`, or an error */
 export function readLine(
   line: string,
 ): Pick<ChannelFields, 'kind' | 'values'> | { readonly problem: string } {

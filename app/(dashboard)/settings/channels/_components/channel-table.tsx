@@ -21,7 +21,7 @@ const ACTIONS = [
   { action: 'remove', word: 'Remove' },
 ] as const;
 
-/** Each channel, where it leads, and how its messages fare. */
+/** Channels with destination and delivery status. */
 export function ChannelTable({ channels, mayChange, onAction }: ChannelTableProps) {
   return (
     <Table caption="Channels" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">

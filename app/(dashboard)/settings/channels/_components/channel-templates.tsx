@@ -7,12 +7,12 @@ import type { ChannelErrors, ChannelFields } from './channel-form';
 
 interface ChannelTemplatesProps {
   readonly fields: ChannelFields;
-  /** By the names of the fields: what is wrong, and where. */
+  /** Errors with positions, by field name. */
   readonly errors: ChannelErrors['values'];
   readonly onChange: (change: Pick<ChannelFields, 'values'>) => void;
 }
 
-/** Templates in the place of our own words, for what this kind of channel sends. */
+/** Custom templates that replace this channel type's default messages. */
 export function ChannelTemplates({
   fields: { kind, values },
   errors,

@@ -15,7 +15,7 @@ interface ChannelTermsProps {
   readonly onChange: (change: Partial<ChannelFields>) => void;
 }
 
-/** What a channel takes, whatever routes say. */
+/** Channel filters and limits that apply regardless of routes. */
 export function ChannelTerms({ fields, hourlyError, onChange }: ChannelTermsProps) {
   return (
     <>

@@ -13,7 +13,7 @@ interface DeliveriesDialogProps {
   readonly onClose: () => void;
 }
 
-/** What went through a channel lately, and what its receiver said. */
+/** A channel's recent deliveries and the receiver's responses. */
 export function DeliveriesDialog({ channel: { id, name }, onClose }: DeliveriesDialogProps) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(trpc.channels.deliveries.queryOptions({ id }));

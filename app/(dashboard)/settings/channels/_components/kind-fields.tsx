@@ -13,7 +13,7 @@ interface KindFieldsProps {
   readonly onChange: (change: Pick<ChannelFields, 'values'>) => void;
 }
 
-/** What a kind of channel asks for, drawn from what it says of itself. */
+/** Form fields generated from the channel type's definition. */
 export function KindFields({ fields, channel, errors, onChange }: KindFieldsProps) {
   return (
     <div className="grid items-start gap-5 sm:grid-cols-2">
@@ -34,7 +34,7 @@ export function KindFields({ fields, channel, errors, onChange }: KindFieldsProp
 interface KindFieldProps {
   readonly field: ChannelField;
   readonly value: string;
-  /** A secret that is stored, and stays. */
+  /** Whether a stored secret is left unchanged. */
   readonly isKept: boolean;
   readonly error: string | undefined;
   readonly onChange: (value: string) => void;

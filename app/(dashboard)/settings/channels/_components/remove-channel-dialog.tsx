@@ -11,7 +11,7 @@ interface RemoveChannelDialogProps {
   readonly onClose: () => void;
 }
 
-/** Before a channel goes, with its secrets and with what waits for it. */
+/** Confirms deleting a channel with its secrets and queued messages. */
 export function RemoveChannelDialog({ channel, onDone, onClose }: RemoveChannelDialogProps) {
   const trpc = useTRPC();
   const remove = useMutation(trpc.channels.remove.mutationOptions({ onSuccess: onDone }));

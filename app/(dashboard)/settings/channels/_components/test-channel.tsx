@@ -16,11 +16,11 @@ import { formatMs } from '@/common/base/format';
 import { PastAlertField } from '../../../alerts/_components/past-alert-field';
 
 interface TestChannelProps {
-  /** Undefined while a field is wrong. */
+  /** Undefined while the form is invalid. */
   readonly edit: ChannelEdit | undefined;
-  /** Shows what is wrong. */
+  /** Reveals validation errors. */
   readonly onTried: () => void;
-  /** What templates of its own could not write, by the names of their fields. */
+  /** Receives custom template errors by field name. */
   readonly onProblems: (problems: ChannelPreview['problems']) => void;
 }
 

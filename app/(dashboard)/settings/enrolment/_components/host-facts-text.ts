@@ -1,10 +1,10 @@
 import { formatBytes, formatPlural } from '@/common/base/format';
 
-/** Something by which a person recognises a machine. */
+/** A detail that identifies a host. */
 export interface MachineFact {
   readonly name: string;
   readonly value: string;
-  /** From what another one that shows the same identity says. */
+  /** Whether another host with the same identity reports a different value. */
   readonly differs?: boolean;
 }
 
@@ -48,13 +48,13 @@ function joined(separator: string, ...values: readonly unknown[]): string {
   return values.map(textOf).filter(Boolean).join(separator);
 }
 
-/** The column is JSON: what is no text and no list of texts is not shown. */
+/** The column is JSON. Only strings and string lists are shown. */
 function textOf(value: unknown): string {
   if (Array.isArray(value)) return joined(', ', ...value);
   return typeof value === 'string' ? value : '';
 }
 
-/** One of those who show the same identity. */
+/** One of several hosts with a duplicate identity. */
 interface Twin {
   readonly hostname: string;
   readonly address: string;
@@ -62,7 +62,7 @@ interface Twin {
   readonly bootId: string;
 }
 
-/** What a twin says of itself, and where the others say something else. */
+/** A duplicate host's facts, marking those that differ from the others. */
 export function duplicateFacts(twin: Twin, all: readonly Twin[]): MachineFact[] {
   const compared: readonly (readonly [string, keyof Twin])[] = [
     ['Host name', 'hostname'],

@@ -24,7 +24,7 @@ interface JoinTokensProps {
   readonly mayCreate: boolean;
 }
 
-/** What lets machines in: who made it, how often it was used, until when it works. */
+/** Join tokens with creator, use count and expiry. */
 export function JoinTokens({ first, mayCreate }: JoinTokensProps) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(

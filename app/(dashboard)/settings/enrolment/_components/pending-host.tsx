@@ -16,7 +16,7 @@ interface PendingHostProps {
   readonly onDecided: () => void;
 }
 
-/** Everything by which a person recognises a machine, and the two answers. */
+/** A pending host's identifying details, with approve and reject actions. */
 export function PendingHost({ machine, mayDecide, onDecided }: PendingHostProps) {
   const trpc = useTRPC();
   const { nodeId } = machine;

@@ -18,7 +18,7 @@ interface QuarantinedHostProps {
   readonly onDecided: () => void;
 }
 
-/** One identity that two machines show: both side by side, and which of them it is. */
+/** Compares two hosts with the same identity, so the user can choose which keeps it. */
 export function QuarantinedHost({ machine, mayDecide, onDecided }: QuarantinedHostProps) {
   const [chosen, setChosen] = useState<NodeClaimant>();
   const { claimants } = machine;

@@ -18,7 +18,7 @@ const WORDS: Readonly<Record<TlsView['mode'], string>> = {
   given: 'On, with a custom certificate.',
 };
 
-/** How the connections of pages and agents are protected. */
+/** TLS settings for browser and agent connections. */
 function TlsFacts({ tls }: { tls: TlsView }) {
   return (
     <dl className="grid grid-cols-[auto_minmax(0,1fr)] gap-x-6 gap-y-2 px-4 py-3">
@@ -50,7 +50,7 @@ interface ServerKeysProps {
   readonly mayRotate: boolean;
 }
 
-/** By what agents know this server, and how its connections are protected. */
+/** The server's identity key and TLS settings. */
 export function ServerKeys({ first, mayRotate }: ServerKeysProps) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(

@@ -14,7 +14,7 @@ const REFRESH_MS = 15_000;
 
 interface WaitingHostsProps {
   readonly first: WaitingNodes;
-  /** Whether this person answers, or only sees. */
+  /** Whether the user may approve or reject hosts. */
   readonly mayDecide: boolean;
 }
 

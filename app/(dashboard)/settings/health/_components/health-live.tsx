@@ -36,7 +36,7 @@ const TLS_WORDS: Readonly<Record<ServerKeys['tls']['mode'], string>> = {
   given: 'On, custom certificate',
 };
 
-/** How pages and agents are connected with this server. */
+/** Connection details for browsers and agents. */
 function connectionFacts({ fingerprint, tls }: ServerKeys): Fact[] {
   return [
     {
@@ -55,7 +55,7 @@ const REFRESH_MS = 5_000;
 
 interface HealthLiveProps {
   readonly first: ServerHealth;
-  /** By what agents know this server; does not change while the page is open. */
+  /** The server's identity, constant while the page is open. */
   readonly keys: ServerKeys;
 }
 
@@ -121,7 +121,7 @@ interface FactCardProps {
   readonly facts: readonly Fact[];
 }
 
-/** Names and values, a line each. */
+/** Name and value pairs, one per line. */
 function FactCard({ title, facts }: FactCardProps) {
   return (
     <Card flush title={title}>

@@ -11,7 +11,7 @@ import {
 export interface Fact {
   readonly name: string;
   readonly value: string;
-  /** Beside the value, quieter. */
+  /** Secondary text beside the value. */
   readonly note?: string;
 }
 
@@ -60,7 +60,7 @@ const DATABASE_KINDS: Readonly<Record<ServerHealth['database']['kind'], string>>
   postgres: 'External PostgreSQL',
 };
 
-/** One line a server; nothing where there can be only one, or is. */
+/** One line per server; empty for a single server. */
 export function serverFacts({ servers, nowMs }: ServerHealth): Fact[] {
   if (servers.others.length === 0) return [];
   const others = servers.others.map(({ id, address, sinceMs }) => ({

@@ -36,14 +36,14 @@ export function whenText(afterMs: number): string {
   return `after ${formatDuration(afterMs / 1_000)}, if unacknowledged`;
 }
 
-/** `of now, 3 problems match` */
+/** Formats the number of current matching problems. */
 export function matchingText(matching: number): string {
   return matching === 0
     ? 'no current problems match'
     : `${formatPlural(matching, 'problem')} currently ${matching === 1 ? 'matches' : 'match'}`;
 }
 
-/** Why a route takes an alert, or does not: `“Databases” takes it: it is for critical; nodes in db` */
+/** Explains why a route does or does not match an alert. */
 export function routeMatchText({ name, takes, misses }: RouteAnswer['routes'][number]): string {
   if (misses !== null) return `“${name}” does not match: limited to ${misses}`;
   return `“${name}” matches: ${takes.length === 0 ? 'applies to all alerts' : `applies to ${takes.join('; ')}`}`;

@@ -27,7 +27,7 @@ import { RouteTester } from './route-tester';
 import { RouteTimes } from './route-times';
 
 interface RouteDialogProps {
-  /** The one to edit; a new one without. */
+  /** Omit to create a route. */
   readonly route?: RouteRow;
   readonly channels: readonly ChannelRow[];
   readonly onDone: () => void;
@@ -93,7 +93,7 @@ export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogPro
 /** A live count of matching problems. */
 function MatchingNow({ matcher }: { readonly matcher: AlertMatcher | undefined }) {
   const trpc = useTRPC();
-  // A silence is about the same things as a route: its preview knows what they are now.
+  // Routes and silences share matchers, so reuse the silence preview.
   const { data } = useQuery(
     trpc.silences.preview.queryOptions(
       {
@@ -125,7 +125,7 @@ interface RouteAboutProps {
   readonly onChange: (change: Partial<RouteFields>) => void;
 }
 
-/** Which alerts a route is for, and at which hours. */
+/** A route's matchers and active hours. */
 function RouteAbout({ fields, errors, onChange }: RouteAboutProps) {
   return (
     <>

@@ -15,13 +15,13 @@ export interface RouteFields {
   /** `linux.memory linux.*` */
   readonly checks: string;
   readonly severities: readonly Severity[];
-  /** Null for a route that is always asked. */
+  /** Null if the route is always active. */
   readonly hours: RouteHours | null;
   readonly goesOn: boolean;
   readonly steps: readonly StepFields[];
   readonly gather: string;
   readonly interval: string;
-  /** Empty for never. */
+  /** Empty disables reminders. */
   readonly repeat: string;
 }
 
@@ -41,7 +41,7 @@ export interface RouteErrors {
   readonly gather?: string;
   readonly interval?: string;
   readonly repeat?: string;
-  /** By the keys of the steps. */
+  /** By step key. */
   readonly steps: Readonly<Record<string, string>>;
 }
 
@@ -64,7 +64,10 @@ export function routeFieldsOf(route: RouteRow | undefined): RouteFields {
   };
 }
 
-/** What the form asks for, and what is wrong with it. @param route the one that is edited */
+/**
+ * Builds the request and validation errors from the form.
+ * @param route the route being edited
+ */
 export function routeOf(
   fields: RouteFields,
   route: RouteRow | undefined,
@@ -73,7 +76,7 @@ export function routeOf(
     ...(route === undefined ? {} : { id: route.id }),
     name: fields.name,
     matcher: {
-      // What this form does not show stays as it is.
+      // Preserve matcher fields that the form does not show.
       ...{ nodeIds: route?.matcher.nodeIds ?? [], kinds: route?.matcher.kinds ?? [] },
       group: fields.group.trim(),
       roles: namesOf(fields.roles),
@@ -99,7 +102,7 @@ function isPlaced(hours: RouteHours | null): boolean {
   return hours === null || isTimeZone(hours.timeZone.trim());
 }
 
-/** @param wrong the paths of what is refused */
+/** @param wrong paths of the invalid fields */
 function errorsOf(steps: readonly StepFields[], wrong: readonly string[]): RouteErrors {
   const has = (path: string) => wrong.some((one) => one.startsWith(path));
   return {
@@ -120,7 +123,7 @@ function errorsOf(steps: readonly StepFields[], wrong: readonly string[]): Route
   };
 }
 
-/** What the form asks for so far, to be tried out: what people have yet to fill in is left out. */
+/** A draft route for testing, omitting incomplete fields. */
 export function unfinished(
   fields: RouteFields,
   route: RouteRow | undefined,
@@ -138,7 +141,7 @@ function stepErrors(steps: readonly StepFields[], has: (path: string) => boolean
   return Object.fromEntries(entries.filter(([, words]) => words !== ''));
 }
 
-/** Nothing is no time at all; NaN for what is no duration. */
+/** Zero for empty input; NaN for an invalid duration. */
 function msOf(text: string): number {
   return text.trim() === '' ? 0 : (parseDuration(text) ?? Number.NaN);
 }

@@ -7,13 +7,13 @@ import { type RouteHours, WEEKDAY_NAMES } from '@/common/alerting/route-hours';
 import { TimeZoneField } from '../../../alerts/_components/time-zone-field';
 
 interface RouteHoursFieldsProps {
-  /** Null for a route that is always asked. */
+  /** Null if the route is always active. */
   readonly hours: RouteHours | null;
   readonly error: string | undefined;
   readonly onChange: (hours: RouteHours | null) => void;
 }
 
-/** On which days, and from when until when, a route is asked. */
+/** A route's active days and hours. */
 export function RouteHoursFields({ hours, error, onChange }: RouteHoursFieldsProps) {
   return (
     <div className="flex flex-col gap-3">

@@ -9,7 +9,7 @@ import { matchingText, stepText } from './prepare-routes';
 interface RouteItemProps {
   readonly route: RouteRow;
   readonly channels: readonly ChannelRow[];
-  /** From 0. */
+  /** 0-based. */
   readonly index: number;
   readonly count: number;
   /** Set if the user may edit. */

@@ -19,7 +19,7 @@ interface RouteTesterProps {
 export function RouteTester({ route }: RouteTesterProps) {
   const trpc = useTRPC();
   const [alert, setAlert] = useState<IncidentRow>();
-  /** `2026-11-22T03:00` by the reader's clocks; empty for now. */
+  /** `2026-11-22T03:00` in the browser's time zone; empty for now. */
   const [at, setAt] = useState('');
   const atMs = Date.parse(at);
   const question = {

@@ -26,7 +26,7 @@ const TIMES = [
   },
 ] as const;
 
-/** How patient a route is; what is usual suits most. */
+/** Route timing options. The defaults suit most routes. */
 export function RouteTimes({ fields, errors, onChange }: RouteTimesProps) {
   const { gather, interval, repeat } = fields;
   const isWrong = TIMES.some(({ name }) => errors[name] !== undefined);

@@ -17,13 +17,13 @@ const NAME_LENGTH_MAX = 64;
 
 interface CreateDialogProps {
   readonly scopes: readonly Scope[];
-  /** Of the server's own certificate, for the examples; null where none is needed. */
+  /** The server's certificate pin for the examples; null if not needed. */
   readonly pin: string | null;
   readonly onCreated: () => void;
   readonly onClose: () => void;
 }
 
-/** A name, what it may do, for how long, from where; then the token itself, once. */
+/** Asks for a name, scopes, expiry and allowed addresses, then shows the token once. */
 export function CreateDialog({ scopes, pin, onCreated, onClose }: CreateDialogProps) {
   const trpc = useTRPC();
   const [name, setName] = useState('');

@@ -15,7 +15,7 @@ interface CreatedTokenProps {
   readonly onClose: () => void;
 }
 
-/** The one time that a token is seen, with something to try it with. */
+/** Shows a new token once, with a usage example. */
 export function CreatedToken({ token, scopes, pin, onClose }: CreatedTokenProps) {
   const [kind, setKind] = useState<'curl' | 'client'>('curl');
   const example = kind === 'curl' ? curlExample : clientExample;

@@ -1,6 +1,6 @@
 import { type CallTarget, clientText, curlText } from '@/app/_lib/call-text';
 
-/** What a token of such scopes can be tried with; who it is, where it may read nothing of the rest. */
+/** Example call per scope. Tokens with none of these scopes use an identity lookup. */
 const PROBES: readonly { readonly scope: string; readonly path: string }[] = [
   { scope: 'nodes:read', path: 'nodes.overview' },
   { scope: 'health:read', path: 'health.server' },

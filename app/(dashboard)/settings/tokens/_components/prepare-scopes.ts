@@ -1,11 +1,11 @@
-/** What may be given to a token, as the server lists it. */
+/** A token scope, as listed by the server. */
 export interface Scope {
   /** `nodes:read`, `*:write`. */
   readonly scope: string;
   readonly help: string;
 }
 
-/** What can be done in one part of the server: to read it, to change it. */
+/** The read and write scopes of one API area. */
 export interface ScopeArea {
   /** `nodes`; `*` is everything. */
   readonly area: string;
@@ -13,7 +13,7 @@ export interface ScopeArea {
   readonly write: Scope | undefined;
 }
 
-/** A line for each part; what covers everything comes first. */
+/** One row per area, wildcard first. */
 export function scopeAreas(scopes: readonly Scope[]): ScopeArea[] {
   const areas = [...new Set(scopes.map(({ scope }) => areaOf(scope)))];
   areas.sort((a, b) => Number(b === '*') - Number(a === '*') || a.localeCompare(b));
@@ -25,13 +25,13 @@ export function scopeAreas(scopes: readonly Scope[]): ScopeArea[] {
   }));
 }
 
-/** Whether a scope is chosen already by one that covers everything. */
+/** Whether a selected wildcard already covers the scope. */
 export function isCovered(scope: string, chosen: ReadonlySet<string>): boolean {
   const right = scope.slice(scope.indexOf(':'));
   return !scope.startsWith('*') && chosen.has(`*${right}`);
 }
 
-/** What is asked for: without those that one of the others covers. */
+/** The selected scopes, without redundant ones. */
 export function requestedScopes(chosen: ReadonlySet<string>): string[] {
   return [...chosen].filter((scope) => !isCovered(scope, chosen)).sort();
 }

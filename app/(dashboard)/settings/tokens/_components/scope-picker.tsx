@@ -7,7 +7,7 @@ interface ScopePickerProps {
   readonly onChange: (chosen: ReadonlySet<string>) => void;
 }
 
-/** What a token may read and what it may change, part by part. */
+/** Selects read and write scopes by area. */
 export function ScopePicker({ scopes, chosen, onChange }: ScopePickerProps) {
   function toggle(scope: string) {
     const next = new Set(chosen);

@@ -27,7 +27,7 @@ interface TokenListProps {
   readonly isAdmin: boolean;
 }
 
-/** The keys of scripts: what each may do, until when, and when it was last used. */
+/** API tokens with scopes, expiry and last use. */
 export function TokenList({ first, scopes, pin, isAdmin }: TokenListProps) {
   const trpc = useTRPC();
   const [of, setOf] = useQueryState('of', tokenParams.of);

@@ -1,6 +1,6 @@
 import { parseAsStringLiteral } from 'nuqs/server';
 
-/** Whose tokens are listed; only admins see those of everybody. */
+/** Token owner filter. Only admins can list all users' tokens. */
 const WHOSE = ['me', 'everybody'] as const;
 
 export const tokenParams = { of: parseAsStringLiteral(WHOSE).withDefault('me') };

@@ -20,7 +20,7 @@ interface TokenStateProps {
   readonly expiresMs: number;
 }
 
-/** Whether a token still opens anything, and for how long. */
+/** Whether a token is still valid, and for how long. */
 function TokenState({ revoked, expiresMs }: TokenStateProps) {
   const leftMs = useNow((nowMs) => Math.floor((expiresMs - nowMs) / 1_000) * 1_000);
   if (revoked) return <Status kind="revoked" word="Revoked" />;

@@ -18,7 +18,7 @@ interface InviteDialogProps {
   readonly onClose: () => void;
 }
 
-/** Whom, as what; then the link to hand over. This server sends no mail. */
+/** Asks for an email address and role, then shows the invitation link. No email is sent. */
 export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
   const trpc = useTRPC();
   const [name, setName] = useState('');
@@ -90,7 +90,7 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
   );
 }
 
-/** What is clearly none; the server decides on the rest. */
+/** Rejects obviously invalid addresses. The server does the full validation. */
 function emailError(email: string): string | undefined {
   const isOne = /^[^\s@]+@[^\s@]+\.[^\s@]+$/.test(email.trim());
   return isOne && email.length <= 254 ? undefined : 'Enter a valid email address.';

@@ -10,7 +10,7 @@ interface RemoveUserDialogProps {
   readonly onClose: () => void;
 }
 
-/** The end of an account. */
+/** Confirms account deletion. */
 export function RemoveUserDialog({ user, onRemoved, onClose }: RemoveUserDialogProps) {
   const trpc = useTRPC();
   const remove = useMutation(trpc.users.remove.mutationOptions({ onSuccess: onRemoved }));

@@ -14,7 +14,7 @@ interface UserDoorsProps {
   readonly onRemove: () => void;
 }
 
-/** The ways into an account: its password, its phone, where it is signed in; and its end. */
+/** Manages an account's password, second factor, sessions and deletion. */
 export function UserCredentials({ user, isOwn, onChanged, onRemove }: UserDoorsProps) {
   const trpc = useTRPC();
   const about = { userId: user.id };

@@ -20,7 +20,7 @@ interface UserDialogProps {
   readonly onClose: () => void;
 }
 
-/** What one account may do, and its ways in. */
+/** An account's role and credentials. */
 export function UserDialog({ user, isOwn, onChanged, onClose }: UserDialogProps) {
   const trpc = useTRPC();
   const [role, setRole] = useState(user.role);

@@ -27,7 +27,7 @@ interface UserListProps {
   readonly ownId: string;
 }
 
-/** Everybody who may sign in, and what each may do. */
+/** All users and their roles. */
 export function UserList({ first, ownId }: UserListProps) {
   const trpc = useTRPC();
   const { data, refetch } = useQuery(

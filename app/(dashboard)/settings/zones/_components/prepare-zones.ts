@@ -5,7 +5,7 @@ import { ZoneTree } from '@/common/fleet/zone-tree';
 
 export interface ZoneLine {
   readonly zone: ZoneRow;
-  /** 0 for one at the top. */
+  /** 0 at the top level. */
   readonly depth: number;
 }
 
@@ -32,7 +32,7 @@ export function parentsFor(zones: readonly ZoneRow[], name: string): readonly st
 export interface GossipText {
   readonly kind: StatusKind;
   readonly word: string;
-  /** What is awaited, or wrong; empty for nothing. */
+  /** The pending step or error; empty if none. */
   readonly note: string;
 }
 

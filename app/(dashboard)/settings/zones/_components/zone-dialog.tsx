@@ -12,7 +12,7 @@ import { parentsFor, zoneNameError } from './prepare-zones';
 
 interface ZoneDialogProps {
   readonly zones: readonly ZoneRow[];
-  /** The one to edit; a new one without. */
+  /** Omit to create a zone. */
   readonly zone?: ZoneRow;
   readonly onDone: () => void;
   readonly onClose: () => void;

@@ -15,7 +15,7 @@ interface ZoneOperationDialogProps {
   readonly onClose: () => void;
 }
 
-/** Before something is done with a zone. */
+/** Confirms a zone operation. */
 export function ZoneOperationDialog({ zone, verb, onDone, onClose }: ZoneOperationDialogProps) {
   const { name } = zone;
   const { title, does, harmless, words } = wordsOf(verb, zone);

@@ -4,7 +4,7 @@ import { Card } from '@/app/_components/ui/card';
 import { formatPlural } from '@/common/base/format';
 import type { RoleDefinition } from '@/common/monitoring/role-view';
 
-/** When the role is healthy; where nodes differ, each form of it. */
+/** The role's health condition, listing each variant if nodes differ. */
 export function RoleDefinitions({ definitions }: { definitions: readonly RoleDefinition[] }) {
   return (
     <Card

@@ -16,11 +16,11 @@ const REFRESH_MS = 30_000;
 
 interface RoleViewProps {
   readonly first: RolePage;
-  /** Of the page of members, from 0. */
+  /** 0-based page of members. */
   readonly firstIndex: number;
 }
 
-/** A role: when it is healthy, and on which nodes it is not. */
+/** A role's health condition and the nodes that fail it. */
 export function RoleView({ first, firstIndex }: RoleViewProps) {
   const trpc = useTRPC();
   const [page, setPage] = useQueryState('page', parseAsInteger.withDefault(1));
