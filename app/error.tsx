@@ -7,7 +7,7 @@ interface ErrorPageProps {
   readonly retry: () => void;
 }
 
-/** Where the shell itself could not be drawn: the server was not able to say who asks. */
+/** Shown when the shell fails to render because the session lookup failed. */
 export default function ErrorPage({ error, retry }: ErrorPageProps) {
   return (
     <main className="mx-auto flex min-h-dvh max-w-xl flex-col justify-center gap-6 px-4">

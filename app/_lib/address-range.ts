@@ -3,8 +3,8 @@ const IPV4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/;
 const IPV6 = /^[0-9a-f:]{2,39}(?:\d{1,3}(?:\.\d{1,3}){3})?$/i;
 
 /**
- * @param text an address or a CIDR range; empty is any address
- * @returns what is clearly wrong, in a sentence; the server decides on the rest
+ * @param text an address or CIDR range; empty allows any address
+ * @returns a message for obvious errors; the server does the full validation
  */
 export function addressRangeError(text: string): string | undefined {
   const range = text.trim();
@@ -18,7 +18,7 @@ export function addressRangeError(text: string): string | undefined {
   return undefined;
 }
 
-/** How many bits such an address has; 0 where it is none. */
+/** Address length in bits; 0 if invalid. */
 function bitsOf(address: string): number {
   const parts = IPV4.exec(address)?.slice(1);
   if (parts !== undefined) return parts.every((part) => Number(part) <= 255) ? 32 : 0;

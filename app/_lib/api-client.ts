@@ -29,8 +29,8 @@ export type ApiClient = TRPCClient<AppRouter>;
 let inBrowser: ApiClient | undefined;
 
 /**
- * One client, and so one socket, a page. Made outside React: a tree that suspends before it has
- * mounted makes its state again, and would open a socket each time.
+ * One client and socket per page. Created outside React because a tree that suspends before
+ * mounting recreates its state, which would open extra sockets.
  */
 export function apiClient(): ApiClient {
   if (typeof window === 'undefined') return createTRPCClient<AppRouter>({ links: [http()] });
@@ -48,10 +48,10 @@ export function apiClient(): ApiClient {
   return inBrowser;
 }
 
-/** Node takes 16 KiB of headers, and proxies often half of that. */
+/** Node accepts 16 KiB of headers, and proxies often half that. */
 const URL_LENGTH_MAX = 4_000;
 
-/** Pages ask the server that renders them directly, so this is used in browsers only. */
+/** Browser only: server rendering calls procedures in-process. */
 function http() {
   return httpBatchLink<AppRouter>({
     url: PATH,
@@ -67,7 +67,7 @@ function socket() {
     url: `${scheme}://${location.host}/ws`,
     WebSocket: pageSocket(),
     lazy: { enabled: true, closeMs: 10_000 },
-    // A server that hangs is noticed within seconds, and not only one that hangs up.
+    // Detects a hung server within seconds, even if the connection stays open.
     keepAlive: { enabled: true, intervalMs: 5_000, pongTimeoutMs: 3_000 },
     retryDelayMs: (attempt) => retryDelayMs(attempt, Math.random()),
   });
@@ -82,7 +82,7 @@ function socket() {
   return client;
 }
 
-/** With the way back. The form of the login is not led to itself. */
+/** Redirects to the login with a return path, unless already there. */
 function goToLogin(): void {
   if (location.pathname !== '/login' && !isSigningOut()) {
     location.assign(loginPath(location.pathname + location.search));
@@ -92,8 +92,8 @@ function goToLogin(): void {
 let asking = false;
 
 /**
- * Whoever is not known may have been signed out elsewhere, and so may the one whose socket the server
- * closed; or a session has just taken the place of another, as when two-step sign-in is turned on.
+ * An unauthenticated response or closed socket may mean a sign-out elsewhere, or only that the
+ * session was replaced, as when enabling two-factor authentication.
  */
 async function leaveIfSignedOut(): Promise<void> {
   if (asking) return;
@@ -103,15 +103,15 @@ async function leaveIfSignedOut(): Promise<void> {
     const user = await apiClient().auth.me.query();
     if (user === null) goToLogin();
   } catch {
-    // It does not answer at all: nothing is known of the session, and the page says what it is.
+    // The server is unreachable, so the session state is unknown. The page shows the outage.
   } finally {
     asking = false;
   }
 }
 
 /**
- * Doubles up to five seconds, and spreads over half of it, so that a restarted server is not met by
- * all of its pages at once.
+ * Exponential backoff up to five seconds with 50% jitter, so that clients do not all reconnect at
+ * once after a restart.
  * @param chance from 0 to 1
  */
 export function retryDelayMs(attempt: number, chance: number): number {

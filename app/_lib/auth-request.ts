@@ -1,23 +1,23 @@
 'use client';
 
-/** What came of a request about passwords, codes and cookies, which are not the router's business. */
+/** Result of an authentication request. These bypass the tRPC router. */
 export type AuthResponse =
   | { readonly ok: true; readonly data: Readonly<Record<string, unknown>> }
   | {
       readonly ok: false;
-      /** 0 where the server did not answer. */
+      /** 0 if the server did not respond. */
       readonly status: number;
-      /** The library's word for what is wrong, such as `INVALID_PASSWORD`; may be empty. */
+      /** The auth library's error code, such as `INVALID_PASSWORD`; may be empty. */
       readonly code: string;
-      /** In a sentence, as the server says it; may be empty. */
+      /** The server's error message; may be empty. */
       readonly message: string;
     };
 
 let underWay: Promise<unknown> = Promise.resolve();
 
 /**
- * Resolves when no such request is on its way: one may end this session and begin another, whose
- * cookie comes with its answer.
+ * Resolves when no auth request is in flight. One may replace the session, and the new cookie
+ * arrives only with its response.
  */
 export async function authSettled(): Promise<void> {
   await underWay;
@@ -56,8 +56,8 @@ async function send(path: string, body: Readonly<Record<string, unknown>>): Prom
 export const NO_RESPONSE = 'The server is not responding. Check that it is running and try again.';
 
 /**
- * Why a request was refused, in a sentence.
- * @param words by the library's code, where there is something better to say than what it says
+ * Error message for a rejected request.
+ * @param words message overrides by error code
  */
 export function refusalOf(
   answer: Extract<AuthResponse, { ok: false }>,

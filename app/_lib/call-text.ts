@@ -1,22 +1,22 @@
 /** The server that a script calls. */
 export interface CallTarget {
   readonly origin: string;
-  /** SHA-256 of its certificate's public key in base64, where no public authority vouches for it. */
+  /** Base64 SHA-256 of the certificate's public key, if no public CA signed it. */
   readonly pin: string | null;
 }
 
-/** What a page or a form asks of the server, for a script to ask the same. */
+/** An API call by a page or form, for reuse in scripts. */
 export interface ApiCall {
   /** `nodes.list` */
   readonly path: string;
   readonly type: 'query' | 'mutation';
-  /** Absent for a question without one. */
+  /** Absent if the procedure has no input. */
   readonly input?: object | undefined;
 }
 
 /**
- * A call as a line for a shell. The token comes from the variable OPSBRO_TOKEN by curl's standard
- * input: what stands in an argument, everybody on the machine can read.
+ * Formats a call for curl. OPSBRO_TOKEN is passed on stdin because arguments are visible to all
+ * local users.
  */
 export function curlText({ origin, pin }: CallTarget, { path, type, input }: ApiCall): string {
   const flags = pin === null ? '-fsS' : `-fsSk --pinnedpubkey 'sha256//${pin}'`;
@@ -30,7 +30,7 @@ export function curlText({ origin, pin }: CallTarget, { path, type, input }: Api
     : `${call} \\\n  -G --data-urlencode ${quoted(`input=${json}`)}`;
 }
 
-/** With the client that comes with the server; types and all. */
+/** Formats a call for the bundled typed client. */
 export function clientText({ origin, pin }: CallTarget, { path, type, input }: ApiCall): string {
   const verb = type === 'query' ? 'query' : 'mutate';
   const given = input === undefined ? '' : JSON.stringify(input, null, 2);
@@ -46,13 +46,13 @@ export function clientText({ origin, pin }: CallTarget, { path, type, input }: A
   ].join('\n');
 }
 
-/** For a terminal on the server's own machine, where no token is needed. */
+/** Formats a call for the CLI on the server host, which needs no token. */
 export function commandText({ path, input }: ApiCall): string {
   const given = input === undefined ? '' : ` ${quoted(JSON.stringify(input))}`;
   return `opsbro server call ${path}${given}`;
 }
 
-/** For a POSIX shell: nothing between single quotes means anything but itself. */
+/** Single-quotes text for a POSIX shell. */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -4,16 +4,16 @@ import type { ApiCall } from './call-text';
 import { createStore, useStore } from './store';
 
 export interface CopyCall extends ApiCall {
-  /** What it gives: `The nodes of this list`. */
+  /** Describes the result: `The nodes of this list`. */
   readonly title: string;
-  /** The same on a terminal of the node itself: `opsbro collectors state`. */
+  /** Equivalent command on the node: `opsbro collectors state`. */
   readonly onNode?: string | undefined;
 }
 
 const NONE: readonly CopyCall[] = [];
 const calls = createStore(NONE);
 
-/** While the component is there, “Copy as” offers what it asks of the server. */
+/** Registers a call with “Copy as” while the component is mounted. */
 export function useCopyCall(call: CopyCall): void {
   const written = JSON.stringify(call);
   useEffect(() => {
@@ -23,7 +23,7 @@ export function useCopyCall(call: CopyCall): void {
   }, [written]);
 }
 
-/** What this page asks of the server. */
+/** The page's registered API calls. */
 export function useCopyCalls(): readonly CopyCall[] {
   return useStore(calls, NONE);
 }

@@ -8,7 +8,7 @@ import type { Actor } from '@/server/platform/actor';
 import { CLIENT_ADDRESS_HEADER } from '@/server/platform/client-address';
 import { loginPath } from './local-path';
 
-/** Who asks and by which session; asked once a request. */
+/** The current actor and session, cached per request. */
 export const currentActor = cache(async (): Promise<Actor | undefined> => {
   const given = await headers();
   return runtime().services.auth.actorOf(given, given.get(CLIENT_ADDRESS_HEADER) ?? '');
@@ -19,8 +19,8 @@ export async function currentUser(): Promise<User | undefined> {
 }
 
 /**
- * The signed-in user. Otherwise redirects to sign-in, which returns to `path`.
- * Each page calls it: a layout is not rendered again when a person goes from page to page.
+ * Returns the signed-in user, or redirects to sign-in with `path` as the return path. Every page
+ * must call it because layouts do not re-render on navigation.
  */
 export async function requireUser(path: string): Promise<User> {
   const user = await currentUser();
@@ -28,7 +28,7 @@ export async function requireUser(path: string): Promise<User> {
   redirect((await needsSetUp()) ? '/setup' : loginPath(path));
 }
 
-/** Whether the first account is still to be made. */
+/** Whether the first account has yet to be created. */
 export async function needsSetUp(): Promise<boolean> {
   const { needed } = await runtime().services.setUp.state();
   return needed;

@@ -1,4 +1,4 @@
-/** Class names of those that apply, in one attribute. */
+/** Joins the truthy class names. */
 export function cx(...names: readonly (string | false | null | undefined)[]): string {
   return names.filter(Boolean).join(' ');
 }

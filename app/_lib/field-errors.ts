@@ -1,7 +1,7 @@
 export interface FormErrors {
   /** By field name. */
   readonly fields: Readonly<Record<string, string>>;
-  /** What concerns no visible field. */
+  /** Errors that match no visible field. */
   readonly rest: { readonly message: string } | null;
 }
 

@@ -1,4 +1,4 @@
-/** Leads a person to the first field that is wrong, once the form says what is. */
+/** Focuses the first invalid field after the errors render. */
 export function focusError(form: HTMLFormElement): void {
   requestAnimationFrame(() => {
     form.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();

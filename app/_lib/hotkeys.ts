@@ -3,13 +3,13 @@ import { useEffect, useRef } from 'react';
 import { type Keys, readStroke, strokeOf } from './keystrokes';
 import { createStore, useStore } from './store';
 
-/** A second key that comes later than this begins anew. */
+/** Timeout for the second key of a sequence. */
 const PAIR_MS = 1_200;
 const OFF_KEY = 'opsbro-single-keys-off';
 
 interface Hotkey {
   readonly keys: Keys;
-  /** For the list of keys: `Go to Nodes`. */
+  /** Description in the shortcut list: `Go to Nodes`. */
   readonly does: string;
   readonly run: () => void;
 }
@@ -18,7 +18,7 @@ const NONE: readonly Hotkey[] = [];
 const hotkeys = createStore(NONE);
 const singleKeysOff = createStore(false);
 
-/** While the component is there, `keys` calls `run`. The last one to ask for them has them. */
+/** Binds `keys` to `run` while the component is mounted. The latest binding wins. */
 export function useHotkey(keys: Keys, does: string, run: () => void): void {
   const latest = useRef(run);
   useEffect(() => {
@@ -31,12 +31,14 @@ export function useHotkey(keys: Keys, does: string, run: () => void): void {
   }, [keys, does]);
 }
 
-/** What can be pressed on this page, for the list of keys. */
+/** The page's registered shortcuts. */
 export function useHotkeys(): readonly Hotkey[] {
   return useStore(hotkeys, NONE);
 }
 
-/** Keys without ⌘ or Ctrl can be turned off: some people's tools press letters (WCAG 2.1.4). */
+/**
+ * Shortcuts without ⌘ or Ctrl can be disabled, since assistive tools may emit letters (WCAG 2.1.4).
+ */
 export function useSingleKeysOff(): boolean {
   return useStore(singleKeysOff, false);
 }
@@ -47,7 +49,7 @@ export function setSingleKeysOff(off: boolean): void {
   else localStorage.removeItem(OFF_KEY);
 }
 
-/** Listens for the page. Called once, by the shell. */
+/** Installs the global key listener. Called once, by the shell. */
 export function useHotkeyListener(): void {
   useEffect(() => {
     singleKeysOff.set(localStorage.getItem(OFF_KEY) === '1');
@@ -72,7 +74,7 @@ export function useHotkeyListener(): void {
 
 const keysOf = ({ keys }: Hotkey) => keys;
 
-/** The stroke of a press that is meant for the page, and not for what has the focus. */
+/** The keystroke, unless the focused element should handle it. */
 function strokeFor(event: KeyboardEvent): string | undefined {
   const stroke = strokeOf(event);
   if (stroke === undefined || event.defaultPrevented || event.isComposing) return undefined;
@@ -83,7 +85,7 @@ function strokeFor(event: KeyboardEvent): string | undefined {
 const WRITABLE =
   'input:not([type=radio]):not([type=checkbox]), textarea, select, [contenteditable], [role=menu]';
 
-/** Where letters are letters: fields, menus, and windows over the page. */
+/** Whether the target handles its own keys: inputs, menus and dialogs. */
 function isBusy(target: EventTarget | null): boolean {
   if (document.querySelector('dialog[open]') !== null) return true;
   return target instanceof Element && target.closest(WRITABLE) !== null;

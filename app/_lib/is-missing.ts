@@ -1,6 +1,6 @@
 /**
- * Whether the server knows no such thing. By its code: the server throws a class of its own copy of
- * the module. What it refuses to take for an id, as one that is too long, is no such thing either.
+ * Whether an error means not found, including a malformed ID. Checks the code because the server
+ * throws a class from its own copy of the module.
  */
 export function isMissing(error: unknown): boolean {
   if (!(error instanceof Error && 'code' in error)) return false;

@@ -1,7 +1,7 @@
-/** A key or two keys in a row, as people read them: `g o`, `/`, `?`, `mod+k` (⌘ or Ctrl). */
+/** A key or two-key sequence: `g o`, `/`, `?`, `mod+k` (⌘ or Ctrl). */
 export type Keys = string;
 
-/** What of a key press decides. */
+/** The relevant fields of a keyboard event. */
 export interface Press {
   readonly key: string;
   readonly ctrlKey: boolean;
@@ -9,15 +9,15 @@ export interface Press {
   readonly altKey: boolean;
 }
 
-/** The name of a press in `Keys`; undefined for what is the browser's or the writer's business. */
+/** A key press in `Keys` notation; undefined if left to the browser or text input. */
 export function strokeOf({ key, ctrlKey, metaKey, altKey }: Press): string | undefined {
   if (altKey || key.length !== 1) return undefined;
   return ctrlKey || metaKey ? `mod+${key.toLowerCase()}` : key;
 }
 
 /**
- * What a stroke means after the one before it.
- * @returns `run` for keys that are complete; `pending` for a first key that waits for its second
+ * Matches a keystroke, given the previous one.
+ * @returns `run` for a complete shortcut; `pending` for the first key of a sequence
  */
 export function readStroke(
   pending: string,

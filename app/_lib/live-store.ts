@@ -2,12 +2,12 @@
 import { createStore, useStore } from './store';
 
 /**
- * Whether what is shown follows what happens.
- * `idle`: nothing on this page is live. `lost`: the socket is down and tries again by itself.
+ * Live update state. `idle`: the page has no live data. `lost`: the socket is down and
+ * reconnecting.
  */
 export interface Connection {
   readonly state: 'idle' | 'connecting' | 'open' | 'lost';
-  /** By the browser's clock. */
+  /** Browser time. */
   readonly sinceMs: number;
 }
 
@@ -18,13 +18,13 @@ const pausedAt = createStore<number | null>(null);
 
 export const useConnection = () => useStore(connection, CONNECTION_AT_FIRST);
 
-/** By the browser's clock; null while the page is live. */
+/** Browser time; null while the page is live. */
 export const usePausedAtMs = () => useStore(pausedAt, null);
 
 export const pausedAtMs = () => pausedAt.get();
 export const onPauseChange = pausedAt.subscribe;
 
-/** From now on the page is a picture of this moment; what arrives waits. */
+/** Freezes the page and buffers incoming updates. */
 export function pause(): void {
   pausedAt.set(Date.now());
 }
@@ -36,7 +36,7 @@ export function resume(): void {
 /** Called by the socket. An unchanged state keeps its start time. */
 export function reportConnection(state: Connection['state']): void {
   const now = connection.get().state;
-  // Trying again does not make what was lost any less lost.
+  // Stay `lost` during reconnection attempts.
   if (now === 'lost' && state === 'connecting') return;
   if (now !== state) connection.set({ state, sinceMs: Date.now() });
 }

@@ -1,4 +1,4 @@
-/** As a `datetime-local` field takes it: the reader's own time without a zone. */
+/** Formats local time without a zone, for a `datetime-local` input. */
 export function localText(atMs: number): string {
   const offsetMs = new Date(atMs).getTimezoneOffset() * 60_000;
   return new Date(atMs - offsetMs).toISOString().slice(0, 19);

@@ -4,8 +4,8 @@ import type { AppRouter } from '@/server/api/app-router';
 import { NO_RESPONSE } from './auth-request';
 
 /**
- * Gives a call that the server did not answer a sentence of ours. Browsers say `Failed to fetch`,
- * and of a proxy's error page that it is no JSON; pages show the message of an error as it is.
+ * Replaces transport errors with a readable message. Pages display messages verbatim, and browsers
+ * report `Failed to fetch`, or a JSON parse error for a proxy's error page.
  */
 export const noResponseLink: TRPCLink<AppRouter> =
   () =>
@@ -18,7 +18,7 @@ export const noResponseLink: TRPCLink<AppRouter> =
       }),
     );
 
-/** What the server says of an error has a shape of its own. A call that was given up is none. */
+/** Server errors have a `shape`. Aborted calls are not transport failures. */
 function isAnswer({ shape, cause }: TRPCClientError<AppRouter>): boolean {
   return shape !== undefined || cause?.name === 'AbortError';
 }

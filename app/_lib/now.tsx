@@ -3,7 +3,7 @@ import { createContext, type ReactNode, useContext, useSyncExternalStore } from 
 import { onPauseChange, pausedAtMs } from './live-store';
 
 const TICK_MS = 1_000;
-/** Below this, two clocks are taken to agree. */
+/** Smaller skew is ignored. */
 const SKEW_MS_MIN = 1_500;
 
 const NowAtServer = createContext(0);
@@ -19,7 +19,7 @@ interface NowProviderProps {
   readonly children: ReactNode;
 }
 
-/** Lets ages below it count, from what the server rendered on. */
+/** Provides a running clock, starting at the server's render time. */
 export function NowProvider({ serverNowMs, children }: NowProviderProps) {
   if (typeof window !== 'undefined') skewMs ??= measureSkew(serverNowMs);
   return <NowAtServer.Provider value={serverNowMs}>{children}</NowAtServer.Provider>;
@@ -39,7 +39,7 @@ export function useNow<T extends string | number | boolean>(select: (nowMs: numb
   );
 }
 
-/** As `useNow`, by the browser's clock, and going on while the page is paused. */
+/** Like `useNow`, but uses the browser's clock and keeps running while paused. */
 export function useRunningNow<T extends string | number | boolean>(
   select: (nowMs: number) => T,
 ): T {
@@ -51,7 +51,7 @@ export function useRunningNow<T extends string | number | boolean>(
   );
 }
 
-/** The server's time as far as the page knows it; for what is done once, not rendered. */
+/** Estimated server time, for use outside rendering. */
 export function shownNowMs(): number {
   return (pausedAtMs() ?? tickMs) + (skewMs ?? 0);
 }
@@ -75,7 +75,7 @@ function start(): void {
   }, TICK_MS);
 }
 
-/** The server's clock minus the browser's, taken when its answer began to arrive. */
+/** Server time minus browser time, measured at the start of the response. */
 function measureSkew(serverNowMs: number): number {
   tickMs ||= Date.now();
   const [navigation] = performance.getEntriesByType('navigation');

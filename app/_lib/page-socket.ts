@@ -1,12 +1,11 @@
 'use client';
 
-/** How long the other end may take to say goodbye. */
+/** Close handshake timeout. */
 const GOODBYE_MS = 1_000;
 
 /**
- * A WebSocket that is closed a second after `close()` was called, whatever the other end does.
- * A browser waits for the other end's own close, and a server that hangs never sends one: the page
- * would go on as if it were live until the server is back.
+ * A WebSocket that reports closure at most one second after `close()`. Browsers wait for the peer's
+ * close frame, so with a hung server the page would keep appearing live.
  */
 export function pageSocket(): typeof WebSocket {
   return class extends WebSocket {

@@ -1,10 +1,10 @@
-/** As in common/admin/user.ts, whose schemas a page need not load; a test holds them together. */
+/** Duplicates common/admin/user.ts to avoid bundling its schemas. A test keeps them in sync. */
 export const PASSWORD_LENGTHS = { min: 12, max: 128 } as const;
 
 export interface PasswordStrength {
   /** 0 to 3. */
   readonly score: 0 | 1 | 2 | 3;
-  /** What it comes to, and what would make it better. */
+  /** The rating and how to improve it. */
   readonly hint: string;
 }
 
@@ -30,7 +30,7 @@ export function passwordStrength(password: string): PasswordStrength {
   return { score: 3, hint: 'Strong.' };
 }
 
-/** Characters that do not just repeat or follow the one before: `aaaa` and `abcd` count as one. */
+/** Length excluding repeats and sequences: `aaaa` and `abcd` each count as one. */
 function distinctLength(password: string): number {
   const codes = [...password].map((character) => character.codePointAt(0) ?? 0);
   return codes.filter((code, index) => {
@@ -39,7 +39,7 @@ function distinctLength(password: string): number {
   }).length;
 }
 
-/** @returns what is wrong with a new password, in a sentence; undefined when nothing is */
+/** @returns an error message, or undefined if valid */
 export function passwordError(password: string): string | undefined {
   const { min, max } = PASSWORD_LENGTHS;
   if (password.length < min) return `At least ${min} characters.`;

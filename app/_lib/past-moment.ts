@@ -3,9 +3,9 @@ import { WALL_MS_MAX } from '@/common/base/moment';
 type Param = string | readonly string[] | undefined;
 
 /**
- * The moment that an address asks for.
- * @param text milliseconds since the epoch, or what `Date.parse` reads: `2026-03-01T12:00Z`
- * @returns `undefined` for now: where none is given, it makes no sense, or is still to come
+ * Parses the snapshot time in a URL.
+ * @param text epoch milliseconds or a `Date.parse` string, such as `2026-03-01T12:00Z`
+ * @returns `undefined`, meaning now, if the time is absent, invalid or in the future
  */
 export function pastMoment(text: Param, nowMs: number): number | undefined {
   if (typeof text !== 'string' || text === '') return undefined;

@@ -12,7 +12,7 @@ export function createQueryClient(): QueryClient {
   });
 }
 
-/** Whether the server no longer knows who asks. */
+/** Whether the error means that the session has ended. */
 export function isSignedOut(error: unknown): boolean {
   return statusOf(error) === 401;
 }

@@ -3,9 +3,8 @@ import { observable, type Unsubscribable } from '@trpc/server/observable';
 import type { AppRouter } from '@/server/api/app-router';
 
 /**
- * Repeats a call that the server refused until its person gives the password again, once that was
- * done: whoever called never hears of it, and what was typed stays where it is.
- * @param requestReauth resolves with whether it was given
+ * Transparently retries a call after the required reauthentication, preserving form input.
+ * @param requestReauth resolves to whether the user reauthenticated
  */
 export function reauthLink(requestReauth: () => Promise<boolean>): TRPCLink<AppRouter> {
   return () =>

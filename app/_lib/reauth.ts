@@ -1,7 +1,7 @@
 'use client';
 import { createStore, useStore } from './store';
 
-/** Calls that wait until the person has shown who it is. */
+/** Calls awaiting reauthentication. */
 interface ProofWanted {
   readonly answer: (given: boolean) => void;
   readonly answered: Promise<boolean>;
@@ -9,12 +9,12 @@ interface ProofWanted {
 
 const wanted = createStore<ProofWanted | null>(null);
 
-/** Whether the dialog that asks for the password is to be open. */
+/** Whether the reauthentication dialog should be open. */
 export const useReauthRequested = () => useStore(wanted, null) !== null;
 
 /**
- * Opens the dialog that asks for the password; calls that need it at the same time share it.
- * @returns whether it was given; false when the person closed the dialog
+ * Opens the reauthentication dialog. Concurrent calls share it.
+ * @returns true on success; false if the user cancelled
  */
 export function requestReauth(): Promise<boolean> {
   const now = wanted.get();
@@ -27,7 +27,7 @@ export function requestReauth(): Promise<boolean> {
   return answered;
 }
 
-/** Closes the dialog; what waited goes on, or is refused. */
+/** Closes the dialog and resumes or rejects the waiting calls. */
 export function handleReauth(given: boolean): void {
   const now = wanted.get();
   wanted.set(null);

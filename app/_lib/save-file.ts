@@ -1,6 +1,6 @@
 'use client';
 
-/** Hands the reader a text as a file. */
+/** Downloads text as a file. */
 export function saveFile(name: string, text: string, type = 'text/plain'): void {
   const address = URL.createObjectURL(new Blob([text], { type: `${type};charset=utf-8` }));
   const link = document.createElement('a');

@@ -4,13 +4,13 @@ import { type AuthResponse, authRequest, refusalOf } from './auth-request';
 const WRONG = 'Incorrect email or password.';
 const TOO_MANY = 'Too many attempts. Wait a minute, then try again.';
 
-/** `code`: the password was right, and a code is asked for before there is a session. */
+/** `code`: the password is correct, but a second factor is required to create a session. */
 export type SignIn =
   | { readonly outcome: 'signed-in' }
   | { readonly outcome: 'code' }
   | { readonly outcome: 'refused'; readonly reason: string };
 
-/** Opens a session; the cookie is the server's business. */
+/** Creates a session. The server sets the cookie. */
 export async function signIn(email: string, password: string): Promise<SignIn> {
   const answer = await authRequest('/sign-in/email', { email, password });
   if (answer.ok) return { outcome: answer.data.twoFactorRedirect === true ? 'code' : 'signed-in' };
@@ -34,8 +34,8 @@ const CODE_WORDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The second step, with what the app shows or with one of the backup codes.
- * @returns why not, in a sentence; undefined when signed in
+ * Completes sign-in with an authenticator or backup code.
+ * @returns an error message, or undefined on success
  */
 export async function signInWithCode(
   kind: 'app' | 'backup',
@@ -49,8 +49,8 @@ export async function signInWithCode(
 }
 
 /**
- * Leaves for the organisation's own sign-in, which sends the person back to `next`.
- * @returns why not, in a sentence
+ * Redirects to the SSO provider, which returns the user to `next`.
+ * @returns an error message on failure
  */
 export async function leaveForProvider(next: string): Promise<string | undefined> {
   const answer = await authRequest('/sign-in/oauth2', {

@@ -7,7 +7,7 @@ export function isSigningOut(): boolean {
   return leaving;
 }
 
-/** Ends the session, and leaves the page with everything that it knew. */
+/** Ends the session and navigates away, discarding client state. */
 export async function signOut(): Promise<void> {
   leaving = true;
   try {

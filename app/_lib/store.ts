@@ -1,7 +1,7 @@
 'use client';
 import { useSyncExternalStore } from 'react';
 
-/** A value of the page that lives outside React: what sockets and key presses write. */
+/** Page state outside React, written by sockets and key handlers. */
 export interface Store<T> {
   get(): T;
   set(value: T): void;
@@ -25,7 +25,7 @@ export function createStore<T>(initial: T): Store<T> {
   };
 }
 
-/** @param atServer what the server rendered, as there is no store of the page there */
+/** @param atServer value for server rendering, where the store is unavailable */
 export function useStore<T>(store: Store<T>, atServer: T): T {
   return useSyncExternalStore(store.subscribe, store.get, () => atServer);
 }

@@ -1,4 +1,4 @@
-/** What a person chose; `system` follows the machine, also when it changes. */
+/** Theme preferences. `system` tracks the OS setting. */
 export const THEMES = ['system', 'light', 'dark'] as const;
 export type Theme = (typeof THEMES)[number];
 
@@ -16,8 +16,8 @@ export function themeOf(cookies: string): Theme {
 }
 
 /**
- * Runs inline before the first paint, so that nobody who works in the dark sees a white flash;
- * stays to follow the machine, and the theme menu, which tells a choice by a `theme` event.
+ * Runs inline before first paint to avoid a white flash in dark mode. It then tracks the OS setting
+ * and `theme` events from the menu.
  */
 export const THEME_SCRIPT = `(()=>{
 const dark=matchMedia('(prefers-color-scheme: dark)');

@@ -4,8 +4,8 @@ import { useTRPC } from './trpc';
 import { usePausableUpdates } from './use-pausable-updates';
 
 /**
- * Calls when incidents, silences, channels or routes changed; what happens while the page is paused
- * is one call when it goes on.
+ * Subscribes to incident, silence, channel and route changes. Changes while paused trigger one call
+ * on resume.
  */
 export function useAlertUpdates(onUpdate: () => void): void {
   const trpc = useTRPC();

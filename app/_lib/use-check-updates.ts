@@ -4,8 +4,8 @@ import { useTRPC } from './trpc';
 import { usePausableUpdates } from './use-pausable-updates';
 
 /**
- * Calls when a check changed, of the given nodes or of all; what happens while the page is paused
- * is one call when it goes on.
+ * Subscribes to check changes on the given nodes or all. Changes while paused trigger one call on
+ * resume.
  */
 export function useCheckUpdates(
   nodeIds: readonly string[] | undefined,

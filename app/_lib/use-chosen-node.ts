@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { NodeRow } from '@/common/fleet/node';
 import { useTRPC } from './trpc';
 
-/** @param wanted the id in the address; without one the first that there is */
+/** @param wanted the node ID from the URL; defaults to the first node */
 export function useChosenNode(
   nodes: readonly NodeRow[],
   wanted: string | null,

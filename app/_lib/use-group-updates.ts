@@ -4,8 +4,8 @@ import { useTRPC } from './trpc';
 import { usePausableUpdates } from './use-pausable-updates';
 
 /**
- * Calls when groups, detectors or roles changed, of the given nodes or of all; what happens while the
- * page is paused is one call when it goes on.
+ * Subscribes to group, detector and role changes on the given nodes or all. Changes while paused
+ * trigger one call on resume.
  */
 export function useGroupUpdates(
   nodeIds: readonly string[] | undefined,

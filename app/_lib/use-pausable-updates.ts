@@ -2,13 +2,12 @@
 import { useEffect, useRef } from 'react';
 import { onPauseChange, pausedAtMs } from './live-store';
 
-/** What a paused page keeps; a fleet's rows fit, a torrent's oldest go. */
+/** Buffer limit while paused, enough for a fleet's rows. The oldest are evicted first. */
 const HELD_MAX = 2_000;
 
 /**
- * Takes updates as they arrive and hands them on by the frame, many as one; keeps them while the
- * page is paused, the last of each key.
- * @returns what to call with each update
+ * Batches updates per animation frame. While paused, buffers the latest update per key.
+ * @returns the update handler
  */
 export function usePausableUpdates<T>(
   keyOf: (update: T) => string,
@@ -44,7 +43,7 @@ export function usePausableUpdates<T>(
     held.current.set(key, update);
     const [oldest] = held.current.keys();
     if (held.current.size > HELD_MAX && oldest !== undefined) held.current.delete(oldest);
-    // A hidden page draws no frames; it must not keep what it will never show either.
+    // A hidden page gets no animation frames, so it must not accumulate updates either.
     frame.current ||= requestAnimationFrame(() => flush.current());
   });
   return receive.current;

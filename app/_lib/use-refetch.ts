@@ -2,9 +2,9 @@
 import { useEffect } from 'react';
 
 /**
- * Asks again every so often, for a query that a subscription writes to as well. The query's own
- * `refetchInterval` begins anew with each row that arrives, and in a fleet never ends.
- * @param everyMs `false` while it is not to ask
+ * Polls a query that a subscription also writes to. `refetchInterval` restarts on every write, so
+ * in a fleet it would never fire.
+ * @param everyMs `false` disables polling
  */
 export function useRefetch(
   refetch: (options: { cancelRefetch: boolean }) => Promise<unknown>,

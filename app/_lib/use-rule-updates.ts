@@ -4,8 +4,8 @@ import { useTRPC } from './trpc';
 import { usePausableUpdates } from './use-pausable-updates';
 
 /**
- * Calls when a rule stands otherwise, on the given nodes or on any; what happens while the page is
- * paused is one call when it goes on.
+ * Subscribes to rule status changes on the given nodes or all. Changes while paused trigger one
+ * call on resume.
  */
 export function useRuleUpdates(nodeIds: readonly string[] | undefined, onUpdate: () => void): void {
   const trpc = useTRPC();

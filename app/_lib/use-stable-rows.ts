@@ -6,7 +6,7 @@ interface Steadied<Row> {
   readonly idOf: (row: Row) => string;
   /** Keeps the row order while the pointer is over the list. */
   readonly held: boolean;
-  /** What was asked: another question begins anew. */
+  /** Query key. Changing it resets the order. */
   readonly of: string;
 }
 

@@ -2,7 +2,7 @@
 import { useSyncExternalStore } from 'react';
 import { type Theme, themeOf } from './theme';
 
-/** What was chosen, and how to choose: kept in a cookie, applied by the inline script. */
+/** The theme preference and its setter. Stored in a cookie and applied by the inline script. */
 export function useTheme(): readonly [Theme, (theme: Theme) => void] {
   const theme = useSyncExternalStore<Theme>(
     subscribe,
@@ -17,7 +17,7 @@ function subscribe(listener: () => void): () => void {
   return () => removeEventListener('theme', listener);
 }
 
-/** The inline script keeps and applies it, see theme.ts. */
+/** The inline script stores and applies the theme; see theme.ts. */
 export function chooseTheme(theme: Theme): void {
   dispatchEvent(new CustomEvent('theme', { detail: theme }));
 }

@@ -12,7 +12,7 @@ import {
 const id = z.string().min(1).max(64);
 const personName = z.string().trim().min(1, 'Enter your name.').max(64);
 
-/** Of a password that is being chosen; which ones are too easy the server says besides. */
+/** A new password. The server also rejects weak ones. */
 const newPassword = z
   .string()
   .min(PASSWORD_LENGTH_MIN, `At least ${PASSWORD_LENGTH_MIN} characters.`)
@@ -48,7 +48,7 @@ export const linkResponse = z.strictObject({
 });
 export type LinkResponse = z.infer<typeof linkResponse>;
 
-/** The password once more, and a code of the second factor where there is one. */
+/** Reauthentication: the password, and a second-factor code if enabled. */
 export const identityProof = z.strictObject({
   password: z.string().min(1).max(PASSWORD_LENGTH_MAX),
   code: z

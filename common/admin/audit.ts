@@ -40,10 +40,10 @@ const seq = z.string().regex(/^\d{1,18}$/);
 const word = z.string().trim().max(256);
 
 export const auditQuery = z.strictObject({
-  /** Rows before this one; the `next` of the page before. */
+  /** Pagination cursor: `next` from the previous page. */
   before: seq.optional(),
   limit: z.number().int().min(1).max(200).default(50),
-  /** Anywhere in actor, action, target, or in what changed; in any case of letters. */
+  /** Case-insensitive search in the actor, action, target and changes. */
   text: word.optional(),
   actorId: word.optional(),
   action: word.optional(),

@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 const line = z.string().min(1).max(200);
 
-/** Something that may happen to an agent of a demonstration; its launcher knows how. */
+/** An event that the demo launcher can trigger on an agent. */
 const incident = z.strictObject({ name: z.string().regex(/^[a-z]{1,32}$/), title: line });
 
 const happening = z.strictObject({
@@ -25,7 +25,7 @@ export const demonstration = z.strictObject({
 
 export type Demonstration = z.infer<typeof demonstration>;
 
-/** What a person wants of it: something to happen now, or things to happen by themselves or not. */
+/** Trigger a demo event, or turn automatic events on or off. */
 export const demonstrationRequest = z.union([
   z.strictObject({ cause: incident.shape.name }),
   z.strictObject({ isPlaying: z.boolean() }),

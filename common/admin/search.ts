@@ -2,14 +2,14 @@ import { z } from 'zod';
 import { machineText } from '@/common/base/text';
 import type { NodeSigns } from '@/common/fleet/node';
 
-/** What can be looked for by name over the whole fleet. */
+/** Resource kinds covered by fleet-wide search. */
 export const SEARCH_KINDS = ['node', 'check', 'group', 'role', 'pack'] as const;
 export type SearchKind = (typeof SEARCH_KINDS)[number];
 
 export const searchQuery = z.strictObject({
-  /** Letters of a name in their order, gaps allowed; several words in any order. */
+  /** Fuzzy name search: letters match in order with gaps, and words in any order. */
   query: machineText(128),
-  /** Of each kind. */
+  /** Maximum results per kind. */
   limit: z.number().int().min(1).max(20).default(6),
 });
 

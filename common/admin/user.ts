@@ -1,10 +1,10 @@
 import { z } from 'zod';
 
-/** What a person may do; each includes the ones before. */
+/** User roles. Each includes the permissions of the preceding ones. */
 export const ROLES = ['viewer', 'operator', 'admin'] as const;
 export type Role = (typeof ROLES)[number];
 
-/** Extra permissions that no role brings with it; nobody has one until an admin gives it. */
+/** Permissions that no role includes. An admin must grant them explicitly. */
 export const GRANTS = ['exec', 'enforce'] as const;
 export type Grant = (typeof GRANTS)[number];
 

@@ -3,7 +3,7 @@ import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { SEVERITIES, SUBJECT_KINDS } from './alert';
 
-/** Names as packs give them: one, or all of a pack. */
+/** Pack-qualified names, or a wildcard for a whole pack. */
 const packNames = (example: string, pack: string) =>
   z
     .array(
@@ -15,7 +15,7 @@ const packNames = (example: string, pack: string) =>
     .max(100)
     .default([]);
 
-/** Which alerts are meant, by routes and by silences alike; what is empty leaves nothing out. */
+/** Selects alerts for routes and silences. Empty fields match everything. */
 export const alertMatcher = z.strictObject({
   /** A group set expression over the node's groups: `web & !zone::lan`. */
   group: machineText(GROUP_SET_LIMITS.length).default(''),
@@ -31,7 +31,7 @@ export const alertMatcher = z.strictObject({
 
 export type AlertMatcher = z.infer<typeof alertMatcher>;
 
-/** Whether nothing is left out. */
+/** Whether the matcher matches all alerts. */
 export function isEverything({ group, ...lists }: AlertMatcher): boolean {
   return group === '' && Object.values(lists).every(({ length }) => length === 0);
 }

@@ -14,29 +14,29 @@ export const MESSAGE_KINDS = [
 ] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
-/** What a channel is handed, and templates may use: several incidents that came together are one message. */
+/** The notification passed to channels and templates. It can batch several incidents. */
 export interface AlertMessage {
   /** Stable across delivery attempts, so that receivers can deduplicate. */
   readonly id: string;
   readonly kind: MessageKind;
-  /** The worst that is open; `ok` when nothing of it is. */
+  /** Highest firing severity; `ok` if all are resolved. */
   readonly severity: Severity | 'ok';
   readonly createdMs: number;
-  /** Who sends it: people run several of these. */
+  /** Identifies the sender among multiple installations. */
   readonly source: MessageSource;
   /** Worst first. */
   readonly incidents: readonly MessageIncident[];
   /** Incidents that did not fit. */
   readonly leftOut: number;
-  /** Of the whole fleet, for "1 of 45 nodes down". */
+  /** Fleet totals, for "1 of 45 nodes down". */
   readonly fleet: { readonly nodes: number; readonly nodesDown: number };
-  /** What else the reader should know: that it is late, may come twice, or how many were held back. */
+  /** Delivery notes: a delay, a possible duplicate, or a count of withheld notifications. */
   readonly notes: readonly string[];
 }
 
 export interface MessageSource {
   readonly name: string;
-  /** Absolute; null for an agent that speaks while its server is away. */
+  /** Absolute URL; null for an agent's fallback notifications. */
   readonly url: string | null;
 }
 
@@ -50,18 +50,18 @@ export interface MessageIncident {
   /** Null while it is open. */
   readonly closedMs: number | null;
   readonly url: string | null;
-  /** What is new since the last message through this channel, worst first. */
+  /** Changes since this channel's last notification, worst first. */
   readonly changes: readonly MessageChange[];
   /** Changes that did not fit. */
   readonly leftOut: number;
   /** Number of subjects that are firing. */
   readonly open: number;
   readonly subjects: number;
-  /** Who has taken it; empty while nobody has. */
+  /** Who acknowledged the incident; empty if unacknowledged. */
   readonly ackedBy: string;
   /** An acknowledgement that this channel knew about was withdrawn. */
   readonly isReleased?: true;
-  /** What was changed shortly before, in words. */
+  /** Descriptions of changes shortly before the incident. */
   readonly related: readonly string[];
 }
 

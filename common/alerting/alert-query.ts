@@ -5,18 +5,18 @@ import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { SEVERITIES } from './alert';
 
-/** Incidents are numbered by what people call them. */
+/** The user-facing incident number. */
 export const incidentId = z.string().regex(/^\d{1,15}$/, 'expected an incident ID');
 
 /**
- * How an open incident stands with people: `needs-you`: nobody sees to it, and nothing holds it
- * back; `acknowledged`; `held`: silenced, in maintenance, or a consequence of something else.
+ * Status of an open incident. `needs-you`: neither acknowledged nor suppressed; `acknowledged`;
+ * `held`: silenced, in maintenance or inhibited.
  */
 export const INCIDENT_STATUSES = ['needs-you', 'acknowledged', 'held'] as const;
 export type IncidentStatus = (typeof INCIDENT_STATUSES)[number];
 
 const filter = {
-  /** Part of the title, of a node's name, of a check or of an output, in any case. */
+  /** Case-insensitive search in the title, node name, check and output. */
   query: machineText(128).default(''),
   /** A group set expression; empty for every node. */
   group: machineText(GROUP_SET_LIMITS.length).default(''),
@@ -27,12 +27,12 @@ const filter = {
 };
 
 const page = {
-  /** `next` of the page before. */
+  /** Pagination cursor: `next` from the previous page. */
   after: machineText(128).optional(),
   limit: z.number().int().min(1).max(200).default(50),
 };
 
-/** Open incidents: the worst first, then the newest. `standings` does not change the counts. */
+/** List open incidents by severity, then newest first. `standings` does not affect the counts. */
 export const incidentQuery = z.strictObject({
   ...filter,
   standings: z.array(z.enum(INCIDENT_STATUSES)).max(INCIDENT_STATUSES.length).default([]),
@@ -43,7 +43,7 @@ export type IncidentQuery = z.infer<typeof incidentQuery>;
 /** List resolved incidents, most recently resolved first. */
 export const incidentHistoryQuery = z.strictObject({
   ...filter,
-  /** Those that were open at some time since then, and before then. */
+  /** Only incidents that were open at some point in this time range. */
   sinceMs: moment.optional(),
   untilMs: moment.optional(),
   ...page,
@@ -53,7 +53,7 @@ export type IncidentHistoryQuery = z.infer<typeof incidentHistoryQuery>;
 export const acknowledgeRequest = z.strictObject({
   id: incidentId,
   comment: z.string().trim().max(512).default(''),
-  /** When it ends by itself; null for as long as the incident is open. */
+  /** Expiry; null lasts until the incident closes. */
   untilMs: moment.nullable().default(null),
   /** Keep the acknowledgement when the incident worsens or gains subjects. */
   isSticky: z.boolean().default(false),
@@ -68,7 +68,7 @@ export type NoteRequest = z.infer<typeof noteRequest>;
 
 export const noiseQuery = z.strictObject({ days: z.number().int().min(1).max(90).default(7) });
 
-/** What would have been a problem of a check, had it other values. */
+/** Simulate a check's past problems with different values. */
 export const backtestRequest = z.strictObject({
   check: machineText(200, 1),
   nodeId: machineText(64, 1).optional(),
@@ -77,14 +77,14 @@ export const backtestRequest = z.strictObject({
   /** Replay only this mount's samples. The actual problems still cover all mounts. */
   mount: machineText(512, 1).optional(),
   days: z.number().int().min(1).max(30).default(7),
-  /** Values to try, by the names of the parameters; the others are as they are on each node. */
+  /** Trial values by parameter name. Other parameters keep each node's values. */
   parameters: z
     .record(
       z.string().regex(PARAMETER_NAME_FORM),
       z.union([z.number(), z.boolean(), machineText(256)]),
     )
     .default({}),
-  /** How long a problem would have to last until it counts; as its file says unless given. */
+  /** Minimum problem duration. Default: the check's own setting. */
   forMs: z.number().int().min(0).max(86_400_000).optional(),
 });
 export type BacktestRequest = z.infer<typeof backtestRequest>;

@@ -47,7 +47,7 @@ export const alertRoute = z.strictObject({
 
 export type AlertRoute = z.infer<typeof alertRoute>;
 
-/** What a channel takes, whatever routes say. */
+/** Channel filters and limits that apply regardless of routes. */
 export const channelTerms = z.strictObject({
   /** Minimum severity. */
   severity: z.enum(['unknown', 'warning', 'critical']).default('warning'),

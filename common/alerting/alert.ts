@@ -1,7 +1,7 @@
 import type { CheckState } from '@/common/base/check-state';
 import type { NodeState } from '@/common/fleet/node';
 
-/** How bad something is, from the least. */
+/** Severities in ascending order. */
 export const SEVERITIES = ['unknown', 'warning', 'critical'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
@@ -9,7 +9,7 @@ export type Severity = (typeof SEVERITIES)[number];
 export const SUBJECT_KINDS = ['node', 'check', 'external'] as const;
 export type SubjectKind = (typeof SUBJECT_KINDS)[number];
 
-/** What an alert is about, with all that routes and silences go by. */
+/** An alert's subject, with the attributes that routes and silences match. */
 export interface AlertSubject {
   /** `node:<id>`, `check:<node id>:linux.memory`, `external:<fingerprint>` */
   readonly key: string;
@@ -45,13 +45,13 @@ export interface Condition extends AlertSubject {
   readonly order?: number;
 }
 
-/** @returns `ok` for what asks nobody: a check that is well, or has not run yet */
+/** @returns `ok` for non-alerting states, such as OK or not yet run */
 export function severityOfCheck(state: CheckState): Severity | 'ok' {
   if (state === 'critical' || state === 'warning') return state;
   return state === 'unknown' || state === 'stale' ? 'unknown' : 'ok';
 }
 
-/** A node that left by itself, or never came, asks for nobody. */
+/** Nodes that left gracefully or never reported do not alert. */
 export function severityOfNode(state: NodeState): Severity | 'ok' {
   if (state === 'down' || state === 'stale') return 'critical';
   return state === 'unreporting' ? 'warning' : 'ok';

@@ -2,10 +2,10 @@ import { z } from 'zod';
 import { parseDuration } from '@/common/base/duration';
 import { storable } from '@/common/base/text';
 
-/** Cut, not refused: Alertmanager would give up all that comes with it. */
+/** Truncate instead of rejecting, which would make Alertmanager drop the whole batch. */
 const text = z.string().transform((whole) => storable(whole.slice(0, 1_024)));
 const labels = z.record(z.string(), text);
-/** A page that people are led to: whatever else it may be, it is none. */
+/** A link shown to users. Anything other than a web URL is discarded. */
 const page = z.unknown().transform((said) => {
   const found = z
     .url({ protocol: /^https?$/ })
@@ -14,7 +14,7 @@ const page = z.unknown().transform((said) => {
   return found.success ? storable(found.data) : '';
 });
 
-/** What the webhook of Prometheus' Alertmanager sends; other fields are ignored. */
+/** Prometheus Alertmanager webhook payload. Other fields are ignored. */
 export const alertmanagerMessage = z.object({
   alerts: z
     .array(
@@ -23,7 +23,7 @@ export const alertmanagerMessage = z.object({
         labels,
         annotations: labels.default({}),
         startsAt: z.string().max(64),
-        /** What the alert was made from, in Prometheus. */
+        /** Link to the alert's source in Prometheus. */
         generatorURL: page.default(''),
         fingerprint: z.string().regex(/^[\w-]{1,64}$/),
       }),

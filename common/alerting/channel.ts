@@ -7,16 +7,16 @@ import {
   type ChannelValues,
 } from './channels/channel-kind';
 
-/** Of a channel, a route or a silence. */
+/** ID of a channel, route or silence. */
 export const alertingId = z.string().regex(/^[\w-]{1,64}$/);
 
-/** Where messages go, as people give it. */
+/** Create or update a notification channel. */
 export const channelEdit = z.strictObject({
-  /** Left out for a new one. */
+  /** Omit to create a channel. */
   id: alertingId.optional(),
   name: z.string().trim().min(1, 'Enter a name.').max(64),
   kind: z.enum(CHANNEL_KIND_NAMES),
-  /** What the kind asks for, see CHANNEL_KINDS. A secret that is left out stays as it is. */
+  /** Type-specific settings; see CHANNEL_KINDS. Omitted secrets are unchanged. */
   values: z.record(z.string().max(64), z.string().max(4_096)),
   terms: channelTerms,
   isOn: z.boolean().default(true),
@@ -27,7 +27,7 @@ export type ChannelEdit = z.infer<typeof channelEdit>;
 /** Unsaved channel settings to test. */
 export const channelTest = z.strictObject({
   ...channelEdit.shape,
-  /** A real alert, open or over; an invented one without. */
+  /** An open or resolved incident. Default: a sample alert. */
   incidentId: incidentId.optional(),
 });
 
@@ -72,9 +72,9 @@ export interface ChannelPreview {
   readonly problems: Readonly<Record<string, string>>;
 }
 
-/** An address that is asked for every minute while alerting works. */
+/** A URL requested every minute while alerting is healthy. */
 export const heartbeatEdit = z.strictObject({
-  /** Empty for none. */
+  /** Empty disables the heartbeat. */
   url: z.union([z.literal(''), z.url({ protocol: /^https?$/ }).max(2_048)]),
 });
 

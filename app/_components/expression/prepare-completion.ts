@@ -60,7 +60,7 @@ function isQuoted(before: string): boolean {
 
 export interface Suggestion {
   readonly label: string;
-  /** A function's summary or a path's value; empty if unknown. */
+  /** A function's summary or a path's help text; empty if unknown. */
   readonly note: string;
 }
 
@@ -77,7 +77,7 @@ export function functionSuggestions(
   return found.slice(0, OFFERED_MAX);
 }
 
-/** @param notes current values by path */
+/** @param notes help text by path */
 export function pathSuggestions(
   keys: readonly string[],
   text: string,

@@ -43,7 +43,7 @@ export function useSuggestions(wanted: SuggestionQuery): readonly Suggestion[] {
     : functionSuggestions(functions, writing.text);
 }
 
-/** A node's series values, keyed by expression path. */
+/** Help text for a node's series, keyed by expression path. */
 function useNotes(nodeId: string, isWanted: boolean): ReadonlyMap<string, string> {
   const trpc = useTRPC();
   const { data } = useQuery(

@@ -5,7 +5,7 @@ import type { ThresholdScope, Thresholds } from '@/common/monitoring/threshold';
 
 interface ThresholdLevelsProps {
   readonly thresholds: Thresholds;
-  /** Whom the marked values apply to: `this node`. */
+  /** The scope of the marked values: `this node`. */
   readonly subject: string;
   readonly mount?: string;
   readonly onEdit?: (scope: ThresholdScope) => void;

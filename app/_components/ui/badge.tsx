@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-/** A short word about something: a group, a pack, a version. Not a state: those are `Status`. */
+/** A short label, such as a group, pack or version. Use `Status` for states. */
 export function Badge({ children, title }: { children: ReactNode; title?: string }) {
   return (
     <span

@@ -6,13 +6,13 @@ import { cx } from '@/app/_lib/cx';
 export type ButtonVariant = 'primary' | 'secondary' | 'quiet' | 'danger';
 
 interface ButtonLook {
-  /** One primary a view; `danger` for what cannot be undone. */
+  /** Use one primary button per view, and `danger` for irreversible actions. */
   readonly variant?: ButtonVariant;
   readonly icon?: LucideIcon;
 }
 
 interface ButtonProps extends ComponentProps<'button'>, ButtonLook {
-  /** Says that it is at it, and cannot be pressed again. */
+  /** Shows progress and blocks further clicks. */
   readonly busy?: boolean;
 }
 
@@ -42,7 +42,7 @@ export function Button({
 
 interface ButtonLinkProps extends ComponentProps<typeof Link>, ButtonLook {}
 
-/** Goes somewhere, looks like a button. */
+/** A link styled as a button. */
 export function ButtonLink({
   variant = 'secondary',
   icon: Icon,
@@ -59,7 +59,7 @@ export function ButtonLink({
 }
 
 interface IconButtonProps extends Omit<ComponentProps<'button'>, 'children'> {
-  /** What it does: its name for those who do not see it, and its title for those who do. */
+  /** Accessible name and tooltip. */
   readonly label: string;
   readonly icon: LucideIcon;
   readonly children?: ReactNode;

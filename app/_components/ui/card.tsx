@@ -3,17 +3,17 @@ import { cx } from '@/app/_lib/cx';
 
 interface CardProps {
   readonly title: string;
-  /** Beside the title, quieter: a count, an age. */
+  /** Secondary text beside the title, such as a count or age. */
   readonly note?: ReactNode;
-  /** At the end of the title's line. */
+  /** Rendered at the end of the title row. */
   readonly actions?: ReactNode;
   readonly children: ReactNode;
-  /** Tables and lists go to the edge. */
+  /** Removes padding, for tables and lists. */
   readonly flush?: boolean;
   readonly className?: string;
 }
 
-/** One thing with a name: a landmark, a heading, its content. */
+/** A landmark section with a heading. */
 export function Card({ title, note, actions, children, flush = false, className }: CardProps) {
   const id = useId();
   return (

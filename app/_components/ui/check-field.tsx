@@ -5,12 +5,12 @@ interface CheckFieldProps {
   readonly label: string;
   readonly checked: boolean;
   readonly onChange: (checked: boolean) => void;
-  /** Said under the label: what it means to have it on. */
+  /** Help text below the label. */
   readonly hint?: ReactNode;
   readonly disabled?: boolean;
 }
 
-/** Something that is on or off. */
+/** A labelled checkbox. */
 export function CheckField({ label, checked, onChange, hint, disabled = false }: CheckFieldProps) {
   const id = useId();
   return (

@@ -31,7 +31,7 @@ export function CheckFlags({
   );
 }
 
-/** By the second: most checks wait for no longer than some minutes. */
+/** Updates every second, since most soft states last only minutes. */
 function Soft({ soft }: { readonly soft: SoftResult }) {
   const words = useNow((nowMs) => softText(soft, nowMs));
   return (

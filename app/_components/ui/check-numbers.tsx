@@ -5,11 +5,11 @@ import { STATUS_TEXT, StatusIcon } from './status';
 
 interface CheckNumbersProps {
   readonly counts: CheckCounts;
-  /** Its node is silent: numbers of then carry no colour. */
+  /** The node is stale, so counts are not coloured. */
   readonly isOld?: boolean;
 }
 
-/** How many checks are in which problem, worst first; where there is none, how many are well. */
+/** Check counts by problem state, worst first, or the OK count if there are no problems. */
 export function CheckNumbers({ counts, isOld = false }: CheckNumbersProps) {
   const problems = PROBLEM_STATES.filter((state) => counts[state] > 0);
   const total = sumOfCounts(counts);

@@ -7,13 +7,13 @@ export const CHECK_STATUS: Readonly<Record<CheckState, { kind: StatusKind; word:
   critical: { kind: 'critical', word: 'Critical' },
   unknown: { kind: 'unknown', word: 'Unknown' },
   stale: { kind: 'stale', word: 'Stale' },
-  // It may have run: a first result that has to last does not count before it did.
+  // A pending check may have run: its first result can still be a soft state.
   pending: { kind: 'pending', word: 'Pending' },
 };
 
 interface CheckStatusProps {
   readonly state: CheckState;
-  /** Its node is silent: this is what it was. */
+  /** The node is stale, so this is the last known state. */
   readonly isOld?: boolean;
 }
 

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-/** Chips that belong together, under their name. */
+/** A labelled group of chips. */
 export function ChipSet({ label, children }: { label: string; children: ReactNode }) {
   return (
     <fieldset className="min-w-0">

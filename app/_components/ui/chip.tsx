@@ -7,7 +7,7 @@ interface ChipProps {
   readonly children: ReactNode;
 }
 
-/** A filter that is on or off. */
+/** A filter toggle. */
 export function Chip({ pressed, onPress, children }: ChipProps) {
   return (
     <button

@@ -3,14 +3,14 @@ import { CopyButton } from './copy-button';
 
 interface CodeLineProps {
   readonly text: string;
-  /** What is copied: `Copy the command`. */
+  /** Copy button label: `Copy the command`. */
   readonly copyLabel: string;
-  /** All of it, over several lines; otherwise what is too long is cut at the end of the line. */
+  /** Wraps long text instead of truncating it. */
   readonly wrapped?: boolean;
   readonly className?: string;
 }
 
-/** Something to paste elsewhere: a command, a key, a link. */
+/** Copyable text, such as a command, key or link. */
 export function CodeLine({ text, copyLabel, wrapped = false, className }: CodeLineProps) {
   return (
     <div

@@ -7,16 +7,16 @@ import { TextField } from './text-field';
 
 interface ConfirmDialogProps {
   readonly title: string;
-  /** Exactly what will happen, and to what. */
+  /** Describes the exact effect and target. */
   readonly children: ReactNode;
-  /** What the button says: `Remove node-3`. */
+  /** Button label: `Remove node-3`. */
   readonly does: string;
-  /** Has to be typed first, where nothing brings it back. */
+  /** Name that the user must type to confirm an unrecoverable action. */
   readonly typedName?: string;
-  /** Undoes nothing and takes nothing away: the button is not red. */
+  /** Non-destructive action: the button is not red. */
   readonly harmless?: boolean;
   readonly busy: boolean;
-  /** Why it was refused, in a sentence. */
+  /** Error message from the failed action. */
   readonly error?: string | undefined;
   readonly onConfirm: () => void;
   readonly onClose: () => void;

@@ -7,7 +7,7 @@ const SHOWN_MS = 1_600;
 
 interface CopyButtonProps {
   readonly text: string;
-  /** What is copied: `Copy the address`. */
+  /** Button label: `Copy the address`. */
   readonly label: string;
 }
 
@@ -43,7 +43,9 @@ export function CopyButton({ text, label }: CopyButtonProps) {
   );
 }
 
-/** Plain HTTP to another machine is no secure context: there is no clipboard there. */
+/**
+ * The Clipboard API is unavailable over plain HTTP to a remote host, which is not a secure context.
+ */
 async function copy(text: string): Promise<void> {
   if (navigator.clipboard === undefined) throw new Error('no clipboard outside a secure context');
   await navigator.clipboard.writeText(text);

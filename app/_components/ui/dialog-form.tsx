@@ -3,20 +3,20 @@ import { Button } from './button';
 import { FormError } from './form-error';
 
 interface DialogFormProps extends Omit<ComponentProps<'form'>, 'className'> {
-  /** What the button says: `Save`. */
+  /** Submit button label: `Save`. */
   readonly does: string;
-  /** What a press of it began. */
+  /** Submission state. */
   readonly saving: {
     readonly isPending: boolean;
     readonly error: { readonly message: string } | null;
   };
   readonly disabled?: boolean;
-  /** At the start of the line of buttons: why they cannot be pressed. */
+  /** Shown before the buttons, to explain why they are disabled. */
   readonly note?: ReactNode;
   readonly onCancel: () => void;
 }
 
-/** The form of a dialog: its fields, why it was refused, and the way out and on. */
+/** A dialog form with fields, an error message, and cancel and submit buttons. */
 export function DialogForm({
   does,
   saving,

@@ -8,14 +8,14 @@ interface DialogProps {
   readonly title: string;
   readonly onClose: () => void;
   readonly children: ReactNode;
-  /** The title is said, not shown: the palette is its own title. */
+  /** Visually hides the title, as in the palette. */
   readonly bare?: boolean;
   readonly className?: string;
 }
 
 /**
- * A window over the page, by the browser's own: it keeps the focus, gives it back, closes on Escape.
- * Rendered only while it is open; on phones it is a sheet at the lower edge.
+ * A native modal dialog, which traps and restores focus and closes on Escape. Render it only while
+ * open. On phones it is a bottom sheet.
  */
 export function Dialog({ title, onClose, children, bare = false, className }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null);
@@ -25,7 +25,7 @@ export function Dialog({ title, onClose, children, bare = false, className }: Di
     const dialog = element.current;
     const before = document.activeElement;
     if (dialog?.open === false) dialog.showModal();
-    // A form begins at its first field, and not at the cross that closes it.
+    // Focus a form's first field instead of the close button.
     dialog
       ?.querySelector<HTMLElement>('input:not([type=radio]), input:checked, select, textarea')
       ?.focus();
@@ -37,7 +37,7 @@ export function Dialog({ title, onClose, children, bare = false, className }: Di
 
   useEffect(() => {
     const dialog = element.current;
-    // Escape and the close button are for everyone; a click beside the window is a short cut.
+    // Backdrop click is only a shortcut; Escape and the close button are the accessible options.
     const onClick = (event: MouseEvent) => event.target === dialog && onClose();
     dialog?.addEventListener('click', onClick);
     return () => dialog?.removeEventListener('click', onClick);

@@ -4,16 +4,16 @@ import { cx } from '@/app/_lib/cx';
 
 interface DisclosureProps {
   readonly summary: string;
-  /** Beside the summary, quieter. */
+  /** Secondary text beside the summary. */
   readonly note?: string | undefined;
   readonly open?: boolean;
-  /** It was opened, or closed again. */
+  /** Called when opened or closed. */
   readonly onToggle?: (() => void) | undefined;
   readonly children: ReactNode;
   readonly className?: string;
 }
 
-/** What only some want to see. */
+/** Collapsible details. */
 export function Disclosure({
   summary,
   note,

@@ -3,14 +3,14 @@ import type { ReactNode } from 'react';
 
 interface EmptyStateProps {
   readonly icon?: LucideIcon;
-  /** What is not here: `No node matches`. */
+  /** For example, `No node matches`. */
   readonly title: string;
-  /** What will appear here, and what makes it appear. */
+  /** Explains what will appear here and when. */
   readonly children?: ReactNode;
   readonly action?: ReactNode;
 }
 
-/** Where there is nothing: what would be here, and what to do for it. */
+/** Describes missing content and how to add it. */
 export function EmptyState({ icon: Icon, title, children, action }: EmptyStateProps) {
   return (
     <div className="flex flex-col items-start gap-3 px-4 py-8 sm:px-8">

@@ -4,13 +4,13 @@ import { StatusIcon } from './status';
 interface ErrorCardProps {
   /** What failed: `The timeline could not be read`. */
   readonly title: string;
-  /** Why, since when, and what still works. */
+  /** Cause, start time and impact. */
   readonly children?: ReactNode;
-  /** What to do: usually a button that tries again. */
+  /** Usually a retry button. */
   readonly action?: ReactNode;
 }
 
-/** A part of the page that failed, while the rest of it lives. */
+/** An error confined to one part of the page. */
 export function ErrorCard({ title, children, action }: ErrorCardProps) {
   return (
     <div role="alert" className="flex items-start gap-3 rounded-lg bg-critical-tint p-4">

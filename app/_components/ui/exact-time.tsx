@@ -7,7 +7,7 @@ interface ExactTimeProps {
   readonly className?: string;
 }
 
-/** A moment with its date, in the reader's zone; as UTC until the page knows which that is. */
+/** Date and time in the browser's time zone; UTC until that is known. */
 export function ExactTime({ atMs, className }: ExactTimeProps) {
   const text = useSyncExternalStore(
     neverChanges,

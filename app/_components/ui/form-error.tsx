@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { StatusIcon } from './status';
 
-/** Why a form was refused as a whole; read out when it appears, with all input kept. */
+/** A form-level error, announced by screen readers. Input is preserved. */
 export function FormError({ children }: { children: ReactNode }) {
   return (
     <div role="alert" className="empty:hidden">

@@ -13,7 +13,7 @@ import { CHECK_STATUS } from './check-status';
 
 const TICKS = 50;
 const WINDOW_MS = 24 * 3_600_000;
-/** Ticks move by the minute; a page of a hundred bars is not drawn anew each second. */
+/** Advance once a minute to avoid redrawing a hundred bars every second. */
 const STEP_MS = 60_000;
 
 interface HeartbeatBarProps {
@@ -22,7 +22,7 @@ interface HeartbeatBarProps {
   readonly lastReportMs: number | null;
 }
 
-/** The last day of a check in fifty ticks, each the worst of its half hour. */
+/** A check's last 24 hours as 50 ticks, each showing the worst state in about 30 minutes. */
 export function HeartbeatBar({ spans, lastReportMs }: HeartbeatBarProps) {
   const toMs = useNow((nowMs) => Math.ceil(nowMs / STEP_MS) * STEP_MS);
   const silentMs = useNow((nowMs) =>
@@ -49,7 +49,7 @@ export function HeartbeatBar({ spans, lastReportMs }: HeartbeatBarProps) {
   );
 }
 
-/** Height differs as well as colour, so that a bar is read without it. */
+/** Height also encodes the state, so the bar does not rely on colour. */
 const LOOKS: Readonly<Record<CheckState, { readonly height: number; readonly className: string }>> =
   {
     ok: { height: 9, className: 'fill-ok/70' },
@@ -61,7 +61,7 @@ const LOOKS: Readonly<Record<CheckState, { readonly height: number; readonly cla
   };
 const NOBODY_KNOWS = { height: 2, className: 'fill-line-strong' };
 
-/** One element for all ticks of a stretch: a page has a hundred bars. */
+/** One element per run of ticks, since a page can have a hundred bars. */
 function TickMarks({ run }: { readonly run: TickRun }) {
   const { height, className } = run.state === null ? NOBODY_KNOWS : LOOKS[run.state];
   const word = run.state === null ? 'unknown' : CHECK_STATUS[run.state].word;

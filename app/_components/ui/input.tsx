@@ -1,7 +1,7 @@
 import type { ComponentProps } from 'react';
 import { cx } from '@/app/_lib/cx';
 
-/** A line of text. 16 px on phones, where a smaller one makes the page jump into a zoom. */
+/** Text input. Uses 16 px on phones, which zoom in on smaller inputs. */
 export function Input({ className, ...rest }: ComponentProps<'input'>) {
   return (
     <input

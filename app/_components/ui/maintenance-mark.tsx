@@ -7,11 +7,11 @@ import type { NodeMaintenance } from '@/common/fleet/node';
 
 interface MaintenanceMarkProps {
   readonly maintenance: NodeMaintenance | null;
-  /** The wrench alone, for a row; why and until when is on hover and for screen readers. */
+  /** Icon only, for rows. The reason and end time are in the tooltip and accessible name. */
   readonly short?: boolean;
 }
 
-/** That a node is in maintenance; goes by itself when that is over. */
+/** Maintenance indicator that disappears when the window ends. */
 export function MaintenanceMark({ maintenance, short = false }: MaintenanceMarkProps) {
   const leftMs = (nowMs: number) => (maintenance?.untilMs ?? 0) - nowMs;
   const words = useNow((nowMs) =>

@@ -11,9 +11,9 @@ import {
 } from 'react';
 
 interface MenuProps {
-  /** What the button says to those who do not see it. */
+  /** The button's accessible name. */
   readonly label: string;
-  /** What the button shows. */
+  /** Button content. */
   readonly button: ReactNode;
   /** `MenuItem`s and separators. */
   readonly children: ReactNode;
@@ -21,8 +21,8 @@ interface MenuProps {
 }
 
 /**
- * A button with a list of actions under it, by the ARIA menu-button pattern: arrows, Home and End
- * move, Escape, a press elsewhere and an action close, the focus goes back to the button.
+ * An ARIA menu button. Arrows, Home and End move the focus. Escape, an outside click or an action
+ * closes the menu, and focus returns to the button.
  */
 export function Menu({ label, button, children, buttonClassName }: MenuProps) {
   const [open, setOpen] = useState(false);
@@ -54,7 +54,7 @@ export function Menu({ label, button, children, buttonClassName }: MenuProps) {
     event.stopPropagation();
   }
 
-  /** Before a dialog opens, so that it gives the focus back to the button. */
+  /** Runs before any dialog opens, so that the dialog restores focus to the button. */
   function onClick({ target }: MouseEvent) {
     if (!(target instanceof Element) || target.closest('[role="menuitem"]') === null) return;
     frame.current?.querySelector('button')?.focus();
@@ -106,7 +106,7 @@ interface MenuChoiceProps extends MenuItemProps {
   readonly checked: boolean;
 }
 
-/** One of several that exclude each other. */
+/** A radio menu item. */
 export function MenuChoice({ checked, onSelect, children }: MenuChoiceProps) {
   return (
     <button
@@ -128,19 +128,19 @@ const ITEM =
 
 const EDGE_PX = 8;
 
-/** Ends where the button does, unless the window's left edge would cut it off. */
+/** Right-aligns the menu with its button unless it would overflow the left edge. */
 function keepInSight(menu: HTMLElement | null | undefined): void {
   const beyondPx = (menu?.getBoundingClientRect().left ?? EDGE_PX) - EDGE_PX;
   if (beyondPx < 0) menu?.style.setProperty('right', `${beyondPx}px`);
 }
 
-/** Some are for wide windows only. */
+/** Some items are hidden on narrow screens. */
 function itemsOf(frame: HTMLElement | null): HTMLElement[] {
   const items = frame?.querySelectorAll<HTMLElement>('[role^="menuitem"]') ?? [];
   return [...items].filter((item) => item.checkVisibility());
 }
 
-/** @returns whether the key meant anything here */
+/** @returns whether the key was handled */
 function moveFocus(frame: HTMLElement | null, key: string): boolean {
   const items = itemsOf(frame);
   const { activeElement } = document;

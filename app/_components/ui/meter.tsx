@@ -3,14 +3,14 @@ import { cx } from '@/app/_lib/cx';
 const FILLS = { ok: 'fill-meter', warning: 'fill-warning', critical: 'fill-critical' } as const;
 
 interface MeterProps {
-  /** 0 to 100; null is "not known" and draws an empty track. */
+  /** 0 to 100. Null means unknown and draws an empty track. */
   readonly percent: number | null;
   /** Set beyond a threshold. */
   readonly state?: 'warning' | 'critical' | undefined;
   readonly className?: string;
 }
 
-/** How full, beside a number that says so: the bar itself is for the eye only. */
+/** Decorative usage bar. The adjacent number is the accessible value. */
 export function Meter({ percent, state, className }: MeterProps) {
   const filled = percent === null ? 0 : Math.min(100, Math.max(0, percent));
   return (

@@ -4,14 +4,14 @@ import type { ReactNode } from 'react';
 
 interface PageHeaderProps {
   readonly title: ReactNode;
-  /** Where this page lies: `[{ href: '/nodes', label: 'Nodes' }]`. */
+  /** Breadcrumbs: `[{ href: '/nodes', label: 'Nodes' }]`. */
   readonly trail?: readonly { readonly href: string; readonly label: string }[];
   /** One line under the title. */
   readonly note?: ReactNode;
   readonly actions?: ReactNode;
 }
 
-/** The one h1 of a page, where it lies, and what can be done with all of it. */
+/** The page's only h1, with breadcrumbs and page actions. */
 export function PageHeader({ title, trail = [], note, actions }: PageHeaderProps) {
   return (
     <header className="flex flex-wrap items-end gap-x-4 gap-y-3">

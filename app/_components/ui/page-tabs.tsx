@@ -9,20 +9,20 @@ export interface PageTab {
 }
 
 interface PageTabsProps {
-  /** What they are parts of. */
+  /** Accessible name of the tab group. */
   readonly label: string;
   readonly tabs: readonly PageTab[];
   /** The active tab, if the path does not identify it. */
   readonly openHref?: string;
 }
 
-/** Pages that belong together, side by side under their common heading. */
+/** Tabs linking related pages under a shared heading. */
 export function PageTabs({ label, tabs, openHref }: PageTabsProps) {
   const path = usePathname();
   const open = openHref ?? path;
   const list = useRef<HTMLUListElement>(null);
 
-  // On a phone the tabs do not all fit: the one that is open is brought into sight.
+  // Tabs overflow on phones, so scroll the active one into view.
   useEffect(() => {
     const here = list.current?.querySelector(`a[href="${open}"]`);
     here?.scrollIntoView({ block: 'nearest', inline: 'center' });

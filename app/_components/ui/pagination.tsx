@@ -1,13 +1,13 @@
 import { Button } from './button';
 
 interface PageTurnerProps {
-  /** From 0. */
+  /** 0-based. */
   readonly index: number;
   readonly pages: number;
   readonly onPage: (index: number) => void;
 }
 
-/** The way to the other pages of a list; nothing where there is one. */
+/** Hidden if there is only one page. */
 export function Pagination({ index, pages, onPage }: PageTurnerProps) {
   if (pages <= 1 && index === 0) return null;
   return (

@@ -2,7 +2,7 @@
 import { type ComponentProps, useState } from 'react';
 import { TextField } from './text-field';
 
-/** A password, hidden until its writer wants to see it. */
+/** Password input with a reveal toggle. */
 export function PasswordField(props: Omit<ComponentProps<typeof TextField>, 'type' | 'end'>) {
   const [shown, setShown] = useState(false);
   return (

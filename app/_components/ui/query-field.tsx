@@ -12,7 +12,7 @@ interface QueryFieldProps {
   readonly placeholder: string;
 }
 
-/** A page's filter, where `/` leads: asks when the writer pauses, follows the address. */
+/** Debounced page filter that follows the URL. `/` focuses it. */
 export function QueryField({ value, onChange, label, placeholder }: QueryFieldProps) {
   const [text, setText] = useState(value);
   const [asked, setAsked] = useState(value);
@@ -24,7 +24,8 @@ export function QueryField({ value, onChange, label, placeholder }: QueryFieldPr
   useEffect(() => {
     latest.current = onChange;
   });
-  // Not by `onChange`: rows that arrive render the list again, and must not put the question off.
+  // Omit `onChange` from the dependencies: live rows re-render the list and would reset the
+  // debounce.
   useEffect(() => {
     if (text === value) return;
     const timer = setTimeout(() => {
@@ -65,7 +66,7 @@ export function QueryField({ value, onChange, label, placeholder }: QueryFieldPr
   );
 }
 
-/** Escape leaves the field with what is in it; browsers would empty it. */
+/** Escape blurs the field and keeps its text, which browsers would clear. */
 function leaveOnEscape(event: KeyboardEvent<HTMLInputElement>): void {
   if (event.key !== 'Escape') return;
   event.preventDefault();

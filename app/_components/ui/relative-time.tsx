@@ -4,16 +4,16 @@ import { formatAge, formatAgo, formatExact } from '@/common/base/format';
 
 interface RelativeTimeProps {
   readonly atMs: number;
-  /** Without "ago", for a column whose head says so. */
+  /** Omits "ago", for columns whose header implies it. */
   readonly short?: boolean;
   readonly className?: string;
 }
 
-/** How long ago, counting; the exact moment, with its zone, on hover and for machines. */
+/** Live relative time. The exact time and zone are in the tooltip and machine-readable. */
 export function RelativeTime({ atMs, short = false, className }: RelativeTimeProps) {
   const text = useNow((nowMs) => (short ? formatAge(nowMs - atMs) : formatAgo(nowMs - atMs)));
   return (
-    // The server does not know the reader's time zone: the exact time is its own until hydration.
+    // The exact time uses the server's time zone until hydration.
     <time
       dateTime={new Date(atMs).toISOString()}
       title={formatExact(atMs)}

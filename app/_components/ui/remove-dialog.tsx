@@ -3,20 +3,20 @@ import { ConfirmDialog } from './confirm-dialog';
 
 interface RemoveDialogProps {
   readonly name: string;
-  /** What the button says. */
+  /** Button label. */
   readonly does?: string;
-  /** What the button began. */
+  /** Mutation state. */
   readonly removal: {
     readonly isPending: boolean;
     readonly error: { readonly message: string } | null;
   };
-  /** What goes with it. */
+  /** Describes what else is deleted. */
   readonly children: ReactNode;
   readonly onConfirm: () => void;
   readonly onClose: () => void;
 }
 
-/** Before something with a name goes for good: that has to be typed. */
+/** Confirms permanent deletion by requiring the name to be typed. */
 export function RemoveDialog({
   name,
   does = 'Remove',

@@ -28,7 +28,7 @@ export function RuleStatus({ standing }: { readonly standing: RuleStatusName }) 
   return <Status {...RULE_STATUS[standing]} />;
 }
 
-/** What people want to know of a number of rules; those that are kept have the score. */
+/** Statuses shown as counts. The score already covers compliant rules. */
 const COUNTED: readonly RuleStatusName[] = RULE_STATUSES.filter(
   (standing) => standing !== 'compliant' && standing !== 'not-eligible',
 );

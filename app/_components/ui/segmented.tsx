@@ -2,14 +2,14 @@
 import { useId } from 'react';
 
 interface SegmentedProps<T extends string> {
-  /** What is chosen, for those who do not see the context. */
+  /** Accessible name. */
   readonly label: string;
   readonly options: readonly { readonly value: T; readonly label: string }[];
   readonly value: T;
   readonly onChange: (value: T) => void;
 }
 
-/** One of a few, all in sight. Radio buttons underneath: arrows move, one tab stop. */
+/** A segmented control built on radio buttons, with arrow key navigation and one tab stop. */
 export function Segmented<T extends string>({
   label,
   options,

@@ -8,13 +8,13 @@ interface SelectFieldProps<T extends string> {
   readonly options: readonly { readonly value: T; readonly label: string }[];
   readonly value: T;
   readonly onChange: (value: T) => void;
-  /** Beside its label, for a row of tools. */
+  /** Places the label beside the field, for toolbars. */
   readonly isInline?: boolean;
-  /** Said under the field: what the choice means. */
+  /** Help text below the field. */
   readonly hint?: ReactNode;
 }
 
-/** One of several, by the browser's own list. */
+/** A labelled native select. */
 export function SelectField<T extends string>({
   label,
   options,

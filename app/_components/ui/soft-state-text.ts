@@ -2,10 +2,7 @@ import { formatDuration } from '@/common/base/duration';
 import type { SoftResult } from '@/common/monitoring/check-view';
 import { CHECK_STATUS } from './check-status';
 
-/**
- * What results that do not count yet came to, and what they lack: `critical for 40 s of the 2 min
- * that it takes`, `warning once of 3 times that it takes`.
- */
+/** Describes a soft state and its progress towards the required duration or attempt count. */
 export function softText({ state, attempt, ...soft }: SoftResult, nowMs: number): string {
   const word = CHECK_STATUS[state].word.toLowerCase();
   const lacks = [timesOf(attempt, soft.attempts), lastsOf(soft, nowMs)].filter(

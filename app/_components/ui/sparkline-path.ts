@@ -11,14 +11,14 @@ interface Point {
 }
 
 /**
- * The `d` of a line through the values, evenly spaced; null breaks it: a gap is a gap. A value
- * between two gaps is a dot, drawn as a stroke of no length.
+ * SVG path through evenly spaced values. Null breaks the line. An isolated value is a dot, drawn as
+ * a zero-length stroke.
  */
 export function sparklinePath(values: readonly (number | null)[], box: SparklineBox): string {
   return runsOf(values, box).map(lineThrough).join('');
 }
 
-/** The `d` of what lies under that line. */
+/** SVG path for the area under the line. */
 export function sparklineArea(values: readonly (number | null)[], box: SparklineBox): string {
   return runsOf(values, box)
     .map((run) => `${lineThrough(run)}V${box.height}H${run[0]?.x ?? 0}Z`)
@@ -30,7 +30,7 @@ function lineThrough(run: readonly Point[]): string {
   return `M${first}h0${rest.map((point) => `L${point}`).join('')}`;
 }
 
-/** Points that belong together: the values between two gaps. */
+/** Splits values into contiguous runs between gaps. */
 function runsOf(values: readonly (number | null)[], box: SparklineBox): Point[][] {
   const stepX = box.width / Math.max(1, values.length - 1);
   const runs: Point[][] = [];

@@ -4,9 +4,9 @@ import { sparklineArea, sparklinePath } from './sparkline-path';
 interface SparklineProps {
   /** Evenly spaced in time, oldest first; null is a gap. */
   readonly values: readonly (number | null)[];
-  /** What it shows, for those who do not see it: `CPU, last 15 minutes`. */
+  /** Accessible label: `CPU, last 15 minutes`. */
   readonly label: string;
-  /** The value of the upper edge; without it a little above the highest of the values. */
+  /** Value at the top edge. Default: slightly above the maximum. */
   readonly valueMax?: number;
   readonly className?: string;
 }
@@ -14,7 +14,7 @@ interface SparklineProps {
 const WIDTH = 120;
 const HEIGHT = 40;
 
-/** A line without axes, under the number that it explains. */
+/** A line chart without axes, shown below its value. */
 export function Sparkline({ values, label, valueMax, className }: SparklineProps) {
   const known = values.filter((value) => value !== null);
   const box = {

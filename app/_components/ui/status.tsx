@@ -1,6 +1,6 @@
 import { cx } from '@/app/_lib/cx';
 
-/** Every state that anything can be in; each has a shape, a word and a colour, in this order. */
+/** All statuses. Each is identified by shape first, then label, then colour. */
 const STATUSES = ['ok', 'warning', 'critical', 'unknown', 'stale', 'pending', 'revoked'] as const;
 export type StatusKind = (typeof STATUSES)[number];
 
@@ -16,12 +16,12 @@ const STATUS_WORDS: Readonly<Record<StatusKind, string>> = {
 
 interface StatusProps {
   readonly kind: StatusKind;
-  /** Where the field has a better one for this state: `Live`, `No data for 3 min`. */
+  /** Overrides the default label: `Live`, `No data for 3 min`. */
   readonly word?: string | undefined;
   readonly className?: string;
 }
 
-/** A state: shape, colour and word together, so that it needs no eye for colour. */
+/** Shows a status by shape, colour and label, so it does not rely on colour alone. */
 export function Status({ kind, word = STATUS_WORDS[kind], className }: StatusProps) {
   return (
     <span
@@ -45,17 +45,17 @@ export const STATUS_TEXT: Readonly<Record<StatusKind, string>> = {
 
 interface StatusIconProps {
   readonly kind: StatusKind;
-  /** Said aloud; without it the shape only accompanies a word that is there already. */
+  /** Accessible name. If omitted, the icon is decorative. */
   readonly label?: string;
   readonly className?: string;
 }
 
-/** The shape alone, 16 px. Each outline differs, so that it is known without colour. */
+/** A 16 px status icon. Each shape is recognisable without colour. */
 export function StatusIcon({ kind, label, className }: StatusIconProps) {
   return (
     <svg
       viewBox="0 0 16 16"
-      // Within another drawing a class gives no size.
+      // CSS classes do not size a nested SVG.
       width={16}
       height={16}
       className={cx('size-4 shrink-0', STATUS_TEXT[kind], className)}

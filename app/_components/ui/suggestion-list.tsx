@@ -3,12 +3,12 @@ import type { ReactNode } from 'react';
 export interface SuggestionItem {
   readonly key: string;
   readonly label: string;
-  /** At the end of the line, or behind the label: how many, or what it is. */
+  /** A count or description, after the label or at the end of the row. */
   readonly note?: ReactNode;
 }
 
 interface SuggestionListProps {
-  /** Of the list and, with `-<index>`, of its options: for the field that they belong to. */
+  /** List ID, referenced by the input. Option IDs append `-<index>`. */
   readonly id: string;
   readonly label: string;
   readonly offers: readonly SuggestionItem[];
@@ -16,7 +16,7 @@ interface SuggestionListProps {
   readonly onAccept: (index: number) => void;
 }
 
-/** What a field offers while one types, by the ARIA combobox pattern: the focus stays in the field. */
+/** ARIA combobox suggestions. Focus stays in the input. */
 export function SuggestionList({ id, label, offers, chosen, onAccept }: SuggestionListProps) {
   if (offers.length === 0) return null;
   return (
@@ -34,7 +34,7 @@ export function SuggestionList({ id, label, offers, chosen, onAccept }: Suggesti
           role="option"
           aria-selected={index === chosen}
           tabIndex={-1}
-          // Leaving the field would be taken for the end of the writing.
+          // Prevent blur, which would end editing.
           onPointerDown={(event) => event.preventDefault()}
           onClick={() => onAccept(index)}
           className="flex h-8 w-full items-center gap-3 rounded-sm px-2 text-left hover:bg-hover aria-selected:bg-hover max-md:h-11"
@@ -51,7 +51,7 @@ export function SuggestionList({ id, label, offers, chosen, onAccept }: Suggesti
   );
 }
 
-/** Round and round through what is offered. */
+/** Steps through suggestions, wrapping around. */
 export function stepped(now: number | undefined, count: number, step: 1 | -1): number | undefined {
   if (count === 0) return undefined;
   if (now === undefined) return step === 1 ? 0 : count - 1;

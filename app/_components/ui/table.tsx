@@ -4,15 +4,15 @@ import type { ComponentProps, ReactNode } from 'react';
 import { cx } from '@/app/_lib/cx';
 
 interface TableProps {
-  /** Said to those who do not see the table; the page's heading says it to the others. */
+  /** For screen readers; sighted users have the page heading. */
   readonly caption: string;
   readonly children: ReactNode;
-  /** Where only a page of the rows is drawn. */
+  /** Total rows, for paginated tables. */
   readonly rowCount?: number;
   readonly className?: string;
 }
 
-/** A real table that scrolls in its own frame, never the page. */
+/** A semantic table that scrolls within its container. */
 export function Table({ caption, children, rowCount, className }: TableProps) {
   return (
     <div className={cx('overflow-x-auto', className)}>
@@ -27,7 +27,7 @@ export function Table({ caption, children, rowCount, className }: TableProps) {
 interface ThProps {
   readonly children: ReactNode;
   readonly numeric?: boolean;
-  /** Present where the column can be sorted: where a click leads, and how it is sorted now. */
+  /** For sortable columns: the sort link and current direction. */
   readonly sort?: { readonly href: string; readonly now: 'ascending' | 'descending' | 'none' };
   readonly className?: string;
 }
@@ -64,11 +64,11 @@ export function Th({ children, numeric = false, sort, className }: ThProps) {
 
 interface TableHeadProps {
   readonly columns: readonly string[];
-  /** What can be done with a row, in a last column whose head only screen readers say. */
+  /** Visually hidden header for a trailing action column. */
   readonly action?: string;
 }
 
-/** Plain heads; a column that is sorted, or of numbers, takes a `Th`. */
+/** Plain headers. Use `Th` for sortable or numeric columns. */
 export function TableHead({ columns, action }: TableHeadProps) {
   return (
     <thead>
@@ -98,7 +98,7 @@ function SortArrow({ now }: { now: 'ascending' | 'descending' | 'none' }) {
 
 interface TdProps extends ComponentProps<'td'> {
   readonly numeric?: boolean;
-  /** What the column is called, for phones, where a table has `cards-on-phones` and no heads. */
+  /** Column label for `cards-on-phones` tables, which hide their headers. */
   readonly label?: string;
 }
 
@@ -112,7 +112,7 @@ export function Td({ numeric = false, label, className, ...rest }: TdProps) {
   );
 }
 
-/** The cell that names its row. */
+/** Row header cell. */
 export function RowTh({ className, ...rest }: ComponentProps<'th'>) {
   return <th {...rest} scope="row" className={cx(CELL, 'font-normal', className)} />;
 }

@@ -4,14 +4,14 @@ import { cx } from '@/app/_lib/cx';
 interface TextAreaProps extends ComponentProps<'textarea'> {
   readonly label: string;
   readonly name: string;
-  /** Said, not shown: the placeholder says the same. */
+  /** Visually hides a label that the placeholder repeats. */
   readonly isLabelHidden?: boolean;
-  /** Said under the field while there is no error. */
+  /** Help text, shown unless there is an error. */
   readonly hint?: ReactNode;
   readonly error?: string | undefined;
 }
 
-/** Several lines of text. */
+/** Multi-line text field. */
 export function TextArea(props: TextAreaProps) {
   const { label, isLabelHidden = false, hint, error, className, ...rest } = props;
   const id = useId();

@@ -6,17 +6,17 @@ import { Input } from './input';
 interface TextFieldProps extends Omit<ComponentProps<'input'>, 'onBlur'> {
   readonly label: string;
   readonly name: string;
-  /** Said under the field while there is no error. */
+  /** Help text, shown unless there is an error. */
   readonly hint?: ReactNode;
-  /** What is wrong with a value, in a sentence; asked when the field is left. */
+  /** Called on blur. Returns an error message if invalid. */
   readonly validate?: (value: string) => string | undefined;
   /** A form validation error, shown until the field changes. */
   readonly error?: string | undefined;
-  /** Sits in the field, at its end. */
+  /** Trailing content inside the field. */
   readonly end?: ReactNode;
 }
 
-/** A label, a line of text, and one sentence under it: a hint or what is wrong. */
+/** A labelled text input with a hint or error below it. */
 export function TextField({
   label,
   hint,
@@ -64,7 +64,7 @@ export function TextField({
   );
 }
 
-/** An empty field that is only passed through is not yet wrong. */
+/** Tabbing through an empty field does not trigger an error. */
 function errorOf(value: string, validate: TextFieldProps['validate']): string | undefined {
   return value === '' ? undefined : validate?.(value);
 }

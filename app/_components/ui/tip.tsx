@@ -2,16 +2,16 @@
 import { type ReactNode, useLayoutEffect, useRef } from 'react';
 
 interface TipProps {
-  /** What it is about; the tip lies under it, or over it near the foot of the window. */
+  /** The tooltip appears below this element, or above it near the bottom of the viewport. */
   readonly anchor: HTMLElement;
-  /** By which the anchor names it as its description; without one it is for the eye alone. */
+  /** For the anchor's `aria-describedby`. If omitted, the tooltip is visual only. */
   readonly id?: string;
   readonly children: ReactNode;
 }
 
 const MARGIN_PX = 8;
 
-/** Words beside what is pointed at, above everything else. Nothing in it can be pressed. */
+/** A non-interactive tooltip above all other content. */
 export function Tip({ anchor, id, children }: TipProps) {
   const tip = useRef<HTMLDivElement>(null);
 

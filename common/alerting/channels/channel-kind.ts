@@ -21,26 +21,26 @@ export type ChannelKindName = (typeof CHANNEL_KIND_NAMES)[number];
 /** A channel's settings by field name. Absent fields are empty. */
 export type ChannelValues = Readonly<Record<string, string>>;
 
-/** One line of the form for a channel. */
+/** A field in the channel form. */
 export interface ChannelField {
   readonly name: string;
   readonly label: string;
-  /** What it is for, or where people find it. */
+  /** The field's purpose, or where to find its value. */
   readonly help: string;
   readonly example: string;
-  /** Stored sealed, never shown again, in no log and no error. */
+  /** Stored encrypted and never displayed, logged or included in errors. */
   readonly isSecret?: true;
   readonly isOptional?: true;
-  /** Of several lines. */
+  /** Multi-line input. */
   readonly isLong?: true;
-  /** The only values that it has; the first is that of an empty field. */
+  /** Allowed values. The first is the default. */
   readonly choices?: readonly string[];
-  /** What else it must look like; `expected` says so in words. */
+  /** Required pattern, described by `expected`. */
   readonly form?: RegExp;
   readonly expected?: string;
 }
 
-/** What is wrong with the value of a field, in a sentence for people. */
+/** A user-facing field validation error. */
 export interface FieldProblem {
   readonly field: string;
   readonly problem: string;
@@ -52,7 +52,7 @@ export interface ChannelKind {
   readonly label: string;
   /** One sentence of set-up help. */
   readonly help: string;
-  /** Those of its URLs; the first is the one that we write. */
+  /** URL schemes. The first is canonical. */
   readonly schemes: readonly string[];
   /** Matches the service's own URLs, which can be pasted unchanged. */
   readonly pasted?: RegExp;
@@ -64,16 +64,16 @@ export interface ChannelKind {
   readonly hearsAll?: true;
   /** The receiver supports acknowledgements, so they are forwarded. */
   readonly hearsAcks?: true;
-  /** Those of a message that it sends; of the others a template would change nothing. */
+  /** The message texts that this type sends. Other templates have no effect. */
   readonly texts: readonly (keyof TextTemplates)[];
-  /** What its fields cannot see alone. */
+  /** Validation beyond individual fields. */
   problem?(values: ChannelValues): FieldProblem | undefined;
-  /** Takes a URL apart. What is missing in it is missing in the values. */
+  /** Parses a URL. Missing parts are omitted from the values. */
   read(url: ChannelUrl): ChannelValues;
   /** The URL of these values, secrets included. */
   write(values: ChannelValues): string;
-  /** Where it leads, without any secret: `#alerts`, `ops@example.com`. */
+  /** Destination without secrets: `#alerts`, `ops@example.com`. */
   target(values: ChannelValues): string;
-  /** A message in the look of this medium; to be sent one after another. */
+  /** Renders a message as requests, to be sent sequentially. */
   requests(delivery: Delivery): readonly ChannelRequest[];
 }

@@ -11,7 +11,7 @@ import { teams } from './kinds/teams';
 import { telegram } from './kinds/telegram';
 import { webhook } from './kinds/webhook';
 
-/** All there are, in the order in which a form offers them. */
+/** All channel types, in form order. */
 export const CHANNEL_KINDS: Readonly<Record<ChannelKindName, ChannelKind>> = {
   mail,
   slack,

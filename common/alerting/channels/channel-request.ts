@@ -4,7 +4,9 @@ import type { AlertMessage } from '../alert-message';
 import type { ChannelValues } from './channel-kind';
 import type { MessageTexts } from './text/message-texts';
 
-/** What must be done so that one message reaches one place. Pure data, but for reading the answer. */
+/**
+ * A request that delivers one message to one destination. Pure data except for response handling.
+ */
 export type ChannelRequest = HttpRequest | MailRequest | ExecRequest;
 
 export interface HttpRequest {
@@ -16,22 +18,22 @@ export interface HttpRequest {
   readonly body: string;
   /** Each attempt is signed according to Standard Webhooks. */
   readonly signing?: { readonly id: string; readonly secret: string };
-  /** What the receiver means by an answer that HTTP calls a success. */
+  /** Interprets the body of a successful HTTP response. */
   readonly judge?: (answer: Json) => ResponseVerdict;
 }
 
 export interface ResponseVerdict {
   /** Why the message was rejected and how to fix it; absent on success. */
   readonly refusal?: string;
-  /** It may take it later. */
+  /** A retry may succeed. */
   readonly isBusy?: boolean;
   /** Delivery can succeed after the channel is fixed. */
   readonly isFixable?: boolean;
-  /** Conversations that further messages go on with; to be kept, and given to the next message. */
+  /** Threads to store and pass to the next message. */
   readonly threads?: Threads;
 }
 
-/** By the id of an incident: what the medium calls the conversation. */
+/** The service's thread IDs, by incident ID. */
 export type Threads = Readonly<Record<string, string>>;
 
 export interface MailRequest {
@@ -49,19 +51,19 @@ export interface MailRequest {
   readonly text: string;
   readonly html: string;
   readonly messageId: string;
-  /** Message ids of the conversations that it belongs to. */
+  /** Message IDs of the threads that it belongs to. */
   readonly references: readonly string[];
 }
 
 export interface ExecRequest {
   readonly is: 'exec';
-  /** The program and its arguments; no shell reads them. */
+  /** The program and its arguments, run without a shell. */
   readonly argv: readonly [program: string, ...rest: string[]];
   readonly env: Readonly<Record<string, string>>;
   readonly stdin: string;
 }
 
-/** What a kind writes a message from. */
+/** Input for rendering a message. */
 export interface Delivery {
   readonly message: AlertMessage;
   readonly values: ChannelValues;
@@ -83,14 +85,14 @@ export function postJson(
   };
 }
 
-/** The conversation that all incidents of a message belong to; none where they are of several. */
+/** The thread shared by all of a message's incidents; undefined if they differ. */
 export function threadOf({ message, threads }: Delivery): string | undefined {
   const known = new Set(message.incidents.map(({ id }) => ownOf(threads, id)));
   const [only] = known;
   return known.size === 1 ? only : undefined;
 }
 
-/** The conversation that a message has begun, for each incident that had none. */
+/** Assigns the message's new thread to each incident without one. */
 export function threadsFrom(
   { message, threads }: Delivery,
   begun: string | undefined,
@@ -104,13 +106,13 @@ function ownOf(threads: Threads, key: string): string | undefined {
   return Object.hasOwn(threads, key) ? threads[key] : undefined;
 }
 
-/** Whether all should see it, also outside its conversation: all but what is over in part. */
+/** Whether to also show a message outside its thread. False only for partial recoveries. */
 export function isForAll({ kind, incidents }: AlertMessage): boolean {
   if (kind !== 'update') return true;
   return incidents.some(({ changes }) => changes.some(({ from, to }) => isWorse(to, from)));
 }
 
-/** A part of an answer, where it is there and a text. */
+/** The string at a path in a response, if any. */
 export function textIn(answer: Json, ...path: readonly string[]): string | undefined {
   const value = path.reduce<Json | undefined>((within, name) => {
     if (typeof within !== 'object' || within === null) return undefined;

@@ -13,14 +13,14 @@ import { CHANNEL_KINDS } from './channel-kinds';
 import { readChannelUrl } from './channel-url';
 import { TEXT_FIELDS, textProblem } from './text/text-fields';
 
-/** A channel as people set it up: what `parseChannelUrl` gives, and what a form sends. */
+/** Channel configuration, from `parseChannelUrl` or a form. */
 export interface ChannelSettings {
   readonly kind: ChannelKindName;
-  /** With its secrets: to be stored sealed, and shown through `withoutSecrets` alone. */
+  /** Includes secrets. Store encrypted and expose only through `withoutSecrets`. */
   readonly values: ChannelValues;
 }
 
-/** Takes what a form sends; says for each field what is wrong with it. */
+/** Validates form input, with errors per field. */
 export const channelSettings = z
   .strictObject({
     kind: z.enum(CHANNEL_KIND_NAMES),
@@ -47,18 +47,18 @@ export function parseChannelUrl(text: string): ChannelSettings {
   return read;
 }
 
-/** One line that `parseChannelUrl` takes back. It holds the secrets, and no texts. */
+/** Inverse of `parseChannelUrl`. Includes secrets but not templates. */
 export function formatChannelUrl({ kind, values }: ChannelSettings): string {
   return CHANNEL_KINDS[kind].write(values);
 }
 
-/** Where a channel leads, for lists, logs and errors: `Slack, #alerts`. */
+/** A channel's destination, for lists, logs and errors: `Slack, #alerts`. */
 export function describeChannel({ kind, values }: ChannelSettings): string {
   const { label, target } = CHANNEL_KINDS[kind];
   return `${label}, ${target(values)}`;
 }
 
-/** What a form may be given of a stored channel; of secrets only which there are. */
+/** Settings that are safe to send to a form. Secrets are listed by name only. */
 export function withoutSecrets({ kind, values }: ChannelSettings): {
   readonly kind: ChannelKindName;
   readonly values: ChannelValues;
@@ -73,7 +73,7 @@ export function withoutSecrets({ kind, values }: ChannelSettings): {
   };
 }
 
-/** All that a form asks for: what the kind must know, and the texts that any channel may have of its own. */
+/** All form fields: type-specific settings and custom templates. */
 export function fieldsOf(kind: ChannelKindName): readonly ChannelField[] {
   return [...CHANNEL_KINDS[kind].fields, ...TEXT_FIELDS];
 }
@@ -82,7 +82,7 @@ function secretFields(kind: ChannelKindName): string[] {
   return CHANNEL_KINDS[kind].fields.filter(({ isSecret }) => isSecret).map(({ name }) => name);
 }
 
-/** The secrets themselves and their parts, such as the last of a webhook's path, to be kept out of texts. */
+/** Strings to redact: secrets and their parts, such as a webhook's last path segment. */
 export function secretsOf({ kind, values }: ChannelSettings): readonly string[] {
   return secretFields(kind)
     .flatMap((name) => [values[name] ?? '', ...(values[name] ?? '').split(/[/?&=:]/)])
@@ -90,7 +90,7 @@ export function secretsOf({ kind, values }: ChannelSettings): readonly string[] 
     .sort((one, other) => other.length - one.length);
 }
 
-/** Those of the kind alone, without spaces around and without empty ones. */
+/** Trims values and drops empty and unknown fields. */
 function tidied({ kind, values }: ChannelSettings): ChannelValues {
   const pairs = fieldsOf(kind).flatMap(({ name, choices }) => {
     const value = Object.hasOwn(values, name) ? (values[name] ?? '').trim() : '';

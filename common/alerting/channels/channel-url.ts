@@ -1,21 +1,21 @@
 import { AppError } from '@/common/base/errors';
 
 /**
- * The parts of `scheme://user:password@host:port/path?name=value#fragment`, decoded. Read by hand:
- * browsers disagree on schemes that they do not know, and tokens must keep their capital letters.
+ * Decoded parts of `scheme://user:password@host:port/path?name=value#fragment`. Uses a custom
+ * parser because browsers disagree on unknown schemes and tokens are case-sensitive.
  */
 export interface ChannelUrl {
   readonly scheme: string;
   readonly user: string;
   readonly password: string;
-  /** An IPv6 address is in its brackets. */
+  /** IPv6 addresses keep their brackets. */
   readonly host: string;
   readonly port: string;
-  /** What is between the slashes, without what is empty. */
+  /** Non-empty path segments. */
   readonly path: readonly string[];
   readonly query: ReadonlyMap<string, string>;
   readonly fragment: string;
-  /** All behind `scheme:`, as it was written. */
+  /** The raw text after `scheme:`. */
   readonly rest: string;
 }
 
@@ -23,7 +23,7 @@ const LENGTH_MAX = 8_192;
 const PARTS =
   /^(?:\/\/(?:([^/?#]*)@)?(\[[^\]/?#]*\]|[^/?#:]*)(?::(\d{0,5}))?)?([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/s;
 
-/** @throws {AppError} without a word of the text, since there may be a password in it */
+/** @throws {AppError} without quoting the input, which may contain a password */
 export function readChannelUrl(text: string): ChannelUrl {
   const [, scheme, rest = ''] = /^([a-z][a-z0-9+.-]*):(.*)$/is.exec(text.trim()) ?? [];
   const parts = rest.length > LENGTH_MAX ? null : PARTS.exec(rest);
@@ -53,7 +53,7 @@ function pairOf(text: string): [string, string] {
   return [decoded(name).toLowerCase(), decoded(value)];
 }
 
-/** A `%` that encodes nothing is itself; so is a `+`, which mail addresses have. */
+/** Preserves a stray `%`, and `+`, which occurs in email addresses. */
 function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
@@ -62,21 +62,21 @@ function decoded(text: string): string {
   }
 }
 
-/** `?name=value&…` of those that have a value; nothing where none has. */
+/** `?name=value&…` for the values that are set; empty if none are. */
 export function queryText(values: Readonly<Record<string, string | undefined>>): string {
   const pairs = Object.entries(values).filter(([, value]) => value !== undefined && value !== '');
   const text = pairs.map(([name, value = '']) => `${name}=${encodeURIComponent(value)}`);
   return text.length === 0 ? '' : `?${text.join('&')}`;
 }
 
-/** `user:password@`, or nothing. */
+/** `user:password@`, or an empty string. */
 export function loginText(user = '', password = ''): string {
   if (user === '' && password === '') return '';
   const secret = password === '' ? '' : `:${encodeURIComponent(password)}`;
   return `${encodeURIComponent(user)}${secret}@`;
 }
 
-/** The first of these parameters that is there; people come with the words of several tools. */
+/** The first parameter present. Other tools use different names for the same setting. */
 export function parameterOf({ query }: ChannelUrl, ...names: readonly string[]): string {
   return names.map((name) => query.get(name)).find((value) => value !== undefined) ?? '';
 }
@@ -84,8 +84,8 @@ export function parameterOf({ query }: ChannelUrl, ...names: readonly string[]):
 const YES = /^(yes|true|1|on)$/i;
 
 /**
- * The server that people run themselves, as an address: `https://ntfy.example.com/base`.
- * @param path what of the path belongs to the server
+ * Base URL of a self-hosted server: `https://ntfy.example.com/base`.
+ * @param path the segments that belong to the base URL
  */
 export function serverOf(url: ChannelUrl, path: readonly string[], host = url.host): string {
   const isPlain = YES.test(parameterOf(url, 'disabletls')) || parameterOf(url, 'scheme') === 'http';
@@ -94,7 +94,7 @@ export function serverOf(url: ChannelUrl, path: readonly string[], host = url.ho
   return `${isPlain ? 'http' : 'https'}://${host}${port}${base}`;
 }
 
-/** The reverse of `serverOf`: `ntfy.example.com/base`, and what says that it has no TLS. */
+/** Inverse of `serverOf`: `ntfy.example.com/base` and the flag that disables TLS. */
 export function serverParts(server: string): { readonly at: string; readonly disabletls?: string } {
   const [, scheme, at = ''] = /^(https?):\/\/(.*?)\/*$/i.exec(server) ?? [];
   return scheme?.toLowerCase() === 'http' ? { at, disabletls: 'yes' } : { at };

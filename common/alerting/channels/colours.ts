@@ -1,6 +1,6 @@
 import type { Severity } from '../alert';
 
-/** How severities look where a medium has colours: those of the pages, as they are on white. */
+/** Severity colours, matching the dashboard's light theme. */
 export const COLOURS: Readonly<Record<Severity | 'ok', string>> = {
   critical: '#d92d20',
   warning: '#dc8400',

@@ -8,13 +8,13 @@ import { inBytes } from './text/marked-text';
 import { messageTexts, textProblems } from './text/message-texts';
 
 export interface WriteOptions {
-  /** What earlier messages of this channel have begun, see `Judgement`. */
+  /** Threads started by this channel's earlier messages; see `ResponseVerdict`. */
   readonly threads?: Threads;
-  /** IANA name, for the moments in texts; UTC unless given. */
+  /** IANA name for formatting times. Default: UTC. */
   readonly timeZone?: string | undefined;
 }
 
-/** A message as this channel takes it. */
+/** Renders a message for a channel. */
 export function writeMessage(
   { kind, values }: ChannelSettings,
   message: AlertMessage,
@@ -36,7 +36,7 @@ function ofTheWorst(message: AlertMessage): AlertMessage {
   };
 }
 
-/** What of it people would read there, before anything is sent. */
+/** Previews the text that recipients would see. */
 export function previewMessage(
   { kind, values }: ChannelSettings,
   message: AlertMessage,

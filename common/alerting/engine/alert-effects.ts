@@ -3,20 +3,20 @@ import type { Incident } from './incident';
 import type { NotifiedChannel, NotifiedIncident } from './notified';
 
 /**
- * What came of a moment, to be written in one transaction. When that fails, a new engine from what was
- * saved before comes to the same messages, under the same ids.
+ * The output of one engine step, to be written in one transaction. If that fails, an engine
+ * restored from the previous state produces the same messages and IDs.
  */
 export interface AlertEffects {
-  /** To be delivered. `related` is empty: who knows what was changed fills it in. */
+  /** Messages to deliver. The caller fills in `related`. */
   readonly messages: readonly OutgoingMessage[];
-  /** Those that changed, whole; they replace what is stored under their id. */
+  /** Full records of changed incidents, to upsert by ID. */
   readonly incidents: readonly Incident[];
-  /** Those that changed, whole, by channel and incident. */
+  /** Full records of changed notification log entries, by channel and incident. */
   readonly told: readonly NotifiedIncident[];
-  /** Those that changed, whole. */
+  /** Full records of changed channels. */
   readonly channels: readonly NotifiedChannel[];
   readonly history: readonly IncidentLine[];
-  /** Silences that are over because all that they held back is well. */
+  /** Silences that ended because all their suppressed problems recovered. */
   readonly endedSilenceIds: readonly string[];
 }
 
@@ -25,12 +25,12 @@ export interface OutgoingMessage {
   readonly message: AlertMessage;
 }
 
-/** What happened to an incident, for its page. */
+/** An entry in an incident's timeline. */
 export interface IncidentLine {
   readonly incidentId: string;
   readonly atMs: number;
   readonly kind: 'opened' | 'changed' | 'told' | 'acknowledged' | 'released' | 'closed';
-  /** For people; of `told`, the title that went out. */
+  /** Display text. For `told` events, the notification title. */
   readonly text: string;
   /** The notified channel; null for other events. */
   readonly channelId: string | null;
@@ -41,13 +41,13 @@ export interface IncidentLine {
  * including OK ones, and must forget those that no longer exist.
  */
 export interface SavedAlerts {
-  /** The highest number that an incident ever had; 0 for none. */
+  /** Highest incident number issued; 0 if none. */
   readonly lastNumber: number;
-  /** Those that are not settled. */
+  /** Incidents that are not final. */
   readonly incidents: readonly Incident[];
-  /** Of those incidents. */
+  /** Notification log for those incidents. */
   readonly told: readonly NotifiedIncident[];
   readonly channels: readonly NotifiedChannel[];
-  /** Those that ended because all was well, as far as the silences themselves do not say so. */
+  /** Silences ended by recovery, unless their own records already show it. */
   readonly endedSilenceIds: readonly string[];
 }

@@ -19,11 +19,14 @@ export interface AlertEngineOptions {
   readonly settings: AlertSettings;
   /** The previous engine's state; absent on a first start. */
   readonly saved?: SavedAlerts;
-  /** Names a new incident; by default numbers go on from what was saved. */
+  /** Generates incident IDs. By default, numbering continues from the saved state. */
   readonly newId?: () => string;
 }
 
-/** What is observed within this time is looked at together: each look costs all that its incidents hold. */
+/**
+ * Observations are batched for this long, because each evaluation scans the affected incidents in
+ * full.
+ */
 const OBSERVE_MS = 1_000;
 
 /**
@@ -39,9 +42,9 @@ export class AlertEngine {
   #needs: Dependencies;
   #settings: AlertSettings;
   #silences: SilenceWatch;
-  /** Settings may hold them for long after they ended: agents have those that their server left behind. */
+  /** Settings may list ended silences long afterwards, since agents keep the server's last copy. */
   readonly #endedSilences: Set<string>;
-  /** Something that concerns all incidents has changed. */
+  /** Set when a change affects all incidents. */
   #isAllDue = true;
   #nextMs = 0;
 
@@ -61,12 +64,12 @@ export class AlertEngine {
     this.#needs = this.#readNeeds();
   }
 
-  /** When to advance next; null for not before something is observed. */
+  /** When to advance next; null to wait for an observation. */
   get nextMs(): number | null {
     return this.#nextMs === Number.POSITIVE_INFINITY ? null : this.#nextMs;
   }
 
-  /** How subjects stand now. What is well and was never wrong costs nothing. */
+  /** Records current subject states. Subjects that have never failed cost nothing. */
   observe(conditions: readonly Condition[], wallMs: number): void {
     const nowMs = this.#read(wallMs);
     for (const condition of conditions) {
@@ -113,8 +116,8 @@ export class AlertEngine {
   }
 
   /**
-   * @param ack null gives it back
-   * @returns false when there is no such incident, or all of it is well
+   * @param ack null removes the acknowledgement
+   * @returns false if the incident does not exist or has fully recovered
    */
   acknowledge(incidentId: string, ack: Acknowledgement | null, wallMs: number): boolean {
     const nowMs = this.#read(wallMs);
@@ -125,7 +128,7 @@ export class AlertEngine {
     return true;
   }
 
-  /** All that is due. */
+  /** Processes all due work. */
   advance(wallMs: number): AlertEffects {
     const nowMs = this.#read(wallMs);
     const effects = new EffectsDraft(nowMs, this.#settings.fleet.relays);
@@ -152,7 +155,7 @@ export class AlertEngine {
     return effects.take();
   }
 
-  /** All that is wrong, worst first, with the reason where somebody does not know of it. */
+  /** Open problems, worst first, with the reason for any unsent notification. */
   problems(wallMs: number): readonly OpenProblem[] {
     const nowMs = this.#read(wallMs);
     return [...this.#subjects.all()]
@@ -161,7 +164,7 @@ export class AlertEngine {
       .sort((one, other) => byWorst(one.condition.severity, other.condition.severity));
   }
 
-  /** @returns undefined for what is well */
+  /** @returns undefined if the subject is OK */
   problem(key: string, wallMs: number): OpenProblem | undefined {
     const nowMs = this.#read(wallMs);
     const subject = this.#subjects.find(key);
@@ -185,7 +188,7 @@ export class AlertEngine {
     return new SilenceWatch(silences.filter(({ id }) => !this.#endedSilences.has(id)));
   }
 
-  /** With what is known to be wrong, or was a moment ago. */
+  /** Builds dependencies from current and recent failures. */
   #readNeeds(): Dependencies {
     const needs = new Dependencies(this.#settings.fleet.roles);
     for (const subject of this.#subjects.all()) {
@@ -194,7 +197,7 @@ export class AlertEngine {
     return needs;
   }
 
-  /** A check that nobody can see may be wrong because of its node, and begins no incident yet. */
+  /** A hidden check may be failing because of its node, so it does not open an incident yet. */
   #join(nowMs: number): void {
     const isHidden = (one: Condition) => one.kind === 'check' && this.#reach.hiding(one) !== null;
     for (const subject of this.#subjects.takeLoose(isHidden)) {
@@ -237,7 +240,7 @@ export class AlertEngine {
     });
   }
 
-  /** @returns when the next one may end by itself */
+  /** @returns the next time that a silence may end automatically */
   #endSilences(effects: EffectsDraft): number {
     let nextMs = Number.POSITIVE_INFINITY;
     for (const silence of this.#silences.endingWhenWell()) {

@@ -2,11 +2,11 @@ import type { MessageSource } from '../alert-message';
 import type { AlertRoute, ChannelTerms } from '../alert-route';
 import type { Silence } from '../silence';
 
-/** What a channel takes, by its terms and its kind. */
+/** Delivery rules from a channel's settings and type. */
 export interface DeliveryTerms extends ChannelTerms {
-  /** Each incident, however many come at once, see `ChannelKind`. */
+  /** Receives every incident, regardless of batch size; see `ChannelKind`. */
   readonly hearsAll?: boolean;
-  /** Also that somebody has taken one, or given it back. */
+  /** Also receives acknowledgements and their removal. */
   readonly hearsAcks?: boolean;
 }
 
@@ -18,26 +18,29 @@ export interface AlertSettings {
   readonly channels: Readonly<Record<string, DeliveryTerms>>;
   /** Disabled channels, which receive pending recoveries when re-enabled. */
   readonly pausedChannelIds?: readonly string[];
-  /** Those that are over may be left out. */
+  /** Expired silences may be omitted. */
   readonly silences: readonly Silence[];
   readonly source: MessageSource;
   readonly fleet: AlertFleet;
 }
 
-/** A role that needs others, or that others need, as some nodes have it. */
+/** A role involved in dependencies, as defined on a set of nodes. */
 export interface FleetRole {
   /** `web.shop` */
   readonly id: string;
   readonly needs: readonly string[];
   readonly nodeIds: readonly string[];
-  /** Those that its health looks at there: `http.probe`. */
+  /** Checks that determine its health on those nodes: `http.probe`. */
   readonly checks: readonly string[];
 }
 
 export interface AlertFleet {
-  /** Those that are let in. */
+  /** Number of admitted nodes. */
   readonly nodes: number;
-  /** By the name of a zone: the nodes through which alone its other nodes report. Zones without may be left out. */
+  /**
+   * By zone name: the relays that its other nodes depend on to report. Zones without relays may be
+   * omitted.
+   */
   readonly relays: Readonly<Record<string, readonly string[]>>;
   readonly roles: readonly FleetRole[];
 }

@@ -13,13 +13,13 @@ import {
   severityOfCheck,
 } from '../alert';
 
-/** Results of the past that were all alike, or would have been. */
+/** A run of identical historical or simulated results. */
 export interface BacktestRun {
   readonly state: ResultState;
-  /** A separate condition of recovery did not hold. */
+  /** True if a separate recovery condition was not met. */
   readonly holds: boolean;
   readonly firstMs: number;
-  /** Of the last result, which may be the first. */
+  /** Time of the last result, which may also be the first. */
   readonly lastMs: number;
 }
 
@@ -27,13 +27,12 @@ export interface BacktestCheck {
   /** The check on one node. */
   readonly subject: AlertSubject;
   readonly policy: CheckPolicy;
-  /** Between two results. */
+  /** Interval between results. */
   readonly intervalMs: number;
 }
 
 /**
- * Each change of a check, by the same steps as in earnest. Where there are no results nothing was
- * known, and it stands as it stood.
+ * Replays state changes with the production logic. The state is unchanged across gaps.
  * @param runs oldest first
  */
 export function replay(
@@ -44,7 +43,7 @@ export function replay(
   let life = newCheckLifecycle({ nowMs: firstMs, wallMs: firstMs });
   let lastMs = firstMs;
   const conditions: Condition[] = [];
-  // After so many results that are alike, further ones change nothing.
+  // After this long, further identical results have no effect.
   const enoughMs = Math.max(
     FLAP_RESULTS * intervalMs,
     policy.attempts * intervalMs,
@@ -68,14 +67,17 @@ export function replay(
 }
 
 export interface BacktestProblem {
-  /** The worst that it came to. */
+  /** Peak severity. */
   readonly severity: Severity;
   readonly startMs: number;
-  /** Null when it lasts still. */
+  /** Null if ongoing. */
   readonly endMs: number | null;
 }
 
-/** From not well until well again. @param conditions of one subject, oldest first */
+/**
+ * Extracts the periods from failure to recovery.
+ * @param conditions one subject's conditions, oldest first
+ */
 export function problemsOf(conditions: readonly Condition[]): readonly BacktestProblem[] {
   const problems: BacktestProblem[] = [];
   let open: BacktestProblem | undefined;
@@ -89,7 +91,7 @@ export function problemsOf(conditions: readonly Condition[]): readonly BacktestP
   return open === undefined ? problems : [...problems, open];
 }
 
-/** The same, had each problem had to last so much longer until it counts. */
+/** Simulates a longer minimum problem duration. */
 export function delayed(
   conditions: readonly Condition[],
   byMs: number,

@@ -31,7 +31,7 @@ export const exec: ChannelKind = {
   requests,
 };
 
-/** What scripts need most is in the environment; all of it comes as JSON on the standard input. */
+/** Passes common fields as environment variables and the full message as JSON on stdin. */
 function requests(delivery: Delivery): ExecRequest[] {
   const { message, values, texts } = delivery;
   const { command = '' } = values;
@@ -49,9 +49,9 @@ function requests(delivery: Delivery): ExecRequest[] {
 }
 
 /**
- * Words between spaces; quotes of either kind hold one together, and a backslash takes the next
- * character as it is, but for within single quotes.
- * @returns `undefined` for a quote without its end
+ * Splits a command on spaces, honouring single and double quotes. A backslash escapes the next
+ * character except in single quotes.
+ * @returns `undefined` for an unclosed quote
  */
 function argvOf(command: string): [string, ...string[]] | undefined {
   const word = /(?:\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^\s'"\\])+/gy;

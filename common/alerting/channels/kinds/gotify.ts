@@ -42,7 +42,7 @@ export const gotify: ChannelKind = {
   requests,
 };
 
-/** From 0 to 10; from 8 on a telephone rings. */
+/** 0 to 10. Phones ring at 8 and above. */
 const PRIORITIES = { critical: 8, warning: 5, unknown: 4, ok: 4 } as const;
 
 function requests({ message, values, texts }: Delivery) {

@@ -89,7 +89,7 @@ export const mail: ChannelKind = {
 
 function read(url: ChannelUrl): ChannelValues {
   const { scheme, user, password, port, path } = url;
-  // `mailto:ops@example.com` is for the mail server of this machine.
+  // `mailto:ops@example.com` uses the local mail server.
   if (url.host === '')
     return { to: path[0] ?? '', from: from(url), host: 'localhost', security: 'none' };
   const host = parameterOf(url, 'smtp') || url.host;
@@ -119,7 +119,7 @@ function securityOf(url: ChannelUrl): string {
   return isPlain || asked === 'insecure' ? 'none' : 'starttls';
 }
 
-/** The first message of an incident and all that follow refer to one id, which makes them one conversation. */
+/** All messages for an incident reference one ID, which threads them. */
 function requests({ message, values, texts }: Delivery): MailRequest[] {
   const { host = '', port = '', user = '', password = '', to = '', from: sender = '' } = values;
   const { security: chosen = '' } = values;

@@ -70,10 +70,10 @@ function requests(delivery: Delivery) {
     formatted_body: texts.long(HTML),
     // Host data must not trigger mentions.
     'm.mentions': {},
-    // What is in a thread is seen by those who open it.
+    // Thread messages are visible only to users who open the thread.
     ...(root === undefined ? {} : { 'm.relates_to': isForAll(message) ? reply : thread }),
   };
-  // The same for each try, so that the server takes it once.
+  // The transaction ID is stable across retries, so the server deduplicates them.
   const path = `rooms/${encodeURIComponent(room)}/send/m.room.message/${encodeURIComponent(message.id)}`;
   const url = `${server.replace(/\/+$/, '')}/_matrix/client/v3/${path}`;
   const request = postJson(url, body, { authorization: `Bearer ${token}` });

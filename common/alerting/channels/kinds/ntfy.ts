@@ -48,7 +48,7 @@ export const ntfy: ChannelKind = {
       password === '' && (user.startsWith('tk_') || parameterOf(url, 'auth') === 'token');
     const token = parameterOf(url, 'token') || (isToken ? user : '');
     const login = token === '' ? { user, password } : { user: '', password: token };
-    // Without a path, the one word is a topic of ntfy.sh.
+    // Without a path, the host part is a topic on ntfy.sh.
     const isTopicAlone = path.length === 0;
     const server = isTopicAlone || host === '' ? 'ntfy.sh' : host;
     const topic = isTopicAlone ? host : (path.at(-1) ?? '');
@@ -71,7 +71,7 @@ const TAGS = {
   unknown: 'grey_question',
   ok: 'white_check_mark',
 } as const;
-/** From 1 to 5; 5 rings on where the telephone allows it. */
+/** 1 to 5. Priority 5 keeps ringing if the phone allows it. */
 const PRIORITIES = { critical: 5, warning: 4, unknown: 3, ok: 3 } as const;
 
 function requests({ message, values, texts }: Delivery) {

@@ -55,7 +55,7 @@ const SEVERITIES = {
   ok: 'info',
 } as const;
 
-/** Each incident is one there too: it is opened, taken, given back and resolved as here. */
+/** Mirrors each incident in PagerDuty: triggered, acknowledged, unacknowledged and resolved. */
 function requests({ message, values }: Delivery) {
   const { key = '', host } = values;
   // One failure resends all events, so those that page come last.
@@ -66,7 +66,7 @@ function requests({ message, values }: Delivery) {
     actionsOf(message, incident).map((action) => ({
       routing_key: key,
       event_action: action,
-      // People run several of these, each with an incident 42.
+      // Include the source, since incident numbers repeat across installations.
       dedup_key: clipped(`opsbro ${cleanText(message.source.name)} ${incident.id}`, 255),
       ...(action === 'trigger' ? details(message, incident) : {}),
     })),
@@ -81,7 +81,7 @@ function actionsOf(
   // A test resolves itself.
   if (kind === 'test') return ['trigger', 'resolve'];
   if (severity === 'ok') return ['resolve'];
-  // There is no event that gives one back, and nobody is called again for one that is taken.
+  // PagerDuty has no unacknowledge event and does not page again for an acknowledged incident.
   if (ackedBy === '') return isReleased ? ['resolve', 'trigger'] : ['trigger'];
   return changes.length + leftOut === 0 ? ['acknowledge'] : ['trigger', 'acknowledge'];
 }

@@ -92,7 +92,7 @@ function judge(answer: Json, delivery: Delivery): ResponseVerdict {
   return slackRefusal(answer) ?? threadsFrom(delivery, thread);
 }
 
-/** Why Slack did not write a message, since it says 200 to everything; undefined when it did. */
+/** Extracts the error from the body, since Slack always returns 200. Undefined on success. */
 export function slackRefusal(answer: Json): ResponseVerdict | undefined {
   const error = textIn(answer, 'error');
   if (error === undefined && textIn(answer, 'ts') !== undefined) return undefined;
@@ -102,7 +102,7 @@ export function slackRefusal(answer: Json): ResponseVerdict | undefined {
     );
   const reason = REASONS[error ?? ''];
   if (reason !== undefined) return { refusal: reason, isFixable: true };
-  // Who says no error is not Slack, but something on the way.
+  // A failure without an error code comes from an intermediary, not Slack.
   return {
     refusal: `Slack returned ${error ?? 'an unexpected response'}.`,
     isBusy: isBusy || error === undefined,
@@ -119,7 +119,9 @@ const REASONS: Readonly<Record<string, string>> = {
   missing_scope: 'The app is not allowed to post; add the chat:write scope and reinstall it.',
 };
 
-/** A section holds 3,000 characters; all together fail from some 13,000 on, whatever the handbook says. */
+/**
+ * A section holds 3,000 characters. Messages fail above about 13,000, despite the documentation.
+ */
 function contentUnder(
   subject: string,
 ): Medium<{ readonly text: string; readonly blocks: readonly Json[] }> {
@@ -150,7 +152,7 @@ function sections(lines: readonly Line[]): Json[] {
   }));
 }
 
-/** In plain text nothing of what a machine says is taken for markup. */
+/** Plain text prevents host data from being parsed as markup. */
 function textObject(isPlainText: boolean, text: string): Json {
   return isPlainText
     ? { type: 'plain_text', text, emoji: false }
@@ -159,12 +161,12 @@ function textObject(isPlainText: boolean, text: string): Json {
 
 function mrkdwn({ text, isBold, url }: Line[number]): string {
   const label = escaped(text);
-  // A bar would end the address.
+  // A pipe would terminate the URL.
   const linked = url === '' ? label : `<${escaped(url).replaceAll('|', '%7C')}|${label}>`;
   return isBold && text.trim() !== '' ? `*${linked}*` : linked;
 }
 
-/** These three are all that Slack wants written otherwise; without them nobody can be called. */
+/** Slack requires escaping only these three characters, which also prevents mentions. */
 function escaped(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

@@ -74,7 +74,7 @@ function requests({ message, values, texts }: Delivery) {
   return [postJson(webhook, { type: 'message', summary: subject, attachments })];
 }
 
-/** Teams takes 28 KB with all that is around. */
+/** Teams accepts 28 KB including the envelope. */
 function cardUnder(subject: string, style: string): Medium<Json[]> {
   return {
     write(lines) {
@@ -86,7 +86,7 @@ function cardUnder(subject: string, style: string): Medium<Json[]> {
   };
 }
 
-/** Runs of text are shown as they are, unlike the Markdown of a TextBlock. */
+/** Text runs are rendered literally, whereas a TextBlock parses Markdown. */
 function richText(line: Line, size = 'Default'): Json {
   return {
     type: 'RichTextBlock',

@@ -58,14 +58,14 @@ export const telegram: ChannelKind = {
 
 const SIGNS = { critical: '🔴', warning: '🟠', unknown: '⚪', ok: '🟢' } as const;
 
-/** An incident goes on as replies to its first message. */
+/** Incident updates are replies to the first message. */
 function requests(delivery: Delivery) {
   const { message, values, texts } = delivery;
   const { token = '', chat = '', topic = '' } = values;
   const subject = texts.subject(300);
   const text = texts.long({
     write: (lines) => `${SIGNS[message.severity]} ${htmlText(withHeadline(lines, subject))}`,
-    // Markup does not count, and is counted to be safe.
+    // Markup is exempt from the limit, but is counted to be safe.
     fits: (written) => written.length <= 4_096,
   });
   const first = threadOf(delivery);

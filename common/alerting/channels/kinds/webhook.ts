@@ -43,7 +43,7 @@ export const webhook: ChannelKind = {
   requests,
 };
 
-/** The whole message as data, with its texts, in the envelope that Standard Webhooks proposes. */
+/** The message data and rendered texts in a Standard Webhooks envelope. */
 export function envelopeOf({ message, texts }: Pick<Delivery, 'message' | 'texts'>): Json {
   const text = texts.long(inBytes(60_000));
   return {

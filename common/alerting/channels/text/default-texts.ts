@@ -1,10 +1,10 @@
-/** Each text of a message; what a channel has of its own takes the place of ours. */
+/** Message templates. A channel's custom templates override the defaults. */
 export interface TextTemplates {
-  /** One line: the subject of a mail, the title of a notification. */
+  /** Single-line email subject or notification title. */
   readonly subject: string;
   /** For small screens. */
   readonly short: string;
-  /** For mails and chats. */
+  /** For email and chat. */
   readonly long: string;
 }
 

@@ -1,8 +1,8 @@
 import type { Line } from './marked-text';
 
 /**
- * For media that show a headline by itself: the title of the only incident, with its link, or else
- * the subject above all of the text.
+ * For services with a separate headline. Uses a single incident's linked title, or else the subject
+ * above the full text.
  */
 export function withHeadline(lines: readonly Line[], subject: string): readonly [Line, ...Line[]] {
   const [first = [], ...rest] = lines;

@@ -1,7 +1,7 @@
 import { escapeHtml } from '@/common/expression/jinja/filters/text-filters';
 import type { Line } from './marked-text';
 
-/** In the few tags that every medium knows: `b` and `a`. */
+/** Uses only the universally supported `b` and `a` tags. */
 export function htmlText(lines: readonly Line[]): string {
   return lines.map((line) => line.map(htmlSpan).join('')).join('\n');
 }

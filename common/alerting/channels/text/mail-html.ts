@@ -7,8 +7,8 @@ import type { Line } from './marked-text';
 import type { MessageTexts } from './message-texts';
 
 /**
- * A mail as programs of 2007 and telephones of today show it: tables, styles where they are used,
- * nothing that is fetched. The sheet is for those that know dark screens.
+ * HTML email for both 2007-era clients and current phones: tables, inline styles and no remote
+ * resources. The stylesheet adds dark mode.
  */
 export function mailHtml(message: AlertMessage, subject: string, texts: MessageTexts): string {
   const body = texts.long({

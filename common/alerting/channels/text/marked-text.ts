@@ -2,8 +2,8 @@ import { defineFunction } from '@/common/expression/define-function';
 import { textOf } from '@/common/expression/show';
 
 /**
- * What templates write before it takes the form of a medium: text in which control characters stand
- * for bold and links. Nothing that a machine says has any, so nobody can smuggle in markup.
+ * Intermediate template output marks bold text and links with control characters. Host data never
+ * contains them, which prevents markup injection.
  */
 const BOLD = '\x02';
 const BOLD_END = '\x03';
@@ -11,11 +11,11 @@ const LINK = '\x0e';
 const LINK_TEXT = '\x0f';
 const LINK_END = '\x10';
 
-/** A stretch of a line that looks the same. */
+/** A run of uniformly styled text. */
 export interface Span {
   readonly text: string;
   readonly isBold: boolean;
-  /** Where it leads; empty for what is no link. */
+  /** Link target; empty if not a link. */
   readonly url: string;
 }
 
@@ -23,7 +23,7 @@ export type Line = readonly Span[];
 
 const text = { name: 'text', kind: 'any', help: 'A string.' } as const;
 
-/** Filters for messages alone. */
+/** Filters specific to notifications. */
 export const MARKS = [
   defineFunction({
     name: 'bold',
@@ -52,7 +52,7 @@ export const MARKS = [
 const LINK_START = `${LINK}[^${LINK_TEXT}\n]*${LINK_TEXT}`;
 const MARK = new RegExp(`([${BOLD}${BOLD_END}${LINK_END}]|${LINK_START})`);
 
-/** Takes marked text apart. Marks end with their line. */
+/** Parses marked text. Styles reset at the end of each line. */
 export function readMarked(marked: string): Line[] {
   return marked.split('\n').map((line) => {
     const spans: Span[] = [];
@@ -68,7 +68,7 @@ export function readMarked(marked: string): Line[] {
 
 type Look = Omit<Span, 'text'>;
 
-/** How text looks behind a mark; undefined for what is none. */
+/** The style after a marker; undefined if the part is not a marker. */
 function lookAfter(part: string, look: Look): Look | undefined {
   if (part === BOLD || part === BOLD_END) return { ...look, isBold: part === BOLD };
   if (part === LINK_END) return { ...look, url: '' };
@@ -89,7 +89,7 @@ function plainText(lines: readonly Line[]): string {
     .join('\n');
 }
 
-/** Plain text for a medium that counts bytes. */
+/** Plain text with a byte limit. */
 export function inBytes(bytesMax: number) {
   return {
     write: plainText,
@@ -100,10 +100,12 @@ export function inBytes(bytesMax: number) {
 const ESCAPE = '\x1b';
 /** ECMA-48, 5.4: control sequences. */
 const COLOURS = new RegExp(String.raw`${ESCAPE}\[[\d;?]*[ -/]*[@-~]`, 'g');
-/** Control characters, and what turns the direction of text. */
+/** Control characters and bidirectional controls. */
 const UNSEEN = /[\p{Cc}\p{Surrogate}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 
-/** Text of a machine on one line: colours are gone, and what acts without being seen is shown. */
+/**
+ * Sanitises host output to one line, stripping ANSI colours and making control characters visible.
+ */
 export function cleanText(text: string): string {
   return text
     .replace(COLOURS, '')

@@ -11,7 +11,7 @@ const NODE_WORDS = {
   critical: 'down',
 } as const;
 
-/** What templates know of a message, by name. Moments are seconds since 1970, as `now()` is. */
+/** Template variables for a message. Times are Unix seconds, like `now()`. */
 export function messageData(message: AlertMessage): ReadonlyMap<string, Value> {
   const { source, fleet } = message;
   const data: Record<string, Json> = {
@@ -78,7 +78,7 @@ export const SIZES = [
   { incidents: 1, changes: 1, characters: 0 },
 ] as const;
 
-/** The same with fewer things in it; what is left out is counted. */
+/** Truncates a message's lists and counts the omitted items. */
 export function shortened(message: AlertMessage, size: (typeof SIZES)[number]): AlertMessage {
   return {
     ...message,
@@ -97,7 +97,7 @@ export function shortened(message: AlertMessage, size: (typeof SIZES)[number]): 
   };
 }
 
-/** Cut to a length in characters that people see, never within one. */
+/** Truncates at a grapheme boundary. */
 export function clipped(text: string, lengthMax: number): string {
   if (text.length <= lengthMax) return text;
   const kept = text.slice(0, Math.max(0, lengthMax - 1)).replace(/[\ud800-\udbff]$/, '');

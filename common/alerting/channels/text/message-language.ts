@@ -6,7 +6,10 @@ import { MARKS } from './marked-text';
 
 const languages = new Map<string, Language>();
 
-/** The language of texts for messages. @param timeZone IANA name, for the moments in them */
+/**
+ * The notification template language.
+ * @param timeZone IANA name for formatting times
+ */
 export function messageLanguage(timeZone: string): Language {
   const known = languages.get(timeZone);
   if (known !== undefined) return known;
@@ -24,7 +27,7 @@ const CAPITALIZE_FIRST = defineFunction({
   examples: [],
   run({ text }, { meter }) {
     const given = textOf(text, meter);
-    // Whoever has a dot, a dash or a digit in its first word is called so.
+    // A first word with a dot, dash or digit is an identifier, so preserve its case.
     return /^[a-z]+(\s|$)/.test(given) ? given.charAt(0).toUpperCase() + given.slice(1) : given;
   },
 });

@@ -13,13 +13,13 @@ import { clipped, messageData, SIZES, shortened } from './message-data';
 import { messageLanguage } from './message-language';
 
 export interface TextOptions {
-  /** Templates of the channel's own. */
+  /** The channel's custom templates. */
   readonly templates?: Partial<TextTemplates>;
-  /** IANA name; UTC unless given. */
+  /** IANA name. Default: UTC. */
   readonly timeZone?: string | undefined;
 }
 
-/** A form in which a medium takes text, and how much of it. */
+/** A service's text format and size limit. */
 export interface Medium<Written> {
   write(lines: readonly Line[]): Written;
   fits(written: Written): boolean;
@@ -27,7 +27,7 @@ export interface Medium<Written> {
 
 /** The texts of one message. */
 export interface MessageTexts {
-  /** One line, without any look. */
+  /** One unformatted line. */
   subject(lengthMax: number): string;
   short<Written>(medium: Medium<Written>): Written;
   long<Written>(medium: Medium<Written>): Written;
@@ -54,7 +54,7 @@ export function messageTexts(message: AlertMessage, options: TextOptions = {}): 
   };
 }
 
-/** A template of somebody's own that says too much whatever it is given: its end is cut off. */
+/** Truncates custom template output that is too long at every level of detail. */
 function clippedTo<Written>(lines: readonly Line[], medium: Medium<Written>): Written {
   const more: Line = [{ text: '…', isBold: false, url: '' }];
   for (let count = lines.length - 1; count > 0; count = Math.floor(count / 2)) {
@@ -72,7 +72,7 @@ function linesOf(name: keyof TextTemplates, message: AlertMessage, options: Text
     const lines = render(own, message, timeZone);
     return message.kind === 'test' ? saidToBeTest(lines) : lines;
   } catch (error) {
-    // Whatever is wrong with somebody's template, the alert goes out.
+    // A broken custom template must not block the alert.
     const [problem = ''] = messageOf(error).split('\n');
     const note = `Invalid “${name}” template for this channel: ${problem}`;
     const lines = render(DEFAULT_TEXTS[name], message, timeZone);
@@ -80,15 +80,15 @@ function linesOf(name: keyof TextTemplates, message: AlertMessage, options: Text
   }
 }
 
-/** Whatever somebody's own template says of it, a test alarms nobody. */
+/** Marks a test as such, regardless of the custom template. */
 function saidToBeTest(lines: Line[]): Line[] {
   const says = lines.some((line) => line.some(({ text }) => /\ba test\b/i.test(text)));
   return says ? lines : [[{ text: 'This is a test:', isBold: true, url: '' }], ...lines];
 }
 
 /**
- * What is wrong with templates of the channel's own when they write this message, by their names:
- * `line 1, column 4: …`. Those that are right, or not there, are left out.
+ * Errors from rendering this message with custom templates, by template name: `line 1, column 4:
+ * …`. Omits valid and unset templates.
  */
 export function textProblems(
   message: AlertMessage,
@@ -125,7 +125,7 @@ function fill(source: string, message: AlertMessage, timeZone: string): Rendered
   const { createdMs } = message;
   return templateOf(source, timeZone).render({
     scope: variableScope(messageData(message)),
-    // The same each time that it is tried.
+    // A fixed clock keeps the output identical across retries.
     clock: { nowMs: () => createdMs, wallMs: () => createdMs, after: () => () => undefined },
     random: seededRandom(1),
   });

@@ -6,7 +6,7 @@ import { messageLanguage } from './message-language';
 const HELP =
   'Leave empty for the default. See docs/reference/templates.md for syntax and variables.';
 
-/** Templates that a channel may have in the place of ours, by the names of `TextTemplates`. */
+/** Custom template fields, named as in `TextTemplates`. */
 export const TEXT_FIELDS: readonly ChannelField[] = [
   { name: 'subject', label: 'Subject', help: HELP, example: '{{ incidents[0].title }}' },
   {
@@ -23,7 +23,7 @@ export const TEXT_FIELDS: readonly ChannelField[] = [
   },
 ].map((field) => ({ ...field, isOptional: true, isLong: true }));
 
-/** What is wrong with a template, in one sentence. */
+/** A template's validation error, if any. */
 export function textProblem({ label }: ChannelField, source: string): string | undefined {
   try {
     createTextTemplate(source, messageLanguage('UTC'));
