@@ -5,7 +5,7 @@ const timeOfDay = z
   .string()
   .regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'expected a time from 00:00 to 23:59, such as 08:00');
 
-/** When a route is asked: on which days, and between which hours, as the clocks of a place show them. */
+/** A route's active days and hours in a time zone. */
 export const routeHours = z.strictObject({
   /** Days on which the hours start; empty for every day. */
   weekdays: z.array(z.enum(WEEKDAYS)).max(WEEKDAYS.length).default([]),
@@ -18,7 +18,7 @@ export const routeHours = z.strictObject({
 
 export type RouteHours = z.infer<typeof routeHours>;
 
-/** As people read them, from Monday on. */
+/** Display names, starting with Monday. */
 export const WEEKDAY_NAMES = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'] as const;
 
 /** `Mon–Fri 08:00–18:00 in Europe/Paris`, `Sat, Sun in UTC` */

@@ -5,7 +5,7 @@ import { type AlertRoute, alertRoute } from './alert-route';
 import { alertingId } from './channel';
 
 export const routeEdit = z.strictObject({
-  /** Left out for a new one, which is asked last. */
+  /** Omit to create a route, which is evaluated last. */
   id: alertingId.optional(),
   ...alertRoute.shape,
 });
@@ -21,11 +21,11 @@ export interface RouteRow extends AlertRoute {
 
 /** Previews the recipients of an alert. */
 export const routeRequest = z.strictObject({
-  /** One that is open, or over. */
+  /** An open or resolved incident. */
   incidentId,
   /** An unsaved route, which replaces the one with its ID or is appended. */
   route: routeEdit.optional(),
-  /** When it would come; now, unless given. */
+  /** Simulated alert time. Default: now. */
   atMs: moment.optional(),
 });
 

@@ -5,7 +5,10 @@ import { alertMatcher } from './alert-matcher';
 const YEAR_MS = 31_622_400_000;
 const line = z.string().trim().max(512);
 
-/** Comes again: RFC 5545, in the wall time of an IANA time zone, so that a change of clocks moves nothing. */
+/**
+ * An RFC 5545 recurrence in an IANA time zone. It keeps its local time across daylight saving
+ * changes.
+ */
 const recurrence = z.strictObject({
   /** `FREQ=WEEKLY;BYDAY=SU` */
   rule: z.string().min(1).max(256),
@@ -39,9 +42,9 @@ export interface Silence extends SilenceEdit {
   readonly endedMs: number | null;
 }
 
-/** How long one that comes again lasted each time, before that was changed. */
+/** A recurring silence's duration before it was changed. */
 export const formerDuration = z.object({
-  /** Of the times that began before. */
+  /** Applies to occurrences that began before this time. */
   untilMs: moment,
   durationMs: z.number().int().min(0),
 });

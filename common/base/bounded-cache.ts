@@ -1,7 +1,7 @@
-/** What was put there last, up to a number: for what costs much to work out, and is asked for again. */
+/** A size-limited cache for expensive results. The oldest insertions are evicted first. */
 export class BoundedCache<Key, Value> {
   readonly #countMax: number;
-  /** In the order in which they came. */
+  /** In insertion order. */
   readonly #values = new Map<Key, Value>();
 
   constructor(countMax: number) {

@@ -1,6 +1,6 @@
 import { CHECK_STATES, type CheckState, isProblem } from './check-state';
 
-/** Worst first: the place in the list is the rank that pages sort by. */
+/** Worst first. The index is the sort rank. */
 export const CHECK_STATES_BY_RANK = [
   'critical',
   'warning',
@@ -10,10 +10,10 @@ export const CHECK_STATES_BY_RANK = [
   'ok',
 ] as const satisfies readonly CheckState[];
 
-/** What asks for a person, worst first. */
+/** States that need attention, worst first. */
 export const PROBLEM_STATES: readonly CheckState[] = CHECK_STATES_BY_RANK.filter(isProblem);
 
-/** How many checks stand how. */
+/** Check counts by state. */
 export type CheckCounts = Readonly<Record<CheckState, number>>;
 
 export const NO_CHECKS: CheckCounts = countsOf([]);
@@ -22,7 +22,7 @@ export function rankOf(state: CheckState): number {
   return CHECK_STATES_BY_RANK.indexOf(state);
 }
 
-/** @param counts one for each rank; those that are not there are none */
+/** @param counts indexed by rank; missing entries are zero */
 export function countsOf(counts: readonly number[]): CheckCounts {
   const told = CHECK_STATES.map((state) => [state, counts[rankOf(state)] ?? 0]);
   return Object.fromEntries(told) as CheckCounts;
@@ -35,7 +35,7 @@ export function sumOfCounts(
   return states.reduce((sum, state) => sum + counts[state], 0);
 }
 
-/** @returns nothing where there is no check */
+/** @returns undefined if there are no checks */
 export function worstOf(counts: CheckCounts): CheckState | undefined {
   return CHECK_STATES_BY_RANK.find((state) => counts[state] > 0);
 }

@@ -1,4 +1,4 @@
-/** What one run of a check may come to; the place in the list is the exit code of a plugin. */
+/** Results of a check run, indexed by plugin exit code. */
 export const RESULT_STATES = ['ok', 'warning', 'critical', 'unknown'] as const;
 
 /** Check states. `pending`: no confirmed result yet. `stale`: expected results are missing. */

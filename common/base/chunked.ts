@@ -1,4 +1,4 @@
-/** The same items in their order, in lists of at most so many; one empty list for none. */
+/** Splits items into ordered chunks of a maximum size. Empty input gives one empty chunk. */
 export function chunked<Item>(
   items: readonly Item[],
   lengthMax: number,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { DURATION_FORM, parseConfiguredDuration } from './duration';
 
-/** The forms that the keys of a pack's definitions have, whatever they define. */
+/** Field schemas shared by all pack definitions. */
 const DAY_MS = 86_400_000;
 
 export function duration(minMs: number) {
@@ -17,7 +17,7 @@ export function duration(minMs: number) {
 export const summary = z.string().min(1).max(512);
 export const line = z.string().min(1).max(4_000);
 
-/** `true` and `0` are expressions, which YAML reads as no text. */
+/** `true` and `0` are valid expressions, although YAML does not parse them as strings. */
 export const expression = z
   .union([z.string().min(1), z.boolean(), z.number()])
   .transform(pythonText);
@@ -27,7 +27,7 @@ function pythonText(value: string | boolean | number): string {
   return value ? 'True' : 'False';
 }
 
-/** What is wrong with a file, and with which of its keys. */
+/** A file validation error and its key path. */
 export interface DefinitionProblem {
   readonly path: readonly PropertyKey[];
   readonly message: string;

@@ -16,7 +16,7 @@ export function digestOf(text: string): string {
   return lanes.map((lane) => finished(lane).toString(16).padStart(8, '0')).join('');
 }
 
-/** Spreads each bit over all, as the end of MurmurHash3 does. */
+/** Avalanche step, as in the MurmurHash3 finaliser. */
 function finished(lane: number): number {
   let hash = Math.imul(lane ^ (lane >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);

@@ -1,6 +1,6 @@
 const UNITS_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
-/** What an operator may write, for messages that refuse something else. */
+/** Describes the accepted format in error messages. */
 export const DURATION_FORM = 'a duration such as 10s, 5m, 1h30m or 7d';
 
 /**
@@ -43,8 +43,8 @@ const STEPS = [
 ] as const;
 
 /**
- * For people, in at most two units: `0.4 ms`, `850 ms`, `12 s`, `3 min 20 s`, `2 h`, `3 d 4 h`.
- * @param durationMs negative ones are written as if positive
+ * Human-readable, in at most two units: `0.4 ms`, `850 ms`, `12 s`, `3 min 20 s`, `2 h`, `3 d 4 h`.
+ * @param durationMs the sign is ignored
  */
 export function formatDuration(durationMs: number): string {
   const ms = Math.abs(durationMs);
@@ -60,7 +60,7 @@ export function formatDuration(durationMs: number): string {
   return rest === 0 ? head : `${head} ${rest} ${next[0]}`;
 }
 
-/** How long ago, in one unit: `now`, `12 s ago`, `3 min ago`, `2 d ago`; `in 5 s` for what is to come. */
+/** Relative time in one unit: `now`, `12 s ago`, `3 min ago`, `2 d ago`, `in 5 s`. */
 export function formatAgo(atMs: number, nowMs: number): string {
   const seconds = Math.round((nowMs - atMs) / 1_000);
   if (seconds === 0) return 'now';

@@ -1,4 +1,4 @@
-/** Failures we expect and name. Anything else that is thrown is a bug. */
+/** Codes for expected failures. Any other exception is a bug. */
 export type ErrorCode =
   | 'NOT_FOUND'
   | 'CONFLICT'
@@ -13,11 +13,11 @@ export type ErrorCode =
 const brand = Symbol.for('opsbro.app-error');
 
 interface AppErrorOptions extends ErrorOptions {
-  /** When it may go well; the message says so too. */
+  /** Delay before a retry may succeed. Also stated in the message. */
   readonly retryAfterMs?: number;
 }
 
-/** An expected failure: `message` may be shown to a person, `cause` goes only to the log. */
+/** An expected failure. `message` is safe to show to users; `cause` is only logged. */
 export class AppError extends Error {
   readonly code: ErrorCode;
   readonly retryAfterMs: number | undefined;
@@ -30,13 +30,13 @@ export class AppError extends Error {
     this.retryAfterMs = options?.retryAfterMs;
   }
 
-  /** Ask this, not `instanceof`: Next runs its own copies of this module. */
+  /** Use instead of `instanceof`: Next loads its own copies of this module. */
   static is(value: unknown): value is AppError {
     return value instanceof Error && brand in value;
   }
 }
 
-/** The words of whatever was thrown, for a log line or a state's reason. */
+/** The message of any thrown value, for logs and status reasons. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

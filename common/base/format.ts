@@ -4,8 +4,8 @@ import type { Unit } from './metric';
 export const NOT_KNOWN = '—';
 
 /**
- * A value with its unit, as every page and every command writes it.
- * @param value null or not finite is "not known"
+ * Formats a value with its unit, for both the dashboard and the CLI.
+ * @param value null or non-finite means unknown
  */
 export function formatValue(value: number | null | undefined, unit: Unit): string {
   if (value === null || value === undefined || !Number.isFinite(value)) return NOT_KNOWN;
@@ -41,7 +41,7 @@ export function formatBytes(bytes: number): string {
   return scaled(bytes, 1_024, BYTE_UNITS, 0);
 }
 
-/** Powers of 1024 a second: `1.5 MiB/s`. */
+/** Powers of 1024 per second: `1.5 MiB/s`. */
 export function formatByteRate(bytesPerSecond: number): string {
   return `${formatBytes(bytesPerSecond)}/s`;
 }
@@ -51,7 +51,7 @@ export function formatHertz(hertz: number): string {
   return scaled(hertz, 1_000, HERTZ_UNITS, 0);
 }
 
-/** Whole up to 9,999 and in powers of 1000 from there: `9,999`, `12.3 k`. */
+/** Exact up to 9,999, then in powers of 1000: `9,999`, `12.3 k`. */
 export function formatCount(count: number): string {
   if (Math.abs(count) < 10_000) return formatNumber(count, Math.abs(count) < 10 ? 2 : 1);
   return scaled(count, 1_000, COUNT_UNITS, 0);
@@ -65,7 +65,7 @@ export function formatPercent(percent: number): string {
   return `${formatNumber(tenth, 1)}%`;
 }
 
-/** At most so many decimals, none that are zero, thousands grouped: `1,234.5`. */
+/** Limits decimals, drops trailing zeros and groups thousands: `1,234.5`. */
 export function formatNumber(value: number, decimalsMax: number): string {
   const [whole = '', fraction] = String(Number(Math.abs(value).toFixed(decimalsMax))).split('.');
   if (whole.includes('e')) return value.toExponential(1);
@@ -120,8 +120,8 @@ export function formatAgo(ageMs: number): string {
 }
 
 /**
- * The moment itself, to the second and with its zone: `2026-11-22 14:03:09 UTC`.
- * @param timeZone IANA name; without it, the reader's own
+ * Timestamp with seconds and zone: `2026-11-22 14:03:09 UTC`.
+ * @param timeZone IANA name; defaults to the local zone
  */
 export function formatExact(atMs: number, timeZone?: string): string {
   const part = Object.fromEntries(
@@ -133,7 +133,9 @@ export function formatExact(atMs: number, timeZone?: string): string {
   return `${date} ${part.hour}:${part.minute}:${part.second} ${part.timeZoneName}`;
 }
 
-/** Making one costs fifty times what using it does, and a page has hundreds of moments. */
+/**
+ * Creating a formatter costs 50 times as much as using it, and a page has hundreds of timestamps.
+ */
 const formatters = new Map<string | undefined, Intl.DateTimeFormat>();
 
 function formatterOf(timeZone: string | undefined): Intl.DateTimeFormat {
@@ -163,7 +165,7 @@ function parts(large: number, largeUnit: string, small: number, smallUnit: strin
   return small === 0 ? first : `${first} ${small} ${smallUnit}`;
 }
 
-/** Three digits at most: one decimal below 100. What would round up to the next unit takes it. */
+/** At most three digits, with one decimal below 100. Rounding can carry into the next unit. */
 function scaled(
   value: number,
   base: number,

@@ -1,11 +1,11 @@
-/** Something that is looked for by its name, and by words beside it. */
+/** An item searchable by label and keywords. */
 export interface Findable {
   readonly label: string;
-  /** What else it is looked for by. */
+  /** Additional search terms. */
   readonly keywords?: string;
 }
 
-/** The words of a query, in small letters; at most eight, as nobody types more to find something. */
+/** Splits a query into at most eight lower-case words, enough for any realistic search. */
 export function queryWords(query: string): readonly string[] {
   return query.toLowerCase().split(/\s+/).filter(Boolean).slice(0, WORDS_MAX);
 }
@@ -13,10 +13,9 @@ export function queryWords(query: string): readonly string[] {
 const WORDS_MAX = 8;
 
 /**
- * How far a text is from what was typed: 0 for the very text, more for what merely has the letters.
- * Each word counts for itself, so their order does not matter.
- * @param words in small letters, see `queryWords`
- * @returns `undefined` when one of the words is not there, not even with gaps
+ * Match distance: 0 for an exact match, higher for looser ones. Word order is ignored.
+ * @param words lower-case; see `queryWords`
+ * @returns `undefined` if any word does not match, even with gaps
  */
 export function fuzzyDistance(words: readonly string[], text: string): number | undefined {
   const lower = text.toLowerCase();
@@ -29,7 +28,7 @@ export function fuzzyDistance(words: readonly string[], text: string): number | 
   return distance;
 }
 
-/** Of two that match as well, the shorter is meant. */
+/** Ties go to the shorter text. */
 const LENGTH_WEIGHT = 10_000;
 
 const WHOLE = 0;
@@ -37,7 +36,7 @@ const BEGINS = 1;
 const BEGINS_A_WORD = 2;
 const INSIDE = 3;
 const WITH_GAPS = 6;
-/** Behind everything that has the word in its label. */
+/** Keyword matches rank below all label matches. */
 const IN_KEYWORDS = 12;
 
 function wordDistance(word: string, text: string): number | undefined {
@@ -48,7 +47,7 @@ function wordDistance(word: string, text: string): number | undefined {
   return isWordStart(text, at) || wordStartsWith(text, word, at) ? BEGINS_A_WORD : INSIDE;
 }
 
-/** A later place may begin a word where the first one does not: `art` in `start-art`. */
+/** A later occurrence may start a word even if the first does not: `art` in `start-art`. */
 function wordStartsWith(text: string, word: string, from: number): boolean {
   for (let at = text.indexOf(word, from + 1); at !== -1; at = text.indexOf(word, at + 1)) {
     if (isWordStart(text, at)) return true;
@@ -56,7 +55,7 @@ function wordStartsWith(text: string, word: string, from: number): boolean {
   return false;
 }
 
-/** Letters in their order with others between; the first one begins a word, lest anything match. */
+/** Subsequence match. The first letter must start a word, to avoid spurious matches. */
 function gapDistance(word: string, text: string): number | undefined {
   let best: number | undefined;
   for (let start = 0; start < text.length; start++) {
@@ -74,7 +73,7 @@ function gapDistance(word: string, text: string): number | undefined {
 
 const GAPS_MAX = 64;
 
-/** Where the last letter of the word is found, from a first one on. */
+/** The end of a subsequence match that begins at `start`. */
 function gapEnd(word: string, text: string, start: number): number | undefined {
   let at = start;
   for (const letter of word) {
@@ -91,7 +90,7 @@ function isWordStart(text: string, at: number): boolean {
   return at === 0 || SEPARATOR.test(text[at - 1] ?? '');
 }
 
-/** Those that answer a query, the nearest first; all in their order for an empty one. */
+/** Matching items, best first. An empty query returns all in their original order. */
 export function findAll<T extends Findable>(items: readonly T[], query: string): readonly T[] {
   const words = queryWords(query);
   if (words.length === 0) return items;
@@ -104,7 +103,7 @@ export function findAll<T extends Findable>(items: readonly T[], query: string):
     .map(({ item }) => item);
 }
 
-/** A word that the label lacks may stand among the keywords, as it is written there. */
+/** A word missing from the label may match the keywords literally. */
 function distanceOf({ label, keywords = '' }: Findable, words: readonly string[]) {
   const others = keywords.toLowerCase();
   let distance = 0;

@@ -1,4 +1,4 @@
-/** Items by what `keyOf` says of them, keys in the order in which they come up. */
+/** Groups items by `keyOf`, with keys in order of first occurrence. */
 export function grouped<Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,

@@ -1,4 +1,4 @@
-/** A line of two texts laid over one another. */
+/** A line of a diff. */
 export interface DifferenceLine {
   readonly is: 'same' | 'added' | 'removed';
   readonly text: string;
@@ -7,7 +7,7 @@ export interface DifferenceLine {
 /** Beyond this many line pairs, the middle is shown as replaced. */
 const PAIRS_MAX = 1_000_000;
 
-/** What became of one text in another, line by line, with as little changed as can be. */
+/** Computes a minimal line diff. */
 export function lineDifference(before: string, after: string): DifferenceLine[] {
   const [old, fresh] = [linesOf(before), linesOf(after)];
   let start = 0;
@@ -53,7 +53,7 @@ function as(is: DifferenceLine['is'], lines: readonly string[]): DifferenceLine[
   return lines.map((text) => ({ is, text }));
 }
 
-/** How many lines the rests from each pair on have in common at most, row by row. */
+/** Longest common subsequence lengths for each pair of suffixes, in row-major order. */
 function commonLengths(old: readonly string[], fresh: readonly string[]): Uint32Array {
   const width = fresh.length + 1;
   const lengths = new Uint32Array((old.length + 1) * width);

@@ -1,8 +1,8 @@
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /**
- * Where a part of the program says what it does. The message is constant and lower-case, the data
- * goes into `fields`. `error`: a person must act; `warn`: we coped; `info`: life-cycle; `debug`: protocol.
+ * Structured logger. Messages are constant and lower-case; data goes in `fields`. `error`: needs
+ * action; `warn`: handled problem; `info`: lifecycle; `debug`: protocol.
  */
 export interface Log {
   debug(message: string, fields?: Record<string, unknown>): void;

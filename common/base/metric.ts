@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { machineText } from './text';
 
-/** The units a metric may have; the pages and the command know how to write each of them. */
+/** Metric units that the dashboard and CLI can format. */
 export const UNITS = [
   'bytes',
   'kB',
@@ -28,12 +28,12 @@ export type MetricKind = 'gauge' | 'counter';
 
 export const labels = z.record(machineText(64), machineText(256));
 
-/** What tells two series of one metric apart, such as `{ interface: 'eth0' }`. */
+/** Distinguishes series of one metric, such as `{ interface: 'eth0' }`. */
 export type Labels = z.infer<typeof labels>;
 
-/** Everything that is known of a series before its first sample. */
+/** Series metadata. */
 export const seriesDescription = z.object({
-  /** Collector and keys without the labelled ones: `diskusage.pct_used`. */
+  /** Collector and keys, excluding label values: `diskusage.pct_used`. */
   metric: machineText(256, 1),
   labels,
   /** The path in the collector's tree, as expressions write it: `diskusage./var.pct_used`. */
@@ -52,11 +52,11 @@ export function seriesKey(series: { readonly metric: string; readonly labels: La
   return JSON.stringify(parts);
 }
 
-/** An index of PostgreSQL takes 2,704 bytes of a row, with the id of the node. */
+/** A PostgreSQL index entry is limited to 2,704 bytes, including the node ID. */
 const KEY_BYTES_MAX = 2_000;
 
-/** Whether the server cannot keep a series that has this key. */
+/** Whether a series key is too long for the server to store. */
 export function isKeyTooLong(key: string): boolean {
-  // No unit of a string takes more than three bytes.
+  // A UTF-16 code unit needs at most three UTF-8 bytes.
   return key.length * 3 > KEY_BYTES_MAX && new TextEncoder().encode(key).length > KEY_BYTES_MAX;
 }

@@ -15,7 +15,9 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** Damerau's, restricted: letters added, left out, changed, or swapped with their neighbour. */
+/**
+ * Restricted Damerau-Levenshtein distance: insertions, deletions, substitutions and adjacent swaps.
+ */
 function editDistance(from: string, to: string): number {
   const rows: number[][] = [Array.from({ length: to.length + 1 }, (_, index) => index)];
   const at = (row: number, column: number) => rows[row]?.[column] ?? Number.POSITIVE_INFINITY;

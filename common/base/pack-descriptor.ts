@@ -34,7 +34,7 @@ const reportedFile = z.strictObject({
   enabled: z.boolean(),
 });
 
-/** A pack that is in force on a node. */
+/** An active pack on a node. */
 export const packDescriptor = z.strictObject({
   name: machineText(64, 1),
   version: machineText(32),

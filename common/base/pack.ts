@@ -1,12 +1,12 @@
 import { z } from 'zod';
 
-/** Where packs come from, the weakest first: a later level outranks the ones before. */
+/** Pack levels in ascending precedence. */
 export const PACK_LEVELS = ['core', 'global', 'zone', 'local'] as const;
 
 /** `core` is shipped with OpsBro, `local` belongs to this machine. */
 export type PackLevel = (typeof PACK_LEVELS)[number];
 
-/** Definitions that a pack holds as YAML files, by the folder that they lie in. */
+/** Kinds of YAML definition in a pack, by directory name. */
 export const PACK_FILE_KINDS = [
   'detectors',
   'checks',

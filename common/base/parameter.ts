@@ -7,7 +7,7 @@ export type ParameterType = (typeof PARAMETER_TYPES)[number];
 
 export type ParameterValue = number | boolean | string | readonly string[];
 
-/** The original has some with `-` in them. */
+/** Allows `-`, which the original OpsBro uses in some names. */
 export const PARAMETER_NAME_FORM = /^[A-Za-z_][A-Za-z0-9_-]{0,63}$/;
 
 const TEXT_LENGTH_MAX = 4_096;
@@ -18,17 +18,17 @@ const parameterValue = z.union(
   'expected a number, a string, true or false, or a list of strings',
 );
 
-/** What a pack says of one of its parameters, in `parameters.yaml`. */
+/** A parameter's declaration in `parameters.yaml`. */
 export const parameterDefinition = z.strictObject({
   type: z.enum(PARAMETER_TYPES),
   default: parameterValue,
   /** Description of the parameter. */
   help: z.string().min(1).max(1_024),
   unit: z.string().max(32).optional(),
-  /** Of numbers. */
+  /** For numeric parameters. */
   min: z.number().optional(),
   max: z.number().optional(),
-  /** The only values there are. */
+  /** Allowed values. */
   choices: z
     .array(z.union([z.string(), z.number()]))
     .min(1)
@@ -37,7 +37,7 @@ export const parameterDefinition = z.strictObject({
   options: z.array(z.string()).optional(),
   /** Never shown, logged, reported or given to an expression. */
   secret: z.boolean().optional(),
-  /** It names programs to run: set on the machine alone, never by a server. */
+  /** Names programs to run, so it can only be set locally, never by a server. */
   program: z.boolean().optional(),
 });
 
@@ -50,7 +50,7 @@ interface ParameterBounds {
   readonly choices?: readonly (string | number)[] | undefined;
 }
 
-/** @returns what was expected, in words; `undefined` when the value fits. */
+/** @returns a description of the expected value; `undefined` if valid */
 export function parameterMismatch(definition: ParameterBounds, value: unknown): string | undefined {
   const { type, min, max, choices } = definition;
   if (choices !== undefined && !choices.some((choice) => choice === value)) {
@@ -108,11 +108,11 @@ function rangeWords(min: number | undefined, max: number | undefined): string {
 }
 
 /**
- * The original writes values alone, and a comment above them.
- * @returns `undefined` for a value that no parameter has
+ * Infers a definition from the original format: a bare value with a comment above it.
+ * @returns `undefined` for an unsupported value type
  */
 export function definitionOf(value: unknown, help: string): ParameterDefinition | undefined {
-  // Of what is both, the wider type: 10 may be overridden with 10.5.
+  // Prefer the wider type, so that 10 can be overridden with 10.5.
   const types = ['bool', 'float', 'string', 'strings'] as const;
   const type = types.find((each) => FITS[each](value));
   if (type === undefined) return undefined;

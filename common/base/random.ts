@@ -1,4 +1,4 @@
-/** A source of chance; seeded in tests so that every run can be replayed. */
+/** Random number source, seeded in tests for reproducibility. */
 export interface Random {
   /** Uniform in [0, 1). */
   next(): number;

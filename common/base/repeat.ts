@@ -2,15 +2,15 @@ import type { Cancel, Clock } from './clock';
 
 export interface RepeatOptions {
   readonly clock: Clock;
-  /** From the end of one time to the start of the next; before the first as well. */
+  /** Delay between the end of one run and the next, and before the first. */
   readonly pauseMs: number;
-  /** One time failed; the next comes all the same. */
+  /** Called when a run fails. Later runs continue. */
   readonly onError: (error: unknown) => void;
 }
 
 /**
- * Does something again and again, never twice at once.
- * @returns how to end it: resolves when the time that is under way has ended
+ * Runs a task repeatedly without overlap.
+ * @returns a stop function that resolves when the current run ends
  */
 export function repeat(
   work: () => Promise<void>,

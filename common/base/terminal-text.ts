@@ -1,11 +1,11 @@
-/** Whatever moves a terminal's cursor or makes it act, and what turns the direction of text. */
+/** Terminal control characters and bidirectional controls. */
 const UNPRINTABLE = /\p{Cc}|[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 /** The colours that our own commands use. */
 const COLOUR = /^.\[(0|1|2|3[1236])m/s;
 
 /**
- * Text for a terminal, in which nothing of what a machine said is obeyed by it: control characters
- * are shown as their pictures. Lines, tabs and the colours of our own stay.
+ * Sanitises untrusted text for a terminal by replacing control characters with visible symbols.
+ * Preserves newlines, tabs and the CLI's own colours.
  */
 export function terminalText(text: string): string {
   return text.replace(UNPRINTABLE, (character, at: number) => {
@@ -14,12 +14,12 @@ export function terminalText(text: string): string {
   });
 }
 
-/** One cell of a table: it cannot go on in the next line, and so not look like another row. */
+/** Keeps a table cell on one line so that it cannot spoof another row. */
 export function terminalCell(text: string): string {
   return terminalText(text).replaceAll('\n', picture('\n')).replaceAll('\t', ' ');
 }
 
-/** Indented JSON; what JSON lets through and a terminal would obey is escaped. */
+/** Indented JSON, also escaping terminal controls that JSON permits. */
 export function terminalJson(value: unknown): string {
   return JSON.stringify(value, null, 2).replace(UNPRINTABLE, (character) =>
     character === '\n' ? character : `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 
-/** NUL and halves of surrogate pairs: a database takes neither as text. */
+/** NUL and lone surrogates, which the database rejects in text. */
 const UNSTORABLE = /\0|\p{Surrogate}/gu;
 
-/** The same text as a database can hold it; what it cannot is shown as the replacement character. */
+/** Replaces unstorable characters with U+FFFD. */
 export function storable(text: string): string {
   return text.replace(UNSTORABLE, '\ufffd');
 }
 
-/** Text of a machine: kept, whatever is in it. */
+/** Schema for host-supplied text, which is sanitised rather than rejected. */
 export function machineText(lengthMax: number, lengthMin = 0) {
   return z.string().min(lengthMin).max(lengthMax).transform(storable);
 }

@@ -1,4 +1,4 @@
 import project from '../../package.json' with { type: 'json' };
 
-/** The version of this program, which is that of its package. */
+/** The package version. */
 export const VERSION: string = project.version;

@@ -20,7 +20,7 @@ export const RULE_STATUSES = [
 ] as const;
 export type RuleStatusName = (typeof RULE_STATUSES)[number];
 
-/** What a waiver can be for. */
+/** States that can be waived. */
 export const WAIVABLE_STATES = ['error', 'drifted', 'unknown'] as const;
 
 export type RuleCounts = Readonly<Record<RuleStatusName, number>>;
@@ -48,7 +48,7 @@ export function scoreOf(counts: RuleCounts): Score {
   return { kept, counted: kept + error + drifted + unknown + counts['no-report'] };
 }
 
-/** The most that is not kept first. */
+/** Sorts the least compliant first. */
 export function byNeed(one: Pick<RuleRow, 'counts'>, other: Pick<RuleRow, 'counts'>): number {
   const open = ({ counts }: Pick<RuleRow, 'counts'>) => {
     const { kept, counted } = scoreOf(counts);
@@ -57,14 +57,17 @@ export function byNeed(one: Pick<RuleRow, 'counts'>, other: Pick<RuleRow, 'count
   return open(other) - open(one);
 }
 
-/** Of several rules taken together. */
+/** Sums the counts of several rules. */
 export function sumOfRules(rows: readonly RuleRow[]): RuleCounts {
   const sum = (status: (typeof RULE_STATUSES)[number]) =>
     rows.reduce((total, { counts }) => total + counts[status], 0);
   return Object.fromEntries(RULE_STATUSES.map((one) => [one, sum(one)])) as RuleCounts;
 }
 
-/** Never 100 while something is not kept. @returns null where no rule counts */
+/**
+ * Never 100 while any rule is non-compliant.
+ * @returns null if no rule is counted
+ */
 export function scorePercent({ kept, counted }: Score): number | null {
   return counted === 0 ? null : Math.floor((kept / counted) * 100);
 }
@@ -102,7 +105,10 @@ export interface ComplianceOverview {
 /** One column per node and one row per rule. */
 export interface ComplianceMatrix {
   readonly nodes: readonly { readonly id: string; readonly name: string }[];
-  /** One letter a node, in their order: the place in `RULE_STATUSES`, or `-` for a rule it has not. */
+  /**
+   * One character per node, in order: the index in `RULE_STATUSES`, or `-` if the node lacks the
+   * rule.
+   */
   readonly rows: readonly {
     readonly rules: string;
     readonly rule: string;

@@ -25,7 +25,7 @@ export type ComplianceState = (typeof COMPLIANCE_STATES)[number];
 export const WAITS_FOR_TURN =
   'remediation is queued: at most 10% of the cluster starts changing at once';
 
-/** How the reason of a rule begins that the kill switch holds back. */
+/** The reason prefix of a rule blocked by the kill switch. */
 export const FLEET_IS_PAUSED = 'the fleet is paused';
 
 /** The reason prefix of a rule whose remediation is waived. */
@@ -36,7 +36,7 @@ export const LEGACY_WAITS_FOR_TURN =
   'it waits for its turn: no more than a tenth of the cluster begins to change at once';
 export const LEGACY_IS_WAIVED = 'it is waived';
 
-/** One thing that is not as the rule wants it. */
+/** A deviation from the desired state. */
 const difference = z.object({
   /** `owner of /etc/passwd`. */
   what: z.string(),
@@ -45,7 +45,7 @@ const difference = z.object({
 });
 export type Difference = Readonly<z.infer<typeof difference>>;
 
-/** What a run of one rule came to, with its evidence. */
+/** The result of one rule run, with evidence. */
 export const ruleResult = z
   .object({
     name: z.string(),
@@ -58,7 +58,7 @@ export const ruleResult = z
     reason: z.string(),
     /** The differences before remediation. */
     differences: z.array(difference).readonly(),
-    /** The numbers of the changes that were made, by which they are undone. */
+    /** IDs of the applied changes, for reverting them. */
     changes: z.array(z.string()).readonly(),
     /** Changes when the rule does. */
     version: z.string(),
@@ -70,14 +70,14 @@ export type RuleResult = z.infer<typeof ruleResult>;
 /** A rule changed state or was remediated. */
 export const ruleEvent = z
   .object({
-    /** The file of rules: `linux.passwd`. */
+    /** Rule file ID: `linux.passwd`. */
     rules: z.string(),
     rule: z.string(),
     title: z.string().optional(),
     atMs: moment,
     from: z.enum(COMPLIANCE_STATES),
     to: z.enum(COMPLIANCE_STATES),
-    /** What differed, or why it is so, in a sentence. */
+    /** Describes the difference or the reason. */
     text: z.string(),
     changes: z.array(z.string()).readonly(),
   })
@@ -100,19 +100,19 @@ export interface ComplianceReport {
   readonly rules: readonly RuleResult[];
 }
 
-/** What a rule would do to the machine, and has not. */
+/** A change that a rule would make. */
 export interface PlannedChange {
   /** `write /etc/motd`. */
   readonly text: string;
-  /** Of a file: what would be another, as a unified diff; else empty. */
+  /** Unified diff for file changes; otherwise empty. */
   readonly diff: string;
-  /** Why it would not be made just now; empty where it would. */
+  /** Why the change is currently blocked; otherwise empty. */
   readonly refusal: string;
   /** The content is not world-readable, so it stays on the host. */
   readonly isPrivate: boolean;
 }
 
-/** What a rule did to the machine. */
+/** A change that a rule made. */
 export type AppliedChange = Omit<PlannedChange, 'refusal'>;
 
 /** A rule's status and planned changes, in order. */
@@ -137,7 +137,7 @@ export function ruleNote({
   return (reason === '' ? all : [...all, reason]).join('; ');
 }
 
-/** The worst of them; rules that are not for this node count only where there are no others. */
+/** The worst state. Inapplicable rules count only if there are no others. */
 export function worstState(states: readonly ComplianceState[]): ComplianceState {
   return COMPLIANCE_STATES.find((state) => states.includes(state)) ?? 'not-eligible';
 }

@@ -5,7 +5,7 @@ import { machineText } from '@/common/base/text';
 /** The maximum number of events per period; the newest are kept. */
 export const HOST_EVENTS_MAX = 100;
 
-/** Something that the machine itself wrote down, and that its agent did not see happen. */
+/** An event from the host's own logs, not observed by the agent. */
 export const hostEvent = z.object({
   atMs: moment,
   kind: z.enum(['package', 'login', 'boot']),

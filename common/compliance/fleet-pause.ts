@@ -5,7 +5,7 @@ import { machineText } from '@/common/base/text';
 
 export const PAUSE_REASON_LENGTH_MAX = 500;
 
-/** Who stopped all changes of the fleet, when and why. */
+/** Who paused fleet-wide changes, when and why. */
 export const fleetPause = z.strictObject({
   by: z.string().max(1_000),
   reason: machineText(PAUSE_REASON_LENGTH_MAX, 1),

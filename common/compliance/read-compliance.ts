@@ -11,10 +11,10 @@ import { splitArguments } from '@/common/monitoring/plugin-arguments';
 import type { ComplianceMode } from './compliance';
 import { translateSpecification } from './specification-form';
 
-/** A file of rules as it is written; expressions are texts still. */
+/** A parsed rule file with uncompiled expressions. */
 export interface ComplianceDefinition {
   readonly summary: string;
-  /** The rules are for nodes on which this is true; null for all that have the pack. */
+  /** Selects the nodes that the rules apply to; null for all nodes with the pack. */
   readonly condition: string | null;
   readonly mode: ComplianceMode;
   readonly intervalMs: number;
@@ -32,7 +32,7 @@ export interface RuleDefinition {
   readonly why: string;
   readonly condition: string | null;
   readonly variables: Readonly<Record<string, string>>;
-  /** The first one whose condition is true says what is wanted; at least one. */
+  /** At least one. The first whose condition is true defines the desired state. */
   readonly environments: readonly RuleEnvironment[];
   /** The rule's location in its file. */
   readonly keys: readonly PropertyKey[];
@@ -42,7 +42,7 @@ export interface RuleEnvironment {
   readonly name: string;
   readonly condition: string | null;
   readonly parameters: Readonly<Record<string, unknown>>;
-  /** Run after a change, in this order: the words of each. */
+  /** Argument lists of the commands to run after a change, in order. */
   readonly postCommands: readonly (readonly string[])[];
 }
 
@@ -51,7 +51,7 @@ type ReadCompliance = ComplianceDefinition | { readonly problem: DefinitionProbl
 const INTERVAL_MS = 60_000;
 const parameters = z.record(z.string(), z.unknown());
 
-/** What a shell would make something of, and a list of words does not. */
+/** Characters that need a shell to interpret them. */
 const SHELL_TEXT = /[*?[~$#\n]/;
 
 /**
@@ -91,9 +91,9 @@ function ruleForms(isOriginal: boolean) {
     post_commands: commands(isOriginal).default([]),
   };
   return {
-    /** `type: file-rights` with its parameters beside it, as the original has it. */
+    /** Original format: `type: file-rights` with parameters as a sibling key. */
     typed: z.strictObject({ ...words, type: line.max(64), parameters: parameters.default({}) }),
-    /** `file-rights: {…}`: the type is the key, and the parameters stand below it. */
+    /** `file-rights: {…}`: parameters nested under the type. */
     keyed: z.object(words).catchall(parameters),
   };
 }
@@ -101,7 +101,7 @@ function ruleForms(isOriginal: boolean) {
 const OWN_RULES = ruleForms(false);
 const ORIGINAL_RULES = ruleForms(true);
 
-/** How they stand has to fit into one document for the server. */
+/** A file's rule statuses must fit in one document sent to the server. */
 const RULES_MAX = 256;
 const TOO_MANY_RULES = `expected at most ${RULES_MAX} rules: move the rest to another file`;
 
@@ -126,16 +126,16 @@ const originalForm = z
     return { summary: name, condition, mode, interval, rule, rules };
   });
 
-/** What a file of rules holds, as the loader of packs hands it out. */
+/** A rule file's content, as returned by the pack loader. */
 interface ComplianceDocument {
   readonly document: unknown;
   /** `compliance` or `installor` in the original's form. */
   readonly root: string | undefined;
-  /** How it is called when it does not say so itself. */
+  /** Default name. */
   readonly name: string;
 }
 
-/** Gives the content of a file of rules its meaning, in this project's form or the original's. */
+/** Parses a rule file in the current or original format. */
 export function readCompliance({ document, root, name }: ComplianceDocument): ReadCompliance {
   const isOriginal = root !== undefined;
   const source = isOriginal

@@ -6,7 +6,7 @@ import { REPORTED_TEXT_LENGTH } from './reported-rules';
 /** Longer diffs are truncated. */
 export const REPORTED_DIFF_LENGTH = 8_192;
 
-/** A change as it leaves its node. */
+/** A change as reported by its node. */
 export const reportedChange = z.object({
   /** `write /etc/motd`. */
   text: machineText(REPORTED_TEXT_LENGTH),
@@ -18,7 +18,7 @@ export const reportedChange = z.object({
 
 export type ReportedChange = z.infer<typeof reportedChange>;
 
-/** What a file of rules would change on its node, rule by rule, with why it would not. */
+/** A rule file's planned changes by rule, with any blocking reasons. */
 export const reportedPlan = z.array(
   z.object({
     name: machineText(200, 1),

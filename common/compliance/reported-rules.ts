@@ -47,7 +47,7 @@ export const rulesDescriptor = z.strictObject({
 
 export type RulesDescriptor = z.infer<typeof rulesDescriptor>;
 
-/** What happened to a rule of a node. */
+/** A rule event on a node. */
 export const reportedRuleEvent = z.strictObject({
   rules: machineText(200, 1),
   rule: machineText(200, 1),

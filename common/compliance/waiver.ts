@@ -2,10 +2,13 @@ import { z } from 'zod';
 import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 
-/** Longer than that nobody remembers why. */
+/** Limits a waiver to a year, so that its reason is reviewed. */
 export const WAIVER_MS_MAX = 366 * 86_400_000;
 
-/** For one node, and as many for all nodes and groups: together they fit into one frame to an agent. */
+/**
+ * Applies separately to one node's waivers and to fleet and group waivers. Together they fit in one
+ * agent frame.
+ */
 export const WAIVERS_MAX = 250;
 
 /** A waiver needs a reason, an owner and an expiry. */

@@ -25,7 +25,7 @@ export function subtractNumbers(left: Numeric, right: Numeric): Numeric {
 export function multiplyNumbers(left: Numeric, right: Numeric): Numeric {
   if (isInt(left) && isInt(right)) {
     const product = Number(left) * Number(right);
-    // Of two ints zero has no sign.
+    // Integer products have no negative zero.
     if (Number.isSafeInteger(product)) return product === 0 ? 0 : product;
     return int(BigInt(left) * BigInt(right));
   }
@@ -86,7 +86,7 @@ function integerPower(base: number | bigint, exponent: number | bigint): Numeric
   const size = BigInt(base);
   if (size === 0n || size === 1n) return BigInt(exponent) === 0n ? 1 : Number(size);
   if (size === -1n) return BigInt(exponent) % 2n === 0n ? 1 : -1;
-  // So many bits it has at least: nothing is computed that would be refused.
+  // Estimate a lower bound on the size to avoid computing a result that would be rejected.
   const bits = (size < 0n ? -size : size).toString(2).length - 1;
   if (Number(exponent) * Math.max(1, bits) > LIMITS.integerBits) throw tooLarge();
   return int(size ** BigInt(exponent));
@@ -110,7 +110,7 @@ function divideLarge(left: Numeric, right: Numeric): Numeric {
   const negative = a < 0n !== b < 0n;
   const [over, under] = [a < 0n ? -a : a, b < 0n ? -b : b];
   if (over === 0n) return float(b < 0n ? -0 : 0);
-  // 64 bits of the quotient, the lowest of which says whether there was more: rounded once.
+  // Compute 64 quotient bits with a sticky bit, so that rounding happens once.
   const shift = BigInt(64 - (over.toString(2).length - under.toString(2).length));
   const [scaledOver, scaledUnder] = shift >= 0n ? [over << shift, under] : [over, under << -shift];
   const sticky = scaledOver % scaledUnder === 0n ? 0n : 1n;

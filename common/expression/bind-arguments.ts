@@ -5,14 +5,14 @@ import { numericOf, toDouble } from './numbers';
 import type { CallNode, NamedArgument, Node } from './syntax';
 import { Dict, isTrue, itemsOf, kindOf, type List, type Value } from './values';
 
-/** What of a call goes where. */
+/** The arguments bound to a parameter. */
 export interface Binding {
   readonly parameter: Parameter;
-  /** Several for the one that takes the rest; none for one that has its default. */
+  /** Several for a rest parameter; empty if the default applies. */
   readonly nodes: readonly Node[];
 }
 
-/** A call that does not fit its function, and where. */
+/** An argument mismatch with its position. */
 export class BindingError extends Error {
   readonly span: Span;
 
@@ -22,7 +22,7 @@ export class BindingError extends Error {
   }
 }
 
-/** @throws {BindingError} when an argument is missing, unknown, given twice, or one too many */
+/** @throws {BindingError} for a missing, unknown, duplicate or extra argument */
 export function bindArguments({
   function: called,
   positional,
@@ -91,7 +91,10 @@ function defaultText(value: NonNullable<Parameter['default']> | null): string {
   return typeof value === 'string' ? `'${value}'` : String(value);
 }
 
-/** An argument as its parameter wants it. @throws {OperationError} when it is of another kind */
+/**
+ * Converts an argument to its parameter's type.
+ * @throws {OperationError} on a type mismatch
+ */
 export function convertArgument(
   { name, kind, ...parameter }: Parameter,
   value: Value,

@@ -6,7 +6,7 @@ import { kindOf, type Value, ValueSet } from './values';
 
 export type BitOperator = '&' | '|' | '^';
 
-/** Of two ints, two booleans, or two sets. */
+/** Applies a bitwise operator to two ints, booleans or sets. */
 export function combineBits(operator: BitOperator, left: Value, right: Value, meter: Meter): Value {
   if (left instanceof ValueSet && right instanceof ValueSet) {
     return combineSets(operator, left, right, meter);

@@ -12,8 +12,8 @@ const SPEC = /^(?:(.)?([<>^=]))?([-+ ]?)(#?)(0?)(\d{0,4})(,?)(?:\.(\d{1,3}))?([s
 const WIDTH_MAX = 1_000;
 
 /**
- * Python's `'…'.format(…)`: `{}`, `{0}`, `{name}` and what may stand after a colon. There is no
- * way from a field to an attribute or an item of its value.
+ * Python's `'…'.format(…)`: `{}`, `{0}`, `{name}` and format specifications. Fields cannot access
+ * attributes or items.
  */
 export function formatBraces(
   format: string,

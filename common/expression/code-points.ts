@@ -1,12 +1,12 @@
-/** Pairs of UTF-16 units that are one character. */
+/** Matches UTF-16 surrogates. */
 const SURROGATE = /[\ud800-\udfff]/;
 
-/** How many characters Python would count. */
+/** Length in code points, as in Python. */
 export function lengthOf(text: string): number {
   return SURROGATE.test(text) ? [...text].length : text.length;
 }
 
-/** The characters from `start` up to `end`, counted as Python counts them. */
+/** Slices by code point, as in Python. */
 export function sliceText(text: string, start: number, end: number): string {
   if (!SURROGATE.test(text)) return text.slice(start, end);
   return [...text].slice(start, end).join('');
@@ -16,7 +16,7 @@ export function characters(text: string): string[] {
   return [...text];
 }
 
-/** Below zero, zero or above zero: by code points, which differs from UTF-16 beyond U+FFFF. */
+/** Compares by code point, which differs from UTF-16 order above U+FFFF. */
 export function compareTexts(left: string, right: string): number {
   if (left === right) return 0;
   if (!SURROGATE.test(left) && !SURROGATE.test(right)) return left < right ? -1 : 1;

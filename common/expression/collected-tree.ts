@@ -5,7 +5,7 @@ import type { Path } from './path';
 import { findIn } from './scope';
 import { Dict, type HashKey, type Value } from './values';
 
-/** What a run of a collector found: numbers, each a series, and facts that are none. */
+/** A collector run's numeric samples and facts. */
 export interface CollectedValues {
   readonly samples: readonly CollectedNumber[];
   readonly facts: Json;
@@ -16,21 +16,21 @@ interface CollectedNumber {
   readonly value: number;
 }
 
-/** The values of one run, by path for what is asked most, as a tree for all else. */
+/** One run's values, indexed by path for common lookups and as a tree for the rest. */
 export class CollectedTree {
   readonly #name: string;
   readonly #data: CollectedValues;
   readonly #numbers: ReadonlyMap<string, number>;
   #tree: Value | undefined;
 
-  /** @param name of the collector */
+  /** @param name the collector name */
   constructor(name: string, data: CollectedValues) {
     this.#name = name;
     this.#data = data;
     this.#numbers = new Map(data.samples.map(({ series, value }) => [series.path, value]));
   }
 
-  /** @param path that begins with the collector */
+  /** @param path starts with the collector name */
   lookup(path: Path): Value {
     const number = this.#numbers.get(path.below);
     if (number !== undefined) return number;
@@ -41,7 +41,7 @@ export class CollectedTree {
 
 interface Branch extends Map<string, Branch | Value> {}
 
-/** Numbers and facts of a run as one tree of dicts. */
+/** Merges a run's samples and facts into one tree of dicts. */
 function treeOf({ samples, facts }: CollectedValues): Value {
   const root: Branch = new Map();
   for (const { series, value } of samples) {
@@ -75,8 +75,8 @@ function merged(branch: Branch, facts: Value): Value {
 }
 
 /**
- * The keys on the way to a series. Its path has dots between them, and a mount or an interface may
- * have some of its own: `diskusage./mnt/a.b.pct_used` with the label `/mnt/a.b`.
+ * Splits a series path into keys. Label values may contain dots, as in
+ * `diskusage./mnt/a.b.pct_used` with the label `/mnt/a.b`.
  */
 export function segmentsOf({ path, labels }: Pick<SeriesDescription, 'path' | 'labels'>): string[] {
   // Collector paths are lower-case, while labels keep their case.

@@ -106,7 +106,7 @@ function ownOf(threads: Threads, key: string): string | undefined {
   return Object.hasOwn(threads, key) ? threads[key] : undefined;
 }
 
-/** Whether to also show a message outside its thread. False only for partial recoveries. */
+/** Whether to also show a message outside its thread. Updates qualify only if something worsened. */
 export function isForAll({ kind, incidents }: AlertMessage): boolean {
   if (kind !== 'update') return true;
   return incidents.some(({ changes }) => changes.some(({ from, to }) => isWorse(to, from)));

@@ -2,14 +2,14 @@ import type { Condition } from '../alert';
 import { AlertEngine } from './alert-engine';
 import type { AlertSettings } from './alert-settings';
 
-/** An engine takes so many steps at most: what goes on for ever is counted no further. */
+/** Limit on engine steps, so that a simulation always ends. */
 const STEPS_MAX = 50_000;
 
 /**
- * How many messages each channel would have been sent, by the engine that sends them in earnest.
- * @param conditions oldest first, of all subjects
- * @param endMs reminders and recoveries come after the last change
- * @returns by the id of the channel; null when there were too many to count
+ * Counts each channel's notifications using the production engine.
+ * @param conditions of all subjects, oldest first
+ * @param endMs end of the simulation, since reminders and recoveries follow the last change
+ * @returns counts by channel ID; null if there are too many to count
  */
 export function countMessages(
   conditions: readonly Condition[],

@@ -8,11 +8,11 @@ import type { Condition } from '../alert';
 export function causesOf(condition: Condition, needed: string | null): readonly string[] {
   const { kind, zone, check, key, causes = [] } = condition;
   if (kind !== 'check') return [`${kind}:${kind === 'node' ? zone : (check ?? key)}`];
-  // What is explained must not wake up those who see to the same check elsewhere.
+  // An inhibited problem must not page the responders for the same check elsewhere.
   return needed === null ? [...causes, `check:${check}`] : [`needs:${needed}`];
 }
 
-/** As an incident keeps them; names of other monitors may have spaces. */
+/** Serialises causes for an incident. External alert names may contain spaces. */
 export function joinCauses(causes: readonly string[]): string {
   return causes.join(' ');
 }
@@ -21,7 +21,7 @@ export function splitCauses(cause: string): readonly string[] {
   return /^(node|external):/.test(cause) ? [cause] : cause.split(' ');
 }
 
-/** After which changes on their nodes things are taken to have gone wrong together. */
+/** Node changes that group subsequent problems into one incident. */
 export const CHANGE_LABELS = {
   'agent-started': 'their agents had just started',
   'clock-jumped': 'their clocks had just jumped',
@@ -31,16 +31,16 @@ export const CHANGE_LABELS = {
 const CHANGE_STEP_MS = 300_000;
 
 /**
- * Names that a change of a node has in common with others of its kind: always one with those at most
- * five minutes away, and none with those ten minutes away or more.
+ * Grouping keys for a node change. Changes of the same kind always share a key within five minutes
+ * of each other, and never at ten minutes or more.
  */
 export function changeCauses(kind: string, atMs: number): readonly string[] {
   const step = Math.floor(atMs / CHANGE_STEP_MS);
-  // Spans overlap by half, since changes on either side of the end of one belong together too.
+  // Windows overlap by half so that changes on either side of a boundary are still grouped.
   return [step, step + 1].map((span) => `change:${kind}@${span}`);
 }
 
-/** What several checks of one incident may have in common, in words; none for the same check. */
+/** Describes what an incident's checks may have in common; empty if grouped by check. */
 export function sharedText(cause: string): readonly string[] {
   const shared = splitCauses(cause).flatMap((one) => {
     const [, kind, name = ''] = /^(needs|role|change):([^@]+)/.exec(one) ?? [];

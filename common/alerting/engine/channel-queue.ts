@@ -3,12 +3,12 @@ import type { NotifiedChannel } from './notified';
 import type { PendingNotification } from './pending-notification';
 
 const HOUR_MS = 3_600_000;
-/** Of all that a channel takes, kept for what is urgent: many slight things must not hide a critical one. */
+/** Share of the rate limit reserved for urgent alerts, so that minor ones cannot crowd them out. */
 const RESERVE_SHARE = 0.2;
 
-/** What had to wait because the channel had its fill. */
+/** Incidents delayed by the rate limit. */
 interface Waited {
-  /** Incidents, in all. */
+  /** Total number of incidents. */
   readonly all: number;
   /** The number included in this notification. */
   readonly told: number;
@@ -17,12 +17,12 @@ interface Waited {
 /** A channel's pending notifications and rate limit. */
 export class ChannelQueue {
   readonly channelId: string;
-  /** By the id of the incident. */
+  /** By incident ID. */
   readonly #pending = new Map<string, PendingNotification>();
   #sentMs: readonly number[];
-  /** It differs from what was written. */
+  /** Whether there are unsaved changes. */
   isChanged = false;
-  /** Incidents that were due while the channel had its fill. */
+  /** Incidents that became due while the channel was rate-limited. */
   readonly #waited = new Set<string>();
 
   constructor(channelId: string, sentMs: readonly number[] = []) {
@@ -40,7 +40,7 @@ export class ChannelQueue {
     return this.#pending.get(incidentId)?.dueMs;
   }
 
-  /** @returns what goes out now, as one message: with what is due, all else that may go along */
+  /** @returns the batch to send now: due notifications and any others eligible to join them */
   take(nowMs: number, terms: ChannelTerms): readonly PendingNotification[] {
     const due = [...this.#pending.values()].filter(({ dueMs }) => dueMs <= nowMs);
     if (due.length === 0) return [];
@@ -81,8 +81,8 @@ export class ChannelQueue {
   }
 
   /**
-   * From when on it takes another message. Of the reserve the first half goes out at once; the rest is
-   * spread over the time until others may go on, so that something urgent never waits for all of that.
+   * When the channel can next send. Half the reserve is available immediately. The rest is spread
+   * until normal sending resumes, so an urgent alert never waits that whole period.
    */
   #freeMs(nowMs: number, { hourlyMax }: ChannelTerms, isUrgent: boolean): number {
     const recent = this.#sentMs.filter((sentMs) => sentMs > nowMs - HOUR_MS);

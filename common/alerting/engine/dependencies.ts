@@ -7,16 +7,16 @@ import { titleOf } from './title';
 
 type Explained = Extract<Suppression, { by: 'dependency' }>;
 
-/** What goes wrong so much later than something has another cause: it did well while that was there. */
+/** A problem that starts this long after a dependency failed is assumed to have another cause. */
 const EXPLAINS_MS = 3_600_000;
 
-/** What is wrong, and since when the engine knows that. */
+/** A failing condition and when the engine observed it. */
 type Wrong = Pick<IncidentSubject, 'condition' | 'changedMs'>;
 
-/** A role, over all nodes that play it. */
+/** A role across all its members. */
 interface Role {
   readonly needs: Set<string>;
-  /** By the id of the node: the keys of the checks that its health looks at there. */
+  /** Keys of the role's health checks, by node ID. */
   readonly checks: Map<string, readonly string[]>;
 }
 
@@ -29,7 +29,7 @@ export class Dependencies {
   readonly #roles = new Map<string, Role>();
   /** Roles by the keys of their checks. */
   readonly #rolesOf = new Map<string, string[]>();
-  /** By role: how many others stand one upon another below it. */
+  /** Length of each role's longest dependency chain. */
   readonly #heights = new Map<string, number>();
   readonly #troubles = new OutageRegistry();
 
@@ -43,7 +43,10 @@ export class Dependencies {
     for (const id of this.#roles.keys()) this.#measure(id);
   }
 
-  /** How something stands now. @returns whether that may explain other things than before */
+  /**
+   * Records a condition.
+   * @returns whether inhibition may have changed
+   */
   note(condition: Condition, changedMs: number): boolean {
     if (!this.#isCause(condition)) return false;
     this.#troubles.note(condition.key, condition, changedMs);
@@ -59,7 +62,7 @@ export class Dependencies {
     this.#troubles.forget(key);
   }
 
-  /** @returns whether the grace of any cause has ended */
+  /** @returns whether any cause's grace period has ended */
   look(nowMs: number): boolean {
     return this.#troubles.look(nowMs);
   }
@@ -90,7 +93,7 @@ export class Dependencies {
     for (const key of keys) this.#rolesOf.set(key, [...(this.#rolesOf.get(key) ?? []), id]);
   }
 
-  /** Of roles that need one another in a circle one counts as the lowest. */
+  /** In a dependency cycle, one role is treated as the lowest. */
   #measure(id: string): number {
     const known = this.#heights.get(id);
     if (known !== undefined) return known;

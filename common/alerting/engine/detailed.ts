@@ -1,9 +1,9 @@
 import type { MessageIncident } from '../alert-message';
 
-/** More at once than people read. */
+/** More than a recipient would read in one message. */
 export const DETAILED_MAX = 100;
 
-/** The first of them with what changed, the rest by their titles: so that a message that has them all stays small. */
+/** Keeps changes for the first incidents and only titles for the rest, to limit message size. */
 export function detailed(incidents: readonly MessageIncident[]): readonly MessageIncident[] {
   return incidents.map((incident, place) => {
     const { changes, leftOut } = incident;

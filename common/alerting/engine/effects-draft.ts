@@ -7,7 +7,7 @@ import { takeHistory } from './incident-history';
 import type { NotifiedChannel, NotifiedIncident } from './notified';
 import type { OpenIncident } from './open-incident';
 
-/** Gathers what came of one moment. */
+/** Collects the effects of one engine step. */
 export class EffectsDraft {
   readonly nowMs: number;
   readonly #relays: AlertFleet['relays'];
@@ -40,7 +40,7 @@ export class EffectsDraft {
     this.#endedSilenceIds.push(silenceId);
   }
 
-  /** Whatever of it differs from what was written. */
+  /** Records an incident's unsaved changes. */
   write(incident: OpenIncident, isSettled = false): void {
     this.#history.push(...takeHistory(incident, this.nowMs));
     for (const ledger of incident.ledgers.values()) {

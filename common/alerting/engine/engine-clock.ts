@@ -1,9 +1,9 @@
 import type { SavedAlerts } from './alert-effects';
 
-/** Smaller steps back are waited out. */
+/** For smaller backward steps, wait for the clock to catch up. */
 const STEP_MS_MIN = 1_000;
 
-/** A wall clock that somebody sets back must not make anybody wait until it is late again. */
+/** Prevents a backward wall clock step from delaying notifications. */
 export class EngineClock {
   #nowMs: number;
 
@@ -12,8 +12,8 @@ export class EngineClock {
   }
 
   /**
-   * @param shift called when the clock was set back, with how much: times that were taken by it go with it
-   * @returns what time it is; never earlier than at the last call, but for such a step
+   * @param shift called with the size of a backward step, to adjust stored timestamps
+   * @returns the current time, which decreases only on such a step
    */
   read(wallMs: number, shift: (byMs: number) => void): number {
     const backMs = this.#nowMs - wallMs;
@@ -24,7 +24,7 @@ export class EngineClock {
   }
 }
 
-/** The last moment that an earlier engine wrote of. */
+/** The latest timestamp in the saved state. */
 function latestOf(saved: SavedAlerts | undefined): number {
   let latestMs = 0;
   for (const { joinedMs, closedMs, waitingMs, subjects } of saved?.incidents ?? []) {

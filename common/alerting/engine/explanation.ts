@@ -3,12 +3,12 @@ import type { Subject } from './open-incident';
 import { dueMsOf as dueMsOfSeat, type Routing } from './routing';
 import type { Suppression } from './suppression';
 
-/** One thing that is wrong, and what came of it. */
+/** An open problem and its notification status. */
 export interface OpenProblem {
   readonly condition: Condition;
-  /** Null for what its node or relay hides: it joins an incident once it can be seen. */
+  /** Null while hidden by a failed node or relay. It joins an incident once visible. */
   readonly incidentId: string | null;
-  /** Channels that know of it. */
+  /** Channels already notified. */
   readonly notifiedChannelIds: readonly string[];
   /** Why notifications are suppressed; null if they are not. */
   readonly hold: Suppression | null;

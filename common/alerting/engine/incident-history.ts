@@ -2,7 +2,7 @@ import type { IncidentLine } from './alert-effects';
 import { currentView, type OpenIncident, worstView } from './open-incident';
 import { titleOf } from './title';
 
-/** What came of all that changed at once, in at most two lines: what is wrong now, and what is over. */
+/** Summarises simultaneous changes in at most two entries: firing and resolved. */
 export function takeHistory(incident: OpenIncident, nowMs: number): readonly IncidentLine[] {
   const changed = [...incident.changed];
   incident.changed.clear();

@@ -2,17 +2,17 @@ import type { SavedAlerts } from './alert-effects';
 import { causesOf, joinCauses, splitCauses } from './cause';
 import { OpenIncident, type Subject } from './open-incident';
 
-/** What has the same cause and comes within this time of the last one belongs together. */
+/** A problem with the same cause joins an incident within this time of the last addition. */
 const JOIN_MS = 300_000;
 
-/** So long after all was well an incident opens again, rather than a new one, when something comes back. */
+/** A problem that recurs within this time of resolution reopens its incident. */
 const REOPEN_MS = 300_000;
 
-/** Incidents that are not settled, and which of them something new belongs to. */
+/** Tracks incidents that are not final and assigns new problems to them. */
 export class IncidentRegistry {
   readonly #newId: () => string;
   readonly #incidents = new Map<string, OpenIncident>();
-  /** The newest of each cause. */
+  /** The newest incident per cause. */
   readonly #newest = new Map<string, OpenIncident>();
 
   constructor(saved: SavedAlerts | undefined, newId?: () => string) {
@@ -33,8 +33,8 @@ export class IncidentRegistry {
   }
 
   /**
-   * Something is wrong that belongs to no incident yet.
-   * @param needed the role that explains it; null for none
+   * Assigns a new problem to an incident.
+   * @param needed the failing dependency role, or null
    */
   join(subject: Subject, needed: string | null, nowMs: number): void {
     const causes = causesOf(subject.condition, needed);
@@ -47,7 +47,7 @@ export class IncidentRegistry {
     incident.worsen();
   }
 
-  /** @returns those of which nothing more can come; they are let go */
+  /** @returns the incidents that became final, which are removed from the registry */
   settle(nowMs: number, isOwed: (incident: OpenIncident) => boolean): readonly OpenIncident[] {
     const settled = [...this.#incidents.values()].filter(
       (incident) =>
@@ -62,7 +62,7 @@ export class IncidentRegistry {
     return settled;
   }
 
-  /** When the next one may be settled; what is owed to somebody waits for another reason. */
+  /** When the next incident can become final. Pending notifications are scheduled separately. */
   nextMs(nowMs: number): number {
     let nextMs = Number.POSITIVE_INFINITY;
     for (const { closedMs } of this.#incidents.values()) {
@@ -84,7 +84,7 @@ export class IncidentRegistry {
   }
 }
 
-/** What somebody has taken for as long as it lasts must not swallow what is new. */
+/** A sticky acknowledgement must not hide new problems. */
 function isJoinable(incident: OpenIncident | undefined, nowMs: number): incident is OpenIncident {
   return (
     incident !== undefined && nowMs - incident.joinedMs < JOIN_MS && incident.ack?.isSticky !== true

@@ -1,36 +1,38 @@
 import type { Condition, Severity } from '../alert';
 import type { Acknowledgement } from '../silence';
 
-/** What went wrong together, under a number that people can say. */
+/** A numbered group of related problems. */
 export interface Incident {
   /** `42` */
   readonly id: string;
-  /** What its subjects may have in common, see `causesOf`: `node:lan`, `role:web.shop check:http.shop` */
+  /** Grouping keys from `causesOf`: `node:lan`, `role:web.shop check:http.shop`. */
   readonly cause: string;
-  /** `12 nodes of lan are down`; once all is well, what was wrong. */
+  /** `12 nodes of lan are down`; in the past tense once resolved. */
   readonly title: string;
-  /** The worst that is open. */
+  /** Highest firing severity. */
   readonly severity: Severity | 'ok';
   readonly openedMs: number;
-  /** When the last of it was well; null while something is wrong. It opens again if that comes back soon. */
+  /**
+   * When the last subject recovered; null while firing. A quick recurrence reopens the incident.
+   */
   readonly closedMs: number | null;
-  /** Nothing more can come of it: it need not be handed back after a restart. */
+  /** Whether the incident is final, so it need not be restored after a restart. */
   readonly isSettled: boolean;
   readonly ack: Acknowledgement | null;
   /** When the last subject was added. */
   readonly joinedMs: number;
-  /** Since when somebody should see to it and nobody does; escalation counts from here. */
+  /** Since when the incident has been unhandled. Escalation delays start here. */
   readonly waitingMs: number | null;
-  /** All that was ever wrong in it, as it stands now. */
+  /** Every subject that has fired in this incident, with its current state. */
   readonly subjects: readonly IncidentSubject[];
 }
 
 export interface IncidentSubject {
   readonly condition: Condition;
-  /** When the engine learned that it stands so, by the engine's time. */
+  /** When the engine observed this state, by its own clock. */
   readonly changedMs: number;
-  /** How bad it ever was. */
+  /** Peak severity. */
   readonly worst: Severity;
-  /** Nobody watches it any more, so that it has ended without being well. */
+  /** No longer monitored, so the problem ended without a recovery. */
   readonly isGone: boolean;
 }

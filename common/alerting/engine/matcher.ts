@@ -6,16 +6,16 @@ import type { AlertMatcher } from '../alert-matcher';
 /** @param severity the current or last notified severity */
 export type Matches = (condition: Condition, severity: Severity | 'ok') => boolean;
 
-/** One thing that a matcher asks for. */
+/** One condition of a matcher. */
 export interface Clause {
-  /** What it takes: `nodes in db`, `warning or critical`. */
+  /** Description: `nodes in db`, `warning or critical`. */
   readonly text: string;
   readonly matches: Matches;
 }
 
 /**
- * Made once for each matcher, then asked for each alert.
- * @throws {ExpressionError} when its group set cannot be read
+ * Compiles a matcher once for use on many alerts.
+ * @throws {ExpressionError} if its group set is invalid
  */
 export function compileMatcher(matcher: AlertMatcher): Matches {
   const clauses = clausesOf(matcher).map(({ matches }) => matches);
@@ -23,8 +23,8 @@ export function compileMatcher(matcher: AlertMatcher): Matches {
 }
 
 /**
- * All that must hold; none for a matcher that takes everything.
- * @throws {ExpressionError} when its group set cannot be read
+ * The clauses that must all match; empty for a catch-all matcher.
+ * @throws {ExpressionError} if its group set is invalid
  */
 export function clausesOf(matcher: AlertMatcher): readonly Clause[] {
   const clauses: Clause[] = [];
@@ -67,13 +67,13 @@ const KIND_WORDS: Readonly<Record<SubjectKind, string>> = {
   external: 'external alerts',
 };
 
-/** `linux.*` means everything of that pack. */
+/** `linux.*` matches the whole pack. */
 function namesIn(names: readonly string[]): (name: string) => boolean {
   const wanted = new Set(names);
   return (name) => wanted.has(name) || wanted.has(`${name.split('.', 1)[0]}.*`);
 }
 
-/** All checks of a node bring the same list along. */
+/** All checks of a node share the same list instance. */
 const sets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 function setOf(groups: readonly string[]): ReadonlySet<string> {

@@ -58,7 +58,7 @@ function joinIncidents(one: Incident, other: Incident): Incident {
   const all = joinBy([...one.subjects, ...other.subjects], keyOf, joinSubjects);
   const subjects = [...all.values()].filter(({ condition, changedMs: atMs }) => {
     const ended = all.get(endedKey(condition.key, one.id));
-    // An older copy, of before it went on in another incident.
+    // An outdated copy from before the subject moved to another incident.
     return ended === undefined || ended.changedMs < atMs;
   });
   const isWell = subjects.every(({ condition }) => condition.severity === 'ok');
@@ -82,7 +82,7 @@ function joinSent(one: NotifiedChannel, other: NotifiedChannel): NotifiedChannel
   return { ...one, sentMs: all.filter((sentMs) => sentMs > lastMs - HOUR_MS) };
 }
 
-/** Of two that are equally old the order of their text decides, whoever joins them. */
+/** Breaks ties by text, so the result is independent of merge order. */
 function inOrder<Item>(one: Item, other: Item, difference: number): readonly [Item, Item] {
   const isFirstOlder = difference < 0 || (difference === 0 && textOf(one) < textOf(other));
   return isFirstOlder ? [one, other] : [other, one];
@@ -101,12 +101,12 @@ function byAge(one: Incident, other: Incident): number {
   return one.openedMs - other.openedMs || Number(one.id) - Number(other.id);
 }
 
-/** How a subject is called that goes on in an older incident, where it was before. */
+/** The key left behind by a subject that moved to an older incident. */
 function endedKey(key: string, incidentId: string): string {
   return `${key} in ${incidentId}`;
 }
 
-/** By the key that they had before, how subjects are called that ended so. */
+/** Maps the original keys of moved subjects to their ended keys. */
 function endedSubjects({ id, subjects }: Incident): ReadonlyMap<string, string> {
   const keys = new Set(subjects.map(({ condition }) => condition.key));
   const suffix = endedKey('', id);
@@ -145,7 +145,7 @@ function withoutDoubles(
     const { condition } = subject;
     if (!doubles.has(condition.key)) return [subject];
     const key = endedKey(condition.key, incident.id);
-    // It ended so before, and began there anew.
+    // The subject already moved once and then fired again in this incident.
     if (known.has(key)) return [];
     const text = `merged into #${homes.get(condition.key)?.id}`;
     const ended = { ...condition, key, severity: 'ok', isFlapping: false, text } as const;

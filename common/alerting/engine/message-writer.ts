@@ -14,7 +14,7 @@ import { type OpenIncident, worstView } from './open-incident';
 import type { Change, PendingNotification } from './pending-notification';
 import { type Named, titleOf } from './title';
 
-/** More than people read, whose texts are cut to what fits. */
+/** More than a recipient would read. Texts are truncated to fit anyway. */
 const CHANGES_MAX = 60;
 
 export interface NotificationDraft {
@@ -48,7 +48,7 @@ export function writeMessage(
   };
 }
 
-/** The most urgent of what comes together names the whole. */
+/** A batch takes the kind of its most urgent notification. */
 function kindOf(pending: readonly PendingNotification[]): MessageKind {
   const order = ['problem', 'escalation', 'update', 'recovery', 'reminder'] as const;
   return order.find((kind) => pending.some((one) => one.kind === kind)) ?? 'update';
@@ -68,7 +68,7 @@ function idOf(pending: readonly PendingNotification[], channelId: string): strin
     const subjects = conditions.map(({ key, severity, isFlapping, sinceMs }) =>
       [key, severity, isFlapping, sinceMs].join(' '),
     );
-    // The number alone would not do: whoever begins an incident anew after a crash may give it another one.
+    // The number alone is not stable: an incident recreated after a crash may get a different one.
     const isFresh = conditions.some(({ sinceMs }) => sinceMs > openedMs - OLD_MS);
     const number = isFresh ? [] : [id];
     return [cause, ledgers.get(channelId)?.messages, ...number, ...subjects.sort()].join('\n');
@@ -129,7 +129,7 @@ function titleFor(
   return titleOf(ended.map(worstView), tense, relays);
 }
 
-/** As the channel knows them, which a silence may keep from how they stand. */
+/** Open subjects as last notified. During a silence, their current state may differ. */
 function openOf({ subjects }: OpenIncident, ledger: NotificationLog): readonly Named[] {
   const open: Named[] = [];
   for (const [key, { severity, isFlapping }] of ledger.subjects) {

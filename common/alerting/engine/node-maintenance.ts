@@ -5,22 +5,22 @@ import { compileMatcher } from './matcher';
 import { readCalendar, type SilenceSpan } from './silence-calendar';
 import { SilenceWatch } from './silence-watch';
 
-/** What a silence goes by, of a node. */
+/** The node attributes that silences match. */
 export interface MaintainedNode {
   readonly id: string;
-  /** Every group that it is in. */
+  /** All the node's groups. */
   readonly memberOf: readonly string[];
 }
 
-/** What nodes play, by their ids. */
+/** Roles by node ID. */
 export type NodeRoles = ReadonlyMap<string, readonly string[]>;
 
 export type MaintenanceTest = (node: MaintainedNode) => NodeMaintenance | null;
 
 /**
- * The one rule for "is it in maintenance": a silence of that kind holds now, and holds back that the
- * node is down. One for some of its checks alone leaves the node itself as it is.
- * @param silences of any kind, whether they hold or not
+ * The single definition of node maintenance: an active maintenance silence that would suppress a
+ * node-down alert. Silences limited to checks do not count.
+ * @param silences of any kind, active or not
  */
 export function maintenanceAt(
   silences: readonly Silence[],
@@ -37,16 +37,15 @@ export function maintenanceAt(
   };
 }
 
-/** One that may have lasted otherwise before, each time. */
+/** A silence whose earlier occurrences may have had other durations. */
 interface PastSilence extends Silence {
   /** The oldest first. */
   readonly formerly: readonly FormerDuration[];
 }
 
 /**
- * When a node was in maintenance, or one of its checks: spans that may overlap. Groups and roles count as
- * they are now.
- * @param silences those that held within the time, ended or not
+ * Past maintenance windows of a node or check, which may overlap. Uses current groups and roles.
+ * @param silences those active during the period, including expired ones
  */
 export function pastMaintenance(
   silences: readonly PastSilence[],
@@ -57,7 +56,7 @@ export function pastMaintenance(
     try {
       return [{ matches: compileMatcher(silence.matcher), spans: spansOf(silence, within) }];
     } catch {
-      // One that cannot be read silences nothing.
+      // An invalid silence matches nothing.
       return [];
     }
   });
@@ -67,7 +66,7 @@ export function pastMaintenance(
   };
 }
 
-/** Each time is as long as it was meant to be then. */
+/** Each occurrence uses the duration configured at that time. */
 function spansOf(silence: PastSilence, { startMs, endMs }: SilenceSpan): readonly SilenceSpan[] {
   const lastMs = Math.min(endMs, silence.endedMs ?? endMs);
   const { durationMs, formerly } = silence;
@@ -93,7 +92,7 @@ function spansWithin(silence: Silence, { startMs, endMs }: SilenceSpan): readonl
   return spans;
 }
 
-/** What would be said if the node went down, or a check on it became critical. */
+/** The hypothetical condition of the node being down or a check being critical. */
 function worstOf(
   { id, memberOf }: MaintainedNode,
   played: NodeRoles,

@@ -8,9 +8,9 @@ export class NotificationLog {
   messages: number;
   lastMs: number;
   takenBy: string | null;
-  /** Subjects that the channel holds to be wrong. */
+  /** Number of subjects last notified as firing. */
   open = 0;
-  /** It differs from what was written. */
+  /** Whether there are unsaved changes. */
   isChanged = false;
   /** The highest severity notified so far. */
   worst: Severity | 'ok' = 'ok';

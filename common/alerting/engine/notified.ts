@@ -4,10 +4,10 @@ import type { Severity } from '../alert';
 export interface NotifiedIncident {
   readonly channelId: string;
   readonly incidentId: string;
-  /** Messages about it, so far. */
+  /** Number of notifications sent. */
   readonly messages: number;
   readonly lastMs: number;
-  /** Who sees to it, as the last of them said; null for nobody. */
+  /** Who had acknowledged the incident as of the last notification; null if unacknowledged. */
   readonly takenBy: string | null;
   /** By subject key; `ok` after the recovery was sent. */
   readonly subjects: Readonly<Record<string, NotifiedSubject>>;
@@ -18,9 +18,9 @@ export interface NotifiedSubject {
   readonly isFlapping: boolean;
 }
 
-/** How much a channel was sent lately. */
+/** A channel's recent sends, for rate limiting. */
 export interface NotifiedChannel {
   readonly channelId: string;
-  /** Of each message of the last hour, oldest first. */
+  /** Send times in the last hour, oldest first. */
   readonly sentMs: readonly number[];
 }

@@ -16,7 +16,7 @@ import type { Suppression } from './suppression';
  */
 export const PART_MAX = 50;
 
-/** As long as messages wait for their channel. */
+/** Matches the retention of queued messages. */
 const PAUSED_MS_MAX = 7 * 86_400_000;
 
 type HoldOf = (subject: Subject) => Suppression | null;
@@ -45,7 +45,7 @@ export class Notifier {
     this.routing.look(nowMs);
   }
 
-  /** @returns when time alone makes another judgement */
+  /** @returns when to re-evaluate if nothing else changes */
   judge(incident: OpenIncident, holdOf: HoldOf, nowMs: number): number {
     const { news, nextMs } = compareWithNotified(incident, {
       routing: this.routing,
@@ -88,7 +88,7 @@ export class Notifier {
     }
   }
 
-  /** Whether a channel holds something of it to be wrong still. One that is switched off is waited for, for a week. */
+  /** Whether a channel still awaits a recovery. Disabled channels count for one week. */
   isOwed({ ledgers, closedMs }: OpenIncident, nowMs: number): boolean {
     const { pausedChannelIds = [] } = this.#settings;
     const isRecent = closedMs !== null && nowMs - closedMs < PAUSED_MS_MAX;
@@ -113,7 +113,7 @@ export class Notifier {
     return Math.min(Number.POSITIVE_INFINITY, ...due);
   }
 
-  /** The clock was set back by so much. */
+  /** Adjusts timestamps after a backward clock step. */
   shift(byMs: number): void {
     for (const queue of this.#queues.values()) queue.shift(byMs);
   }
@@ -126,7 +126,7 @@ export class Notifier {
   }
 }
 
-/** From now on the channel knows. */
+/** Records a notification in the channel's log. */
 function record(
   { incident, changes }: PendingNotification,
   channelId: string,

@@ -5,13 +5,13 @@ import { NotificationLog } from './notification-log';
 import type { NotifiedIncident } from './notified';
 import { type Named, titleOf } from './title';
 
-/** A subject that is wrong, or was so in an incident that is not settled. */
+/** A subject that is firing, or has fired in an incident that is not final. */
 export interface Subject {
   condition: Condition;
   changedMs: number;
   worst: Severity;
   isGone: boolean;
-  /** Null while it cannot be seen whether it is a cause by itself. */
+  /** Null until it is known to be an independent problem. */
   incident: OpenIncident | null;
 }
 
@@ -28,17 +28,17 @@ export class OpenIncident {
   readonly ledgers = new Map<string, NotificationLog>();
   /** Since when each channel has had a pending notification. */
   readonly pendingMs = new Map<string, number>();
-  /** Those that changed since the last moment, for its history. */
+  /** Subjects changed since the last step, for the timeline. */
   readonly changed = new Set<Subject>();
-  /** Who took it since the last moment, or null for each who gave it back; for its history. */
+  /** Acknowledgements since the last step, for the timeline. Null marks a removal. */
   readonly acks: (Acknowledgement | null)[] = [];
-  /** It must be looked at again, at this time at the latest. */
+  /** Deadline for the next evaluation. */
   dueMs = 0;
-  /** It differs from what was written. */
+  /** Whether there are unsaved changes. */
   isChanged = false;
   /** Last evaluated by a previous engine. */
   isRestored = false;
-  /** Its history has begun. */
+  /** Whether the opening event has been recorded. */
   isKnown = false;
 
   constructor(id: string, cause: string, nowMs: number) {
@@ -66,7 +66,7 @@ export class OpenIncident {
     this.ledgers.set(notified.channelId, new NotificationLog(notified.channelId, notified));
   }
 
-  /** One of its subjects stands otherwise. */
+  /** Records a subject's state change. */
   change(subject: Subject): void {
     this.subjects.set(subject.condition.key, subject);
     this.changed.add(subject);
@@ -74,13 +74,13 @@ export class OpenIncident {
     this.dueMs = 0;
   }
 
-  /** The node of a subject that stands as before may have another name now, or belong to others. */
+  /** Handles a change of node name, groups or roles without a state change. */
   rename(condition: Condition, before: Condition): void {
     if (condition.nodeName !== before.nodeName) this.isChanged = true;
     if (!isPlacedAlike(condition, before)) this.dueMs = 0;
   }
 
-  /** Something of it got worse, or was added: who took it may not know, unless that was to be for good. */
+  /** Clears a non-sticky acknowledgement when a subject worsens or is added. */
   worsen(): void {
     if (this.ack?.isSticky === false) this.take(null);
   }
@@ -92,7 +92,7 @@ export class OpenIncident {
     this.dueMs = 0;
   }
 
-  /** What time and its subjects made of it. */
+  /** Expires the acknowledgement, and closes or reopens the incident. */
   look(nowMs: number): void {
     if (this.ack !== null && this.ack.untilMs !== null && this.ack.untilMs <= nowMs)
       this.take(null);
@@ -100,7 +100,7 @@ export class OpenIncident {
     if (isOpen === (this.closedMs === null)) return;
     this.closedMs = isOpen ? null : nowMs;
     this.isChanged = true;
-    // Whoever had taken it did so until it was well.
+    // An acknowledgement lasts only until recovery.
     if (isOpen && this.ack !== null) this.take(null);
   }
 
@@ -112,7 +112,7 @@ export class OpenIncident {
     return made;
   }
 
-  /** The clock was set back by so much: what was measured by it goes with it. */
+  /** Adjusts timestamps after a backward clock step. */
   shift(byMs: number): void {
     this.openedMs -= byMs;
     this.joinedMs -= byMs;
@@ -160,7 +160,7 @@ function worstOf(subjects: readonly Subject[]): Severity | 'ok' {
   );
 }
 
-/** One that is wrong. */
+/** View of a firing subject. */
 export function currentView({ condition, worst }: Subject): Named {
   const severity = condition.severity === 'ok' ? worst : condition.severity;
   return { condition, severity, isFlapping: condition.isFlapping };
@@ -170,7 +170,7 @@ export function worstView({ condition, worst }: Subject): Named {
   return { condition, severity: worst, isFlapping: false };
 }
 
-/** Whether routes and silences see its node as before. */
+/** Whether the groups and roles that routes and silences match are unchanged. */
 function isPlacedAlike(one: Condition, other: Condition): boolean {
   return isSameList(one.groups, other.groups) && isSameList(one.roles ?? [], other.roles ?? []);
 }

@@ -1,24 +1,27 @@
 import type { Condition } from '../alert';
 import type { IncidentSubject } from './incident';
 
-/** After it came back something has so long until what depends on it counts: services start, checks run. */
+/** Dependents stay inhibited this long after a recovery, while services start and checks run. */
 export const RETURN_GRACE_MS = 90_000;
 
-/** What is wrong, or was until a moment ago. */
+/** A current or just-ended failure. */
 export interface Outage {
-  /** As it was when it was last wrong. */
+  /** The last failing condition. */
   readonly condition: Condition;
-  /** When the engine learned that it stands so, or of its end after a restart. */
+  /** When the engine observed this state or, after a restart, its end. */
   readonly changedMs: number;
-  /** When the grace after its end is over; null while it is wrong. */
+  /** End of the recovery grace period; null while failing. */
   readonly untilMs: number | null;
 }
 
-/** Things on which others depend: which are wrong, and which came back a moment ago. */
+/** Tracks failing and recently recovered dependencies. */
 export class OutageRegistry {
   readonly #troubles = new Map<string, Outage>();
 
-  /** How one stands now. @returns whether it is wrong, or well, otherwise than before */
+  /**
+   * Records a condition.
+   * @returns whether the failure state changed
+   */
   note(id: string, condition: Condition, changedMs: number): boolean {
     const before = this.#troubles.get(id);
     const wasWrong = before?.untilMs === null;
@@ -28,7 +31,7 @@ export class OutageRegistry {
     return wasWrong !== (condition.severity !== 'ok');
   }
 
-  /** As an earlier engine left it; a grace that is over ends at the next look. */
+  /** Restores saved state. Expired grace periods end at the next evaluation. */
   restore(id: string, { condition, worst, changedMs }: IncidentSubject): void {
     if (condition.severity !== 'ok') this.note(id, condition, changedMs);
     else this.#end(id, { condition: { ...condition, severity: worst }, changedMs }, changedMs);
@@ -42,7 +45,7 @@ export class OutageRegistry {
     this.#troubles.delete(id);
   }
 
-  /** @returns whether the grace of any has ended */
+  /** @returns whether any grace period has ended */
   look(nowMs: number): boolean {
     const before = this.#troubles.size;
     for (const [id, { untilMs }] of this.#troubles) {
@@ -51,14 +54,14 @@ export class OutageRegistry {
     return this.#troubles.size < before;
   }
 
-  /** When the next grace ends. */
+  /** When the next grace period ends. */
   get nextMs(): number {
     let nextMs = Number.POSITIVE_INFINITY;
     for (const { untilMs } of this.#troubles.values()) nextMs = Math.min(nextMs, untilMs ?? nextMs);
     return nextMs;
   }
 
-  /** The clock was set back by so much. */
+  /** Adjusts timestamps after a backward clock step. */
   shift(byMs: number): void {
     for (const [id, { condition, changedMs, untilMs }] of this.#troubles) {
       const until = untilMs === null ? null : untilMs - byMs;
@@ -66,7 +69,7 @@ export class OutageRegistry {
     }
   }
 
-  /** Those that are wrong now. */
+  /** The currently failing conditions. */
   *wrong(): Iterable<Condition> {
     for (const { condition, untilMs } of this.#troubles.values()) {
       if (untilMs === null) yield condition;

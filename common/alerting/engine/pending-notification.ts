@@ -7,16 +7,19 @@ import type { OpenIncident, Subject } from './open-incident';
 import { dueMsOf, type Recipient, type Routing } from './routing';
 import type { Suppression } from './suppression';
 
-/** What a channel does not know yet of one incident; without changes it is reminded of it, or who sees to it. */
+/**
+ * Unsent incident changes for one channel. Without changes, it is a reminder or an acknowledgement
+ * update.
+ */
 export interface PendingNotification {
   readonly incident: OpenIncident;
   readonly kind: Exclude<MessageKind, 'test'>;
   readonly changes: readonly Change[];
   /** The deadline for sending it. */
   readonly dueMs: number;
-  /** From when on it may go along with something else. */
+  /** The earliest time that it may join another batch. */
   readonly earliestMs: number;
-  /** It must not wait until a channel that has its fill takes more. */
+  /** May use the reserve of a rate-limited channel. */
   readonly isUrgent: boolean;
   /** An acknowledgement that the channel knew about was withdrawn. */
   readonly isReleased?: boolean;
@@ -30,7 +33,7 @@ export interface Change {
 
 export interface Comparison {
   readonly news: ReadonlyMap<string, PendingNotification>;
-  /** When time alone makes it another one. */
+  /** When to re-evaluate if nothing else changes. */
   readonly nextMs: number;
 }
 
@@ -44,12 +47,12 @@ export interface ComparisonContext {
 /** The reminder interval for acknowledged incidents, so that none is silent forever. */
 const TAKEN_REPEAT_MS = 7 * 86_400_000;
 
-/** What gathers for one channel while the subjects are gone through. */
+/** Per-channel accumulator used while iterating over subjects. */
 interface Draft {
   readonly changes: Change[];
   gatherMs: number;
   intervalMs: number;
-  /** Endless when it is not reminded. */
+  /** Infinity if reminders are disabled. */
   repeatMs: number;
   isEscalated: boolean;
   added: number;
@@ -119,7 +122,7 @@ class Drafts {
     }
   }
 
-  /** Who should know of it, and since when. */
+  /** Finds a subject's recipients and their due times. */
   seat(subject: Subject): void {
     const { condition } = subject;
     const waitingMs = this.#incident.waitingMs ?? this.#court.nowMs;
@@ -197,7 +200,7 @@ class Drafts {
     const isKnown = open === 0 || incident.closedMs !== null || takenBy === by;
     if (isKnown || !routing.termsOf(channelId)?.hearsAcks) return undefined;
     const isReleased = by === null;
-    // What else is new of it can say so too.
+    // Another pending update can carry this change.
     if (isReleased && other !== undefined && other.changes.length > 0) {
       return { ...other, isReleased };
     }
@@ -229,7 +232,7 @@ class Drafts {
     };
   }
 
-  /** What had gathered before a restart does not begin to gather again. */
+  /** A restart does not reset the group wait. */
   #pendingSince({ changes }: Draft): number {
     const { nowMs } = this.#court;
     if (!this.#incident.isRestored) return nowMs;
@@ -247,7 +250,7 @@ class Drafts {
   }
 }
 
-/** The quickest of its routes; without any left, at the pace that routes have when nobody says otherwise. */
+/** Uses the shortest timings among the routes, or the defaults if no route remains. */
 function pace(draft: Draft, route: AlertRoute | undefined): void {
   draft.gatherMs = Math.min(draft.gatherMs, route?.gatherMs ?? 30_000);
   draft.intervalMs = Math.min(draft.intervalMs, route?.intervalMs ?? 300_000);

@@ -14,9 +14,9 @@ export interface Audience {
   readonly routes: readonly EvaluatedRoute[];
   /** The earliest first. */
   readonly channels: readonly NotifiedRecipient[];
-  /** To which its routes lead, but which do not take it. */
+  /** Routed channels that filter out the alert. */
   readonly refusingIds: readonly string[];
-  /** Silences that would hold back some of it now. */
+  /** Silences that would currently suppress part of the alert. */
   readonly silenceIds: readonly string[];
 }
 
@@ -63,7 +63,7 @@ export function audienceOf(
   };
 }
 
-/** Up to the last one that decides. */
+/** The evaluated routes, up to the deciding one. */
 function askedRoutes(
   [worst]: readonly Condition[],
   routes: readonly AlertRoute[],
@@ -87,15 +87,15 @@ function askedRoutes(
 
 /** The effect of a proposed silence. */
 export interface SilencePreview {
-  /** Of those that were asked about, whatever time it is. */
+  /** The given conditions that match, regardless of schedule. */
   readonly held: readonly Condition[];
-  /** The times at which it holds, the next ones first. */
+  /** Active windows, earliest first. */
   readonly spans: readonly SilenceSpan[];
 }
 
 /**
- * "Which of these would this silence hold back, and when?"
- * @throws {ExpressionError | AppError} for a group set, rule or time zone that cannot be read
+ * Previews which conditions a silence would suppress, and when.
+ * @throws {ExpressionError | AppError} for an invalid group set, rule or time zone
  */
 export function previewSilence(
   edit: SilenceEdit,

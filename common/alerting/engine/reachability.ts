@@ -11,7 +11,7 @@ const RELAYS_DOWN: Hidden = { by: 'relays-down', untilMs: null };
 /** Finds subjects hidden by a failed node or failed relays. */
 export class Reachability {
   relays: AlertFleet['relays'];
-  /** By their ids. */
+  /** By node ID. */
   readonly nodes = new OutageRegistry();
 
   constructor(relays: AlertFleet['relays']) {
@@ -28,7 +28,7 @@ export class Reachability {
     return this.#isCutOff(nodeId, zone) ? RELAYS_DOWN : null;
   }
 
-  /** No relay of the zone has been up for as long as its nodes may take to find it again. */
+  /** Whether no relay in the zone has been up long enough for its nodes to reconnect. */
   #isCutOff(nodeId: string, zone: string): boolean {
     const relays = Object.hasOwn(this.relays, zone) ? (this.relays[zone] ?? []) : [];
     if (relays.length === 0 || relays.includes(nodeId)) return false;

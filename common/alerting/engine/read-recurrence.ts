@@ -10,9 +10,9 @@ const PERIODS: Readonly<Record<string, Recurrence['every']>> = {
 const FORM = 'FREQ=DAILY, WEEKLY or MONTHLY, with INTERVAL, BYDAY, BYMONTHDAY, COUNT or UNTIL';
 
 /**
- * Reads the part of RFC 5545 (§3.3.10) that says on which days: `FREQ=WEEKLY;BYDAY=SU`,
+ * Parses the day-level subset of RFC 5545 §3.3.10: `FREQ=WEEKLY;BYDAY=SU`,
  * `FREQ=MONTHLY;BYDAY=2TU`, `FREQ=MONTHLY;BYMONTHDAY=-1;COUNT=12`. Weeks begin on Monday.
- * @throws {AppError} INVALID with what is wrong, and what may stand there
+ * @throws {AppError} INVALID with the error and the accepted values
  */
 export function readRecurrence(rule: string): Recurrence {
   const parts = readParts(rule);
@@ -31,7 +31,7 @@ export function readRecurrence(rule: string): Recurrence {
 
 type PartName = 'FREQ' | 'INTERVAL' | 'BYDAY' | 'BYMONTHDAY' | 'COUNT' | 'UNTIL';
 
-/** `WKST` may say what we do anyway. */
+/** `WKST` is accepted only with the default, Monday. */
 const PART = /^(FREQ|INTERVAL|BYDAY|BYMONTHDAY|COUNT|UNTIL|WKST(?==MO$))=([A-Z0-9,+-]+)$/;
 
 function readParts(rule: string): Partial<Record<PartName, string>> {
@@ -72,7 +72,7 @@ function readMonthDay(word: string): number {
   return day;
 }
 
-/** A date means all of that day, by the clocks of the zone. */
+/** A date includes that whole day in the rule's time zone. */
 function readUntil(text: string): Recurrence['until'] {
   const found = /^(\d{4})(\d\d)(\d\d)(?:T(\d\d)(\d\d)(\d\d)(Z?))?$/.exec(text);
   if (found === null) throw fault(`UNTIL=${text}`, '20261231 or 20261231T220000Z');

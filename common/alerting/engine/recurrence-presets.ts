@@ -1,4 +1,4 @@
-/** What most silences that come again need of RFC 5545, by the words that people have for it. */
+/** Named RFC 5545 rules for common recurring silences. */
 export const RECURRENCE_PRESETS = {
   daily: 'FREQ=DAILY',
   workdays: 'FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR',

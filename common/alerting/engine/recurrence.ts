@@ -4,17 +4,17 @@ const DAYS_MAX = 366 * 30;
 
 export const WEEKDAYS = ['MO', 'TU', 'WE', 'TH', 'FR', 'SA', 'SU'] as const;
 
-/** On which days something comes again. Those of its start count where a part is missing, as in RFC 5545. */
+/** Recurrence days. As in RFC 5545, missing parts default to those of the start date. */
 export interface Recurrence {
   readonly every: 'day' | 'week' | 'month';
   readonly interval: number;
-  /** `place`: of the month, from its end where negative; null for each one. Monday is 0. */
+  /** `place`: occurrence within the month, negative from the end; null for all. Monday is 0. */
   readonly weekdays: readonly { readonly weekday: number; readonly place: number | null }[];
-  /** From the end of the month where negative. */
+  /** Negative values count from the end of the month. */
   readonly monthDays: readonly number[];
-  /** How often in all; null for ever. */
+  /** Total occurrences; null for unlimited. */
   readonly count: number | null;
-  /** The last moment at which it may begin: of UTC, or of the clocks of the zone. */
+  /** The latest start time, in UTC or local wall time. */
   readonly until: { readonly atMs: number; readonly isWallTime: boolean } | null;
 }
 
@@ -30,7 +30,7 @@ function comesOn(day: number, startDay: number, rule: Recurrence): boolean {
   return rule.every === 'day' || dateOf(day).date === dateOf(startDay).date;
 }
 
-/** The first day from `fromDay` on, with that one; null when there is none. */
+/** The first occurrence on or after `fromDay`; null if none. */
 export function nextDay(fromDay: number, startDay: number, rule: Recurrence): number | null {
   for (let day = Math.max(fromDay, startDay); day < Math.max(fromDay, startDay) + DAYS_MAX; day++) {
     if (comesOn(day, startDay, rule)) return day;
@@ -38,7 +38,7 @@ export function nextDay(fromDay: number, startDay: number, rule: Recurrence): nu
   return null;
 }
 
-/** The last day on which it comes; endless where it always does. */
+/** The day of the last occurrence; Infinity if unbounded. */
 export function lastDay(startDay: number, rule: Recurrence): number {
   if (rule.count === null) return Number.POSITIVE_INFINITY;
   let day = startDay - 1;
@@ -50,7 +50,7 @@ export function lastDay(startDay: number, rule: Recurrence): number {
   return day;
 }
 
-/** What is not asked for leaves nothing out. */
+/** An empty list matches everything. */
 function isOneOf<T>(wanted: readonly T[], test: (one: T) => boolean): boolean {
   return wanted.length === 0 || wanted.some(test);
 }

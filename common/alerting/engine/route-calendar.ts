@@ -4,10 +4,10 @@ import type { SilenceSpan } from './silence-calendar';
 import { momentOf, wallTimeOf } from './zoned-time';
 
 const DAY_MS = 86_400_000;
-/** As far as is looked for hours that touch; no step of a route waits for longer. */
+/** Search range for adjacent hours. No route step has a longer delay. */
 const DAYS_AROUND = 8;
 
-/** Whether a route is asked, since when, and until when that stays so. */
+/** Whether a route is active, with the start and end of that state. */
 export interface RouteShift {
   readonly isAsked: boolean;
   readonly sinceMs: number;
@@ -15,9 +15,9 @@ export interface RouteShift {
 }
 
 /**
- * Hours that touch are one shift, and one route's end is the very moment at which another's beginning has
- * the same hour, also on a day on which the clocks change: nobody is left out in between.
- * @throws {AppError} INVALID for a time zone that is not there
+ * Merges adjacent hours into one shift. Routes that end and start at the same local time leave no
+ * gap, even across daylight saving changes.
+ * @throws {AppError} INVALID for an unknown time zone
  */
 export function shiftOf(hours: RouteHours, nowMs: number): RouteShift {
   const today = Math.floor(wallTimeOf(nowMs, hours.timeZone) / DAY_MS);
@@ -37,7 +37,7 @@ export function shiftOf(hours: RouteHours, nowMs: number): RouteShift {
     : { isAsked: false, sinceMs, untilMs: startMs };
 }
 
-/** @returns undefined where none begin, or where the clocks leave all of them out */
+/** @returns undefined if no hours start that day, or a daylight saving change skips them all */
 function spanOf(
   { weekdays, from, until, timeZone }: RouteHours,
   day: number,

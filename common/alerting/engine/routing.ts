@@ -9,7 +9,7 @@ export interface Recipient {
   readonly channelId: string;
   readonly afterMs: number;
   readonly route: AlertRoute;
-  /** When its turn came, by the hours of its route or of one before it; 0 for always. */
+  /** When it became a recipient, by the hours of its route or an earlier one; 0 for always. */
   readonly sinceMs: number;
 }
 
@@ -19,17 +19,17 @@ interface Watched {
   shift: RouteShift;
 }
 
-/** A route that takes something, since when. */
+/** A matching route and when it took effect. */
 type Taken = Pick<Recipient, 'route' | 'sinceMs'>;
 
 /** Resolves recipients. Routes with active hours are skipped until the time is set. */
 export class Routing {
   readonly #routes: readonly Watched[];
   readonly #channels: AlertSettings['channels'];
-  /** Whatever matches the same routes goes to the same seats. */
+  /** Alerts that match the same routes share a recipient list. */
   readonly #seats = new Map<string, readonly Recipient[]>();
   #lookedMs = Number.POSITIVE_INFINITY;
-  /** When the hours of another route begin or end. */
+  /** When any route's hours next begin or end. */
   nextMs = Number.POSITIVE_INFINITY;
 
   constructor({ routes, channels }: Pick<AlertSettings, 'routes' | 'channels'>) {
@@ -40,7 +40,7 @@ export class Routing {
     this.#channels = channels;
   }
 
-  /** Which routes are asked from now on. */
+  /** Updates the active routes. */
   look(nowMs: number): void {
     if (nowMs >= this.#lookedMs && nowMs < this.nextMs) return;
     this.#lookedMs = nowMs;
@@ -52,17 +52,17 @@ export class Routing {
     }
   }
 
-  /** What the channel takes; undefined for one that is not there. */
+  /** A channel's delivery rules; undefined for an unknown channel. */
   termsOf(channelId: string): DeliveryTerms | undefined {
     return Object.hasOwn(this.#channels, channelId) ? this.#channels[channelId] : undefined;
   }
 
-  /** The routes that it takes: the first that matches, and later ones where that goes on. */
+  /** The first matching route, and later matches if it is set to continue. */
   routesOf(condition: Condition, severity: Severity | 'ok'): readonly AlertRoute[] {
     return this.#taken(condition, severity).map(({ route }) => route);
   }
 
-  /** Whether a route would take it at another hour. */
+  /** Whether a route would match at another time. */
   hasLater(condition: Condition, severity: Severity | 'ok'): boolean {
     return this.#routes.some(
       ({ shift, matches }) => !shift.isAsked && matches(condition, severity),
@@ -107,7 +107,7 @@ export class Routing {
       if (shift.isAsked) taken.push({ route, sinceMs: Math.max(sinceMs, shift.sinceMs) });
       if (route.goesOn) continue;
       if (shift.isAsked) break;
-      // It decided until then.
+      // This route took precedence until then.
       sinceMs = Math.max(sinceMs, shift.sinceMs);
     }
     return taken;
@@ -153,7 +153,7 @@ function matcherOf({ matcher }: AlertRoute): Matches {
 
 const ALWAYS: RouteShift = { isAsked: true, sinceMs: 0, untilMs: Number.POSITIVE_INFINITY };
 
-/** So does a time zone that is not known here. */
+/** Fails open: a route with an unknown time zone is always active. */
 function routeShift({ hours }: AlertRoute, nowMs: number): RouteShift {
   if (hours === null) return ALWAYS;
   try {

@@ -11,15 +11,17 @@ export interface SilenceSpan {
   readonly endMs: number;
 }
 
-/** When a silence holds. Each time lasts as long as the first, whatever the clocks do meanwhile. */
+/**
+ * A silence's schedule. Occurrences have a fixed duration, regardless of daylight saving changes.
+ */
 export interface SilenceCalendar {
-  /** The span that holds now, else the next one; null when none is left. Spans that touch are one. */
+  /** The current or next window; null if none remains. Adjacent windows are merged. */
   next(nowMs: number): SilenceSpan | null;
 }
 
 type Times = Pick<SilenceEdit, 'startsMs' | 'durationMs' | 'recurrence'>;
 
-/** @throws {AppError} INVALID for a rule that cannot be read, or a time zone that is not there */
+/** @throws {AppError} INVALID for an invalid rule or unknown time zone */
 export function readCalendar({ startsMs, durationMs, recurrence }: Times): SilenceCalendar {
   if (recurrence === null) {
     const span = { startMs: startsMs, endMs: startsMs + durationMs };
@@ -31,7 +33,7 @@ export function readCalendar({ startsMs, durationMs, recurrence }: Times): Silen
       const startMs = starts.after(nowMs - durationMs);
       if (startMs === null) return null;
       let lastMs = startMs;
-      // A year of them at most: what always overlaps has no end to look for.
+      // Merge at most a year of occurrences, since they may overlap forever.
       for (let times = 0; times < 366; times++) {
         const again = starts.after(lastMs);
         if (again === null || again > lastMs + durationMs) break;
@@ -42,7 +44,7 @@ export function readCalendar({ startsMs, durationMs, recurrence }: Times): Silen
   };
 }
 
-/** The moments at which something that comes again begins. */
+/** Start times of a recurrence. */
 function startsOf(firstMs: number, rule: Recurrence, timeZone: string) {
   const firstWallMs = wallTimeOf(firstMs, timeZone);
   const startDay = Math.floor(firstWallMs / DAY_MS);
@@ -51,9 +53,9 @@ function startsOf(firstMs: number, rule: Recurrence, timeZone: string) {
   const isOver = (startMs: number, wallMs: number) =>
     rule.until !== null && (rule.until.isWallTime ? wallMs : startMs) > rule.until.atMs;
   return {
-    /** The first one later than this. */
+    /** The first start after this time. */
     after(atMs: number): number | null {
-      // A day earlier, since a moment that the clocks leave out is reckoned from the day before.
+      // Start a day earlier, since a skipped local time is resolved from the previous day.
       let day = nextDay(Math.floor(wallTimeOf(atMs, timeZone) / DAY_MS) - 1, startDay, rule);
       while (day !== null && day <= endDay) {
         const wallMs = day * DAY_MS + timeOfDayMs;

@@ -4,8 +4,8 @@ import { RETURN_GRACE_MS } from './outage-registry';
 import type { EndingSilence } from './silence-watch';
 
 /**
- * When a silence is over because all is well that it held back: not before that stayed so for a while.
- * @returns null while something is wrong, or when nothing was since it began
+ * When a silence ends because its suppressed problems have recovered and stayed OK for a while.
+ * @returns null if any is still firing, or none has fired since it began
  */
 export function endOnceResolved(
   { matches, sinceMs }: EndingSilence,

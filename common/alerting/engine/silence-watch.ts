@@ -10,32 +10,31 @@ interface Watched {
   span: SilenceSpan | null;
 }
 
-/** A silence that holds at this moment. */
 export interface ActiveSilence {
   readonly silence: Silence;
   readonly untilMs: number;
 }
 
-/** One that ends by itself once all is well that it holds back. */
+/** A silence that expires once its suppressed problems recover. */
 export interface EndingSilence {
   readonly id: string;
   readonly matches: Matches;
   readonly sinceMs: number;
 }
 
-/** Which silences hold now, and when that changes. */
+/** Tracks active silences and their next transition. */
 export class SilenceWatch {
   #watched: readonly Watched[];
   #active: readonly Watched[] = [];
   #lookedMs = Number.POSITIVE_INFINITY;
-  /** When another one begins or ends. */
+  /** When any silence next begins or ends. */
   nextMs = Number.POSITIVE_INFINITY;
 
   constructor(silences: readonly Silence[]) {
     this.#watched = silences.filter(({ endedMs }) => endedMs === null).flatMap(watch);
   }
 
-  /** @returns whether other silences hold than before */
+  /** @returns whether the active set changed */
   look(nowMs: number): boolean {
     if (nowMs >= this.#lookedMs && nowMs < this.nextMs) return false;
     this.#lookedMs = nowMs;
@@ -51,7 +50,7 @@ export class SilenceWatch {
     );
   }
 
-  /** The one that holds it back for longest. */
+  /** The matching silence that ends last. */
   holding(condition: Condition): ActiveSilence | undefined {
     let longest: ActiveSilence | undefined;
     for (const { silence, matches, span } of this.#active) {
@@ -62,7 +61,7 @@ export class SilenceWatch {
     return longest;
   }
 
-  /** Those that hold now, and end by themselves once all is well. */
+  /** Active silences that expire on recovery. */
   endingWhenWell(): readonly EndingSilence[] {
     return this.#active
       .filter(({ silence }) => silence.endsWhenWell && silence.recurrence === null)

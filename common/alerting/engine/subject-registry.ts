@@ -1,12 +1,12 @@
 import { type Condition, isWorse } from '../alert';
 import type { OpenIncident, Subject } from './open-incident';
 
-/** Subjects that are wrong, or were so in an incident that is not settled; what else is well costs nothing. */
+/** Subjects that are firing or belong to an incident that is not final. Others are not stored. */
 export class SubjectRegistry {
   readonly #subjects = new Map<string, Subject>();
-  /** Wrong, and in no incident yet. */
+  /** Firing subjects without an incident. */
   readonly #loose = new Set<Subject>();
-  /** One of them came since they were looked through. */
+  /** Whether any was added since the last scan. */
   hasNew = false;
   readonly #orders = new Map<string, number>();
 
@@ -56,12 +56,12 @@ export class SubjectRegistry {
     return taken.sort((one, other) => (sortKey(one) < sortKey(other) ? -1 : 1));
   }
 
-  /** The clock was set back by so much; those in incidents go with them. */
+  /** Adjusts timestamps after a backward clock step. Incidents adjust their own subjects. */
   shift(byMs: number): void {
     for (const subject of this.#loose) subject.changedMs -= byMs;
   }
 
-  /** Nothing more comes of an incident. */
+  /** Releases the subjects of a final incident. */
   release(incident: OpenIncident): void {
     for (const subject of incident.subjects.values()) {
       if (subject.incident === incident) this.#remove(subject);

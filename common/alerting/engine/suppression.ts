@@ -20,7 +20,7 @@ export type Suppression =
       readonly by: 'node-down' | 'node-returned' | 'relays-down';
       readonly untilMs: number | null;
     }
-  /** A role that its own one needs has a problem, or had one until a moment ago. */
+  /** A required role is failing or has just recovered. */
   | {
       readonly by: 'dependency';
       readonly role: string;
@@ -29,9 +29,9 @@ export type Suppression =
       readonly untilMs: number | null;
     }
   | { readonly by: 'no-route' }
-  /** Its routes are asked at other hours. */
+  /** Its routes are outside their active hours. */
   | { readonly by: 'other-hours' }
-  /** Routes lead to channels that take nothing so slight, or are not there any more. */
+  /** The routed channels require a higher severity or no longer exist. */
   | { readonly by: 'no-channel' }
   /** The group wait, which later escalation steps also wait for. */
   | { readonly by: 'gathering'; readonly untilMs: number };
@@ -43,7 +43,7 @@ export function isIntentional({ by }: Suppression): boolean {
 
 /**
  * `silenced until 14:00 by ada: upgrade`
- * @param timeOf writes a moment as the reader's clock shows it
+ * @param timeOf formats a time in the user's time zone
  */
 export function suppressionText(hold: Suppression, timeOf: (atMs: number) => string): string {
   switch (hold.by) {

@@ -7,16 +7,14 @@ export interface Named {
   readonly isFlapping: boolean;
 }
 
-/**
- * `still`: as before; `over`: all is well again; `gone`: nobody watches it any more; `was`: looking back.
- */
+/** `still`: ongoing; `over`: recovered; `gone`: no longer monitored; `was`: historical. */
 export type Tense = 'now' | 'still' | 'over' | 'gone' | 'was';
 
 /** More are counted, not named. */
 const NAMES_MAX = 3;
 const CHECKS_MAX = 2;
 
-/** What a thing does, for one and for several, in each tense. */
+/** Singular and plural verb forms for each tense. */
 type Verbs = Readonly<Record<Tense, readonly [one: string, several: string]>>;
 
 const DOWN: Verbs = {
@@ -104,7 +102,7 @@ function checksTitle(subjects: readonly Named[], tense: Tense, count: number): s
   return `${count} checks ${ARE[tense]} ${how}${placeOf(subjects)}`;
 }
 
-/** Worst first, and what comes and goes last; of what is over only that counts. */
+/** Groups by severity, worst first and flapping last. Resolved subjects form one group. */
 function groupsOf(subjects: readonly Named[], tense: Tense): readonly (readonly Named[])[] {
   const isNode = subjects[0]?.condition.kind === 'node';
   if ((tense === 'over' && !isNode) || tense === 'gone') return [subjects];
@@ -126,7 +124,7 @@ function nodesTitle(group: readonly Named[], tense: Tense, relays: readonly stri
   return `${group.length} nodes${zone === '' ? '' : ` in ${zone}`} ${verb}`;
 }
 
-/** Empty where they are of several. */
+/** Empty if the subjects span several zones. */
 function zoneOf(group: readonly Named[]): string {
   const zone = group[0]?.condition.zone ?? '';
   return group.every(({ condition }) => condition.zone === zone) ? zone : '';
@@ -142,7 +140,7 @@ function verbOf(state: string, tense: Tense): string {
   return state === BOUNCING[tense][0] ? state : `${TO_BE[tense]} ${state}`;
 }
 
-/** ` on db-1`; nothing for what is about no node. */
+/** ` on db-1`; empty for subjects without a node. */
 function placeOf(group: readonly Named[]): string {
   const names = new Set(group.map(({ condition }) => condition.nodeName));
   names.delete('');

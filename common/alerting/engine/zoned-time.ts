@@ -2,10 +2,10 @@ import { AppError } from '@/common/base/errors';
 
 const DAY_MS = 86_400_000;
 
-/** Making one costs fifty times what using it does. */
+/** Cached, because creating a formatter costs 50 times as much as using it. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-/** @throws {AppError} INVALID when there is no such time zone */
+/** @throws {AppError} INVALID for an unknown time zone */
 function formatOf(timeZone: string): Intl.DateTimeFormat {
   const known = formats.get(timeZone);
   if (known !== undefined) return known;
@@ -30,8 +30,8 @@ function makeFormat(timeZone: string): Intl.DateTimeFormat {
 }
 
 /**
- * What the clocks of a zone show, written as the moment at which those of UTC show the same.
- * @throws {AppError} INVALID when there is no such time zone
+ * A zone's wall time, encoded as a UTC timestamp with the same date and time.
+ * @throws {AppError} INVALID for an unknown time zone
  */
 export function wallTimeOf(atMs: number, timeZone: string): number {
   const part: Record<string, number> = {};
@@ -41,8 +41,8 @@ export function wallTimeOf(atMs: number, timeZone: string): number {
 }
 
 /**
- * When the clocks of a zone show this. Of an hour that exists twice the first one is meant, and one that
- * does not exist is reckoned as if the clocks had not changed yet (RFC 5545, §3.3.5): 02:30 is 03:30 then.
+ * Converts wall time to an instant. An ambiguous time uses its first occurrence. A skipped time
+ * uses the earlier offset, so 02:30 becomes 03:30 (RFC 5545 §3.3.5).
  */
 export function momentOf(wallMs: number, timeZone: string): number {
   const offsetAt = (atMs: number) => wallTimeOf(atMs, timeZone) - atMs;
@@ -52,7 +52,7 @@ export function momentOf(wallMs: number, timeZone: string): number {
   return wallTimeOf(after, timeZone) === wallMs ? after : before;
 }
 
-/** Whether the clocks of a zone never show this, since they go on past it: what comes again cannot begin then. */
+/** Whether a clock change skips this wall time. A recurrence cannot start at such a time. */
 export function isLeftOut(wallMs: number, timeZone: string): boolean {
   return wallTimeOf(momentOf(wallMs, timeZone), timeZone) !== wallMs;
 }

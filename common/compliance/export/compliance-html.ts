@@ -11,7 +11,7 @@ const STYLE = `
   th { font-weight: 550 } td:first-child { white-space: nowrap }
   .error, .drifted { color: #b91c1c } .unknown { color: #6d28d9 } .fixed { color: #92400e }`;
 
-/** One page without anything from elsewhere, that prints to A4. */
+/** A self-contained page that prints on A4. */
 export function complianceHtml({ host, atMs, reports }: ComplianceExport): string {
   const results = reports.flatMap(({ rules }) => rules);
   const counts = COMPLIANCE_STATES.flatMap((state) => {

@@ -2,7 +2,7 @@ import { escapeHtml } from '@/common/expression/jinja/filters/text-filters';
 import { type ComplianceReport, type RuleResult, ruleNote } from '../compliance';
 import type { ComplianceExport } from './export-compliance';
 
-/** In the form of JUnit that servers for continuous integration read: a suite a file, a case a rule. */
+/** JUnit XML for CI servers: one suite per file and one test case per rule. */
 export function complianceJunit({ host, atMs, reports }: ComplianceExport): string {
   const at = new Date(atMs).toISOString().slice(0, 19);
   const suites = reports.map((report) => suite(report, host, at));

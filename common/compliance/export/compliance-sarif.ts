@@ -1,7 +1,7 @@
 import { ruleNote } from '../compliance';
 import type { ComplianceExport } from './export-compliance';
 
-/** SARIF 2.1.0 (OASIS), as pages for code show it: each deviation at the file that asks otherwise. */
+/** SARIF 2.1.0 (OASIS) for code scanning tools. Each deviation points to its rule file. */
 export function complianceSarif({ host, reports }: ComplianceExport): string {
   const all = reports.flatMap((report) => report.rules.map((rule) => ({ report, rule })));
   const idOf = ({ report, rule }: (typeof all)[number]) => `${report.id}/${rule.name}`;

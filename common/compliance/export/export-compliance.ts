@@ -11,7 +11,7 @@ export interface ComplianceExport {
   readonly reports: readonly ComplianceReport[];
 }
 
-/** A format is one function. */
+/** One function per format. */
 const FORMATS = {
   junit: complianceJunit,
   sarif: complianceSarif,
