@@ -19,7 +19,7 @@ import {
 
 export type OrderOperator = '<' | '<=' | '>' | '>=';
 
-/** Whether two values are equal, as Python has it: `1 == 1.0`, `'1' != 1`. Neither is missing. */
+/** Python equality: `1 == 1.0`, `'1' != 1`. Neither value may be missing. */
 export function equals(left: Value, right: Value, meter: Meter): boolean {
   if (typeof left === 'string' || typeof right === 'string') return left === right;
   const [a, b] = [numericOf(left), numericOf(right)];
@@ -30,12 +30,12 @@ export function equals(left: Value, right: Value, meter: Meter): boolean {
   return equalContainers(left, right, meter);
 }
 
-/** Doubles and bigints: JavaScript compares the two by their exact size. */
+/** JavaScript compares doubles and bigints by exact value. */
 function comparable(value: Numeric): number | bigint {
   return value instanceof WholeFloat ? value.number : value;
 }
 
-/** A double and a bigint of one size are the same number too. */
+/** A double and a bigint with the same value are equal. */
 function isSameNumber(left: number | bigint, right: number | bigint): boolean {
   return typeof left === typeof right ? left === right : left <= right && left >= right;
 }
@@ -76,7 +76,7 @@ function isSubset(left: ValueSet, right: ValueSet): boolean {
   return true;
 }
 
-/** @throws {OperationError} for values that have no order, such as a text and a number */
+/** @throws {OperationError} for unordered types, such as a string and a number */
 export function isOrdered(
   operator: OrderOperator,
   left: Value,
@@ -124,20 +124,23 @@ function holdsForSets(operator: OrderOperator, left: ValueSet, right: ValueSet):
   return isSubset(smaller, larger) && !(isProper && smaller.items.size === larger.items.size);
 }
 
-/** By the first items that differ; else the shorter one is before the longer. */
+/** Lexicographic order: the first differing item decides, then the length. */
 function isOrderedItems(operator: OrderOperator, left: List, right: List, meter: Meter): boolean {
   const shared = left === right ? 0 : Math.min(left.length, right.length);
   for (let at = 0; at < shared; at++) {
     const a = left[at] ?? null;
     const b = right[at] ?? null;
     meter.spend(1);
-    // The very same first: asking what kinds they are costs ten times as much.
+    // Check identity first: type dispatch costs ten times as much.
     if (a !== b && !equals(a, b, meter)) return isOrdered(operator, a, b, meter);
   }
   return holds(operator, left.length, right.length);
 }
 
-/** The operator `in`. @throws {OperationError} where nothing can be in */
+/**
+ * The `in` operator.
+ * @throws {OperationError} if the value is not a container
+ */
 export function contains(container: Value, wanted: Value, meter: Meter): boolean {
   if (typeof container === 'string') {
     meter.read(container.length);
@@ -158,18 +161,24 @@ export function contains(container: Value, wanted: Value, meter: Meter): boolean
   return items.some((item) => item === wanted || equals(item, wanted, meter));
 }
 
-/** The operator `is`: None, True and False are one each; a number or a text is its kind and size. */
+/**
+ * The `is` operator. None, True and False are singletons; numbers and strings compare by type and
+ * value.
+ */
 export function isSame(left: Value, right: Value): boolean {
   if (left === right) return true;
   return left instanceof WholeFloat && right instanceof WholeFloat && left.number === right.number;
 }
 
-/** Below zero, zero or above zero, for sorting. @throws {OperationError} for values that have no order */
+/**
+ * Sort comparator.
+ * @throws {OperationError} for unordered types
+ */
 export function order(left: Value, right: Value, meter: Meter): number {
   if (typeof left === 'string' && typeof right === 'string')
     return orderOfTexts(left, right, meter);
   meter.spend(1);
-  // Two questions of their kinds, and of the kinds of what is in them.
+  // Charge for two type dispatches, including those of nested items.
   meter.spend(1);
   if (left === right && typeof left !== 'object') return 0;
   if (isOrdered('<', left, right, meter)) return -1;

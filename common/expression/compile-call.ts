@@ -8,7 +8,7 @@ import { reprOf } from './show';
 import type { CallNode, MethodNode } from './syntax';
 import { isList, type List, Missing, type Value } from './values';
 
-/** @throws {BindingError} when the arguments do not fit the function */
+/** @throws {BindingError} if the arguments do not match the signature */
 export function compileCall(node: CallNode, each: Compile): Run {
   const bound = bindArguments(node).map(({ parameter, nodes }) => ({
     parameter,
@@ -42,7 +42,7 @@ function callOf(node: CallNode): Call {
   const called = node.function;
   if (called.needs === 'host') return (given, frame) => askHost(called, given, frame);
   if (called.needs === 'chance') {
-    // A later run of the same evaluation must see what an earlier one saw.
+    // Reruns within one evaluation must get the same result.
     const key = `chance ${node.start}`;
     return (given, frame) => {
       const value = frame.answers?.get(key) ?? runPure(called, given, frame);

@@ -19,7 +19,7 @@ const COMPARE: Readonly<Record<CompareOperator, Compare>> = {
   'is not': (left, right) => !isSame(left, right),
 };
 
-/** Two plain numbers are most of what a monitoring compares. */
+/** Fast path for plain numbers, the most common comparison. */
 const QUICK: Partial<Record<CompareOperator, (left: number, right: number) => boolean>> = {
   '==': (left, right) => left === right,
   '!=': (left, right) => left !== right,

@@ -21,10 +21,10 @@ import type {
 } from './syntax';
 import { isTrue, Missing, Tuple, type Value } from './values';
 
-/** Sees every node with its code, and may put other code in its place. */
+/** Instrumentation hook that can replace each node's compiled closure. */
 export type Watch = (node: Node, run: Run) => Run;
 
-/** Turns a tree into code that runs it: one closure a node, so that nothing is looked at twice. */
+/** Compiles a syntax tree to one closure per node, so that it is traversed only once. */
 export function compile(tree: Node, watch: Watch = (_, run) => run): Run {
   const each: Compile = (node) => watch(node, compileNode(node, each));
   return each(tree);
@@ -88,7 +88,7 @@ function constant(value: Value): Run {
   return () => value;
 }
 
-/** The first path that leads to something; else the default; else the reason of the first. */
+/** Yields the first path that resolves, then the default, then the first path's missing reason. */
 function compileReference({ paths, otherwise }: ReferenceNode, each: Compile): Run {
   const [first, ...others] = paths;
   const last = otherwise === undefined ? undefined : each(otherwise);
@@ -154,8 +154,8 @@ function compileBinary(node: BinaryNode, each: Compile): Run {
 }
 
 /**
- * Gives the operand that decides, as in Python. A missing operand decides nothing: what comes after
- * it still may, and when nothing does the whole is missing.
+ * Returns the deciding operand, as in Python. A missing operand does not short-circuit; if no later
+ * operand decides, the result is missing.
  */
 function compileLogic(node: LogicNode, each: Compile): Run {
   const operands = node.operands.map(each);

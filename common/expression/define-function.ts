@@ -4,13 +4,12 @@ import type { Meter } from './limits';
 import type { Regex } from './regex';
 import type { Dict, Value } from './values';
 
-/** Kinds of a parameter, and what the function gets for each. */
+/** Parameter kinds and their TypeScript types. */
 interface Kinds {
   any: Value;
   text: string;
   /** As a double. */
   number: number;
-  /** A whole number. */
   integer: number;
   boolean: boolean;
   /** A list, a tuple or a set. */
@@ -24,7 +23,7 @@ export interface Parameter {
   readonly name: string;
   readonly kind: ParameterKind;
   readonly help: string;
-  /** What it is when it is not given; it must be given without one. */
+  /** Without a default, the parameter is required. */
   readonly default?: string | number | boolean | null;
   /** Takes all further positional arguments, as a list. */
   readonly rest?: true;
@@ -38,7 +37,7 @@ export type ArgumentsOf<P extends readonly Parameter[]> = {
   readonly [Each in P[number] as Each['name']]: Given<Each>;
 };
 
-/** What a function may use besides its arguments. */
+/** Context passed to a function with its arguments. */
 export interface FunctionTools {
   readonly meter: Meter;
   readonly random: Random;
@@ -47,7 +46,7 @@ export interface FunctionTools {
   readonly regex: Regex | undefined;
 }
 
-/** Besides: when its time is over. */
+/** Adds a timeout signal. */
 export interface HostTools extends FunctionTools {
   readonly signal: AbortSignal;
 }
@@ -55,14 +54,14 @@ export interface HostTools extends FunctionTools {
 interface FunctionHeader<P extends readonly Parameter[]> {
   readonly name: string;
   readonly group: FunctionGroup;
-  /** One sentence, for the command line and the page. */
+  /** One sentence for the CLI and dashboard. */
   readonly summary: string;
   readonly parameters: P;
-  /** What it gives, as a phrase. */
+  /** Describes the return value. */
   readonly returns: string;
-  /** Each is run by a test: the expression and what `repr` says of its value. */
+  /** Expressions and the `repr` of their results. Tests run each example. */
   readonly examples: readonly (readonly [expression: string, result: string])[];
-  /** Gets missing arguments too; for the others the result is missing then. */
+  /** Accepts missing arguments. Otherwise a missing argument makes the result missing. */
   readonly takesMissing?: true;
 }
 
@@ -80,7 +79,7 @@ export const FUNCTION_GROUPS = [
   'package',
   'gossip',
   'hosting',
-  /** Added by a pack that names no other. */
+  /** Default group for pack functions. */
   'pack',
 ] as const;
 
@@ -93,17 +92,17 @@ interface PureDefinition<P extends readonly Parameter[]> extends FunctionHeader<
 
 interface HostDefinition<P extends readonly Parameter[]> extends FunctionHeader<P> {
   readonly needs: 'host';
-  /** How long the machine may take to answer; 5,000 unless given. */
+  /** Host query timeout. Default: 5,000. */
   readonly timeoutMs?: number | ((given: ArgumentsOf<P>) => number);
   ask(given: ArgumentsOf<P>, host: HostFacts, tools: HostTools): Promise<Value> | Value;
 }
 
-/** Arguments by name, once they were checked against the parameters. */
+/** Validated arguments by name. */
 export type Arguments = Readonly<Record<string, Value | readonly Value[]>>;
 
 /**
- * A function as the language keeps it. `chance`: its result differs from call to call. `host`: only
- * the machine knows; it is asked between two runs of the expression, so nothing waits for it.
+ * A registered function. `chance`: non-deterministic. `host`: queries the host between runs of the
+ * expression, so evaluation never blocks.
  */
 export interface ExpressionFunction extends FunctionHeader<readonly Parameter[]> {
   readonly needs?: 'chance' | 'host';
@@ -112,7 +111,7 @@ export interface ExpressionFunction extends FunctionHeader<readonly Parameter[]>
   ask?(given: Arguments, host: HostFacts, tools: HostTools): Promise<Value> | Value;
 }
 
-/** Checks a function where it is written: `run` and `ask` get exactly what is declared. */
+/** Type-checks a definition, inferring the arguments of `run` and `ask` from its parameters. */
 export function defineFunction<const P extends readonly Parameter[]>(
   definition: PureDefinition<P> | HostDefinition<P>,
 ): ExpressionFunction {

@@ -1,6 +1,6 @@
 import { AppError } from '@/common/base/errors';
 
-/** A stretch of an expression's text; `end` is the first character behind it. */
+/** A source range. `end` is exclusive. */
 export interface Span {
   readonly start: number;
   readonly end: number;
@@ -9,9 +9,9 @@ export interface Span {
 /** An operation on unsuitable values. The evaluator adds the position. */
 export class OperationError extends Error {}
 
-/** What is wrong with an expression, where in its text. The message shows the place with a caret. */
+/** An expression error whose message marks the position with a caret. */
 export class ExpressionError extends AppError {
-  /** The sentence alone, on one line. */
+  /** The one-line message without the excerpt. */
   readonly sentence: string;
   readonly span: Span;
 
@@ -23,7 +23,7 @@ export class ExpressionError extends AppError {
   }
 }
 
-/** `column 4`, or `line 2, column 4` where there are several. */
+/** `column 4`, or `line 2, column 4` for multi-line text. */
 export function placeOf(text: string, at: number): string {
   const before = text.slice(0, at).split('\n');
   const column = (before.at(-1)?.length ?? 0) + 1;
@@ -33,7 +33,7 @@ export function placeOf(text: string, at: number): string {
 const EXCERPT_LENGTH = 72;
 const LEAD_LENGTH = 32;
 
-/** The line of the problem, cut to what fits, and carets below. */
+/** The offending line, truncated to fit, with carets below. */
 function excerpt(text: string, { start, end }: Span): string {
   const lineStart = text.lastIndexOf('\n', start - 1) + 1;
   const nextBreak = text.indexOf('\n', start);

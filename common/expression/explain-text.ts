@@ -1,7 +1,7 @@
 import { formatDuration } from '@/common/base/duration';
 import type { ExplainedNode, ExplainedOrigin, Explanation, Outcome } from './explain';
 
-/** How the parts of the text are dressed; as they are where nothing is given. */
+/** Text styles. Parts without a style are unchanged. */
 export interface ExplanationPaint {
   readonly value: (text: string) => string;
   readonly missing: (text: string) => string;

@@ -39,9 +39,9 @@ export type Outcome =
       readonly isTrue: boolean;
     }
   | { readonly is: 'missing'; readonly reason: string }
-  /** Something before it decided already. */
+  /** Skipped by short-circuit evaluation. */
   | { readonly is: 'skipped' }
-  /** `isBelow`: one of its parts did. */
+  /** `isBelow`: the failure came from a subexpression. */
   | { readonly is: 'failed'; readonly sentence: string; readonly isBelow: boolean };
 
 export interface ExplainedOrigin {
@@ -85,7 +85,7 @@ export function explain(traced: Traced, around: EvaluationContext): Explanation 
   return { text, outcome, root };
 }
 
-/** Constants explain themselves. */
+/** Constants need no explanation. */
 function isTold({ kind }: Node): boolean {
   return kind !== 'literal';
 }
@@ -104,7 +104,7 @@ function valueOutcome(value: Value): Outcome {
   return { is: 'value', value: jsonOf(value), shown: shownOf(value), isTrue: isTrue(value) };
 }
 
-/** For people, cut when long. */
+/** Display text, truncated if long. */
 function shownOf(value: Value): string {
   const text =
     typeof value === 'string'

@@ -14,7 +14,7 @@ export function infiniteText(value: number): string {
 
 interface Decimal {
   readonly sign: '' | '-';
-  /** Without a point; the first one is before it. */
+  /** The decimal point is implied after the first digit. */
   readonly digits: string;
   readonly exponent: number;
 }
@@ -42,7 +42,7 @@ function pointForm(digits: string, exponent: number, withZero: boolean): string 
   return `${whole}.${rest}`;
 }
 
-/** `%.<places>f`: exact, halves to the even digit. The value is finite. */
+/** Exact `%.<places>f`, rounding half to even. The value must be finite. */
 export function fixedText(value: number, places: number): string {
   const { sign, over, under } = fractionOf(value);
   const digits = String(roundedQuotient(over * 10n ** BigInt(places), under));
@@ -51,13 +51,13 @@ export function fixedText(value: number, places: number): string {
   return `${sign}${whole}${places === 0 ? '' : `.${padded.slice(-places)}`}`;
 }
 
-/** `%.<places>e`: exact, halves to the even digit. The value is finite. */
+/** Exact `%.<places>e`, rounding half to even. The value must be finite. */
 export function scientificText(value: number, places: number): string {
   const { sign, digits, exponent } = significant(value, places + 1);
   return sign + exponentForm(digits, exponent);
 }
 
-/** `%.<digits>g`: without zeros at the end, with an exponent where the number is large or tiny. */
+/** `%.<digits>g`: no trailing zeros, and an exponent for very large or small numbers. */
 export function generalText(value: number, precision: number): string {
   const { sign, digits, exponent } = significant(value, Math.max(1, precision));
   const short = digits.replace(/0+$/, '') || '0';
@@ -89,7 +89,7 @@ interface Fraction {
   readonly under: bigint;
 }
 
-/** A finite double as the fraction that it is. */
+/** A finite double as an exact fraction. */
 function fractionOf(value: number): Fraction {
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, value);
@@ -103,7 +103,7 @@ function fractionOf(value: number): Fraction {
   return { sign, over: mantissa, under: 1n << BigInt(-power) };
 }
 
-/** To the nearest whole number, halves to the even one. */
+/** Rounds half to even. */
 function roundedQuotient(over: bigint, under: bigint): bigint {
   const quotient = over / under;
   const twice = (over % under) * 2n;

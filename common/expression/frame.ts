@@ -8,30 +8,29 @@ import type { Scope } from './scope';
 import type { Node } from './syntax';
 import { Missing, type Value } from './values';
 
-/** What an expression is evaluated in. */
 export interface EvaluationContext {
   readonly scope: Scope;
   readonly clock: Clock;
   readonly random: Random;
   readonly regex?: Regex | undefined;
-  /** Where there is none, what needs the machine is missing. */
+  /** If absent, host functions return missing values. */
   readonly host?: HostFacts | undefined;
 }
 
-/** What a compiled expression does. */
+/** A compiled expression. */
 export type Run = (frame: Frame) => Value;
 
-/** Makes the code of a node. */
+/** Compiles a node. */
 export type Compile = (node: Node) => Run;
 
-/** A question to the machine that the expression cannot go on without. */
+/** A host query that evaluation must wait for. */
 export interface HostQuery {
   readonly key: string;
   readonly function: ExpressionFunction;
   readonly given: Arguments;
 }
 
-/** Thrown to leave a run that lacks an answer; the next one has it. */
+/** Thrown to abort a run that needs a host query. The next run has the result. */
 export class Suspension extends Error {
   readonly question: HostQuery;
 
@@ -46,9 +45,9 @@ export class Frame implements FunctionTools {
   readonly scope: Scope;
   readonly meter: Meter;
   readonly around: EvaluationContext;
-  /** The node whose operation is under way, for errors. */
+  /** The node being evaluated, for error positions. */
   at: Node;
-  /** What is known of earlier runs of the same evaluation; absent where there is only one. */
+  /** Results cached from earlier runs of this evaluation; absent for a single run. */
   readonly answers: Map<string, Value> | undefined;
   /** Each node's value, present only when explaining. */
   readonly trace: Map<Node, Value> | undefined;

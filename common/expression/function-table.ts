@@ -19,7 +19,7 @@ import { TIME_FUNCTIONS } from './functions/time';
 import type { Language } from './parser';
 import { ROOTS } from './scope';
 
-/** Those that come with the language. */
+/** Built-in functions. */
 export const FUNCTIONS: readonly ExpressionFunction[] = [
   ...BASIC_FUNCTIONS,
   ...STRING_FUNCTIONS,
@@ -34,7 +34,7 @@ export const FUNCTIONS: readonly ExpressionFunction[] = [
   ...CLUSTER_FUNCTIONS,
 ];
 
-/** @throws {Error} when two have one name */
+/** @throws {Error} on a duplicate name */
 export function functionTable(
   functions: readonly ExpressionFunction[],
 ): ReadonlyMap<string, ExpressionFunction> {
@@ -78,7 +78,7 @@ export interface FunctionDoc {
   readonly examples: readonly { readonly expression: string; readonly result: string }[];
 }
 
-/** In the order of the groups, then by name; each once, however many names lead to it. */
+/** Sorted by group, then name. Aliased functions appear once. */
 export function describeFunctions(functions: Iterable<ExpressionFunction>): FunctionDoc[] {
   const place = ({ group }: FunctionDoc) => FUNCTION_GROUPS.indexOf(group);
   return Array.from(new Set(functions), describe).sort(
@@ -106,7 +106,10 @@ function describe(each: ExpressionFunction): FunctionDoc {
   };
 }
 
-/** The functions and the roots that expressions may name. @param added by packs */
+/**
+ * The functions and path roots available to expressions.
+ * @param added pack functions
+ */
 export function createLanguage(added: readonly ExpressionFunction[] = []): Language {
   return { functions: functionTable([...FUNCTIONS, ...added]), roots: ROOTS };
 }

@@ -1,6 +1,9 @@
 import type { FunctionDoc } from './function-table';
 
-/** The handbook of functions, by group. @param functions in the order of `describeFunctions` */
+/**
+ * The function reference, by group.
+ * @param functions in the order of `describeFunctions`
+ */
 export function functionsMarkdown(functions: readonly FunctionDoc[]): string {
   const groups = [...new Set(functions.map(({ group }) => group))];
   const chapters = groups.map((group) => {

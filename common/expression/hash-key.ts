@@ -27,7 +27,7 @@ function keyOfObject(value: Value, meter: Meter): HashKey {
   throw new OperationError(`${kindOf(value)} cannot be the key of a dict or a member of a set.`);
 }
 
-/** The keys of its items with their lengths, so that no two tuples share one. */
+/** Includes the length of each item key to prevent collisions. */
 function keyOfTuple({ items }: Tuple, meter: Meter): HashKey {
   let length = 0;
   const parts = items.map((item) => {
@@ -43,7 +43,7 @@ export function dictOf(pairs: Iterable<readonly [Value, Value]>, meter: Meter): 
   const entries = new Map<HashKey, readonly [Value, Value]>();
   for (const [key, value] of pairs) {
     const hash = hashKey(key, meter);
-    // As in Python the first of equal keys stays, with the last value.
+    // As in Python, duplicates keep the first key and the last value.
     entries.set(hash, [entries.get(hash)?.[0] ?? key, value]);
   }
   meter.list(entries.size);

@@ -1,26 +1,26 @@
 import type { Value } from './values';
 
 /**
- * What only the machine itself knows. The agent answers it; where there is none, as in a browser,
- * what needs it is missing. Nothing here may block: each call is bounded by the caller's time.
+ * Host queries, implemented by the agent. Without an agent, as in a browser, their results are
+ * missing. Calls must not block and are bounded by the caller's timeout.
  */
 export interface HostFacts {
   /** `linux`, `darwin`, `windows`, `freebsd`, … */
   readonly platform: string;
   /** A variable of the agent's environment. */
   variable(name: string): string | undefined;
-  /** What a path is; a link is followed unless it is what was asked for. */
+  /** A path's file type. Follows symlinks unless the link itself is queried. */
   fileKind(path: string, signal: AbortSignal): Promise<FileKind | undefined>;
   isLink(path: string, signal: AbortSignal): Promise<boolean>;
   /** The first `bytesMax` of a file; `undefined` when it cannot be read. */
   readText(path: string, bytesMax: number, signal: AbortSignal): Promise<string | undefined>;
-  /** Of a whole file, as hexadecimal digits; `undefined` when it cannot be read. */
+  /** Hex digest of a whole file; `undefined` if unreadable. */
   fileDigest(path: string, algorithm: string, signal: AbortSignal): Promise<string | undefined>;
-  /** Of a text in UTF-8. */
+  /** Digest of UTF-8 text. */
   textDigest(text: string, algorithm: string): string;
-  /** Whether something accepts a connection there. */
+  /** Whether the target accepts a TCP connection. */
   connects(target: TcpTarget, signal: AbortSignal): Promise<boolean>;
-  /** The first address of a name; the name of an address. `undefined` when there is none. */
+  /** Forward (first address) and reverse DNS lookups. `undefined` if not found. */
   addressOf(name: string, signal: AbortSignal): Promise<string | undefined>;
   nameOf(address: string, signal: AbortSignal): Promise<string | undefined>;
   /** Whether a package is installed; missing if unknown. */
@@ -30,26 +30,26 @@ export interface HostFacts {
 
 export type FileKind = 'file' | 'directory' | 'other';
 
-/** What the agent knows of its own place among others; missing, with why, where it knows nothing. */
+/** The agent's view of the cluster. Unknown values are missing, with a reason. */
 export interface ClusterFacts {
-  /** Groups that a person gave this node. */
+  /** Manually assigned groups. */
   staticGroups(): readonly string[];
-  /** Those, the detected ones and those of the hosting. */
+  /** Assigned, detected and hosting provider groups. */
   groups(): readonly string[];
-  /** @param node its id; empty for this one */
+  /** @param node node ID; empty for the local node */
   zone(node: string): Value;
-  /** @param filter empty strings stand for all */
+  /** @param filter empty strings match everything */
   countNodes(filter: { readonly group: string; readonly state: string }): Value;
   hasEvent(kind: string): Value;
   isLeader(): Value;
   complianceState(rule: string): Value;
-  /** @param mode of their files: `audit`, `enforce`, or `all` */
+  /** @param mode rule file mode: `audit`, `enforce` or `all` */
   driftedRules(mode: string): Value;
   failedHandlers(): Value;
   isHostingDriverActive(name: string): Value;
   /** A value from the zone's key-value store. */
   keyValue(key: string): Value;
-  /** All whose keys begin so, as a dict. */
+  /** All entries with a key prefix, as a dict. */
   keyValues(prefix: string): Value;
 }
 

@@ -6,7 +6,7 @@ import { Dict, type HashKey, isList, itemsOf, Missing, type Value, WholeFloat } 
 
 const DEPTH_MAX = 64;
 
-/** Data as values: objects become dicts that have nothing but their own keys. */
+/** Converts JSON to values. Objects become dicts of their own keys only. */
 export function fromJson(json: Json, depth = 0): Value {
   if (typeof json !== 'object' || json === null) return json;
   if (depth > DEPTH_MAX) return new Missing(`the data is nested deeper than ${DEPTH_MAX} levels`);
@@ -23,8 +23,9 @@ function isJsonList(json: Json): json is readonly Json[] {
 }
 
 /**
- * A value as data; a missing one is null, a tuple and a set are lists, keys are texts.
- * @throws {OperationError} when it is too large
+ * Converts a value to JSON. Missing becomes null, tuples and sets become arrays, and keys become
+ * strings.
+ * @throws {OperationError} if too large
  */
 export function toJson(value: Value, meter: Meter): Json {
   meter.spend(1);

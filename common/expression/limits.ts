@@ -1,30 +1,30 @@
 import { OperationError } from './errors';
 
-/** What one expression may cost. Far beyond what monitoring needs, far below what a machine feels. */
+/** Resource limits per expression: ample for monitoring, negligible for the host. */
 export const LIMITS = {
-  /** Characters of its text. */
+  /** Source length in characters. */
   sourceLength: 16_384,
-  /** Nodes of its tree. */
+  /** Syntax tree nodes. */
   nodes: 2_000,
-  /** How deep it may be nested. */
+  /** Nesting depth. */
   depth: 100,
-  /** Items that are read, compared, copied or written during one evaluation, and characters by 16. */
+  /** Items read, compared, copied or written per evaluation. 16 characters count as one. */
   steps: 100_000,
-  /** Characters of a text that it makes. */
+  /** Characters per created string. */
   textLength: 65_536,
-  /** Items of a list that it makes. */
+  /** Items per created list. */
   listLength: 20_000,
-  /** Bits of a whole number. */
+  /** Bits per integer. */
   integerBits: 4_096,
   /** Characters of a regular expression. */
   patternLength: 256,
-  /** Questions to the machine. */
+  /** Host queries. */
   hostCalls: 64,
-  /** How long all these questions may take together. */
+  /** Total time for all host queries. */
   hostMs: 30_000,
 } as const;
 
-/** The budget of one evaluation. Whatever grows with the size of a value is paid before it is done. */
+/** The budget of one evaluation. Size-dependent work is charged in advance. */
 export class Meter {
   #steps = 0;
   readonly #stepsMax: number;
@@ -43,7 +43,7 @@ export class Meter {
     }
   }
 
-  /** @throws {OperationError} when a text of this length may not be. */
+  /** @throws {OperationError} if a string of this length exceeds the limits */
   text(length: number): void {
     if (length > LIMITS.textLength) {
       throw new OperationError(
@@ -53,12 +53,15 @@ export class Meter {
     this.read(length);
   }
 
-  /** For a text that is gone through: characters cost less than items. @throws {OperationError} */
+  /**
+   * Charges for scanning a string. Characters cost less than items.
+   * @throws {OperationError}
+   */
   read(length: number): void {
     this.spend(1 + (length >>> 4));
   }
 
-  /** @throws {OperationError} when a list of this length may not be. */
+  /** @throws {OperationError} if a list of this length exceeds the limits */
   list(length: number): void {
     if (length > LIMITS.listLength) {
       throw new OperationError(

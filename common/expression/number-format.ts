@@ -3,7 +3,7 @@ import { intOf, isInt, type Numeric, toDouble } from './numbers';
 
 const PRECISION = 6;
 
-/** A number as `%e`, `%f` or `%g` writes it; capitals for a capital type. */
+/** Formats `%e`, `%f` or `%g`. Upper-case types give upper-case output. */
 export function numberText(type: string, value: Numeric, precision = PRECISION): string {
   const kind = type.toLowerCase();
   const double = toDouble(value);
@@ -30,7 +30,7 @@ export function alternateForm(type: string, value: Numeric, precision = PRECISIO
   return pointed + '0'.repeat(Math.max(0, wanted - present)) + exponent;
 }
 
-/** A number as `%d`, `%x`, `%X` or `%o` writes it; a fraction is cut off. */
+/** Formats `%d`, `%x`, `%X` or `%o`, truncating any fraction. */
 export function integerText(
   type: string,
   value: Numeric,
@@ -44,7 +44,7 @@ export function integerText(
   return type === 'X' ? text.toUpperCase() : text;
 }
 
-/** To a width: on the left unless flags have `-`; zeros go between sign and digits. */
+/** Pads on the left unless the `-` flag is set. Zeros go between the sign and digits. */
 export function padded(
   text: string,
   form: {

@@ -2,10 +2,10 @@ import { OperationError } from './errors';
 import { LIMITS } from './limits';
 import { type Value, WholeFloat } from './values';
 
-/** A number of either kind. */
+/** An int or float. */
 export type Numeric = number | bigint | WholeFloat;
 
-/** @returns `undefined` for what is no number; booleans count, as in Python */
+/** @returns `undefined` for non-numbers; booleans are numeric, as in Python */
 export function numericOf(value: Value): Numeric | undefined {
   if (typeof value === 'number' || typeof value === 'bigint') return value;
   if (typeof value === 'boolean') return value ? 1 : 0;
@@ -21,7 +21,10 @@ export function isIntNumber(value: number): boolean {
   return Number.isSafeInteger(value) && !Object.is(value, -0);
 }
 
-/** The nearest double. @throws {OperationError} for an int beyond all doubles */
+/**
+ * The nearest double.
+ * @throws {OperationError} if an int overflows
+ */
 export function toDouble(value: Numeric): number {
   if (typeof value === 'number') return value;
   if (value instanceof WholeFloat) return value.number;
@@ -31,12 +34,15 @@ export function toDouble(value: Numeric): number {
   return double;
 }
 
-/** The float of this size. */
+/** Creates a float value. */
 export function float(double: number): Numeric {
   return Number.isSafeInteger(double) ? new WholeFloat(double) : double;
 }
 
-/** The int of this size. @throws {OperationError} when it is too large */
+/**
+ * Creates an int value.
+ * @throws {OperationError} if too large
+ */
 export function int(value: bigint): number | bigint {
   if (value >= BigInt(Number.MIN_SAFE_INTEGER) && value <= BigInt(Number.MAX_SAFE_INTEGER)) {
     return Number(value);
@@ -51,13 +57,19 @@ export function tooLarge(): OperationError {
   return new OperationError(`the integer would have more than ${LIMITS.integerBits} bits.`);
 }
 
-/** The int below or at a double. @throws {OperationError} for what is no finite number */
+/**
+ * Floors a double to an int.
+ * @throws {OperationError} if not finite
+ */
 export function intOf(double: number): number | bigint {
   if (!Number.isFinite(double)) throw new OperationError(`cannot convert ${double} to an integer.`);
   return int(BigInt(double));
 }
 
-/** A number that data gave as text, such as `42`, `-1.5` or `1e3`. @returns `undefined` otherwise */
+/**
+ * Parses a numeric string, such as `42`, `-1.5` or `1e3`.
+ * @returns `undefined` if invalid
+ */
 export function parseNumeric(text: string): Numeric | undefined {
   const trimmed = text.trim().replace(/(?<=\d)_(?=\d)/g, '');
   if (/^[+-]?\d{1,1000}$/.test(trimmed)) return int(BigInt(trimmed.replace(/^\+/, '')));

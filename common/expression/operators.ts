@@ -20,7 +20,7 @@ export type UnaryOperator = '+' | '-' | '~';
 
 type Operate = (left: Value, right: Value, meter: Meter) => Value;
 
-/** What each operator does with two values; with a missing one nothing, which is missing too. */
+/** Binary operators. A missing operand makes the result missing. */
 export const BINARY: Readonly<Record<BinaryOperator, Operate>> = {
   '+': knownBoth(add),
   '-': knownBoth(subtract),
@@ -38,7 +38,6 @@ export const BINARY: Readonly<Record<BinaryOperator, Operate>> = {
   '^': knownBoth((left, right, meter) => combineBits('^', left, right, meter)),
 };
 
-/** The operator that has one operand. */
 export function applyUnary(operator: UnaryOperator, value: Value): Value {
   if (value instanceof Missing) return value;
   if (operator === '~') return invertBits(value);
@@ -110,7 +109,7 @@ function isSequence(value: Value): boolean {
   return typeof value === 'string' || isList(value) || value instanceof Tuple;
 }
 
-/** A text, a list or a tuple so many times. Its size is known before anything is made. */
+/** Repeats a string, list or tuple, checking the size before allocating. */
 function repeat(sequence: Value, times: Value, meter: Meter): Value {
   const count = numericOf(times);
   if (count === undefined || !isInt(count)) throw mismatch('*', sequence, times);

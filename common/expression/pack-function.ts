@@ -11,20 +11,20 @@ import { fromJson, toJson } from './json';
 import type { Meter } from './limits';
 import { Missing, type Value } from './values';
 
-/** What the function of a pack may use besides its arguments. */
+/** Context passed to a pack function with its arguments. */
 export interface PackFunctionTools {
   /** Milliseconds since the epoch; the same during one evaluation. */
   readonly wallMs: number;
-  /** From 0 to 1, as `Math.random` gives it. */
+  /** In [0, 1), like `Math.random`. */
   random(): number;
 }
 
 export interface PackAskTools extends PackFunctionTools {
-  /** Ends when its time is over. */
+  /** Aborts on timeout. */
   readonly signal: AbortSignal;
 }
 
-/** Arguments as plain data, whatever the expression had. */
+/** Arguments converted to plain data. */
 type PlainArguments<P extends readonly Parameter[]> = {
   readonly [Name in keyof ArgumentsOf<P>]: ArgumentsOf<P>[Name] extends string | number | boolean
     ? ArgumentsOf<P>[Name]
@@ -32,16 +32,16 @@ type PlainArguments<P extends readonly Parameter[]> = {
 };
 
 interface Header<P extends readonly Parameter[]> {
-  /** As the file is called. */
+  /** Must match the file name. */
   readonly name: string;
-  /** `pack` unless given. */
+  /** Default: `pack`. */
   readonly group?: FunctionGroup;
-  /** One sentence, for the command line and the page. */
+  /** One sentence for the CLI and dashboard. */
   readonly summary: string;
   readonly parameters: P;
-  /** What it gives, as a phrase. */
+  /** Describes the return value. */
   readonly returns: string;
-  /** The expression and what `repr` says of its value. */
+  /** Expressions and the `repr` of their results. */
   readonly examples?: readonly (readonly [expression: string, result: string])[];
 }
 
@@ -54,19 +54,19 @@ export type PackFunction<P extends readonly Parameter[] = readonly Parameter[]> 
     | { run(given: PlainArguments<P>, tools: PackFunctionTools): unknown }
     | {
         ask(given: PlainArguments<P>, tools: PackAskTools): unknown;
-        /** 5,000 unless given. */
+        /** Default: 5,000. */
         readonly timeoutMs?: number;
       }
   );
 
-/** Checks the function of a pack where it is written. */
+/** Type-checks a pack function's definition. */
 export function definePackFunction<const P extends readonly Parameter[]>(
   definition: PackFunction<P>,
 ): PackFunction<P> {
   return definition;
 }
 
-/** The same as the language keeps its own. */
+/** Adapts a pack function to the internal representation. */
 export function fromPack(definition: PackFunction): ExpressionFunction {
   const { name, group = 'pack', summary, parameters, returns, examples = [] } = definition;
   const header = { name, group, summary, parameters, returns, examples };

@@ -7,7 +7,7 @@ interface GivenArguments {
   readonly end: number;
 }
 
-/** What is between the parentheses of a call, the first of which was read. */
+/** Parses call arguments after the opening parenthesis. */
 export function parseArguments(parser: Parser): GivenArguments {
   const { reader } = parser;
   return reader.nested(() => {

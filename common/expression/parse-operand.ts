@@ -102,7 +102,7 @@ function parseBracket(parser: Parser): Node {
   throw reader.unexpected('a value');
 }
 
-/** What is grouped, or a tuple. */
+/** Parses a parenthesised expression or tuple. */
 function parseParentheses(parser: Parser, start: number): Node {
   const { reader } = parser;
   const items = parseItems(parser, ')');

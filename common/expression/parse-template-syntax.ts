@@ -7,7 +7,7 @@ import { createPath } from './path';
 import type { CallNode, Node, ReferenceNode, TextNode } from './syntax';
 import { isForeign } from './token-reader';
 
-/** What the language of templates has besides that of expressions. */
+/** Template extensions to the expression syntax. */
 
 const LOWER: ReadonlyMap<string, boolean | null> = new Map([
   ['true', true],
@@ -23,7 +23,7 @@ interface Word {
   readonly end: number;
 }
 
-/** A plain name, which was read. */
+/** Parses a variable whose name has been consumed. */
 export function parseVariable({ reader }: Parser, { text, start, end }: Word): Node {
   const constant = LOWER.get(text);
   if (constant !== undefined) {
@@ -42,9 +42,8 @@ export function parseVariable({ reader }: Parser, { text, start, end }: Word): N
 }
 
 /**
- * `.name` behind a value, of which the dot was read; `.get_name()` is what objects of the original
- * had for it.
- * @returns `undefined` where a method is called
+ * Parses `.name` after the dot, or the original OpsBro's equivalent `.get_name()`.
+ * @returns `undefined` for a method call
  */
 export function parseAttribute(parser: Parser, receiver: Node): Node | undefined {
   const { reader } = parser;
@@ -64,7 +63,7 @@ export function parseAttribute(parser: Parser, receiver: Node): Node | undefined
   return itemOf(parser, receiver, { kind: 'literal', value: key, start: token.start, end }, end);
 }
 
-/** What is under a key or at a place; missing where nothing is. */
+/** Lookup by key or index; missing if absent. */
 export function itemOf({ reader }: Parser, container: Node, index: Node, end: number): Node {
   const { start } = container;
   const path = longerPath(container, index);
@@ -83,7 +82,7 @@ function longerPath(container: Node, index: Node): ReferenceNode | undefined {
   return { ...container, paths: [createPath(root, [...segments, String(value)])] };
 }
 
-/** `| name` or `| name(…)` behind a value, of which the bar was read. */
+/** Parses `| name` or `| name(…)` after the pipe. */
 export function parseFilter(parser: Parser, operand: Node): Node {
   const { reader, language } = parser;
   const token = reader.peek();
@@ -122,7 +121,7 @@ export function parseTest(parser: Parser, subject: Node, operand: () => Node): N
   return isNot ? reader.node({ kind: 'not', operand: node, ...span }) : node;
 }
 
-/** `a ~ b`: both as text, one behind the other. */
+/** `a ~ b`: string concatenation. */
 export function concatenated(left: Node, right: Node): TextNode {
   return { kind: 'text', parts: [left, right], start: left.start, end: right.end };
 }

@@ -10,7 +10,7 @@ export function parseReference({ reader, language, within }: Parser, span: Span)
   return readReference({ source: reader.source, roots, expression: within }, { start, end });
 }
 
-/** Texts that stand side by side are one. */
+/** Adjacent string literals are concatenated. */
 export function parseText(parser: Parser, first: TextToken): Node {
   const { reader } = parser;
   const parts: Node[] = [];

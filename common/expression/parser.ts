@@ -9,14 +9,14 @@ import type { CompareNode, CompareOperator, ConditionalNode, LogicNode, Node } f
 import { TokenReader } from './token-reader';
 import { tokenize } from './tokenize';
 
-/** What an expression may name. */
+/** The names available to an expression. */
 export interface Language {
   readonly functions: ReadonlyMap<string, ExpressionFunction>;
-  /** The first words of paths. */
+  /** Valid first path segments. */
   readonly roots: ReadonlySet<string>;
   /**
-   * What `value | name` calls. A language that has filters is that of templates: plain names are
-   * variables there, `x.key` looks into data, and `is` asks for `defined` and its like.
+   * Filters for `value | name`. Setting this enables template syntax: bare variables, `x.key`
+   * lookups and tests such as `is defined`.
    */
   readonly filters?: ReadonlyMap<string, ExpressionFunction>;
   /**
@@ -27,8 +27,8 @@ export interface Language {
 }
 
 /**
- * Reads a text as an expression.
- * @throws {ExpressionError} saying where it is wrong and what was expected
+ * Parses an expression.
+ * @throws {ExpressionError} with the position and expected input
  */
 export function parse(source: string, language: Language): Node {
   if (source.length > LIMITS.sourceLength) {
@@ -39,7 +39,7 @@ export function parse(source: string, language: Language): Node {
   return parseWithin(source, { start: 0, end: source.length }, language, { nodes: 0, depth: 0 });
 }
 
-/** How much was read so far; shared by an expression and the defaults inside of it. */
+/** Size counters shared by an expression and its nested defaults. */
 export interface ReadSize {
   nodes: number;
   depth: number;
@@ -84,11 +84,11 @@ function tokensOf(source: string, within: Span, { roots }: Language) {
 export interface Parser {
   readonly reader: TokenReader;
   readonly language: Language;
-  /** A whole expression, from the loosest operator on. */
+  /** Parses a full expression, starting at the lowest precedence. */
   expression(): Node;
-  /** One that no `if` belongs to. */
+  /** Parses an expression without a trailing `if`. */
   unconditional(): Node;
-  /** A stretch of the source by itself. */
+  /** Parses a source range independently. */
   within(span: Span): Node;
 }
 
@@ -173,7 +173,7 @@ function takeCompare(reader: TokenReader): CompareOperator | undefined {
   throw reader.unexpected('in after not');
 }
 
-/** From the loosest on; those of one line bind equally and go from left to right. */
+/** Ascending precedence. Operators in a row have equal precedence and are left-associative. */
 const LEVELS: readonly (readonly BinaryOperator[])[] = [
   ['|'],
   ['^'],
@@ -222,7 +222,7 @@ function parseUnary(parser: Parser): Node {
   });
 }
 
-/** Binds tighter than a sign before it and looser than one behind it: `-2 ** -2`. */
+/** Binds tighter than a sign on its left and looser than one on its right: `-2 ** -2`. */
 function parsePower(parser: Parser): Node {
   const { reader } = parser;
   const left = parseOperand(parser);

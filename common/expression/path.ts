@@ -1,10 +1,10 @@
-/** `collector.memory.phys_used`: where a value is looked for. */
+/** A value path, such as `collector.memory.phys_used`. */
 export interface Path {
-  /** `collector`, `parameters` and their like. */
+  /** For example, `collector` or `parameters`. */
   readonly root: string;
-  /** What follows it. `*` stands for every key or item. */
+  /** Segments after the root. `*` matches every key or item. */
   readonly segments: readonly string[];
-  /** The segments with dots between, as series call themselves. */
+  /** The dot-joined segments, as in series paths. */
   readonly below: string;
   readonly hasWildcard: boolean;
 }

@@ -1,7 +1,7 @@
 import type { Path } from './path';
 import { childrenOf, type Node } from './syntax';
 
-/** What an expression refers to, some perhaps twice. */
+/** The paths that an expression references, possibly with duplicates. */
 export function pathsOf(node: Node): Path[] {
   const inner = childrenOf(node).flatMap(pathsOf);
   return node.kind === 'reference' ? [...inner, ...node.paths] : inner;

@@ -7,7 +7,7 @@ import { isInt, numericOf } from './numbers';
 import { reprOf, textOf } from './show';
 import { Dict, kindOf, Tuple, type Value } from './values';
 
-/** `%(key)-05.2f`: key, flags, width, precision, length (which means nothing), type. */
+/** `%(key)-05.2f`: key, flags, width, precision, length (ignored), type. */
 const CONVERSION = /%(?:\(([^)]*)\))?([-+ #0]*)(\*|\d*)(?:\.(\*|\d*))?[hlL]?(.|$)/gsu;
 
 const WIDTH_MAX = 1_000;
@@ -22,7 +22,7 @@ interface Conversion {
 
 /**
  * Python's `'…' % values`.
- * @param given a tuple for several places, a dict for named ones, anything else for one
+ * @param given a tuple for several placeholders, a dict for named ones, or a single value
  */
 export function formatPercent(format: string, given: Value, meter: Meter): string {
   const takes = new PercentValues(given, meter);

@@ -11,15 +11,15 @@ import { requirePaths } from './require-paths';
 import { childrenOf, type Node } from './syntax';
 import { Missing, type Value } from './values';
 
-/** An expression that was read once and may be evaluated often. */
+/** A compiled, reusable expression. */
 export interface Program {
   readonly text: string;
   readonly tree: Node;
-  /** Some of its functions ask the machine, so that only `resolve` can evaluate it. */
+  /** Whether it queries the host and therefore needs `resolve`. */
   readonly needsHost: boolean;
   /**
-   * At once; what would have to be asked of the machine is missing.
-   * @throws {ExpressionError} where it is wrong
+   * Evaluates synchronously. Host queries yield missing values.
+   * @throws {ExpressionError} with the position
    */
   evaluate(around: EvaluationContext): Value;
   /**
@@ -27,13 +27,13 @@ export interface Program {
    * @throws {ExpressionError}
    */
   resolve(around: EvaluationContext): Promise<Value>;
-  /** As `resolve`, with what each part came to and why. What is wrong is in the explanation. */
+  /** Like `resolve`, with a trace of each subexpression. Errors are returned in the explanation. */
   explain(around: EvaluationContext): Promise<Explanation>;
 }
 
 /**
- * Reads and compiles an expression.
- * @throws {ExpressionError} saying where it is wrong and what was expected
+ * Parses and compiles an expression.
+ * @throws {ExpressionError} with the position and expected input
  */
 export function createProgram(text: string, language: Language): Program {
   const tree = parse(text, language);
@@ -67,7 +67,7 @@ export function createProgram(text: string, language: Language): Program {
   };
 }
 
-/** @throws {ExpressionError} for a call that does not fit its function */
+/** @throws {ExpressionError} if a call does not match its signature */
 export function compileTree(text: string, tree: Node, watch?: Watch): Run {
   try {
     return compile(tree, watch);
@@ -109,19 +109,19 @@ function runTree({ text, tree, run, trace }: Running, around: EvaluationContext)
 
 type FrameMemory = Required<Pick<Frame, 'meter'>> & { readonly answers: Map<string, Value> };
 
-/** What may have to run several times, since it asks the machine. */
+/** An evaluation that may be rerun to resolve host queries. */
 export interface HostQuerier<Result> {
   readonly text: string;
-  /** Of all its runs together. */
+  /** Shared by all runs. */
   readonly meter: Meter;
   readonly makeFrame: (memory: FrameMemory) => Frame;
   readonly run: (frame: Frame) => Result;
 }
 
 /**
- * Runs it until nothing is left to ask: a run that lacks an answer is left, the machine is asked,
- * and the next run has the answer. So what short-circuits is never asked, one evaluation sees one
- * answer to a question, and a slow disk holds up nobody.
+ * Reruns until all host queries are resolved. A run suspends at an unresolved query, and the next
+ * run uses its result. Short-circuited queries never execute, each query has one result per
+ * evaluation, and slow I/O does not block.
  * @throws {ExpressionError}
  */
 export async function runToEnd<Result>(
@@ -175,7 +175,9 @@ async function answerTo(
   }
 }
 
-/** An error of values, with its place. A stack that overflows is the expression's doing as well. */
+/**
+ * Adds the source position to an operation error. Stack overflows also count as expression errors.
+ */
 export function withLocation(text: string, frame: Frame, error: unknown): unknown {
   if (error instanceof OperationError) {
     return new ExpressionError(text, frame.at, error.message, { cause: error });

@@ -2,12 +2,15 @@ import { RE2JS } from 're2js';
 import { BoundedCache } from '@/common/base/bounded-cache';
 import type { Pattern, Regex } from './regex';
 
-/** Every run of a check asks for the same few patterns. */
+/** Cache size. Checks reuse the same few patterns on every run. */
 const KEPT_MAX = 200;
-/** Of counted repetitions: `(a{0,50}){0,50}` is 2,500 states, and takes as long to be compiled. */
+/**
+ * Limit on counted repetitions: `(a{0,50}){0,50}` has 2,500 states and is correspondingly slow to
+ * compile.
+ */
 const REPEATS_MAX = 1_000;
 
-/** Regular expressions in the syntax of RE2: no look-around, no references back. */
+/** RE2 regular expressions, without lookaround or backreferences. */
 export function createRegex(): Regex {
   const kept = new BoundedCache<string, Pattern>(KEPT_MAX);
   return {
@@ -40,7 +43,7 @@ function compile(pattern: string, ignoreCase: boolean): Pattern {
   };
 }
 
-/** At worst: repetitions of groups multiply, those side by side add up. */
+/** Worst-case count: nested repetitions multiply, and adjacent ones add. */
 function repeatsOf(pattern: string): number {
   const counts = [...pattern.matchAll(/\{(\d+)(?:,(\d*))?\}/g)].map(([, low, high]) =>
     Number(high || low),

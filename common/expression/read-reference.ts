@@ -6,11 +6,14 @@ import type { Node, ReferenceNode } from './syntax';
 export interface ReferenceReader {
   readonly source: string;
   readonly roots: ReadonlySet<string>;
-  /** Reads a stretch of the source as an expression of its own. @throws {ExpressionError} */
+  /**
+   * Parses a source range as a separate expression.
+   * @throws {ExpressionError}
+   */
   expression(within: Span): Node;
 }
 
-/** What a default may be without quotes, as the original had it: `UNKNOWN`, `n/a`, `not known`. */
+/** Unquoted defaults, as in the original OpsBro: `UNKNOWN`, `n/a`, `not known`. */
 const BARE = /^[\w .,:/%+*'-]*$/;
 
 /**
@@ -54,7 +57,7 @@ function readAlternative(reader: ReferenceReader, within: Span, first: Path): Re
   return first.root === 'parameters' ? readPath(reader, within, first.root) : undefined;
 }
 
-/** @param root what the path hangs on when its first word is not to name that */
+/** @param root an implicit root, used instead of the first segment */
 function readPath(reader: ReferenceReader, within: Span, root: string | undefined): ReadPath {
   const { segments, end } = readSegments(reader.source, within);
   if (root !== undefined) return { path: createPath(root, segments), end };
@@ -90,7 +93,7 @@ interface Segments {
 
 const SEGMENTS_MAX = 32;
 
-/** Words between dots; one in double quotes may have dots and bars inside: `."/mnt/a.b".`. */
+/** Dot-separated segments. Double-quoted ones may contain dots and pipes: `."/mnt/a.b".`. */
 function readSegments(source: string, { start, end }: Span): Segments {
   const segments: string[] = [];
   let at = start;
@@ -128,7 +131,7 @@ function readQuotedSegment(source: string, start: number, end: number) {
   throw new ExpressionError(source, { start, end: start + 1 }, 'expected " and then . | or }}.');
 }
 
-/** An expression; or, as the original had it, a text without quotes. */
+/** Parses an expression or, as in the original OpsBro, an unquoted string. */
 function readDefault(reader: ReferenceReader, within: Span): Node {
   const text = reader.source.slice(within.start, within.end).trim();
   const bare: Node = { kind: 'literal', value: text, ...within };

@@ -1,15 +1,15 @@
 /**
- * Where a reference that begins at `start` with `{{` ends: behind its `}}`. A default may hold
- * texts, dicts and further references.
- * @returns `undefined` when it never ends
+ * The offset after the `}}` that closes the `{{` at `start`. Defaults may contain strings, dicts
+ * and nested references.
+ * @returns `undefined` if unclosed
  */
 export function referenceEnd(source: string, start: number, limit: number): number | undefined {
-  // A bare default such as `don't know` has a quote that nobody closes.
+  // A bare default such as `don't know` has an unmatched quote.
   const within = { source, start: start + 2, limit, close: '}}' };
   return scan({ ...within, quotes: true }) ?? scan({ ...within, quotes: false });
 }
 
-/** Where what begins at `start` with two characters ends in a template: behind `close`. */
+/** The offset after `close` for the two-character template delimiter at `start`. */
 export function markEnd(source: string, start: number, close: '}}' | '%}'): number | undefined {
   return scan({ source, start: start + 2, limit: source.length, close, quotes: true });
 }
@@ -42,7 +42,7 @@ const DEPTH: ReadonlyMap<string, number> = new Map([
   ['}', -1],
 ]);
 
-/** Behind the quote that closes the one at `start`; the limit when none does. */
+/** The offset after the closing quote; `limit` if unclosed. */
 function quoteEnd(source: string, start: number, limit: number): number {
   const quote = source.charAt(start);
   let at = start + 1;

@@ -3,16 +3,16 @@ import { OperationError } from './errors';
 import { LIMITS, type Meter } from './limits';
 
 /**
- * Regular expressions whose time grows with the text and not with the pattern's cunning: JavaScript's
- * own may take minutes for thirty characters, so they are never used for a pattern of a person.
+ * Linear-time regular expressions. JavaScript's engine can backtrack for minutes on 30 characters,
+ * so it is never used for user patterns.
  */
 export interface Regex {
-  /** @throws {Error} saying what is wrong with the pattern */
+  /** @throws {Error} if the pattern is invalid */
   compile(pattern: string, options: { readonly ignoreCase: boolean }): Pattern;
 }
 
 export interface Pattern {
-  /** States that each character of a text is held against, at worst. */
+  /** Worst-case number of states tested per character. */
   readonly size: number;
   /** Whether it matches anywhere in the text. */
   test(text: string): boolean;
@@ -20,15 +20,15 @@ export interface Pattern {
   matches(text: string): Iterable<{ start: number; end: number; groups: readonly string[] }>;
 }
 
-/** Comparisons of a state and a character in one search: 40 ms at worst. */
+/** Maximum state-character comparisons per search: 40 ms at worst. */
 const WORK_MAX = 4_000_000;
 
-/** Linear in the text is not yet quick: `.{1000}` some thirty times takes 20 s for 65,000 characters. */
+/** Linear time can still be slow: about 30 copies of `.{1000}` take 20 s on 65,000 characters. */
 export function isSearchable(pattern: Pattern, text: string): boolean {
   return pattern.size * text.length <= WORK_MAX;
 }
 
-/** @throws {OperationError} for a pattern that is wrong or too long */
+/** @throws {OperationError} if the pattern is invalid or too long */
 export function compiledPattern(regex: Regex, pattern: string, ignoreCase: boolean): Pattern {
   if (pattern.length > LIMITS.patternLength) {
     throw new OperationError(`a pattern can have at most ${LIMITS.patternLength} characters.`);

@@ -4,8 +4,8 @@ import type { Path } from './path';
 import { childrenOf, type Node } from './syntax';
 
 /**
- * Refuses references at which nothing can ever be, where the language knows what there is. Of several
- * that are tried one after another, one has to be possible.
+ * Rejects references that can never resolve, if the language knows the valid paths. At least one
+ * alternative must be possible.
  * @throws {ExpressionError}
  */
 export function requirePaths(text: string, node: Node, language: Language): void {

@@ -2,21 +2,21 @@ import { nearest } from '@/common/base/nearest';
 import type { Path } from './path';
 import { Dict, isList, Missing, type Value } from './values';
 
-/** Where a value came from; what is not known is left out. */
+/** A value's source. Unknown fields are omitted. */
 export interface Origin {
   /** `collector memory`, `parameter of pack linux`. */
   readonly source: string;
   /** When it was measured or set. */
   readonly atMs?: number;
   readonly pack?: string;
-  /** Which level of packs supplied it: `core`, `global`, `zone`, `local`. */
+  /** Source pack level: `core`, `global`, `zone` or `local`. */
   readonly level?: string;
   readonly unit?: string;
 }
 
-/** The values that the references of an expression name. */
+/** Resolves an expression's references. */
 export interface Scope {
-  /** A missing value where there is none. Never throws, never blocks. */
+  /** Returns a missing value if not found. Never throws or blocks. */
   lookup(path: Path): Value;
   /** For explanations. */
   origin(path: Path): Origin | undefined;
@@ -34,7 +34,7 @@ export const ROOTS: ReadonlySet<string> = new Set([
   'loop',
 ]);
 
-/** A scope of several roots. What has no root here is missing, and says so. */
+/** Combines root scopes. An unknown root yields a missing value with a reason. */
 export function scopeOf(roots: Readonly<Record<string, RootScope>>): Scope {
   const byRoot = new Map(Object.entries(roots));
   return {
@@ -48,7 +48,7 @@ export function scopeOf(roots: Readonly<Record<string, RootScope>>): Scope {
   };
 }
 
-/** A root whose values are a tree, all of them from the same place or each from its own. */
+/** A root backed by a tree, with a shared or per-value origin. */
 export function treeScope(
   tree: Value,
   originOf: (path: Path) => Origin | undefined = () => undefined,
@@ -60,9 +60,8 @@ export function treeScope(
 }
 
 /**
- * Walks down a tree: by key in a dict, by place in a list, to all of them for `*`. Only what the
- * tree itself holds is found.
- * @param name how the tree is called, for the reason
+ * Traverses a tree by dict key, list index or `*` wildcard. Finds only the tree's own entries.
+ * @param name the tree's name, used in the missing reason
  */
 export function findIn(tree: Value, segments: readonly string[], name: string): Value {
   let value = tree;
@@ -80,7 +79,7 @@ function placeName(name: string, segments: readonly string[], at: number): strin
   return [name, ...segments.slice(0, at)].join('.');
 }
 
-/** Those that are there; with a second `*` below, all in one list. */
+/** Collects existing matches, flattening nested wildcards. */
 function findAll(value: Value, rest: readonly string[], name: string): Value {
   const children = childrenOf(value).map((child) => findIn(child, rest, `${name}.*`));
   const found = children.filter((child) => !(child instanceof Missing));

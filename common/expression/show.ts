@@ -12,12 +12,15 @@ import {
   WholeFloat,
 } from './values';
 
-/** As Python's `str`: texts as they are, all else as `repr`. */
+/** Python's `str`: strings are unchanged, and other values use `repr`. */
 export function textOf(value: Value, meter: Meter): string {
   return typeof value === 'string' ? value : reprOf(value, meter);
 }
 
-/** As Python's `repr`: what would be read back as the same value. @throws {Fault} when too long */
+/**
+ * Python's `repr`, which parses back to the same value.
+ * @throws {OperationError} if too long
+ */
 export function reprOf(value: Value, meter: Meter): string {
   const text = writeScalar(value) ?? writeContainer(value, meter);
   meter.text(text.length);
@@ -75,7 +78,7 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['\t', '\\t'],
 ]);
 
-/** In single quotes, unless there are some inside and no double ones. */
+/** Uses single quotes, unless the text contains single but no double quotes. */
 export function quoted(text: string): string {
   const quote = text.includes("'") && !text.includes('"') ? '"' : "'";
   const inner = text.replace(/[\\\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\u00a0]|['"]/gu, (character) => {

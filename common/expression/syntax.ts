@@ -5,7 +5,7 @@ import type { BinaryOperator, UnaryOperator } from './operators';
 import type { Path } from './path';
 import type { Value } from './values';
 
-/** An expression as a tree. Spans are places in the text that it was read from. */
+/** An expression syntax tree. Spans are source positions. */
 export type Node =
   | LiteralNode
   | ReferenceNode
@@ -31,12 +31,12 @@ export interface LiteralNode extends Span {
 /** `{{path|alternative||otherwise}}` */
 export interface ReferenceNode extends Span {
   readonly kind: 'reference';
-  /** Tried one after another. */
+  /** Tried in order. */
   readonly paths: readonly [Path, ...Path[]];
   readonly otherwise: Node | undefined;
 }
 
-/** A text with references inside. */
+/** A string with interpolated references. */
 export interface TextNode extends Span {
   readonly kind: 'text';
   readonly parts: readonly Node[];
@@ -128,7 +128,7 @@ export interface MethodNode extends Span {
   readonly named: readonly NamedArgument[];
 }
 
-/** What a node is made of, in the order of the text. */
+/** A node's children in source order. */
 export function childrenOf(node: Node): readonly Node[] {
   switch (node.kind) {
     case 'literal':

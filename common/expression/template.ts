@@ -6,19 +6,18 @@ import { referenceEnd } from './reference-end';
 import { textOf } from './show';
 import { isList, Missing, type Value } from './values';
 
-/** A text with references in it, such as the name of a group: `zone::{{configuration.zone}}`. */
+/** A string with references, such as the group name `zone::{{configuration.zone}}`. */
 export interface Template {
   readonly text: string;
   /** Its references. */
   readonly programs: readonly Program[];
-  /** @returns a missing value when one of its references is */
+  /** @returns a missing value if any reference is missing */
   fill(around: EvaluationContext): string | Missing;
 }
 
 /**
- * Reads a text outside of any quotes. A list in it is written with commas between, as the groups of
- * a detector want it.
- * @throws {ExpressionError} for a reference that is wrong
+ * Compiles unquoted text. Lists render comma-separated, as detector groups require.
+ * @throws {ExpressionError} for an invalid reference
  */
 export function createTemplate(text: string, language: Language): Template {
   const parts = [...partsOf(text, language)];

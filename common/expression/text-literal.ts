@@ -24,9 +24,9 @@ const HEX_LENGTH: ReadonlyMap<string, number> = new Map([
 ]);
 
 /**
- * Reads a text in quotes, of one or of three, at `start`.
- * @param prefix `r` before it: a backslash is a backslash
- * @param isRoot whether a word is the root of a path: `{{word.…}}` in the text is a reference then
+ * Reads a single- or triple-quoted string at `start`.
+ * @param prefix `r` for a raw string
+ * @param isRoot whether a word is a path root, which makes `{{word.…}}` a reference
  * @throws {ExpressionError}
  */
 export function readText(

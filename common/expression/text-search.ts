@@ -1,7 +1,6 @@
 /**
- * Finding a text in a text, in time that grows with both lengths and not with their product. The
- * engine's own search takes 700 ms for 30,000 times `a` and a `b` in 65,000 times `a`; for the
- * lengths of every day it is the faster one.
+ * Substring search in O(n + m) instead of O(n × m). Native search takes 700 ms to look for 30,000
+ * `a`s and a `b` in 65,000 `a`s, but is faster for typical lengths.
  */
 const NATIVE_WORK_MAX = 2_000_000;
 
@@ -9,13 +8,13 @@ export function includes(text: string, wanted: string): boolean {
   return indexOf(text, wanted) !== -1;
 }
 
-/** -1 when it is not there. */
+/** Returns -1 if not found. */
 export function indexOf(text: string, wanted: string): number {
   if (isQuick(text, wanted)) return text.indexOf(wanted);
   return places(text, wanted).next().value ?? -1;
 }
 
-/** -1 when it is not there. */
+/** Returns -1 if not found. */
 export function lastIndexOf(text: string, wanted: string): number {
   if (isQuick(text, wanted)) return text.lastIndexOf(wanted);
   let last = -1;
@@ -23,7 +22,7 @@ export function lastIndexOf(text: string, wanted: string): number {
   return last;
 }
 
-/** The pieces between a separator, which is not empty. */
+/** Splits on a non-empty separator. */
 export function splitAt(text: string, separator: string): string[] {
   if (isQuick(text, separator)) return text.split(separator);
   const pieces: string[] = [];
@@ -40,7 +39,7 @@ function isQuick(text: string, wanted: string): boolean {
   return text.length * wanted.length <= NATIVE_WORK_MAX;
 }
 
-/** Every place where it begins, as Knuth, Morris and Pratt find them. */
+/** Yields all match offsets using Knuth-Morris-Pratt. */
 function* places(text: string, wanted: string): Generator<number, undefined> {
   const borders = bordersOf(wanted);
   let matched = 0;
@@ -54,7 +53,7 @@ function* places(text: string, wanted: string): Generator<number, undefined> {
   return undefined;
 }
 
-/** For each start of it: how much of its end is a start of it as well. */
+/** For each prefix, the length of its longest proper suffix that is also a prefix. */
 function bordersOf(wanted: string): number[] {
   const borders = [0];
   let length = 0;

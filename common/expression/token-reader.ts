@@ -4,7 +4,7 @@ import type { ReadSize } from './parser';
 import { childrenOf, type Node } from './syntax';
 import type { Token } from './tokens';
 
-/** What people of other languages write, and what it is here. */
+/** Suggestions for syntax borrowed from other languages. */
 const MEANT: ReadonlyMap<string, string> = new Map([
   ['&&', 'and'],
   ['||', 'or'],
@@ -13,7 +13,7 @@ const MEANT: ReadonlyMap<string, string> = new Map([
   ['<>', '!='],
 ]);
 
-/** Words of Python that this language does not have. */
+/** Unsupported Python keywords. */
 const NOT_HERE: ReadonlySet<string> = new Set([
   'for',
   'lambda',
@@ -27,12 +27,12 @@ const NOT_HERE: ReadonlySet<string> = new Set([
   'return',
 ]);
 
-/** Whether a word means something in Python and nothing here. */
+/** Whether a word is an unsupported Python keyword. */
 export function isForeign(word: string): boolean {
   return NOT_HERE.has(word);
 }
 
-/** The tokens one after another, and the tree's bounds. */
+/** Token cursor that enforces the syntax tree limits. */
 export class TokenReader {
   readonly source: string;
   readonly #tokens: readonly Token[];
@@ -52,7 +52,7 @@ export class TokenReader {
     return token;
   }
 
-  /** Where it all begins. */
+  /** The first token. */
   first(): Token {
     return this.#tokens[0] ?? this.peek();
   }
@@ -81,7 +81,10 @@ export class TokenReader {
     throw this.unexpected(`${text} ${where}`);
   }
 
-  /** One level deeper. @throws {ExpressionError} when that is too deep */
+  /**
+   * Parses one nesting level.
+   * @throws {ExpressionError} if too deep
+   */
   nested<Result>(read: () => Result): Result {
     this.#size.depth += 1;
     if (this.#size.depth > LIMITS.depth) {
@@ -92,7 +95,10 @@ export class TokenReader {
     return result;
   }
 
-  /** Counts a node into the tree. @throws {ExpressionError} when it grows too large or too high */
+  /**
+   * Counts a node against the limits.
+   * @throws {ExpressionError} if the tree is too large or deep
+   */
   node<Kind extends Node>(node: Kind): Kind {
     this.#size.nodes += 1;
     if (this.#size.nodes > LIMITS.nodes) {

@@ -13,8 +13,8 @@ const NUMBER =
 const TEXT_PREFIX = /^(?:[rRuU])?["']/;
 
 /**
- * The tokens of a stretch of text, with one for its end.
- * @throws {ExpressionError} for what is part of no expression
+ * Tokenises a source range and appends an end token.
+ * @throws {ExpressionError} for invalid input
  */
 export function tokenize(source: string, within: Span, isRoot: (word: string) => boolean): Token[] {
   const tokens: Token[] = [];
@@ -79,7 +79,7 @@ function readNumber(source: string, start: number, text: string): Token {
   return { kind: 'number', value: numberOf(source, plain, { start, end }), start, end };
 }
 
-/** Longer ones are no measure of anything, and slow to read. */
+/** Longer numbers have no practical use and are slow to parse. */
 const DIGITS_MAX = 1_000;
 
 function numberOf(source: string, plain: string, span: Span) {

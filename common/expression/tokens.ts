@@ -8,11 +8,11 @@ interface NumberToken extends Span {
   readonly value: Value;
 }
 
-/** A text in quotes, with its escapes undone. */
+/** A string literal with decoded escapes. */
 export interface TextToken extends Span {
   readonly kind: 'text';
   readonly text: string;
-  /** References inside of it, where they are in `text` and in the source. */
+  /** Embedded references, with positions in `text` and the source. */
   readonly references: readonly InnerReference[];
 }
 
@@ -32,7 +32,7 @@ interface OperatorToken extends Span {
   readonly text: string;
 }
 
-/** `{{…}}`; what is inside is read later. */
+/** `{{…}}`; the content is parsed later. */
 interface ReferenceToken extends Span {
   readonly kind: 'reference';
 }

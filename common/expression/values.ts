@@ -38,7 +38,7 @@ export class Tuple {
 /** A dict or set key, equal for equal values. */
 export type HashKey = string | number | bigint;
 
-/** Keys of any hashable kind, in the order of their coming. Data can reach no prototype through it. */
+/** An insertion-ordered map with hashable keys. It exposes no prototype. */
 export class Dict {
   readonly entries: ReadonlyMap<HashKey, readonly [key: Value, value: Value]>;
 
@@ -55,7 +55,7 @@ export class ValueSet {
   }
 }
 
-/** There is no such value, and why. It is neither false nor None: what touches it is missing too. */
+/** An absent value with a reason. Unlike false or None, it propagates through operations. */
 export class Missing {
   /** A phrase: `collector redis has not run yet`. */
   readonly reason: string;
@@ -69,7 +69,7 @@ export function isList(value: Value): value is List {
   return Array.isArray(value);
 }
 
-/** The items of a list, a tuple or a set; `undefined` for what is none. */
+/** The items of a list, tuple or set; otherwise `undefined`. */
 export function itemsOf(value: Value): List | undefined {
   if (isList(value)) return value;
   if (value instanceof Tuple) return value.items;
@@ -77,7 +77,7 @@ export function itemsOf(value: Value): List | undefined {
   return undefined;
 }
 
-/** How a message calls the kind of a value. */
+/** A value's type name for messages. */
 export function kindOf(value: Value): string {
   switch (typeof value) {
     case 'string':
@@ -111,7 +111,7 @@ export function isTrue(value: Value): boolean {
   return sizeOf(value) !== 0;
 }
 
-/** How many things are in a container; 1 for what is none. */
+/** A container's item count; 1 for other values. */
 export function sizeOf(value: Value): number {
   if (typeof value === 'string') return value.length;
   if (typeof value !== 'object' || value === null) return 1;

@@ -14,7 +14,7 @@ export const COLLECTOR_STATES = [
   'missing-configuration',
 ] as const;
 
-/** Characters that the words of a status may have. */
+/** Maximum lengths of status texts, in characters. */
 export const STATUS_TEXT_MAX = { summary: 512, reason: 1_024, fix: 1_024 } as const;
 
 export const collectorStatus = z.strictObject({
@@ -22,9 +22,9 @@ export const collectorStatus = z.strictObject({
   pack: machineText(64),
   summary: machineText(STATUS_TEXT_MAX.summary),
   state: z.enum(COLLECTOR_STATES),
-  /** Why it is not ok, in a sentence; empty when it is. */
+  /** Why the state is not OK; otherwise empty. */
   reason: machineText(STATUS_TEXT_MAX.reason),
-  /** What to do about it; empty when nothing is known. */
+  /** Suggested fix; empty if unknown. */
   fix: machineText(STATUS_TEXT_MAX.fix),
   /** When the state began. */
   sinceMs: moment,
@@ -35,7 +35,7 @@ export const collectorStatus = z.strictObject({
   durationMsMean: z.number().min(0),
   runs: z.number().int().min(0),
   failures: z.number().int().min(0),
-  /** Series that its last good run gave. */
+  /** Number of series from the last successful run. */
   seriesCount: z.number().int().min(0),
 });
 

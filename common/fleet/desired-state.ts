@@ -9,14 +9,14 @@ export const groupName = z
     'Group names use lowercase letters, digits and . _ : - and start with a letter or digit.',
   );
 
-/** What the server wants of a node; the agent applies it while running and says what it runs. */
+/** A node's desired settings. The agent applies them without a restart and reports the result. */
 export const desiredState = z.strictObject({
-  /** Grows with every edit; what the agent runs is confirmed by it. */
+  /** Increases with each edit. The agent confirms the revision that it applied. */
   revision: z.number().int().min(0),
   displayName: z.string().max(128),
-  /** Groups given by people; detected ones are the agent's own matter. */
+  /** Manually assigned groups. The agent manages detected groups. */
   groups: z.array(groupName).max(64),
-  /** Collector name → interval, for those that differ from their pack's. */
+  /** Interval overrides by collector name. */
   collectorIntervalsMs: z.record(z.string().max(64), z.number().int().min(1_000).max(86_400_000)),
 });
 

@@ -8,9 +8,9 @@ const DAY_MS = 86_400_000;
 
 export const ENROLMENT_MS_MIN = 5 * MINUTE_MS;
 const ENROLMENT_MS_DEFAULT = 60 * MINUTE_MS;
-/** Of a token that lets one machine in. */
+/** Maximum lifetime of a single-use token. */
 const ENROLMENT_MS_MAX_ONE = DAY_MS;
-/** Of a token that lets several in. */
+/** Maximum lifetime of a multi-use token. */
 const ENROLMENT_MS_MAX_MANY = 30 * DAY_MS;
 const ENROLMENT_USES_MAX = 10_000;
 
@@ -37,7 +37,7 @@ export const newEnrolmentToken = z
     /** CIDR or one address; empty for any. */
     addressRange: z.string().trim().max(64).default(''),
     needsApproval: z.boolean().default(false),
-    /** Host and port of the asking person's address bar: other machines reach the server there too. */
+    /** Host and port from the user's address bar, which agents also use to reach the server. */
     reachedAt: z
       .string()
       .regex(/^(\[[0-9a-f:.]{2,45}\]|[a-z0-9.-]{1,253})(:\d{1,5})?$/i)

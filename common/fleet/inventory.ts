@@ -8,7 +8,7 @@ const INVENTORY_ROWS_MAX = 5_000;
 
 export const inventoryQuery = z.strictObject({
   kind: z.enum(INVENTORY_KINDS),
-  /** Part of a name or detail, in any case. */
+  /** Case-insensitive search in the name and detail. */
   query: machineText(128).default(''),
   /** A group set expression; empty for every node. */
   group: machineText(1_024).default(''),

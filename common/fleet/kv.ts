@@ -3,19 +3,19 @@ import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 import { memberId } from './member';
 
-/** What the key-value store of a zone may hold; every agent of the zone has all of it in memory. */
+/** Limits of a zone's key-value store. Every agent in the zone holds all of it in memory. */
 export const KV_LIMITS = {
   keyLength: 255,
   valueBytes: 65_536,
-  /** Of all keys and values, each counted with `entryBytes` besides. */
+  /** Total size of keys and values, plus `entryBytes` per entry. */
   totalBytes: 8 * 1_048_576,
   entryBytes: 1_024,
-  /** What a list shows, and the characters of each value in it. */
+  /** Maximum records per list, and characters per listed value. */
   listed: 150,
   shownLength: 200,
 } as const;
 
-/** A word that fits into addresses, commands and logs: `haproxy/web/weight`. */
+/** A key that is safe in URLs, commands and logs: `haproxy/web/weight`. */
 export const kvKey = z
   .string()
   .regex(/^[!-~]{1,255}$/, 'expected 1 to 255 printable ASCII characters without spaces');
@@ -43,7 +43,7 @@ export type KvRecord = Readonly<z.infer<typeof kvRecord>>;
 /** A record, or null for an absent key. */
 export const kvFound = kvRecord.nullable();
 
-/** Some records as a list shows them: the start of long values alone. */
+/** A list of records with long values truncated. */
 export const kvList = z.object({
   zone: z.string().max(64),
   records: z.array(kvRecord).max(KV_LIMITS.listed),
@@ -55,7 +55,7 @@ export type KvList = Readonly<z.infer<typeof kvList>>;
 
 const expected = {
   key: kvKey,
-  /** Only while this is its version; `none` while there is no value. */
+  /** Required current version; `none` requires the key to be absent. */
   version: version.optional(),
 };
 

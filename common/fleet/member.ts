@@ -18,7 +18,7 @@ export const zoneName = groupName;
 /** The zone used if none is configured. */
 export const DEFAULT_ZONE = 'default';
 
-/** Where an agent gossips, for UDP and TCP alike: `192.0.2.7:6768`, `[2001:db8::7]:6768`. */
+/** An agent's UDP and TCP gossip address: `192.0.2.7:6768`, `[2001:db8::7]:6768`. */
 export const gossipAddress = machineText(64, 3);
 
 export const GOSSIP_PORT = 6768;
@@ -37,25 +37,25 @@ export const memberMetadata = z.strictObject({
   id: memberId,
   /** Raised only by the member, to refute a suspicion or change its metadata. */
   incarnation: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),
-  /** When this run of its agent began, by its own clock. Of two that show one id the later goes on. */
+  /** Agent start time by its own clock. If two agents share an ID, the later one wins. */
   bootEpochMs: moment,
-  /** What people call it: display name, configured name or host name. */
+  /** The display name, else the configured name, else the host name. */
   name: machineText(128, 1),
   hostname: machineText(255, 1),
-  /** The first is tried first. */
+  /** In order of preference. */
   addresses: z.array(gossipAddress).min(1).max(4),
   zone: zoneName,
-  /** All groups, as far as they fit; `groupsLeftOut` of them did not. */
+  /** As many groups as fit. `groupsLeftOut` counts the rest. */
   groups: z.array(machineText(128, 1)).max(256),
   groupsLeftOut: count,
-  /** It speaks for its zone with the zones above and below, and passes reports on. */
+  /** Whether it represents its zone to parent and child zones and forwards reports. */
   isRelay: z.boolean(),
-  /** It may be made one. */
+  /** Whether it is eligible to be a relay. */
   canRelay: z.boolean(),
-  /** It reaches its server by itself, now or moments ago: a relay that does passes reports on. */
+  /** Whether it has, or just had, a direct server connection. Only such relays forward reports. */
   reachesServer: z.boolean().default(false),
   teller: z.enum(NOTIFIER_STATES).default('none'),
-  /** Roles of packs that apply to it, by id. */
+  /** IDs of its pack roles. */
   roles: z.array(machineText(200, 1)).max(64),
   /** Check counts by state, broadcast at most every few seconds. */
   checks: z.strictObject(
@@ -65,7 +65,7 @@ export const memberMetadata = z.strictObject({
     >,
   ),
   agentVersion: machineText(64, 1),
-  /** The versions of gossip that it speaks, lowest and highest. */
+  /** Lowest and highest supported gossip protocol versions. */
   protocol: z.tuple([z.number().int().min(1).max(255), z.number().int().min(1).max(255)]),
 });
 
@@ -80,7 +80,7 @@ export const METADATA_BYTES_MAX = 8_192;
  */
 export const PROBE_FAILURES = ['no-answer', 'refused', 'told', 'judged'] as const;
 
-/** Why one member holds another for gone: signed by the accuser. */
+/** Evidence for a suspicion, signed by the suspecting member. */
 export const suspicionReport = z.strictObject({
   subject: memberId,
   /** Incarnation of the suspected member; a higher one refutes the suspicion. */
@@ -95,17 +95,17 @@ export const suspicionReport = z.strictObject({
 
 export type SuspicionReport = z.infer<typeof suspicionReport>;
 
-/** What an agent knows of one member, and by which evidence. */
+/** An agent's view of one member, with evidence. */
 export interface MemberView {
   readonly card: MemberMetadata;
   readonly state: MemberState;
   /** By this agent's wall clock. */
   readonly sinceMs: number;
-  /** Who holds it for gone, oldest first; empty for one that is alive or left by itself. */
+  /** Suspicions, oldest first; empty if alive or left gracefully. */
   readonly accusations: readonly SuspicionReport[];
-  /** When it last answered this agent itself; null for never. */
+  /** Last direct response to this agent; null if none. */
   readonly heardMs: number | null;
-  /** Of the last probes of it by this agent, smoothed (RFC 6298 §2); null before the first. */
+  /** Smoothed probe round-trip time (RFC 6298 §2); null before the first probe. */
   readonly roundTripMs: number | null;
 }
 
@@ -134,10 +134,10 @@ export const memberChange = z.strictObject({
   accusations: z.array(suspicionReport).max(8),
 });
 
-/** One line of the membership's history. */
+/** A membership history entry. */
 export type MemberChange = z.infer<typeof memberChange>;
 
-/** An event of people or packs, flooded to the whole zone. */
+/** A user or pack event, broadcast to the whole zone. */
 export const clusterEvent = z.strictObject({
   /** Unique: 16 random bytes, hexadecimal. */
   id: z.string().regex(/^[0-9a-f]{32}$/),

@@ -3,16 +3,16 @@ import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { NODE_SORTS, NODE_STATUSES } from './node';
 
-/** Which nodes to list, in which order; the list's address says the same. */
+/** Node list filters and sort order, mirrored in the page URL. */
 export const nodeQuery = z.strictObject({
-  /** Part of a name, host name, OS or group, in any case. */
+  /** Case-insensitive search in the name, host name, OS and groups. */
   query: machineText(128).default(''),
   /** A group set expression: `debian & !db`. */
   group: machineText(GROUP_SET_LIMITS.length, 1).optional(),
   state: z.enum(NODE_STATUSES).optional(),
   sort: z.enum(NODE_SORTS).default('name'),
   descending: z.boolean().default(false),
-  /** From 0. */
+  /** 0-based. */
   page: z.number().int().min(0).max(100_000).default(0),
   pageSize: z.number().int().min(1).max(200).default(50),
 });

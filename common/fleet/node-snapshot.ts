@@ -3,8 +3,8 @@ import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 
 /**
- * What is remembered of a node, each part as texts by their keys: `disk_warning` is `85 (core)`.
- * Only what differs from the time before is written down.
+ * Node snapshot categories. Each maps keys to text, such as `disk_warning` to `85 (core)`. Only
+ * changes from the previous snapshot are stored.
  */
 export const SNAPSHOT_PARTS = [
   'node',
@@ -22,13 +22,12 @@ export type SnapshotPart = (typeof SNAPSHOT_PARTS)[number];
 /** A snapshot part at one time. */
 export type SnapshotEntries = ReadonlyMap<string, string>;
 
-/** Null for what is gone. */
+/** Null marks a deleted key. */
 export type SnapshotChanges = Readonly<Record<string, string | null>>;
 
-/** How long it is known how things were. */
 export const SNAPSHOT_RETENTION_MS = 400 * 86_400_000;
 
-/** A node now, or as it was then. */
+/** A node at the current or a past time. */
 export const nodeMoment = z.strictObject({
   nodeId: machineText(64, 1),
   atMs: moment.optional(),
@@ -56,7 +55,7 @@ export interface PartDifference {
 
 const DIFFERENCES_MAX = 500;
 
-/** @returns what has to be laid over `before` to have `after` */
+/** @returns the changes that turn `before` into `after` */
 export function changesBetween(before: SnapshotEntries, after: SnapshotEntries): SnapshotChanges {
   const changes: Record<string, string | null> = Object.create(null);
   for (const [key, text] of after) if (before.get(key) !== text) changes[key] = text;
@@ -64,7 +63,7 @@ export function changesBetween(before: SnapshotEntries, after: SnapshotEntries):
   return changes;
 }
 
-/** Changes laid over one another, the oldest first. */
+/** Applies changes in order, oldest first. */
 export function entriesOf(changes: Iterable<SnapshotChanges>): SnapshotEntries {
   const entries = new Map<string, string>();
   for (const one of changes) {
@@ -76,7 +75,7 @@ export function entriesOf(changes: Iterable<SnapshotChanges>): SnapshotEntries {
   return entries;
 }
 
-/** What is not the same on both sides, by key. */
+/** Differences between two snapshots, by key. */
 export function differenceOf(
   part: SnapshotPart,
   left: SnapshotEntries | undefined,

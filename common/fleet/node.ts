@@ -3,28 +3,28 @@ import type { FactValue } from '@/common/base/fact';
 import type { PeerVerdict } from './peer-verdict';
 
 /**
- * The one rule for "is it up", for every page, alert and command, by the age of the last report and
- * by what its peers hold: see `nodeState`.
+ * Liveness states shared by all pages, alerts and commands. `nodeState` derives them from the last
+ * report's age and peer observations.
  */
 const NODE_STATES = ['live', 'down', 'unreporting', 'stale', 'left', 'pending'] as const;
 export type NodeState = (typeof NODE_STATES)[number];
 
-/** An agent reports at least this often, if only to say that it is there. */
+/** An agent reports at least this often, even if only as a heartbeat. */
 export const REPORT_INTERVAL_MS = 10_000;
 export const STALE_AFTER_MS = 3 * REPORT_INTERVAL_MS;
 
-/** The longest pause of an agent between two tries to reach its server. */
+/** Maximum agent reconnection backoff. */
 export const RECONNECT_MS_MAX = 60_000;
-/** After its server was away an agent may be silent for so long: it pauses, connects and reports. */
+/** Time for an agent to back off, reconnect and report after a server outage. */
 export const RETURN_MS_MAX = RECONNECT_MS_MAX + STALE_AFTER_MS;
 
-/** A clock that is further off than this asks for a person. */
+/** Greater clock skew needs attention. */
 export const CLOCK_SKEW_MS_MAX = 30_000;
 
 /**
- * `down` and `left`: its peers hold it so, it did not answer the server either, and has not reported
- * since; known seconds after it happened. `live`: reported within three intervals. After that
- * `unreporting` while peers that report reach it, else `stale`. `pending`: has never reported.
+ * `down` and `left`: declared by peers within seconds and confirmed by the server, with no report
+ * since. `live`: reported within three intervals. After that, `unreporting` if reporting peers can
+ * reach it, otherwise `stale`. `pending`: has never reported.
  */
 export function nodeState({ lastReportMs, peers }: UpSigns, nowMs: number): NodeState {
   if (lastReportMs === null) return 'pending';
@@ -35,7 +35,7 @@ export function nodeState({ lastReportMs, peers }: UpSigns, nowMs: number): Node
   return peers?.state === 'alive' ? 'unreporting' : 'stale';
 }
 
-/** What decides whether a node is up. */
+/** The fields that determine liveness. */
 type UpSigns = Pick<NodeRow, 'lastReportMs' | 'peers'>;
 
 /** A node's key metrics. Null means unknown. */
@@ -61,8 +61,8 @@ export const ADMISSIONS = ['active', 'pending', 'quarantined', 'revoked'] as con
 export type Admission = (typeof ADMISSIONS)[number];
 
 /**
- * What a node is counted and shown as: whether it is let in comes first, since of one that is not
- * nothing is expected. `waiting` is a node that nobody has approved yet.
+ * Displayed node statuses. Admission takes precedence, since unadmitted nodes are not expected to
+ * report. `waiting` means awaiting approval.
  */
 export const NODE_STATUSES = [...NODE_STATES, 'waiting', 'quarantined', 'revoked'] as const;
 export type NodeStatusName = (typeof NODE_STATUSES)[number];
@@ -76,7 +76,7 @@ export function nodeStatus(signs: NodeSigns, nowMs: number): NodeStatusName {
   return admission === 'pending' ? 'waiting' : admission;
 }
 
-/** Groups of a node in the order in which people know them: those that they gave come first. */
+/** A node's groups, manually assigned first. */
 export function groupsInOrder({
   groups,
   memberOf,

@@ -10,10 +10,10 @@ export interface PeerVerdict {
   readonly confirmedMs: number | null;
 }
 
-/** What one member that reports holds of another. */
+/** One reporting member's view of another. */
 export interface PeerOpinion {
   readonly state: MemberState;
-  /** Of the same zone: only there members are probed. */
+  /** Whether both are in the same zone. Members are only probed within their zone. */
   readonly isOfZone: boolean;
 }
 

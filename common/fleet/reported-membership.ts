@@ -35,12 +35,12 @@ export const reportedMembership = z.discriminatedUnion('gossip', [
     /** The reporting agent's incarnation. */
     incarnation: memberMetadata.shape.incarnation,
     addresses: memberMetadata.shape.addresses,
-    /** 64 bits over ids and states of its zone: who has the same sees the same. */
+    /** 64-bit digest of the zone's member IDs and states. Equal digests mean equal views. */
     digest: z.string().regex(/^[0-9a-f]{1,16}$/),
     counts: z.strictObject({ alive: members, suspect: members, dead: members, left: members }),
-    /** Those that are not alive, by state, each the newest first; as many as fit. */
+    /** Non-alive members by state, newest first, truncated to fit. */
     states: z.strictObject({ suspect: ids, dead: ids, left: ids }),
-    /** The same with the evidence, the newest of all first; fewer of them. */
+    /** A shorter list of those members with evidence, newest first. */
     gone: z.array(goneMember).max(GONE_REPORTED_MAX),
   }),
 ]);
@@ -48,7 +48,7 @@ export const reportedMembership = z.discriminatedUnion('gossip', [
 export type ReportedMembership = z.infer<typeof reportedMembership>;
 export type MembershipOn = Extract<ReportedMembership, { gossip: 'on' }>;
 
-/** Members that answered this agent within the last minute, with the smoothed time that it took. */
+/** Smoothed round-trip times of members that responded in the last minute. */
 export const reportedRoundTrips = z.strictObject({
   ms: z
     .record(memberId, z.number().min(0).max(86_400_000))
@@ -57,7 +57,7 @@ export const reportedRoundTrips = z.strictObject({
 
 export type ReportedRoundTrips = z.infer<typeof reportedRoundTrips>;
 
-/** What an agent answers to the question for its members: one of its list, short. */
+/** A compact entry in an agent's member list response. */
 export const memberSeen = z.strictObject({
   id: memberId,
   name: machineText(128, 1),
@@ -75,7 +75,7 @@ export type MemberSeen = z.infer<typeof memberSeen>;
 
 export const MEMBERS_SEEN_MAX = 1_000;
 
-/** An agent's own list; `leftOut` of it did not fit. */
+/** An agent's member list. `leftOut` counts entries that did not fit. */
 export const membersSeen = z.strictObject({
   digest: z.string().max(16),
   members: z.array(memberSeen).max(MEMBERS_SEEN_MAX),

@@ -1,6 +1,6 @@
 import type { SuspicionReport } from './member';
 
-/** What a member is called; of one that nobody knows, a part of its id. */
+/** A member's name, or a short ID if unknown. */
 export type NameOf = (id: string) => string;
 
 type Told = Pick<SuspicionReport, 'accuser' | 'failure' | 'helpers'>;
@@ -30,7 +30,7 @@ export function suspicionText(
   return `${told.join('; ')}${asked}`;
 }
 
-/** What others did comes last, behind those who asked them. */
+/** Indirect probers come last, after the members that requested the probes. */
 const FAILURE_ORDER = ['told', 'judged', 'refused', 'no-answer'] as const;
 
 const FAILURES: Readonly<Record<SuspicionReport['failure'], string>> = {
@@ -43,7 +43,7 @@ const FAILURES: Readonly<Record<SuspicionReport['failure'], string>> = {
 /** `a, b and c`, `a, b, c, d and 3 more`. */
 function listed(names: readonly string[], namesMax: number): string {
   const more = names.length - namesMax;
-  // One more is as short by its name.
+  // Naming one extra member is as short as "1 more".
   const shown = more > 1 ? [...names.slice(0, namesMax), `${more} more`] : names;
   const last = shown.at(-1) ?? '';
   return shown.length < 2 ? last : `${shown.slice(0, -1).join(', ')} and ${last}`;

@@ -115,15 +115,15 @@ export function kindsOf(topics: readonly TimelineTopic[]): readonly TimelineKind
   return topics.flatMap((topic): readonly TimelineKind[] => KINDS_OF[topic]);
 }
 
-/** Which of all that happened; what is not given narrows nothing. */
+/** Timeline filters. Omitted fields match everything. */
 export const timelineFilter = z.strictObject({
   nodeId: machineText(64, 1).optional(),
-  /** What happened in the cluster alone: joins, deaths, leaves. */
+  /** Only membership events: joins, failures and leaves. */
   about: z.literal('cluster').optional(),
   topics: z.array(z.enum(TIMELINE_TOPICS)).max(TIMELINE_TOPICS.length).optional(),
-  /** On nodes that are in these groups now: `debian & !db`. */
+  /** Only nodes currently in this group set: `debian & !db`. */
   group: machineText(GROUP_SET_LIMITS.length, 1).optional(),
-  /** On nodes that are in this zone now. */
+  /** Only nodes currently in this zone. */
   zone: zoneName.optional(),
   fromMs: moment.optional(),
   untilMs: moment.optional(),
@@ -134,7 +134,7 @@ export type TimelineFilter = z.infer<typeof timelineFilter>;
 export const agentEvent = z.strictObject({
   kind: z.enum(AGENT_EVENT_KINDS),
   atMs: moment,
-  /** What follows the node's name on the timeline: lower-case, no full stop. */
+  /** Text after the node name in the timeline: lower-case, without a full stop. */
   text: machineText(1_024, 1),
 });
 

@@ -9,8 +9,8 @@ export interface ZonePlace {
 export type ZoneRelation = 'same' | 'above' | 'below' | 'strange';
 
 /**
- * Zones stacked into one another. A zone sees all of those below it, whole, and of those above it
- * the relays; beside it nothing.
+ * The zone hierarchy. A zone sees all members of its descendants, only the relays of its ancestors,
+ * and no other zones.
  */
 export class ZoneTree {
   readonly #parents: ReadonlyMap<string, string | null>;
@@ -35,7 +35,7 @@ export class ZoneTree {
     return parent !== null && this.#parents.has(parent) ? parent : null;
   }
 
-  /** Those that stand in it, by name. */
+  /** Child zones, sorted by name. */
   childrenOf(zone: string): readonly string[] {
     return this.#children.get(zone) ?? [];
   }

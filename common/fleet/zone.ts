@@ -7,7 +7,7 @@ const note = z
   .max(128)
   .regex(/^\P{Cc}*$/u, 'Expected one line of text.');
 
-/** What a person says of a zone. */
+/** Editable zone settings. */
 export const zoneEdit = z.strictObject({
   name: zoneName,
   note,
@@ -18,8 +18,8 @@ export const zoneEdit = z.strictObject({
 export type ZoneEdit = z.infer<typeof zoneEdit>;
 
 /**
- * How far a key of a zone is. `installed`: all take what is sealed with it; `used`: all seal with it
- * too; `leaving`: the one before, still taken until nobody seals with it any more.
+ * Key rotation steps. `installed`: accepted by all members; `used`: also used for encryption;
+ * `leaving`: the previous key, accepted until no member encrypts with it.
  */
 export const ZONE_KEY_STEPS = ['installed', 'used', 'leaving'] as const;
 export type ZoneKeyStep = (typeof ZONE_KEY_STEPS)[number];

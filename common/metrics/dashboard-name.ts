@@ -1,8 +1,8 @@
 const NAME = /^[a-z0-9][a-z0-9-]{0,63}$/;
 
-/** Why a text is no name of a dashboard's file; undefined where it is one. Pages need no schema for it. */
+/** Validates a dashboard file name without loading a schema. Returns undefined if valid. */
 export function dashboardNameError(name: string): string | undefined {
-  // One page beside them is called so.
+  // Conflicts with a sibling route.
   if (name === 'explore') return 'The name “explore” is reserved.';
   if (NAME.test(name)) return undefined;
   return 'Expected up to 64 lowercase letters, digits and hyphens, such as shop-front.';

@@ -53,7 +53,7 @@ export interface DashboardList {
   readonly faults: readonly string[];
 }
 
-/** Of a file of a server. */
+/** Name of a custom dashboard file. */
 export const dashboardName = z.string().superRefine((name, context) => {
   const message = dashboardNameError(name);
   if (message !== undefined) context.addIssue({ code: 'custom', message });
@@ -84,7 +84,7 @@ const nodePanel = z.strictObject({
   series: z.array(series).min(1).max(16),
 });
 
-/** A key that is none says more than the one that is missing for it. */
+/** An unknown key is more informative than the resulting missing key. */
 function panelProblem(error: z.ZodError) {
   const issue = error.issues.find(({ code }) => code === 'unrecognized_keys') ?? error.issues[0];
   if (issue?.code !== 'unrecognized_keys') {
@@ -94,7 +94,7 @@ function panelProblem(error: z.ZodError) {
   return { message: `a panel has no ${key}`, path: [...issue.path, key] };
 }
 
-/** Such a file: the form of packs, and panels with `targets`. */
+/** A custom dashboard file: the pack format plus panels with `targets`. */
 export const serverDashboard = z.strictObject({
   title,
   if_group: group,

@@ -4,13 +4,12 @@ import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 
 /**
- * How a panel shows its series. `line` and `area`: over time, `area` for what adds up. `number`: the
- * last value. `bar`: the last value of each series beside the others, or of its share where the unit
- * is percent.
+ * Panel types. `line` and `area`: time series, with `area` for additive values. `number`: the
+ * latest value. `bar`: each series' latest value relative to the others, or to 100 for percentages.
  */
 export const PANEL_KINDS = ['line', 'area', 'number', 'bar'] as const;
 
-/** What one or more lines of a panel are made of. */
+/** Data source for one or more panel lines. */
 const dashboardSeries = z.union([
   z.strictObject({
     /** Metric name, such as `diskusage.pct_used`. Each matching series is one line. */
@@ -20,7 +19,7 @@ const dashboardSeries = z.union([
     name: machineText(80),
   }),
   z.strictObject({
-    /** `diskusage./var.pct_used`, as expressions write it: one series. */
+    /** One series by expression path: `diskusage./var.pct_used`. */
     path: machineText(512, 1),
     name: machineText(80),
   }),
@@ -30,7 +29,7 @@ export const dashboardPanel = z.strictObject({
   title: machineText(120, 1),
   help: machineText(512),
   kind: z.enum(PANEL_KINDS),
-  /** Null for the unit of the series themselves. */
+  /** Null uses the series' own unit. */
   unit: z.enum(UNITS).nullable(),
   series: z.array(dashboardSeries).min(1).max(16),
 });
@@ -43,7 +42,7 @@ export const dashboardDefinition = z.strictObject({
   /** Group set expression that selects nodes; empty for all. */
   group: machineText(1_024),
   panels: z.array(dashboardPanel).max(64),
-  /** Sentences on what of the original's form has no counterpart and is not shown. */
+  /** Notes on unsupported parts of the original format, which are not shown. */
   leftOut: z.array(machineText(512)).max(64),
 });
 

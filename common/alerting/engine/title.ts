@@ -102,7 +102,7 @@ function checksTitle(subjects: readonly Named[], tense: Tense, count: number): s
   return `${count} checks ${ARE[tense]} ${how}${placeOf(subjects)}`;
 }
 
-/** Groups by severity, worst first and flapping last. Resolved subjects form one group. */
+/** Groups by severity, worst first and flapping last. Recovered checks form one group. */
 function groupsOf(subjects: readonly Named[], tense: Tense): readonly (readonly Named[])[] {
   const isNode = subjects[0]?.condition.kind === 'node';
   if ((tense === 'over' && !isNode) || tense === 'gone') return [subjects];

@@ -72,7 +72,7 @@ export const BASIC_FUNCTIONS = [
     run({ values: given, reverse }, { meter }) {
       const items = iterated('sorted', given, meter);
       const direction = reverse ? -1 : 1;
-      // Sorted so often that looking at kinds and budget for each pair would be most of the work.
+      // Fast path for numbers: per-pair type checks and metering would dominate the sort.
       if (items.every((item) => typeof item === 'number')) {
         return items.sort((a, b) => direction * (a - b));
       }
@@ -267,7 +267,7 @@ function numberOf(called: string, given: Value): Numeric {
   throw new OperationError(`${called} requires numbers, found ${kindOf(given)}.`);
 }
 
-/** The items of whatever has some, as a list of its own. */
+/** Copies an iterable's items into a new list. */
 function iterated(called: string, given: Value, meter: FunctionTools['meter']): Value[] {
   const items = itemsOf(given) ?? otherItems(given);
   if (items === undefined)

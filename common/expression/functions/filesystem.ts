@@ -7,7 +7,7 @@ import { Missing } from '../values';
 
 const path = { name: 'path', kind: 'text', help: 'The path.' } as const;
 
-/** Of a file that is searched or parsed. */
+/** Read limit for searched or parsed files. */
 const READ_BYTES_MAX = 1_048_576;
 
 export const FILESYSTEM_FUNCTIONS = [
@@ -95,7 +95,7 @@ export const FILESYSTEM_FUNCTIONS = [
       if (text === undefined) return false;
       if (!regexp) return includes(text.toLowerCase(), string.toLowerCase());
       if (regex === undefined) return new Missing('regular expressions are not available here');
-      // Line by line, as grep has it: ^ and $ are the ends of one.
+      // As in grep, ^ and $ match at line boundaries.
       const pattern = compiledPattern(regex, `(?m:${string})`, true);
       if (!isSearchable(pattern, text)) {
         return new Missing(`${given} is too long for a pattern of this size`);

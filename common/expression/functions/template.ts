@@ -50,7 +50,7 @@ function test(name: string, holds: (value: Value) => boolean): [string, Expressi
   return [name, definition];
 }
 
-/** Those behind `is`. */
+/** Tests that follow `is`. */
 export const TESTS: ReadonlyMap<string, ExpressionFunction> = new Map([
   test('defined', (each) => !(each instanceof Missing)),
   test('undefined', (each) => each instanceof Missing),

@@ -2,9 +2,9 @@ import { ExpressionError, type Span } from '../errors';
 import { GROUP_LENGTH_MAX, GROUP_SET_LIMITS, GROUP_START, type GroupSet } from './group-set';
 
 /**
- * Reads a group set expression: names of groups, `*` for every node, `!`, `&` and `|`, which bind in
- * this order, and parentheses.
- * @throws {ExpressionError} with the place in the text and what was expected there
+ * Parses a group set expression: group names, `*` for all nodes, parentheses, and `!`, `&` and `|`
+ * in descending precedence.
+ * @throws {ExpressionError} with the position and expected input
  */
 export function readGroupSet(text: string): GroupSet {
   if (text.length > GROUP_SET_LIMITS.length) {
@@ -21,7 +21,7 @@ type Sign = '&' | '|';
 
 const NAMES: Readonly<Record<Sign, 'and' | 'or'>> = { '&': 'and', '|': 'or' };
 
-/** The words of other languages, which people try first. */
+/** Suggestions for operators commonly borrowed from other languages. */
 const MEANT: Readonly<Record<string, string>> = { and: '&', or: '|', not: '!' };
 
 class GroupSetReader {
@@ -107,7 +107,7 @@ class GroupSetReader {
     return true;
   }
 
-  /** The next character that is no space; empty at the end. */
+  /** The next non-space character; empty at the end. */
   #next(): string {
     while (/\s/.test(this.#text.charAt(this.#at))) this.#at += 1;
     return this.#text.charAt(this.#at);

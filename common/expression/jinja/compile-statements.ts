@@ -25,7 +25,7 @@ export interface Rendering {
 type Step = (rendering: Rendering) => void;
 type CompileNode = (node: Node) => Run;
 
-/** Turns statements into code that writes them: one closure each. */
+/** Compiles each statement to a rendering closure. */
 export function compileStatements(statements: readonly Statement[], compile: CompileNode): Step {
   const steps = statements.map((each) => compileStatement(each, compile));
   return (rendering) => {
@@ -100,7 +100,7 @@ function compileBlock({ body, name }: BlockStatement, compile: CompileNode): Ste
   };
 }
 
-/** One name takes the value, several take its items. */
+/** Assigns a value to one name, or unpacks it into several. */
 function assign(variables: Variables, names: readonly string[], value: Value): void {
   const items = names.length === 1 ? [value] : itemsOf(value);
   if (items?.length !== names.length) {

@@ -1,12 +1,12 @@
-/** What one template may cost: enough for the configuration of a proxy before a thousand nodes. */
+/** Resource limits per template, sized for a proxy configuration with 1,000 backends. */
 export const TEMPLATE_LIMITS = {
-  /** Characters of the template itself. */
+  /** Source length in characters. */
   sourceLength: 65_536,
-  /** Characters that it may write. */
+  /** Output length in characters. */
   outputLength: 1_048_576,
-  /** Rounds of loops, parts that are written, and items that are read. */
+  /** Loop iterations, writes and item reads. */
   steps: 1_000_000,
-  /** Tags within tags. */
+  /** Tag nesting depth. */
   depth: 32,
   /** Missing values that are listed individually. */
   missing: 20,

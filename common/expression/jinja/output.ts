@@ -3,7 +3,7 @@ import type { Node } from '../syntax';
 import type { Missing } from '../values';
 import { TEMPLATE_LIMITS } from './limits';
 
-/** What a template has written so far. */
+/** A template's output buffer. */
 export class Output {
   readonly #source: string;
   readonly #parts: string[] = [];

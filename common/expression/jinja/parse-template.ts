@@ -9,15 +9,15 @@ import type { IfStatement, Statement } from './statement';
 
 const TAGS = ['if', 'elif', 'else', 'endif', 'for', 'endfor', 'set', 'raw', 'block', 'do'] as const;
 
-/** A tag whose first word was read. */
+/** A tag whose keyword has been consumed. */
 interface Tag {
   readonly word: string;
   readonly parser: Parser;
 }
 
 /**
- * Reads a template.
- * @throws {ExpressionError} saying where it is wrong and what was expected
+ * Parses a template.
+ * @throws {ExpressionError} with the position and expected input
  */
 export function parseTemplate(source: string, language: Language): readonly Statement[] {
   const reader = new TemplateReader(source, language);
@@ -39,7 +39,7 @@ class TemplateReader {
     this.#pieces = splitTemplate(source);
   }
 
-  /** Up to the tag that ends it, or goes on with something else. */
+  /** Parses up to a closing or continuation tag. */
   body(): { readonly body: readonly Statement[]; readonly tag: Tag | undefined } {
     const body: Statement[] = [];
     for (;;) {
@@ -75,7 +75,7 @@ class TemplateReader {
     return { word: token.kind === 'name' ? token.text : '', parser };
   }
 
-  /** @returns `undefined` for a tag that belongs to one before it */
+  /** @returns `undefined` for a closing or continuation tag */
   #statement(tag: Tag): Statement | undefined {
     switch (tag.word) {
       case 'if':
@@ -154,7 +154,7 @@ class TemplateReader {
     return { kind: 'for', names, items, condition, body, otherwise };
   }
 
-  /** What `else` holds, if there is one, up to the end. */
+  /** Parses the optional `else` block and the closing tag. */
   #rest(open: Tag, tag: Tag | undefined, end: 'endif' | 'endfor'): readonly Statement[] {
     if (tag?.word === end) return closed(tag, []);
     if (tag?.word !== 'else') throw noEnd(open, tag, end);

@@ -6,11 +6,11 @@ export type Piece =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'output' | 'tag'; readonly inner: Span };
 
-/** A stretch in braces, and what becomes of the white space beside it. */
+/** A span in braces with its whitespace controls. */
 interface Mark extends Span {
   readonly kind: 'output' | 'tag' | 'comment';
   readonly inner: Span;
-  /** `-` takes all of it, `+` none. */
+  /** `-` strips all whitespace; `+` strips none. */
   readonly before: string;
   readonly behind: string;
 }
@@ -20,9 +20,9 @@ const RAW = /^\s*raw\s*$/;
 const RAW_END = /\{%([-+]?)\s*endraw\s*([-+]?)%\}/g;
 
 /**
- * The pieces of a template. A tag or a comment that is alone on its line leaves nothing of that
- * line; `{%-` and `-%}` take all white space before and behind.
- * @throws {ExpressionError} for what has no end
+ * Splits a template into segments. A line with only a tag or comment is removed; `{%-` and `-%}`
+ * strip all adjacent whitespace.
+ * @throws {ExpressionError} for an unclosed delimiter
  */
 export function splitTemplate(source: string): Piece[] {
   const pieces: Piece[] = [];

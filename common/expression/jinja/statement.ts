@@ -1,7 +1,7 @@
 import type { Path } from '../path';
 import type { Node } from '../syntax';
 
-/** A template as a tree. */
+/** A template syntax tree node. */
 export type Statement =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'output'; readonly value: Node }
@@ -45,9 +45,9 @@ export interface ForStatement {
   readonly kind: 'for';
   readonly names: readonly string[];
   readonly items: Node;
-  /** Which items count; all where there is none. */
+  /** Optional item filter. */
   readonly condition: Node | undefined;
   readonly body: readonly Statement[];
-  /** Where there was no item. */
+  /** Rendered if there are no items. */
   readonly otherwise: readonly Statement[];
 }

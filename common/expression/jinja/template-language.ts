@@ -11,7 +11,7 @@ import { NUMBER_FILTERS } from './filters/number-filters';
 import { TEXT_FILTERS } from './filters/text-filters';
 import { VALUE_FILTERS } from './filters/value-filters';
 
-/** What Jinja has under these names, besides the functions of the language. */
+/** Jinja filters, in addition to the built-in functions. */
 export const FILTERS: readonly ExpressionFunction[] = [
   ...VALUE_FILTERS,
   ...TEXT_FILTERS,
@@ -24,7 +24,7 @@ export const FILTERS: readonly ExpressionFunction[] = [
   mapFilter(new Map()),
 ];
 
-/** Jinja's names for what is here under another. */
+/** Jinja aliases for built-ins. */
 const ALIASES: ReadonlyMap<string, string> = new Map([
   ['d', 'default'],
   ['e', 'escape'],
@@ -33,7 +33,7 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
   ['string', 'str'],
 ]);
 
-/** The language of templates, with further filters for what they are about. */
+/** The template language, with optional domain-specific filters. */
 export function templateLanguage(more: readonly ExpressionFunction[] = []): Language {
   const functions = functionTable([...FUNCTIONS, RANGE]);
   const own = new Map([...FILTERS, ...more].map((each) => [each.name, each]));

@@ -12,7 +12,7 @@ import { Output } from './output';
 import { parseTemplate } from './parse-template';
 import { Variables } from './variables';
 
-/** A text with `{{ values }}` and `{% tags %}` in it, read once and written often. */
+/** A compiled, reusable template with `{{ values }}` and `{% tags %}`. */
 export interface TextTemplate {
   readonly source: string;
   /**
@@ -20,22 +20,25 @@ export interface TextTemplate {
    * @throws {ExpressionError} for an invalid operation or oversized output
    */
   render(around: EvaluationContext): Rendered;
-  /** As `render`, asking the machine what functions want to know of it. @throws {ExpressionError} */
+  /**
+   * Like `render`, with asynchronous host queries.
+   * @throws {ExpressionError}
+   */
   resolve(around: EvaluationContext): Promise<Rendered>;
 }
 
 export interface Rendered {
   readonly text: string;
-  /** Values that were not there, and where they were wanted: `line 2, column 4: check has no value “nmae”`. */
+  /** Missing values with their positions: `line 2, column 4: check has no value “nmae”`. */
   readonly missing: readonly string[];
 }
 
 const NOWHERE: Node = { kind: 'literal', value: null, start: 0, end: 0 };
 
 /**
- * Reads a template.
- * @param language with `filters`, see `TEMPLATE_LANGUAGE`
- * @throws {ExpressionError} with line and column, and what was expected
+ * Compiles a template.
+ * @param language must have `filters`; see `TEMPLATE_LANGUAGE`
+ * @throws {ExpressionError} with line, column and expected input
  */
 export function createTextTemplate(source: string, language: Language): TextTemplate {
   const { sourceLength } = TEMPLATE_LIMITS;

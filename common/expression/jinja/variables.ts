@@ -4,7 +4,7 @@ import { findIn, type Origin, type Scope } from '../scope';
 import { Missing, type Value } from '../values';
 import { Mutables } from './mutables';
 
-/** What a template has set, before what it was given. */
+/** Template variables, which shadow the input scope. */
 export class Variables implements Scope {
   readonly mutables = new Mutables();
   readonly #given: Scope;
@@ -28,7 +28,7 @@ export class Variables implements Scope {
     this.#levels.at(-1)?.set(name, value);
   }
 
-  /** What is set meanwhile is gone afterwards: one round of a loop. */
+  /** Runs in a temporary scope, such as one loop iteration. */
   within(run: () => void): void {
     this.#levels.push(new Map());
     run();

@@ -4,7 +4,7 @@ import { hashKey, setOf } from '../hash-key';
 import { type Dict, itemsOf, kindOf, type List, Tuple, type Value, type ValueSet } from '../values';
 import type { MethodArguments, Methods } from './method-arguments';
 
-/** What can be asked of a list or a tuple; nothing changes them. */
+/** Non-mutating list and tuple methods. */
 export const ITEM_METHODS: Methods<List> = {
   count: (items, given) => given.count(1, 1) && matches(items, given).length,
   index(items, given) {

@@ -2,7 +2,7 @@ import { OperationError } from '../errors';
 import type { Meter } from '../limits';
 import { isTrue, kindOf, type Value } from '../values';
 
-/** What a method was called with, taken by place. */
+/** Positional access to a method's arguments. */
 export class MethodArguments {
   readonly positional: readonly Value[];
   readonly named: ReadonlyMap<string, Value>;
@@ -14,7 +14,7 @@ export class MethodArguments {
     this.meter = meter;
   }
 
-  /** @throws {OperationError} when there are more, or fewer, or any by name */
+  /** @throws {OperationError} for a wrong argument count or any keyword argument */
   count(countMin: number, countMax: number): this {
     const { length } = this.positional;
     if (this.named.size > 0) throw new OperationError('this method takes no keyword arguments.');

@@ -5,7 +5,7 @@ import { DICT_METHODS, ITEM_METHODS, SET_METHODS } from './container-methods';
 import { MethodArguments, type Methods } from './method-arguments';
 import { TEXT_METHODS } from './text-methods';
 
-/** In maps, so that no name reaches what every object has. */
+/** Maps prevent access to `Object.prototype` members. */
 const TEXT = tableOf(TEXT_METHODS);
 const ITEMS = tableOf(ITEM_METHODS);
 const DICT = tableOf(DICT_METHODS);
@@ -19,7 +19,10 @@ export function isMethodName(name: string): boolean {
   return METHOD_NAMES.has(name);
 }
 
-/** Calls one of the methods that are safe. @throws {OperationError} for a receiver that has no such method */
+/**
+ * Calls an allowlisted method.
+ * @throws {OperationError} if the receiver has no such method
+ */
 export function callMethod(
   receiver: Value,
   name: string,

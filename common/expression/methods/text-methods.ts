@@ -6,7 +6,7 @@ import { indexOf, lastIndexOf, splitAt } from '../text-search';
 import { itemsOf, kindOf, Tuple, type Value } from '../values';
 import type { MethodArguments, Methods } from './method-arguments';
 
-/** What can be asked of a text, as in Python. */
+/** Python string methods. */
 export const TEXT_METHODS: Methods<string> = {
   upper: (text, given) => sized(given.count(0, 0), text.toUpperCase()),
   lower: (text, given) => sized(given.count(0, 0), text.toLowerCase()),
