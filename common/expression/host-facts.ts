@@ -9,7 +9,7 @@ export interface HostFacts {
   readonly platform: string;
   /** A variable of the agent's environment. */
   variable(name: string): string | undefined;
-  /** A path's file type. Follows symlinks unless the link itself is queried. */
+  /** A path's file type. Follows symlinks; use `isLink` to detect them. */
   fileKind(path: string, signal: AbortSignal): Promise<FileKind | undefined>;
   isLink(path: string, signal: AbortSignal): Promise<boolean>;
   /** The first `bytesMax` of a file; `undefined` when it cannot be read. */

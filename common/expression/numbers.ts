@@ -58,7 +58,7 @@ export function tooLarge(): OperationError {
 }
 
 /**
- * Floors a double to an int.
+ * Converts an integral double to an int.
  * @throws {OperationError} if not finite
  */
 export function intOf(double: number): number | bigint {

@@ -7,11 +7,11 @@ import { TARGETS_MAX } from './target-limit';
 
 const TARGET_LENGTH_MAX = 4_096;
 
-/** Which nodes are looked at. */
+/** Selects the nodes to query. */
 export const nodeChoice = z.strictObject({
   /** A group set expression; empty for all. */
   group: machineText(1_024).default(''),
-  /** Of these one alone; empty for all. */
+  /** Restricts the selection to one node; empty for all. */
   nodeId: machineText(64).default(''),
 });
 
@@ -19,22 +19,22 @@ export type NodeChoice = z.infer<typeof nodeChoice>;
 
 export const catalogueQuery = nodeChoice.extend({
   /**
-   * Series whose last sample is from a day before this moment are over, and left out: 0 for all that
-   * there are. Without it, those that had a sample today or yesterday.
+   * Omits series whose last sample is from an earlier day than this time; 0 includes all. Default:
+   * series with a sample today or yesterday.
    */
   sinceMs: moment.optional(),
 });
 
 export type CatalogueQuery = z.infer<typeof catalogueQuery>;
 
-/** Series of many nodes over a stretch of time, in Graphite's language. */
+/** A Graphite range query across nodes. */
 export const exploreQuery = nodeChoice
   .extend({
     /** `averageSeries(*.cpustats.cpu_all.%user)` */
     targets: z.array(machineText(TARGET_LENGTH_MAX, 1)).min(1).max(TARGETS_MAX),
     fromMs: moment,
     toMs: moment,
-    /** At most so many buckets; about the chart's width in pixels. */
+    /** Maximum buckets; roughly the chart's width in pixels. */
     points: z.number().int().min(2).max(2_000).default(720),
   })
   .refine(({ fromMs, toMs }) => fromMs < toMs, 'the range must end after it begins');

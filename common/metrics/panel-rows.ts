@@ -10,7 +10,7 @@ interface Identified {
   readonly path: string;
 }
 
-/** The series that a panel names, in its order, with what each is called: in pages and terminals alike. */
+/** A panel's series in order, with display names. Shared by the dashboard and CLI. */
 export function panelRows<Row extends Identified>(
   { series }: Pick<DashboardPanel, 'series'>,
   rows: readonly Row[],

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type Labels, labels, type MetricKind, type Unit } from '@/common/base/metric';
 import { machineText } from '@/common/base/text';
 
-/** Which series of a node: those of a metric whose labels include the ones given. */
+/** Selects a node's series by metric and a subset of labels. */
 export const seriesSelector = z.strictObject({
   metric: machineText(256, 1),
   labels: labels.default({}),
@@ -16,7 +16,7 @@ export const rangeQuery = z
     select: z.array(seriesSelector).min(1).max(64),
     fromMs: z.number().min(0),
     toMs: z.number().min(0),
-    /** At most so many buckets; about the chart's width in pixels. */
+    /** Maximum buckets; roughly the chart's width in pixels. */
     points: z.number().int().min(2).max(2_000).default(600),
   })
   .refine(({ fromMs, toMs }) => fromMs < toMs, 'the range must end after it begins');

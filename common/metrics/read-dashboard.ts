@@ -33,14 +33,14 @@ const panel = z.strictObject({
   series: z.array(series).min(1).max(16),
 });
 
-/** A dashboard of this project, as its file has it. */
+/** The native dashboard file format. */
 const ownDashboard = z.strictObject({
   title,
   if_group: line.max(1_024).default(''),
   panels: z.array(panel).min(1).max(64),
 });
 
-/** Gives the content of a file of dashboards its meaning, in this project's form or the original's. */
+/** Parses a dashboard file in the current or original format. */
 export function readDashboard({
   document,
   root,

@@ -2,7 +2,7 @@ import type { DefinitionProblem } from '@/common/base/definition-schema';
 import { UNITS, type Unit } from '@/common/base/metric';
 import type { DashboardDefinition, DashboardPanel } from './dashboard';
 
-/** The original's panels, and what shows the same here. */
+/** Maps the original OpsBro's panel types to ours. */
 const KINDS: Readonly<Record<string, DashboardPanel['kind']>> = {
   horizontal_gauge: 'bar',
   horizontal_chart: 'line',
@@ -11,16 +11,16 @@ const KINDS: Readonly<Record<string, DashboardPanel['kind']>> = {
 };
 const SPLITS = new Set(['vertical_split', 'horizontal_split']);
 
-/** The original's words for units, where they differ. */
+/** The original OpsBro's unit names, where they differ. */
 const UNIT_WORDS: Readonly<Record<string, Unit>> = { '%': 'percent', s: 'seconds', B: 'bytes' };
 
-/** A panel of the original shows any expression; here it has to be one value of a collector. */
+/** Original panels allow any expression; only a single collector reference is supported. */
 const ONE_VALUE = /^\s*\{\{\s*collector\.([^{}|]+?)\s*\}\}\s*$/;
 
 const DEPTH_MAX = 16;
 const PANELS_MAX = 64;
 
-/** What of the original's tree of panels has a counterpart; what has none is named. */
+/** Converts an original panel tree and lists its unsupported parts. */
 export function readOriginalDashboard(
   document: unknown,
   fileName: string,

@@ -3,12 +3,12 @@ import { z } from 'zod';
 const SERIES_MAX = 1_000;
 const SAMPLES_MAX = 10_000;
 
-/** Samples that a script sends, by the names that Prometheus would give their series. */
+/** Samples submitted by a script, with Prometheus-style series names. */
 export const sentSamples = z.strictObject({
   series: z
     .array(
       z.strictObject({
-        /** `__name__` is the metric's. */
+        /** `__name__` is the metric name. */
         labels: z.record(z.string(), z.string()),
         /** Time in milliseconds since 1970, and value. */
         samples: z

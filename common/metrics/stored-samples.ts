@@ -3,7 +3,7 @@ import { labels } from '@/common/base/metric';
 import { machineText } from '@/common/base/text';
 import { seriesSelector } from './range';
 
-/** Which samples of a node, with `fromMs <= time < toMs`. */
+/** Selects a node's samples with `fromMs <= time < toMs`. */
 export const storedQuery = z.strictObject({
   select: z.array(seriesSelector).min(1).max(8),
   fromMs: z.number().min(0),
@@ -19,7 +19,7 @@ export const reportedChunks = z.array(
 
 export type ReportedChunks = z.infer<typeof reportedChunks>;
 
-/** The samples of a series as they were measured, oldest first. */
+/** A series' raw samples, oldest first. */
 export interface StoredSamples {
   readonly metric: string;
   readonly labels: Readonly<Record<string, string>>;

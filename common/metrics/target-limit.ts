@@ -1,2 +1,2 @@
-/** Targets that one chart of many nodes has at most. Alone here, so that pages load no schemas for it. */
+/** Maximum targets per multi-node chart. In its own module so that pages need not load schemas. */
 export const TARGETS_MAX = 8;

@@ -10,7 +10,7 @@ import {
   nodeState,
 } from '@/common/fleet/node';
 
-/** What asks for a person, worst first: silence before what a node that speaks says of itself. */
+/** Items that need attention, worst first. Missing reports rank above self-reported problems. */
 export function attentionOf(
   nodes: readonly NodeRow[],
   problems: readonly CheckProblem[],
@@ -24,7 +24,7 @@ export function attentionOf(
   return found.sort((a, b) => rank(a) - rank(b) || ageOf(a) - ageOf(b));
 }
 
-/** Who is silent for longest comes first; of checks, what is new. */
+/** Sorts the longest-stale nodes first, but the newest check problems first. */
 function ageOf({ check, sinceMs }: Attention): number {
   return check === null ? (sinceMs ?? 0) : -(sinceMs ?? 0);
 }
@@ -46,17 +46,17 @@ function attentionOfNode(node: NodeRow, nowMs: number): Attention[] {
   const about = { nodeId: node.id, nodeName: node.name, sinceMs: null, check: null, nodes: 1 };
   const waiting = admissionInWords(node.admission);
   if (waiting !== undefined) return [{ ...waiting, ...about }];
-  // Of a node that is shut out nothing is expected.
+  // Unadmitted nodes are not expected to report.
   if (node.admission !== 'active') return [];
   const state = nodeState(node, nowMs);
   const silence = SILENCES[state];
-  // Expected work asks for nobody.
+  // Planned maintenance needs no attention.
   if (silence !== undefined && (node.maintenance?.untilMs ?? 0) > nowMs) return [];
   if (silence !== undefined) return [{ ...about, ...silence, sinceMs: node.lastReportMs }];
   return state === 'live' ? complaintsOf(node).map((told) => ({ ...told, ...about })) : [];
 }
 
-/** A node that left by itself asks for nobody. */
+/** A node that left gracefully needs no attention. */
 const SILENCES: Readonly<Partial<Record<NodeState, Pick<Attention, 'kind' | 'text'>>>> = {
   down: { kind: 'node-down', text: 'is down: unreachable from its peers and the server' },
   stale: { kind: 'node-stale', text: 'is not reporting; showing the last reported data' },
@@ -75,7 +75,7 @@ const CHECK_KINDS: Readonly<Record<CheckState, Attention['kind']>> = {
   ok: 'check-unknown',
 };
 
-/** The same check on many nodes is one thing to read. */
+/** A check failing on many nodes is one item. */
 function attentionOfCheck({ state, check, output, nodes, ...at }: CheckProblem): Attention {
   const { nodeId, nodeName, sinceMs } = at;
   const text = `${check} is ${state}${output === '' ? '' : `: ${output}`}`;
@@ -101,7 +101,7 @@ function admissionInWords(admission: Admission): Pick<Attention, 'kind' | 'text'
   return undefined;
 }
 
-/** @returns `undefined` for a clock that is right, or not known */
+/** @returns `undefined` if the skew is acceptable or unknown */
 export function skewText(clockSkewMs: number | null): string | undefined {
   if (clockSkewMs === null || Math.abs(clockSkewMs) <= CLOCK_SKEW_MS_MAX) return undefined;
   const direction = clockSkewMs > 0 ? 'ahead of' : 'behind';

@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 /** The periods for which availability is reported. */
 export const AVAILABILITY_DAYS = [1, 7, 30, 90] as const;
 
-/** `unknown`: nobody could see, or nothing was to be seen. */
+/** `unknown`: not observable, or nothing to observe. */
 type Use = 'up' | 'down' | 'unknown';
 
 /** Milliseconds in each state. The four values add up to the period. */
@@ -19,13 +19,13 @@ export interface Availability {
   readonly unknownMs: number;
 }
 
-/** A state from a moment on, until the next one. */
+/** A state that lasts until the next entry. */
 export interface StateSince<State extends string> {
   readonly fromMs: number;
   readonly state: State;
 }
 
-/** As alerts see a node: down is what is critical, and of one that left nothing is expected. */
+/** Matches alerting: critical counts as down, and a node that left is not expected to be up. */
 const NODE_USES: Readonly<Record<NodeStatusName | 'unwatched', Use>> = {
   live: 'up',
   unreporting: 'up',
@@ -39,7 +39,7 @@ const NODE_USES: Readonly<Record<NodeStatusName | 'unwatched', Use>> = {
   unwatched: 'unknown',
 };
 
-/** A warning is something to look at: what is checked still does its work. */
+/** A warning counts as up, since the service still works. */
 const CHECK_USES: Readonly<Record<CheckState, Use>> = {
   ok: 'up',
   warning: 'up',
@@ -51,7 +51,7 @@ const CHECK_USES: Readonly<Record<CheckState, Use>> = {
 
 interface Past {
   readonly node: readonly StateSince<NodeStatusName | 'unwatched'>[];
-  /** Of a check on that node; without it the node itself is meant. */
+  /** A check's states. Omit for the node's own availability. */
   readonly check?: readonly StateSince<CheckState>[];
   /** They may overlap. */
   readonly maintenance: readonly { readonly startMs: number; readonly endMs: number }[];
@@ -79,11 +79,11 @@ interface Change {
   readonly atMs: number;
   readonly node?: Use;
   readonly check?: Use;
-  /** One more maintenance holds, or one less. */
+  /** 1 when a maintenance window starts, -1 when it ends. */
   readonly maintenance?: 1 | -1;
 }
 
-/** One use after the other, up to now; before the first nothing is known. */
+/** Consecutive availability states up to now. Time before the first is unknown. */
 function usesOf({ node, check, maintenance }: Past, nowMs: number) {
   const changes: Change[] = [
     ...node.map(({ fromMs, state }) => ({ atMs: fromMs, node: NODE_USES[state] })),
@@ -112,7 +112,7 @@ function usesOf({ node, check, maintenance }: Past, nowMs: number) {
   }
 }
 
-/** In percent of the time that counts; null where none does. */
+/** Uptime as a percentage of the counted time; null if there is none. */
 export function availablePercent({
   upMs,
   downMs,
@@ -125,7 +125,7 @@ export function percentText(percent: number): string {
   return `${Math.floor(percent * 1_000) / 1_000} %`;
 }
 
-/** Of several nodes taken together. */
+/** Sums availability across nodes. */
 export function sumOfAvailability(
   all: readonly (readonly Availability[])[],
 ): readonly Availability[] {

@@ -1,6 +1,6 @@
 import type { CheckDelay } from './check-delay';
 
-/** A check as its file says it; expressions are texts still. */
+/** A parsed check with uncompiled expressions. */
 export interface CheckDefinition {
   readonly summary: string;
   /** Runs only on these nodes, by a group set expression; null for all. */
@@ -8,9 +8,9 @@ export interface CheckDefinition {
   /** Runs only where this expression is true. */
   readonly condition: string | null;
   readonly intervalMs: number;
-  /** Between runs while a bad result does not count yet; null for no other than always. */
+  /** Run interval during a soft state; null uses the normal interval. */
   readonly retryMs: number | null;
-  /** In the order in which they are evaluated: each may use those before it. */
+  /** In evaluation order. Each may use earlier ones. */
   readonly variables: Readonly<Record<string, string>>;
   readonly way: CheckType;
   readonly attempts: number;
@@ -20,12 +20,12 @@ export interface CheckDefinition {
 
 export type CheckType = ExpressionCheck | PluginCheck | PassiveCheck;
 
-/** Two conditions on what is known. */
+/** A check with warning and critical conditions. */
 export interface ExpressionCheck {
   readonly is: 'evaluated';
   readonly criticalIf: string | null;
   readonly warningIf: string | null;
-  /** When a problem may end; null for as soon as neither condition holds. */
+  /** Recovery condition; null recovers as soon as neither condition holds. */
   readonly recoverIf: string | null;
   /** Whether an undetermined condition makes the check unknown instead of being false. */
   readonly unknownIfMissing: boolean;
@@ -36,24 +36,27 @@ export interface CheckOutputs {
   readonly ok: string | null;
   readonly warning: string | null;
   readonly critical: string | null;
-  /** As the original has them: `'%s used' % {{…}}` in place of `{{…}} used`. */
+  /** Original format: `'%s used' % {{…}}` instead of `{{…}} used`. */
   readonly areExpressions: boolean;
 }
 
-/** A program that answers as Nagios' plugins do. */
+/** A check that runs a Nagios-compatible plugin. */
 export interface PluginCheck {
   readonly is: 'plugin';
-  /** The program and its arguments, each with `{{…}}` and `$macro | default$` in it. */
+  /** The program and its arguments, which may contain `{{…}}` and `$macro | default$`. */
   readonly words: readonly string[];
   readonly timeoutMs: number;
-  /** What macros find first: the other keys of the check, as the original has it. */
+  /** The check's other keys, which macros look up first, as in the original OpsBro. */
   readonly macros: Readonly<Record<string, string>>;
 }
 
 /** A check whose results are submitted externally. */
 export interface PassiveCheck {
   readonly is: 'passive';
-  /** Silence for longer than this and the grace is critical; null where nothing is expected. */
+  /**
+   * The check becomes critical without a result for this long plus the grace period; null disables
+   * this.
+   */
   readonly expectEveryMs: number | null;
   readonly graceMs: number;
 }

@@ -1,31 +1,31 @@
 import type { ResultState } from '@/common/base/check-state';
 import { formatDuration, parseDuration } from '@/common/base/duration';
 
-/** How long a change of results must last until it counts, as Netdata's `delay` has it. */
+/** How long a changed result must persist to take effect, like Netdata's `delay`. */
 export interface CheckDelay {
-  /** For the worse. */
+  /** Delay for a worse state. */
   readonly upMs: number;
-  /** For the better. */
+  /** Delay for a better state. */
   readonly downMs: number;
-  /** By which both grow each time that results change again too soon. */
+  /** Multiplies both delays each time the result changes again too soon. */
   readonly multiplier: number;
   readonly maxMs: number;
 }
 
-/** The last change of results, whether it counts or not. Times are monotonic. */
+/** The last result change, confirmed or not. Times are monotonic. */
 export interface ResultTurn {
   readonly state: ResultState;
-  /** What the delays are multiplied by. */
+  /** Current delay multiplier. */
   readonly growth: number;
-  /** From when on it counts. */
+  /** When the change takes effect. */
   readonly countsNowMs: number;
-  /** A change before that is one too soon. */
+  /** Another change before this time increases the delays. */
   readonly calmNowMs: number;
 }
 
 const RANKS: Readonly<Record<ResultState, number>> = { ok: 0, unknown: 1, warning: 2, critical: 3 };
 
-/** @param before null for a check without results; that counts as ok */
+/** @param before null for a check without results, which counts as OK */
 export function turnAfter(
   before: ResultTurn | null,
   state: ResultState,
@@ -34,7 +34,7 @@ export function turnAfter(
 ): ResultTurn {
   if (before?.state === state) return before;
   const calmMs = before?.calmNowMs ?? nowMs;
-  // No more than it takes to come to the maximum, or it would grow without end.
+  // Cap the multiplier at the value that reaches the maximum delay.
   const growth = nowMs < calmMs ? Math.min((before?.growth ?? 1) * multiplier, maxMs) : 1;
   const steps = RANKS[state] - RANKS[before?.state ?? 'ok'];
   const delayMs = steps === 0 ? 0 : steps > 0 ? upMs : downMs;
@@ -53,16 +53,16 @@ const FORM =
 const DELAY_MS_MAX = 7 * 86_400_000;
 
 /**
- * Reads `up 1m down 15m multiplier 1.5 max 1h`. What is left out is no delay, no growth, and as the
- * maximum the longer delay after it has grown once.
- * @returns for anything else what is expected
+ * Parses `up 1m down 15m multiplier 1.5 max 1h`. Defaults: no delay, multiplier 1, and a maximum of
+ * the longer delay times the multiplier.
+ * @returns the expected format if the input is invalid
  */
 export function readDelay(text: string): CheckDelay | string {
   const { up = '0', down = '0', multiplier: factor = '1', max } = FORM.exec(text)?.groups ?? {};
   const [upMs, downMs, multiplier] = [msOf(up), msOf(down), Number(factor)];
   const longestMs = Math.max(upMs, downMs);
   const maxMs = max === undefined ? longestMs * multiplier : msOf(max);
-  // Of what is no number nothing of this holds.
+  // NaN fails all these comparisons.
   const isSound = longestMs > 0 && multiplier >= 1 && maxMs >= longestMs && maxMs <= DELAY_MS_MAX;
   if (isSound) return { upMs, downMs, multiplier, maxMs };
   return 'expected a delay such as up 1m down 15m multiplier 1.5 max 1h, with max between the longer delay and 7d';

@@ -1,19 +1,19 @@
 import type { ResultState } from '@/common/base/check-state';
 
-/** Results that are looked back on, as Nagios does. */
+/** Size of the result window, as in Nagios. */
 export const FLAP_RESULTS = 21;
 
-/** Two, so that this does not itself flap; the defaults of Nagios (`base/utils.c`). */
+/** Two thresholds for hysteresis, using Nagios' defaults (`base/utils.c`). */
 export const FLAP_BOUNDS = { flapHighPercent: 30, flapLowPercent: 20 } as const;
 
 const WEIGHT_OLDEST = 0.75;
 const WEIGHT_NEWEST = 1.25;
 
 /**
- * How much of the last results were changes, newer ones weighing more: 100 when each of 21 differs
- * from the one before. The weights are those of Nagios (`base/flapping.c`: 0.75 for the oldest
- * change to 1.25 for the newest); its documentation of flap detection describes the same.
- * @param recent oldest first; what is missing of 21 counts as no change
+ * Weighted percentage of state changes: 100 if each of 21 results differs from the previous one.
+ * Weights run from 0.75 (oldest) to 1.25 (newest), as in Nagios' `base/flapping.c` and its flap
+ * detection documentation.
+ * @param recent oldest first; missing results count as unchanged
  */
 export function changePercent(recent: readonly ResultState[]): number {
   const pairs = FLAP_RESULTS - 1;

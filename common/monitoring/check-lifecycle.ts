@@ -3,15 +3,15 @@ import type { CheckEvent, CheckResult } from './check';
 import { type CheckDelay, type ResultTurn, turnAfter } from './check-delay';
 import { changePercent, FLAP_RESULTS } from './check-flapping';
 
-/** What decides when results make a state. */
+/** Rules for turning results into a confirmed state. */
 export interface CheckPolicy {
-  /** Bad results in a row until they count; 1 for at once. */
+  /** Consecutive failures needed to confirm a problem; 1 is immediate. */
   readonly attempts: number;
-  /** How long results must be bad until they count; besides `attempts`. */
+  /** Minimum failure duration, in addition to `attempts`. */
   readonly forMs: number;
-  /** In place of both, for changes for the better too; null for none. */
+  /** Replaces `attempts` and `forMs`, and also applies to recoveries; null for none. */
   readonly delay: CheckDelay | null;
-  /** Without any result for so long it is stale; endless for what nobody expects. */
+  /** Time without a result before the check is stale; Infinity if no results are expected. */
   readonly staleAfterMs: number;
   readonly flapHighPercent: number;
   readonly flapLowPercent: number;
@@ -19,21 +19,21 @@ export interface CheckPolicy {
 
 /** Both clocks at one moment. */
 export interface Instant {
-  /** Monotonic: what is measured is measured with it, so that a jump of the date makes no state. */
+  /** Monotonic time for measuring, so that clock jumps cause no state changes. */
   readonly nowMs: number;
-  /** For showing to people. */
+  /** For display. */
   readonly wallMs: number;
 }
 
-/** All that a check is between two results. */
+/** A check's state between results. */
 export interface CheckLifecycle {
   readonly state: CheckState;
   readonly sinceMs: number;
-  /** Bad results that do not count yet, or good ones of a check with a delay. */
+  /** Unconfirmed failures or, with a delay, unconfirmed recoveries. */
   readonly soft: SoftState | null;
   /** Null for a check without a delay. */
   readonly turn: ResultTurn | null;
-  /** The problem that a separate condition of recovery holds fast. */
+  /** The problem that persists until a separate recovery condition is met. */
   readonly problem: 'warning' | 'critical' | null;
   readonly isFlapping: boolean;
   /** Confirmed results and recoveries, oldest first. */
@@ -68,9 +68,9 @@ export function newCheckLifecycle({ wallMs }: Instant): CheckLifecycle {
 }
 
 /**
- * A check after a result. Ok counts at once, and so does a change between problems and whatever
- * ends a silence; a problem of a check that was well counts after `attempts` and `forMs`. With a
- * delay every change of what is known waits for that.
+ * Applies a result. Recoveries, changes between problem states and results that end staleness take
+ * effect immediately. New problems wait for `attempts` and `forMs`. With a delay, every change from
+ * a known state waits for it.
  */
 export function afterResult(
   life: CheckLifecycle,
@@ -88,7 +88,7 @@ export function afterResult(
   return { life: { ...life, turn, soft, last }, events: [event] };
 }
 
-/** @returns what does not count yet; null for a result that does */
+/** @returns the soft state; null if the result is confirmed */
 function untilEnough(
   life: CheckLifecycle,
   found: ResultState,
@@ -101,7 +101,7 @@ function untilEnough(
   return isEnough ? null : soft;
 }
 
-/** @returns the same, for a check with a delay */
+/** @returns the soft state of a check with a delay; null if the result is confirmed */
 function untilDue(
   { state, soft }: CheckLifecycle,
   turn: ResultTurn,
@@ -135,8 +135,8 @@ export function afterStale(
 }
 
 /**
- * A check that is not for this machine any more, or not there: nothing is known of it from now on.
- * A problem must not go without a word, since others may wait for its end.
+ * Ends a check that was removed or no longer applies. An open problem emits an event, since
+ * consumers may be waiting for it to end.
  */
 export function afterEnd(life: CheckLifecycle, reason: string, at: Instant): CheckStep {
   const about = { atMs: at.wallMs, output: `no longer checked: ${reason}` };
@@ -148,7 +148,7 @@ export function afterEnd(life: CheckLifecycle, reason: string, at: Instant): Che
   return { life: newCheckLifecycle(at), events };
 }
 
-/** An ok that may not count yet is what the problem was. */
+/** An OK result keeps the problem state until the recovery condition is met. */
 function effectiveState({ problem }: CheckLifecycle, { state, holds }: CheckResult): ResultState {
   return state === 'ok' && holds && problem !== null ? problem : state;
 }
@@ -182,7 +182,7 @@ function confirmed(
   };
 }
 
-/** What is unknown for a while neither begins nor ends a problem. */
+/** An unknown result neither starts nor ends a problem. */
 function problemAfter(
   problem: CheckLifecycle['problem'],
   found: ResultState,
@@ -191,7 +191,7 @@ function problemAfter(
   return found === 'unknown' ? problem : found;
 }
 
-/** Two thresholds, so that this does not itself flap. */
+/** Uses two thresholds for hysteresis. */
 function flapsAt(percent: number, wasFlapping: boolean, policy: CheckPolicy): boolean {
   if (percent >= policy.flapHighPercent) return true;
   return wasFlapping && percent > policy.flapLowPercent;

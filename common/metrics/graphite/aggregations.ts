@@ -3,8 +3,8 @@ import type { Value } from './time-series';
 type Aggregation = (values: readonly number[], length: number) => number;
 
 /**
- * How Graphite makes one value of several (`aggFunc`). Gaps are left out; where there are only gaps
- * the result is one too. `length` counts them.
+ * Graphite's aggregation functions (`aggFunc`). Gaps are ignored, and all-gap input yields a gap.
+ * `length` includes gaps.
  */
 const AGGREGATIONS = {
   average: (values) => sum(values) / values.length,
@@ -36,7 +36,7 @@ export const AGGREGATION_NAMES: readonly string[] = [
   ...Object.keys(ALIASES),
 ];
 
-/** `avg`, `average` and `averageSeries` are one; undefined for what is none. */
+/** Resolves aliases such as `avg`, `average` and `averageSeries`; undefined if unknown. */
 export function aggregationCalled(name: string): AggregationName | undefined {
   // Graphite's `countSeries` counts gaps too, which no aggregation here does.
   const short = name === 'countSeries' ? name : name.replace(/Series$/, '');
@@ -51,7 +51,7 @@ export function aggregate(name: AggregationName, values: readonly Value[]): Valu
   return AGGREGATIONS[name](known, values.length);
 }
 
-/** Mostly there are none, and then nothing is copied: a chart of a year of 100 nodes has a million values. */
+/** Avoids a copy in the common case without gaps: a year of 100 nodes has a million values. */
 function withoutGaps(values: readonly Value[]): readonly number[] {
   for (const value of values) {
     if (value === null) return values.filter((one) => one !== null);
@@ -84,7 +84,7 @@ function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] as number) + upper) / 2;
 }
 
-/** Of all values, not of a sample of them. */
+/** Population standard deviation. */
 function stddev(values: readonly number[]): number {
   const mean = sum(values) / values.length;
   return Math.sqrt(sum(values.map((value) => (value - mean) ** 2)) / values.length);

@@ -1,7 +1,7 @@
 import { type AggregationName, aggregate } from './aggregations';
 import { endOf, type TimeSeries, type Value } from './time-series';
 
-/** Series on one grid: value i of each is of the same step. */
+/** Series on a shared time grid. */
 export interface Aligned {
   readonly startSeconds: number;
   readonly stepSeconds: number;
@@ -9,8 +9,8 @@ export interface Aligned {
 }
 
 /**
- * Brings series on the finest step that fits all of them, each consolidated in its own way, as
- * Graphite does; other than there, what is of one moment stays together.
+ * Consolidates series to their finest common step, each with its own function, as Graphite does.
+ * Unlike Graphite, it aligns values by timestamp.
  */
 export function align(list: readonly TimeSeries[]): Aligned {
   const stepSeconds = list.map((series) => series.stepSeconds).reduce(commonMultiple, 1);
@@ -19,7 +19,7 @@ export function align(list: readonly TimeSeries[]): Aligned {
   const starts = coarse.map((series) => series.startSeconds);
   const first = Math.min(...starts);
   const isMixed = list.some((series) => series.stepSeconds !== stepSeconds);
-  // A step at the edge into which only the finer series reach would look like a dip.
+  // An edge step covered only by the finer series would look like a dip.
   const startSeconds = isMixed ? Math.min(Math.max(...starts), first + stepSeconds) : first;
   const end = Math.max(...coarse.map(endOf));
   const length = Math.ceil((end - startSeconds) / stepSeconds);
@@ -31,7 +31,7 @@ export function align(list: readonly TimeSeries[]): Aligned {
   return { startSeconds, stepSeconds, columns };
 }
 
-/** One value a moment, made of those that all series have then. */
+/** Aggregates all series at each step. */
 export function combine(
   { columns }: Aligned,
   how: AggregationName | ((row: readonly Value[]) => Value),
@@ -46,8 +46,8 @@ export function combine(
 }
 
 /**
- * The same in wider steps, which begin at multiples of their width; what lies before the first of
- * them is left out, since a part of a step would be a wrong sum.
+ * Downsamples to steps aligned to multiples of their width. Drops a leading partial step, whose sum
+ * would be wrong.
  */
 export function coarser(series: TimeSeries, stepSeconds: number): TimeSeries {
   if (stepSeconds <= series.stepSeconds) return series;
@@ -57,7 +57,7 @@ export function coarser(series: TimeSeries, stepSeconds: number): TimeSeries {
   return bands(rest, stepSeconds, startSeconds);
 }
 
-/** Wider steps, one of which begins at `phase`; of the first and the last there may be a part. */
+/** Downsamples to steps aligned to `phase`. The first and last may be partial. */
 function bands(series: TimeSeries, stepSeconds: number, phase: number): TimeSeries {
   if (stepSeconds <= series.stepSeconds) return series;
   const before = Math.floor((series.startSeconds - phase) / stepSeconds);

@@ -5,7 +5,7 @@ import { OFFSET_FORM, parseOffset } from './parse-time';
 import { QueryError } from './query-error';
 import type { TimeSeries } from './time-series';
 
-/** An argument whose series are there already. */
+/** An evaluated argument. */
 export interface GivenArgument {
   readonly name?: string | undefined;
   readonly value: Literal | readonly TimeSeries[];
@@ -13,8 +13,8 @@ export interface GivenArgument {
 }
 
 /**
- * Gives each parameter of a function its argument, by place or by name.
- * @throws {QueryError} for what is missing, too much, or of another kind
+ * Binds positional and keyword arguments to parameters.
+ * @throws {QueryError} for a missing, extra or mistyped argument
  */
 export function bindArguments(
   { name, parameters }: GraphiteFunction,
@@ -46,7 +46,7 @@ function argumentOf(parameter: Parameter, taken: readonly unknown[] | undefined)
   return parameter.multiple ? taken : taken[0];
 }
 
-/** Read as if it had been given; null is for the function itself to see. */
+/** Parses a default like an explicit argument. Null is passed through. */
 function defaultOf(parameter: Parameter): unknown {
   const { type, default: fallback } = parameter;
   return fallback == null ? fallback : READERS[type].read(fallback);
@@ -81,7 +81,7 @@ function convert(name: string, parameter: Parameter, { value, at }: GivenArgumen
 }
 
 interface Reader<Kind> {
-  /** What is expected, for the sentence that refuses something else. */
+  /** Describes the expected type in error messages. */
   readonly form: string;
   read(value: GivenArgument['value']): Kind | undefined;
 }

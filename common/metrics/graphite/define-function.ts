@@ -1,19 +1,19 @@
 import type { AggregationName } from './aggregations';
 import type { TimeSeries } from './time-series';
 
-/** What was given for a length of time, as it was written and in seconds. */
+/** A duration argument, as source text and in seconds. */
 export interface Interval {
   readonly text: string;
   readonly seconds: number;
 }
 
-/** How to make one value of several, as it was written too: names of series repeat that. */
+/** An aggregation with its original spelling, which series names repeat. */
 export interface Aggregator {
   readonly text: string;
   readonly name: AggregationName;
 }
 
-/** Graphite's names for kinds of parameters, which Grafana's editor knows, and what each gives. */
+/** Graphite's parameter types, as used by Grafana's editor, and their TypeScript types. */
 export interface Kinds {
   seriesList: readonly TimeSeries[];
   /** Several lists, joined. */
@@ -25,21 +25,21 @@ export interface Kinds {
   string: string;
   boolean: boolean;
   interval: Interval;
-  /** A number of points, or a length of time. */
+  /** A point count or duration. */
   intOrInterval: number | Interval;
-  /** The place of a word in a metric's name, from 0; negative ones count from the end. */
+  /** 0-based index of a name segment. Negative values count from the end. */
   node: number;
-  /** Or the name of a tag. */
+  /** A segment index or tag name. */
   nodeOrTag: number | string;
   aggFunc: Aggregator;
-  /** Series to hold against, or one number. */
+  /** Reference series or a single number. */
   any: readonly TimeSeries[] | number;
 }
 
 export interface Parameter {
   readonly name: string;
   readonly type: keyof Kinds;
-  /** Without one it must be given; null gives the function null. */
+  /** Without a default, the parameter is required. A null default is passed through. */
   readonly default?: string | number | boolean | null;
   /** Takes all further arguments, as a list. */
   readonly multiple?: true;
@@ -55,20 +55,23 @@ export type ArgumentsOf<P extends readonly Parameter[]> = {
   readonly [Each in P[number] as Each['name']]: Given<Each>;
 };
 
-/** What is asked for: the steps that begin after `fromSeconds` and not after `untilSeconds`. */
+/** Selects steps that start in (`fromSeconds`, `untilSeconds`]. */
 export interface QueryRange {
   readonly fromSeconds: number;
   readonly untilSeconds: number;
-  /** So much of its beginning only fills a window of some steps, and must not make these wider. */
+  /** Leading time that only fills a moving window and must not affect the step size. */
   readonly windowSeconds?: number;
 }
 
-/** What a function may use besides its arguments. */
+/** Context passed to a function with its arguments. */
 export interface FunctionTools {
   readonly range: QueryRange;
-  /** The series of the first argument in another range: for what looks further back. */
+  /** Re-evaluates the first argument over another range, for look-back functions. */
   again(range: QueryRange): Promise<readonly TimeSeries[]>;
-  /** To be called before making many values. @throws {QueryFault} when they are too many */
+  /**
+   * Call before allocating many values.
+   * @throws {QueryError} if the budget is exceeded
+   */
   spend(values: number): void;
 }
 
@@ -89,7 +92,7 @@ interface Definition<P extends readonly Parameter[]> {
   readonly name: string;
   readonly aliases?: readonly string[];
   readonly group: FunctionGroup;
-  /** For people who choose one; the first sentence says what it does. */
+  /** Help text. The first sentence is the summary. */
   readonly description: string;
   readonly parameters: P;
   apply(given: ArgumentsOf<P>, tools: FunctionTools): Result;
@@ -102,7 +105,7 @@ export interface GraphiteFunction extends Omit<Definition<readonly Parameter[]>,
 export function defineFunction<const P extends readonly Parameter[]>(
   definition: Definition<P>,
 ): GraphiteFunction {
-  // `bindArguments` gives each parameter what its type says.
+  // `bindArguments` guarantees the declared parameter types.
   return definition as unknown as GraphiteFunction;
 }
 

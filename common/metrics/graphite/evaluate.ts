@@ -7,13 +7,13 @@ import { QueryError } from './query-error';
 import { BY_TAG } from './tag-expression';
 import type { TimeSeries } from './time-series';
 
-/** Gives the metrics that a pattern names, ordered by name, each with its whole range. */
+/** Fetches the full range of each matching metric, sorted by name. */
 export type Fetch = (pattern: string, range: QueryRange) => Promise<readonly TimeSeries[]>;
 
-/** Values that the functions of one request may go through: about a second's work. */
+/** Values that one request may process: about a second's work. */
 const VALUES_MAX = 10_000_000;
 
-/** Works out targets; all of one request share what they fetch and what they may cost. */
+/** Evaluates a request's targets with a shared fetch cache and budget. */
 export class Evaluation {
   readonly #fetch: Fetch;
   readonly #fetched = new Map<string, Promise<readonly TimeSeries[]>>();
@@ -23,7 +23,7 @@ export class Evaluation {
     this.#fetch = fetch;
   }
 
-  /** @throws {QueryError} for what is not supported, with its place in the target */
+  /** @throws {QueryError} for unsupported input, with its position */
   async evaluate(expression: Expression, range: QueryRange): Promise<readonly TimeSeries[]> {
     if (expression.kind === 'call') return this.#call(expression, range);
     if (expression.kind === 'literal') throw new QueryError('Expected metrics', expression.at);
@@ -63,7 +63,7 @@ export class Evaluation {
   }
 }
 
-/** `seriesByTag("a=b", "c=d")` names metrics, as a word with stars does. */
+/** `seriesByTag("a=b", "c=d")` selects metrics, like a wildcard pattern. */
 function asPattern(call: Call): Expression {
   const texts = call.arguments.map(({ value }) => {
     if (value.kind === 'literal' && typeof value.value === 'string') return value.value;
@@ -77,7 +77,7 @@ function sizeOf(list: readonly TimeSeries[]): number {
   return list.reduce((total, { values }) => total + values.length, 0);
 }
 
-/** Says of a fault that knows no place that it is here. */
+/** Adds this position to errors that have none. */
 async function located<Result>(at: number, work: () => Result | Promise<Result>): Promise<Result> {
   try {
     return await work();

@@ -7,18 +7,18 @@ import type { TimeSeries } from './time-series';
 
 export type SampledMetric = FoundMetric & {
   readonly source: MetricSource;
-  /** Of one that was found by them. */
+  /** Set for metrics found by tag. */
   readonly tags?: TimeSeries['tags'];
 };
 
-/** Whether samples are stored under this very name. */
+/** Whether the name is a leaf with stored samples. */
 export function hasSource(metric: FoundMetric): metric is SampledMetric {
   return metric.source !== undefined;
 }
 
 /**
- * What statsd counted between two flushes, ours or etsy's: a wider step has the sum of it, as in a carbon that is set up
- * as statsd asks (its docs/graphite.md, "Storage Aggregation").
+ * Per-flush counts from our StatsD or Etsy's are summed when downsampled, as in the recommended
+ * carbon setup (StatsD's docs/graphite.md, "Storage Aggregation").
  */
 function isSummed(name: string): boolean {
   const [path = ''] = name.split(';', 1);
@@ -26,7 +26,7 @@ function isSummed(name: string): boolean {
   return path.startsWith('stats_counts.') || (isCounted && /[._](count|sum)$/.test(path));
 }
 
-/** Reads what the patterns of a request name, of metrics that had samples since it begins. */
+/** Fetches matching metrics that have had samples since the start of the request. */
 export function fetchBy(
   find: (pattern: string, sinceMs: number) => Promise<readonly SampledMetric[]>,
   reader: Pick<StepReader, 'read'>,

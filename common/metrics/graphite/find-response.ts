@@ -2,9 +2,9 @@ import { AppError } from '@/common/base/errors';
 import type { GraphiteSource } from './http-api';
 
 interface TreeEntry {
-  /** The last word. */
+  /** The last segment. */
   readonly text: string;
-  /** The pattern with that word as its last. */
+  /** The pattern with its last segment replaced by `text`. */
   readonly id: string;
   readonly allowChildren: 0 | 1;
   readonly expandable: 0 | 1;
@@ -12,7 +12,7 @@ interface TreeEntry {
 }
 
 /**
- * Graphite's `/metrics/find`: the last words of what a pattern names, each once, branches first.
+ * Graphite's `/metrics/find`: the distinct last segments of the matches, branches first.
  * @throws {AppError} INVALID
  */
 export async function findResponse(

@@ -34,7 +34,7 @@ export function functionCalled(name: string): GraphiteFunction | undefined {
   return BY_NAME.get(name);
 }
 
-/** What Graphite's `/functions` says, from which Grafana makes its menu. */
+/** Graphite's `/functions` response, which Grafana uses for its menu. */
 export function describeFunctions() {
   return Object.fromEntries([...BY_NAME].map(([name, one]) => [name, describe(name, one)]));
 }

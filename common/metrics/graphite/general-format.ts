@@ -1,4 +1,4 @@
-/** C's and Python's `%g`, in which Graphite names what its functions did: `2.5`, `1e+06`. */
+/** C's and Python's `%g`, which Graphite uses in derived series names: `2.5`, `1e+06`. */
 export function formatGeneral(value: number): string {
   if (value === 0 || !Number.isFinite(value)) return value === 0 ? '0' : 'inf';
   const [digits = '', exponent = '0'] = value.toExponential(5).split('e');

@@ -10,22 +10,22 @@ import { readFrom, readRenderRequest } from './request';
 import type { TaggedMetrics } from './tagged-metrics';
 import type { TimeSeries } from './time-series';
 
-/** Values that one answer writes; a chart needs some thousand for each of its lines. */
+/** Maximum values per response. A chart needs a few thousand per line. */
 const VALUES_MAX = 1_000_000;
 
-/** Tags, or values of one, that Grafana's editor lists at once. */
+/** Number of tags or tag values that Grafana's editor lists at once. */
 const TAGS_USUAL = 100;
 
-/** Metrics as Graphite would have them. */
+/** Data source for the Graphite API. */
 export interface GraphiteSource {
   /**
-   * Metrics that had samples since then, and branches, that a pattern names, by name.
+   * Matching branches and metrics with samples since `sinceMs`, sorted by name.
    * @throws {AppError} INVALID
    */
   find(pattern: string, sinceMs: number): Promise<readonly FoundMetric[]>;
   /** The series of all targets, in their order. @throws {AppError} INVALID */
   render(targets: readonly string[], range: QueryRange): Promise<readonly TimeSeries[]>;
-  /** Of metrics that had samples since then. */
+  /** Tags of metrics with samples since `sinceMs`. */
   tags(sinceMs: number): TaggedMetrics;
 }
 
@@ -33,7 +33,7 @@ export type GraphiteResponse =
   | { readonly is: 'json'; readonly value: string | object }
   | { readonly is: 'csv' | 'svg'; readonly text: string };
 
-/** Of what is no JSON. */
+/** Content types of the non-JSON formats. */
 export const GRAPHITE_TYPES = { csv: 'text/csv; charset=utf-8', svg: 'image/svg+xml' } as const;
 
 type Answer = (
@@ -43,9 +43,9 @@ type Answer = (
 ) => Promise<GraphiteResponse> | GraphiteResponse;
 
 /**
- * What Graphite answers to Grafana.
+ * Serves the Graphite endpoints that Grafana uses.
  * @param path such as `render` or `metrics/find`
- * @throws {AppError} NOT_FOUND for another path; INVALID for what is not supported
+ * @throws {AppError} NOT_FOUND for an unknown path; INVALID for unsupported input
  */
 export async function handleGraphiteRequest(
   source: GraphiteSource,
@@ -130,7 +130,7 @@ function valuesOf(written: string): Answer {
   });
 }
 
-/** Metrics that were over by then are not listed: the last day's, unless `from` says otherwise. */
+/** Only metrics active since `from` are listed. Default: the last day. */
 function sinceOf(given: URLSearchParams, nowMs: number): number {
   return readFrom(given, Math.floor(nowMs / 1_000)) * 1_000;
 }

@@ -2,9 +2,9 @@ import { AppError } from '@/common/base/errors';
 
 const ALTERNATIVES_MAX = 1_000;
 
-/** What one word of a metric's name, between two dots, must be. */
+/** Pattern for one segment of a metric name. */
 export interface WordPattern {
-  /** The only words that it can be; undefined when it has a wildcard. */
+  /** Literal alternatives; undefined if it has a wildcard. */
   readonly words: readonly string[] | undefined;
   test(word: string): boolean;
 }
@@ -26,7 +26,7 @@ export function parsePattern(pattern: string): WordPattern[] {
   });
 }
 
-/** `a{b,c}` as `ab` and `ac`. */
+/** Expands `a{b,c}` to `ab` and `ac`. */
 function expand(word: string): string[] {
   let expanded = [''];
   for (const [part, list] of word.matchAll(/\{([^{}]*)\}|[^{]+|\{/g)) {
@@ -54,7 +54,7 @@ function readGlob(text: string): Token[] {
   });
 }
 
-/** Goes back to the last star alone, so that many of them cost no more than one. */
+/** Backtracks only to the last `*`, so several cost no more than one. */
 function matches(glob: readonly Token[], text: string): boolean {
   let place = 0;
   let star = -1;

@@ -1,15 +1,15 @@
 import type { Unit } from '@/common/base/metric';
 import type { WordPattern } from './metric-pattern';
 
-/** Where the samples of a metric are. */
+/** Locates a metric's samples. */
 export interface MetricSource {
   readonly seriesId: number;
-  /** Only grows until a restart. */
+  /** Monotonic until a restart. */
   readonly isCounter: boolean;
   readonly unit: Unit;
 }
 
-/** What a pattern found; without a source it is a branch, with further words below it. */
+/** A pattern match. Without a source, it is a branch. */
 export interface FoundMetric {
   /** `web.cpu.user` */
   readonly name: string;
@@ -21,17 +21,17 @@ interface Place {
   children?: Map<string, Place>;
 }
 
-/** The metrics of one node by the words of their names: a search goes only where its words lead. */
+/** A trie of one node's metrics by name segment. Searches visit only matching branches. */
 export class MetricTree {
   readonly #root = new Map<string, Place>();
   #size = 0;
 
-  /** Metrics in it. */
+  /** Number of metrics. */
   get size(): number {
     return this.#size;
   }
 
-  /** Of two metrics that come out with one name, the second gets its series' number behind it. */
+  /** On a name collision, the second metric gets its series ID as a suffix. */
   add(words: readonly string[], source: MetricSource): void {
     const last = words.length - 1;
     let children = this.#root;
@@ -48,7 +48,7 @@ export class MetricTree {
     this.#size += 1;
   }
 
-  /** @param start the name that those found begin with */
+  /** @param start prefix for the returned names */
   find(pattern: readonly WordPattern[], start: string): Generator<FoundMetric> {
     return search(this.#root, pattern, start);
   }
@@ -77,7 +77,7 @@ function* search(
   }
 }
 
-/** Words without a wildcard are looked up instead of compared with all there are. */
+/** Literal segments use a lookup instead of a scan. */
 function* candidates(
   children: ReadonlyMap<string, Place>,
   { words, test }: WordPattern,

@@ -26,7 +26,7 @@ export class NameSearch {
     return this.#pattern.matcher(name).find();
   }
 
-  /** @param replacement with `\1` or `\g<1>` for what the first group found, as Python writes it */
+  /** @param replacement may use Python group references, such as `\1` or `\g<1>` */
   replace(name: string, replacement: string): string {
     const matcher = this.#pattern.matcher(name);
     let replaced = '';

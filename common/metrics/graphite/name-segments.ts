@@ -6,8 +6,8 @@ import type { TimeSeries } from './time-series';
 const TAG = /;[^;,()=]+=[^;,()]*/g;
 
 /**
- * Words of a series' name, or values of its tags, joined by dots. The name of a call stands for the
- * first metric in it: word 1 of `scale(web.cpu,10)` is `cpu`.
+ * Joins the selected name segments or tag values with dots. A call uses its first metric: segment 1
+ * of `scale(web.cpu,10)` is `cpu`.
  */
 export function nameSegmentsOf(series: TimeSeries, places: readonly (number | string)[]): string {
   const path = (metricIn(series.name).split(';', 1)[0] ?? '').split('.');
@@ -24,7 +24,7 @@ function metricIn(name: string): string {
   try {
     return firstPattern(parseTarget(name.replaceAll(TAG, ''))) ?? name;
   } catch (error) {
-    // An alias such as `cpu (%)` is no target.
+    // An alias such as `cpu (%)` is not a valid target.
     if (error instanceof QueryError) return name;
     throw error;
   }

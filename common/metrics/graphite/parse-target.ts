@@ -1,6 +1,6 @@
 import { QueryError } from './query-error';
 
-/** `at` counts the characters before it in the target. */
+/** `at` is the offset in the target text. */
 export type Expression =
   | { readonly kind: 'pattern'; readonly pattern: string; readonly at: number }
   | { readonly kind: 'literal'; readonly value: Literal; readonly at: number }
@@ -16,7 +16,7 @@ export interface Call {
 }
 
 export interface Argument {
-  /** Of one that is given by name: `func="max"`. */
+  /** Set for keyword arguments: `func="max"`. */
   readonly name?: string;
   readonly value: Expression;
 }
@@ -24,7 +24,7 @@ export interface Argument {
 const TARGET_LENGTH_MAX = 16_384;
 const DEPTH_MAX = 32;
 
-/** Metrics with wildcards, names of functions, numbers; a comma belongs to it within braces. */
+/** Matches metric patterns, function names and numbers. Commas are allowed inside braces. */
 const WORD = /(?:\{[^{}()'"]*\}|[^\s(),'"{}|\\=])+/y;
 const NAMED = /([A-Za-z_]\w*)\s*=\s*/y;
 const SPACES = /\s*/y;
@@ -39,8 +39,8 @@ const WORDS: Readonly<Record<string, Literal>> = {
 };
 
 /**
- * Reads a target in Graphite's language: `alias(sumSeries(web.*.cpu), "all")`, or the same with
- * pipes: `web.*.cpu|sumSeries()|alias("all")`.
+ * Parses a Graphite target: `alias(sumSeries(web.*.cpu), "all")`, or the piped form
+ * `web.*.cpu|sumSeries()|alias("all")`.
  * @throws {QueryError}
  */
 export function parseTarget(text: string): Expression {
@@ -115,7 +115,7 @@ class TargetParser {
     return { kind: 'literal', value: WORDS[word] as Literal, at };
   }
 
-  /** Moves behind what `pattern` finds at this very place. */
+  /** Consumes a match of `pattern` at the current position. */
   #match(pattern: RegExp): RegExpExecArray | undefined {
     pattern.lastIndex = this.#at;
     const found = pattern.exec(this.#text) ?? undefined;
@@ -123,7 +123,7 @@ class TargetParser {
     return found;
   }
 
-  /** Moves behind `mark` and the spaces around it, if it comes next. */
+  /** Consumes `mark` and surrounding spaces, if it comes next. */
   #takes(mark: string): boolean {
     this.#match(SPACES);
     if (this.#text[this.#at] !== mark) return false;

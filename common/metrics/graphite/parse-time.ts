@@ -1,6 +1,6 @@
 const DAY_SECONDS = 86_400;
 
-/** Graphite takes the beginnings of these words; a month has 30 days and a year 365. */
+/** Graphite matches units by prefix. A month is 30 days and a year 365. */
 const UNITS: readonly (readonly [start: string, seconds: number])[] = [
   ['s', 1],
   ['min', 60],
@@ -11,14 +11,17 @@ const UNITS: readonly (readonly [start: string, seconds: number])[] = [
   ['y', 365 * DAY_SECONDS],
 ];
 
-/** `20261224` is a day and no number of seconds. */
+/** `20261224` is a date, not a timestamp. */
 const DATE = /^(?:(\d{1,2}):(\d\d))?((?:19|20)\d\d)(0[1-9]|1[0-2])([0-3]\d)$/;
 
 export const OFFSET_FORM = 'a duration such as 30s, 5min, 1h, 7d or 1mon';
 export const TIME_FORM =
   'now, a relative time such as -1h, Unix seconds, 20261224 or 18:30_20261224 (UTC)';
 
-/** @returns seconds, negative for `-1h`; undefined for what is none, `5m` too, which may mean months */
+/**
+ * @returns seconds, negative for `-1h`; undefined if invalid, including `5m`, which could mean
+ *   months
+ */
 export function parseOffset(text: string): number | undefined {
   const [, sign, parts] = /^([-+]?)((?:\d{1,9}[a-z]+)+)$/i.exec(text) ?? [];
   if (parts === undefined) return undefined;
@@ -31,7 +34,7 @@ export function parseOffset(text: string): number | undefined {
   return sign === '-' ? -total : total;
 }
 
-/** @returns seconds since the epoch; undefined for what is no time */
+/** @returns seconds since the epoch; undefined if invalid */
 export function parseTime(text: string, nowSeconds: number): number | undefined {
   const words = text.trim().toLowerCase().replaceAll(/[_ ]/g, '');
   const date = DATE.exec(words);

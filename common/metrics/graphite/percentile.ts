@@ -2,8 +2,8 @@ import { QueryError } from './query-error';
 import type { Value } from './time-series';
 
 /**
- * Graphite's percentile: of rank n/100 · (count + 1), rounded up, or between its neighbours with
- * `interpolate`. Gaps do not count; only gaps give one.
+ * Graphite's percentile: rank n/100 · (count + 1), rounded up or, with `interpolate`, interpolated.
+ * Gaps are ignored, and all-gap input yields a gap.
  */
 export function percentile(values: readonly Value[], n: number, interpolate = false): Value {
   if (n <= 0 || n > 100) throw new QueryError('Expected a percentile above 0 and at most 100');

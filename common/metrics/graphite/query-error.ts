@@ -1,6 +1,6 @@
-/** What is wrong with a target, and where in its text. */
+/** A query error with its position. */
 export class QueryError extends Error {
-  /** Characters before the place; undefined when it is about the target as a whole. */
+  /** Character offset; undefined if the error concerns the whole target. */
   readonly at: number | undefined;
 
   constructor(message: string, at?: number) {

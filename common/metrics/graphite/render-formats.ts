@@ -10,7 +10,7 @@ export function toJson(list: readonly TimeSeries[], options: { readonly hasGaps:
   });
 }
 
-/** A line a value: `name,2026-12-24 18:30:00,1.5`, in UTC; a gap has none. */
+/** One line per value, in UTC: `name,2026-12-24 18:30:00,1.5`. Gaps have no value. */
 export function toCsv(list: readonly TimeSeries[]): string {
   const lines = list.flatMap(({ name, startSeconds, stepSeconds, values }) => {
     const quoted = csvCell(name);

@@ -18,12 +18,12 @@ const FONT_PIXELS = 11;
 const LEFT = 56;
 const RIGHT = 12;
 const LEGEND_MAX = 12;
-/** Seconds between two marks of the time. */
+/** Time axis tick intervals, in seconds. */
 const TIME_STEPS = [
   10, 60, 300, 900, 3_600, 10_800, 21_600, 86_400, 604_800, 2_592_000, 31_536_000,
 ];
 
-/** The lines of a chart as an image of its own, which needs no page and no script. Gaps are gaps; times are UTC. */
+/** Renders a standalone SVG chart without scripts. Gaps are preserved and times are UTC. */
 export function toSvg(list: readonly TimeSeries[], { width, height, title }: Picture): string {
   const shown = list.slice(0, LEGEND_MAX);
   const legend = shown.map(({ name }, index) => ({ name, colour: colourOf(index) }));

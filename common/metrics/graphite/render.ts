@@ -8,8 +8,8 @@ import { QueryError } from './query-error';
 import { endOf, type TimeSeries } from './time-series';
 
 /**
- * The series of all targets, in their order.
- * @throws {AppError} INVALID with target and character for what is not supported
+ * The series of all targets, in order.
+ * @throws {AppError} INVALID for unsupported input, with the target and position
  */
 export async function renderTargets(
   targets: readonly string[],
@@ -31,8 +31,8 @@ export async function renderTargets(
 }
 
 /**
- * At most `points` values of each series, in bands that begin at multiples of their width: a chart
- * that is drawn again a little later keeps its shape.
+ * Downsamples each series to at most `points` values. Buckets align to multiples of their width, so
+ * a chart keeps its shape on refresh.
  */
 export function fitted(list: readonly TimeSeries[], points: number): TimeSeries[] {
   const start = Math.min(...list.map(({ startSeconds }) => startSeconds));

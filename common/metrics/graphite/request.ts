@@ -9,25 +9,27 @@ export interface RenderRequest {
   readonly targets: readonly string[];
   readonly range: QueryRange;
   readonly format: 'json' | 'csv' | 'svg';
-  /** Of the image. */
+  /** Image options. */
   readonly picture: Picture;
-  /** Values that each series may have; undefined for all there are. */
+  /** Maximum values per series; undefined for no limit. */
   readonly points: number | undefined;
   readonly hasGaps: boolean;
 }
 
-/** Graphite's further parameters that would change the values; all others are about the look of images. */
+/**
+ * Unsupported Graphite parameters that would change the data. The others only affect image style.
+ */
 const UNSUPPORTED = /^(?:template\[|target\[|jsonp$|rawData$|pickle$|now$|graphType$)/;
 
-/** What these may say, since it is so anyway. */
+/** Parameters accepted only with values that match the built-in behaviour. */
 const FIXED = new Map([
   ['tz', 'UTC'],
   ['xFilesFactor', '0'],
 ]);
 
 /**
- * The parameters of Graphite's `/render`.
- * @throws {AppError} INVALID for those that would change the answer and are not supported
+ * Parses Graphite's `/render` parameters.
+ * @throws {AppError} INVALID for unsupported ones that would change the response
  */
 export function readRenderRequest(given: URLSearchParams, nowMs: number): RenderRequest {
   const targets = given.getAll('target').filter((target) => target.trim() !== '');
@@ -44,7 +46,7 @@ export function readRenderRequest(given: URLSearchParams, nowMs: number): Render
     range: readRange(given, Math.floor(nowMs / 1_000)),
     format,
     picture: { width, height, title: (given.get('title') ?? '').slice(0, TITLE_LENGTH_MAX) },
-    // More values than pixels say nothing.
+    // An image needs at most one value per pixel.
     points: readPoints(given.get('maxDataPoints')) ?? (format === 'svg' ? width : undefined),
     hasGaps: !given.has('noNullPoints'),
   };
@@ -57,7 +59,7 @@ function readFormat(found: string | null): RenderRequest['format'] {
   );
 }
 
-/** The last day, unless it says otherwise; in whatever order its ends are given. */
+/** Defaults to the last day. Accepts the bounds in either order. */
 function readRange(given: URLSearchParams, nowSeconds: number): QueryRange {
   const from = readFrom(given, nowSeconds);
   const until = readTime(given, 'until', { usual: 'now', nowSeconds });

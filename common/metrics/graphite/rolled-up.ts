@@ -1,7 +1,7 @@
 import type { AggregationName } from './aggregations';
 import type { RolledUp, TimeSeries, Value } from './time-series';
 
-/** No sample is that, and so nothing that is made of samples. */
+/** NaN never occurs in samples or their aggregates. */
 export const GAP = Number.NaN;
 
 export type RollUpColumns = Omit<RolledUp, 'values'>;
@@ -19,8 +19,8 @@ export function addSample({ sum, min, max }: RollUpColumns, step: number, value:
 }
 
 /**
- * What to sum up, or to take extremes of. Of a metric that is read in steps wider than it was collected in these are
- * not its averages: else a sum would shrink, and a peak vanish, the longer the time that is looked at.
+ * Input values for sums and extremes. Downsampled metrics use rollups instead of averages, so that
+ * sums do not shrink and peaks do not vanish over long ranges.
  */
 export function valuesFor(
   { values, rolledUp }: Pick<TimeSeries, 'values' | 'rolledUp'>,

@@ -3,16 +3,16 @@ import type { QueryRange } from './define-function';
 import { addSample, emptyRollUps, GAP, withGaps } from './rolled-up';
 import type { TimeSeries } from './time-series';
 
-/** Widths of a step that samples are fitted into, in seconds; each divides an hour. */
+/** Supported step sizes in seconds. Each divides an hour. */
 const STEPS_SECONDS = [
   1, 2, 3, 4, 5, 6, 10, 12, 15, 20, 30, 40, 45, 60, 90, 120, 180, 240, 300, 600, 900, 1_200, 1_800,
   3_600,
 ] as const;
 
-/** Samples come a little late now and then. */
+/** Allows for sample jitter. */
 const TOLERANCE = 1.02;
 
-/** In what steps a metric was collected, by the usual distance of its samples; unknown of a single one. */
+/** Infers the collection step from the typical sample spacing; undefined for a single sample. */
 export function usualStep({ times }: Samples): number | undefined {
   if (times.length < 2) return undefined;
   const distances = times.slice(1).map((time, index) => time - (times[index] as number));
@@ -20,7 +20,10 @@ export function usualStep({ times }: Samples): number | undefined {
   return STEPS_SECONDS.find((step) => step * TOLERANCE >= usual) ?? 3_600;
 }
 
-/** The first step of at least that width with as many samples in each: else what counts up would look jagged. */
+/**
+ * The smallest sufficient step that holds a constant number of samples. Otherwise counters would
+ * look jagged.
+ */
 export function widerStep(usualSeconds: number, secondsMin: number): number {
   return STEPS_SECONDS.find((step) => step >= secondsMin && step % usualSeconds === 0) ?? 3_600;
 }
@@ -29,13 +32,13 @@ export type Steps = Pick<TimeSeries, 'startSeconds' | 'stepSeconds' | 'values' |
 
 export interface StepsWanted extends QueryRange {
   readonly stepSeconds: number;
-  /** It was collected in such steps: there is one sample in each. */
+  /** Whether this is the collection step, with one sample each. */
   readonly isUsual: boolean;
-  /** The last sample of a step counts, not the average. */
+  /** Uses each step's last sample instead of the average. */
   readonly isCounter: boolean;
 }
 
-/** The steps that begin after `fromSeconds` and not after `untilSeconds`, as Graphite gives them. */
+/** Steps that start in (`fromSeconds`, `untilSeconds`], as in Graphite. */
 export function stepsOf({ fromSeconds, untilSeconds }: QueryRange, stepSeconds: number) {
   const before = Math.floor(fromSeconds / stepSeconds);
   const count = Math.floor(untilSeconds / stepSeconds) - before;
@@ -43,9 +46,8 @@ export function stepsOf({ fromSeconds, untilSeconds }: QueryRange, stepSeconds: 
 }
 
 /**
- * One value a step, null where there was no sample. Steps in which a metric was collected are cut
- * where samples are farthest from: of those at :09.99 and :20.01 there is one in each, and not two
- * in one and none in the next.
+ * One value per step; null without a sample. At the collection step, boundaries are placed farthest
+ * from the samples, so that those at :09.99 and :20.01 fall in consecutive steps.
  */
 export function inSteps({ times, values }: Samples, wanted: StepsWanted): Steps {
   const { startSeconds, stepSeconds, count } = stepsOf(wanted, wanted.stepSeconds);

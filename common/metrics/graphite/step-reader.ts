@@ -10,35 +10,38 @@ import { inSteps, type Steps, stepsOf, usualStep, widerStep } from './samples-in
 const HOUR_SECONDS = 3_600;
 const DAY_SECONDS = 24 * HOUR_SECONDS;
 
-/** Ranges up to here come as collected, longer ones in steps of five minutes or a little more. */
+/**
+ * Ranges up to this length use raw resolution; longer ones use steps of five minutes or slightly
+ * more.
+ */
 const FINE_SECONDS_MAX = 2 * DAY_SECONDS;
 const MEDIUM_STEP_SECONDS = 300;
 
-/** A longer window is of long steps, or too much to read sample by sample. */
+/** A longer window either has coarse steps or is too large to read at raw resolution. */
 const WINDOW_SECONDS_MAX = 3 * HOUR_SECONDS;
 
 /** The step used if no metric has two samples. */
 const STEP_SECONDS = 60;
 
-/** Chunks of samples, and hourly averages, that one request may have read: a second's work or so. */
+/** Per-request limits on sample chunks and hourly averages: about a second's work. */
 const CHUNKS_MAX = 20_000;
 const HOURS_MAX = 2_000_000;
 
-/** Of one statement: others wait for the embedded database meanwhile. */
+/** Limit per statement, since the embedded database blocks other queries meanwhile. */
 const CHUNKS_AT_ONCE = 4_000;
 const HOURS_AT_ONCE = 120_000;
 
-/** Before the range, to see in what steps a metric is collected. */
+/** Extra time read before the range, to infer the collection step. */
 const LEAD_SECONDS = 900;
 
-/** Hours that are over may not be sealed yet, and have no averages until then. */
+/** Recent hours may not be sealed yet, and have no rollups until then. */
 const UNSEALED_SECONDS = 3 * HOUR_SECONDS;
 
 type MetricSource = Pick<FoundSource, 'seriesId' | 'isCounter'>;
 
 export interface StepReaderDeps {
   readonly clock: Clock;
-  /** Since when there are samples; what is older is answered by hours. */
+  /** Start of raw sample retention. Older data comes from hourly rollups. */
   readonly beginMs: () => number;
   /** With `fromMs <= time < toMs`. */
   samples(
@@ -46,14 +49,14 @@ export interface StepReaderDeps {
     fromMs: number,
     toMs: number,
   ): Promise<ReadonlyMap<number, Samples>>;
-  /** With `first <= hour < end`, in no order; each part holds until the next is taken. */
+  /** Rollups with `first <= hour < end`, unordered. Each part is valid until the next is read. */
   hours(seriesIds: readonly number[], first: number, end: number): Promise<Iterable<SeriesRollUps>>;
 }
 
-/** Reads metrics in steps, as much as one request may. */
+/** Reads metrics at fixed steps within a per-request budget. */
 export class StepReader {
   readonly #deps: StepReaderDeps;
-  /** Share of what this request may have read. */
+  /** Fraction of the read budget used. */
   #spent = 0;
 
   constructor(deps: StepReaderDeps) {
@@ -61,12 +64,12 @@ export class StepReader {
   }
 
   /**
-   * In the order of `sources`; hourly averages where the range begins before samples are kept.
-   * @throws {AppError} INVALID when it is too much
+   * Results are in `sources` order. Uses hourly averages if the range starts before raw retention.
+   * @throws {AppError} INVALID if the budget is exceeded
    */
   async read(sources: readonly MetricSource[], range: QueryRange): Promise<Steps[]> {
     const { fromSeconds, untilSeconds } = range;
-    // An hour more, so that "the last 7 days" are among them when they come in.
+    // Allow an extra hour, so that "the last 7 days" is still within retention on arrival.
     const isCoarse = shownFrom(range) < this.#deps.beginMs() / 1_000 - HOUR_SECONDS;
     const hours = Math.ceil((untilSeconds - fromSeconds) / HOUR_SECONDS) + 1;
     this.#spend((sources.length * hours) / (isCoarse ? HOURS_MAX : CHUNKS_MAX));
@@ -94,7 +97,7 @@ export class StepReader {
       (untilSeconds + (isLong ? HOUR_SECONDS : MEDIUM_STEP_SECONDS)) * 1_000,
     );
     const usual = new Map([...samples].map(([id, found]) => [id, usualStep(found)]));
-    // Those without samples must not make the others coarser where they are combined.
+    // Empty series must not coarsen the step of those they are combined with.
     const others = Math.min(...[...usual.values()].filter((step) => step !== undefined));
     return sources.map(({ seriesId, isCounter }) => {
       const known = usual.get(seriesId) ?? (Number.isFinite(others) ? others : STEP_SECONDS);
@@ -126,7 +129,7 @@ export class StepReader {
     });
   }
 
-  /** Puts the last hours in, from the samples themselves. */
+  /** Fills in the latest hours from raw samples. */
   async #addUnsealed(
     { untilSeconds, fromSeconds }: QueryRange,
     found: ReadonlyMap<number, Hourly>,
@@ -167,7 +170,7 @@ function shownFrom({ fromSeconds, windowSeconds = 0 }: QueryRange): number {
   return fromSeconds + Math.min(windowSeconds, WINDOW_SECONDS_MAX);
 }
 
-/** Of one series, a place for each hour. */
+/** One series with a slot per hour. */
 interface Hourly extends RollUpColumns {
   readonly values: Float64Array;
   readonly isCounter: boolean;
@@ -176,7 +179,7 @@ interface Hourly extends RollUpColumns {
 function addHours(to: Hourly, { hours, sum, min, max, count, last }: RollUps, first: number): void {
   for (let index = 0; index < hours.length; index++) {
     const place = (hours[index] as number) - first;
-    // What was worked out from the samples themselves is newer.
+    // Values computed from raw samples are newer.
     if (!Number.isNaN(to.values[place])) continue;
     to.values[place] = to.isCounter
       ? (last[index] as number)

@@ -2,12 +2,12 @@ import type { Matcher } from '../promql/syntax';
 import { parseTarget } from './parse-target';
 import { QueryError } from './query-error';
 
-/** How a pattern begins that names metrics by tags instead of words. */
+/** Prefix of patterns that select by tag instead of by path. */
 export const BY_TAG = 'seriesByTag(';
 
 /**
- * Reads `node=~web`, where `name` is the metric's. As in Graphite a regular expression has to match
- * the beginning of a value alone.
+ * Parses `node=~web`. The `name` tag is the metric name. As in Graphite, regular expressions are
+ * anchored only at the start.
  * @throws {QueryError}
  */
 function readTagExpression(text: string): Matcher {
@@ -21,7 +21,7 @@ function readTagExpression(text: string): Matcher {
 
 /**
  * @param pattern `seriesByTag("name=load", "node=web")`
- * @throws {QueryError} without an expression that asks for a value: it would mean all there is
+ * @throws {QueryError} if no expression requires a value, since that would match everything
  */
 export function readTagPattern(pattern: string): Matcher[] {
   const call = parseTarget(pattern);

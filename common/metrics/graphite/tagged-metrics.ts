@@ -12,8 +12,8 @@ const TAGS_MAX = 10_000;
 export type TaggedMetrics = ReturnType<typeof createTaggedMetrics>;
 
 /**
- * What Graphite's `/tags` says: the labels of PromQL, with `name` for the metric's.
- * @param sinceMs of metrics that had samples since then
+ * Implements Graphite's `/tags` with PromQL labels, using `name` for the metric name.
+ * @param sinceMs include only metrics with samples since this time
  */
 export function createTaggedMetrics(index: TagIndex, sinceMs: number) {
   async function found(expressions: readonly string[]): Promise<readonly LabelledSeries[]> {
@@ -31,7 +31,7 @@ export function createTaggedMetrics(index: TagIndex, sinceMs: number) {
       return (await found(expressions)).map(({ labels }) => taggedName(labels));
     },
 
-    /** Names of tags that begin so, of all metrics or of those that the expressions name. */
+    /** Tag names with a prefix, from all metrics or those matching the expressions. */
     async tags(expressions: readonly string[], prefix = ''): Promise<string[]> {
       const labels =
         expressions.length === 0
@@ -43,7 +43,7 @@ export function createTaggedMetrics(index: TagIndex, sinceMs: number) {
       );
     },
 
-    /** Values of a tag that begin so. */
+    /** A tag's values with a prefix. */
     async values(tag: string, expressions: readonly string[], prefix = ''): Promise<string[]> {
       const label = tag === 'name' ? '__name__' : tag;
       const values =
@@ -55,7 +55,10 @@ export function createTaggedMetrics(index: TagIndex, sinceMs: number) {
   };
 }
 
-/** Metrics that `seriesByTag("name=load", "node=web")` names. @throws {QueryError} */
+/**
+ * Finds metrics matching `seriesByTag("name=load", "node=web")`.
+ * @throws {QueryError}
+ */
 export async function findByTags(
   index: TagIndex,
   pattern: string,
@@ -69,7 +72,7 @@ export async function findByTags(
   });
 }
 
-/** As Graphite writes a series that has tags. */
+/** Graphite's name format for a tagged series. */
 function taggedName({ __name__: name = '', ...tags }: Labels): string {
   const pairs = Object.entries(tags).sort(([a], [b]) => (a < b ? -1 : 1));
   return [name, ...pairs.map((pair) => pair.join('='))].join(';');

@@ -2,34 +2,34 @@ import type { AggregationName } from './aggregations';
 
 export type Value = number | null;
 
-/** One value a step, as Graphite's functions see a metric; null where nothing was: a gap is a gap. */
+/** A Graphite series with one value per step. Null is a gap. */
 export interface TimeSeries {
-  /** What a chart's legend says. */
+  /** Legend text. */
   readonly name: string;
-  /** The pattern or call that it came from: functions that combine series name their result by it. */
+  /** The source pattern or call, which combining functions use to name their result. */
   readonly pathExpression: string;
   readonly tags: Readonly<Record<string, string>>;
-  /** Of the first value, in seconds since the epoch; each value is of the step that begins there. */
+  /** Start of the first step, in seconds since the epoch. */
   readonly startSeconds: number;
   readonly stepSeconds: number;
   readonly values: readonly Value[];
-  /** How several values become one where there is no room for all of them. */
+  /** Aggregation used for downsampling. */
   readonly consolidateBy: AggregationName;
-  /** Where a step holds many samples; see `valuesFor`. */
+  /** Set if steps contain multiple samples; see `valuesFor`. */
   readonly rolledUp?: RolledUp | undefined;
 }
 
-/** Of the samples in each step, NaN where there are none. */
+/** Per-step sample aggregates; NaN for empty steps. */
 export interface RolledUp {
-  /** Those that it belongs to: once a function has made others of them, it says nothing any more. */
+  /** The values that this rollup describes. It is invalid once a function replaces them. */
   readonly values: readonly Value[];
-  /** Of a counter its last reading, in which all before it are. */
+  /** For counters, the last reading, which is already cumulative. */
   readonly sum: Float64Array;
   readonly min: Float64Array;
   readonly max: Float64Array;
 }
 
-/** Where the step after the last value begins. */
+/** End of the last step. */
 export function endOf({ startSeconds, stepSeconds, values }: TimeSeries): number {
   return startSeconds + stepSeconds * values.length;
 }
@@ -43,7 +43,7 @@ export function derived(
   return { ...series, ...change, name, pathExpression: name };
 }
 
-/** The same with each value changed; what it does to a gap is for `change` to say. */
+/** Maps each value, including gaps, through `change`. */
 export function mapped(
   series: TimeSeries,
   name: string,

@@ -1,7 +1,7 @@
 import type { Unit } from '@/common/base/metric';
 import type { Expression } from './parse-target';
 
-/** What comes out of a function whatever goes in. */
+/** Functions with a fixed result unit. */
 const FIXED: Readonly<Record<string, Unit>> = {
   asPercent: 'percent',
   pct: 'percent',
@@ -17,8 +17,8 @@ const PER_SECOND: Readonly<Partial<Record<Unit, Unit>>> = {
 };
 
 /**
- * The unit of what a target comes to: that of its metrics, unless a function makes another one of it.
- * @param metrics the unit of the metrics below it; undefined where they have several
+ * A target's unit: that of its metrics, unless a function changes it.
+ * @param metrics the input metrics' unit; undefined if mixed
  */
 export function unitOfTarget(target: Expression, metrics: Unit | undefined): Unit {
   if (target.kind !== 'call') return metrics ?? 'count';

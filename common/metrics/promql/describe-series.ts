@@ -1,13 +1,13 @@
 import { digestOf } from '@/common/base/digest';
 import { isKeyTooLong, type SeriesDescription, seriesKey, type Unit } from '@/common/base/metric';
 
-/** What Prometheus knows a series by. */
+/** A Prometheus series identity. */
 export interface PrometheusSeries {
   readonly name: string;
   readonly labels: readonly (readonly [name: string, value: string])[];
 }
 
-/** What is said of all series of one name. */
+/** Metadata shared by all series of a metric. */
 export interface MetricFamily {
   readonly type: string;
   readonly help: string;
@@ -30,9 +30,10 @@ const UNITS: Readonly<Record<string, Unit>> = {
 };
 
 /**
- * A series of Prometheus as it is stored: its name behind `prometheus.metrics.`, its labels as they are.
- * @param family where it is known
- * @returns `undefined` when a name, a label or all together are longer than the store takes
+ * Describes a Prometheus series for storage, prefixing its name with `prometheus.metrics.` and
+ * keeping its labels.
+ * @param family metadata, if known
+ * @returns `undefined` if the name, a label or their total exceeds the store's limits
  */
 export function describeSeries(
   { name, labels: given }: PrometheusSeries,
@@ -43,7 +44,7 @@ export function describeSeries(
       label.length > LABEL_NAME_LENGTH_MAX || value.length > LABEL_VALUE_LENGTH_MAX,
   );
   if (isLong || name.length > NAME_LENGTH_MAX) return undefined;
-  // For Prometheus an empty label is none; and a dictionary of JavaScript has no such key of its own.
+  // Prometheus treats empty labels as absent, and `__proto__` cannot be assigned as an own key.
   const labels = given
     .filter(([label, value]) => value !== '' && label !== '__proto__')
     .sort(([a], [b]) => (a < b ? -1 : 1));
@@ -60,7 +61,7 @@ export function describeSeries(
   };
 }
 
-/** Signs that end a reference or a word of it become `_`. */
+/** Characters that would end a reference or segment become `_`. */
 function pathOf(metric: string, labels: readonly (readonly [string, string])[]): string {
   const words = labels.map(
     ([label, value]) => `${label}=${value.replace(/[\s\p{C}|{}"=;,.]/gu, '_')}`,
@@ -71,7 +72,7 @@ function pathOf(metric: string, labels: readonly (readonly [string, string])[]):
   return `${start}…${digestOf(path).slice(0, 12)}`;
 }
 
-/** Without a type its name says it, by Prometheus' conventions. */
+/** Without a type, falls back to Prometheus naming conventions. */
 function isCounter(name: string, type: string | undefined): boolean {
   if (type === undefined) return /_(?:total|bucket|count|sum)$/.test(name);
   if (type === 'counter') return !name.endsWith('_created');

@@ -129,7 +129,7 @@ export class QueryEvaluation {
     try {
       const outcome = await this.#evaluateNode(expression, timesMs);
       const columns = outcome.kind === 'vector' ? outcome.series.length : 1;
-      // A selector has paid for each value already.
+      // Selectors have already charged for their values.
       if (expression.kind !== 'selector') this.#spend((columns * timesMs.length) / 4);
       return outcome;
     } catch (error) {

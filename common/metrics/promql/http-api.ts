@@ -5,10 +5,10 @@ import { matrixText, numberText } from './matrix-text';
 import type { PrometheusSource } from './query-source';
 import type { Outcome } from './vector';
 
-/** As Prometheus has it: more than any chart has pixels. */
+/** Prometheus' limit, which exceeds any chart's width in pixels. */
 const STEPS_MAX = 11_000;
 
-/** Values that one answer writes. */
+/** Maximum values per response. */
 const VALUES_MAX = 1_000_000;
 
 type Answer = (
@@ -55,7 +55,7 @@ export async function handlePrometheusRequest(
 
 const DAY_MS = 86_400_000;
 
-/** What was over by its start is not listed; that is a day ago unless it says otherwise. */
+/** Lists only series active since the start time. Default: one day ago. */
 const selectionOf = (given: URLSearchParams, nowMs: number) => {
   return { selectors: given.getAll('match[]'), sinceMs: timeOf(given, 'start', nowMs - DAY_MS) };
 };

@@ -7,13 +7,15 @@ import { type Labels, labelValue } from './vector';
 
 const PATTERN_LENGTH_MAX = 1_024;
 
-/** A dashboard tries the same patterns on the same labels every few seconds, which costs more than its samples. */
+/**
+ * Dashboards repeat the same label matches every few seconds, which costs more than reading the
+ * samples.
+ */
 const PATTERNS = new BoundedCache<string, (text: string) => boolean>(32);
 const TEXTS_MAX = 10_000;
 
 /**
- * A label that is not there is empty; regular expressions (RE2, as Prometheus has them) must match
- * the whole of it.
+ * As in Prometheus, absent labels are empty and regular expressions (RE2) are fully anchored.
  * @throws {QueryError}
  */
 export function matcherOf({ label, operator, value }: Matcher): (labels: Labels) => boolean {

@@ -6,13 +6,13 @@ const POINT_BYTES_MAX = 56;
 const ZERO = 0x30;
 const DIGITS_MAX = 2 ** 31;
 
-/** As Prometheus writes a value. */
+/** Formats a value as Prometheus does. */
 export function numberText(value: number): string {
   if (Number.isFinite(value) || Number.isNaN(value)) return String(value);
   return value > 0 ? '+Inf' : '-Inf';
 }
 
-/** The `data` of an answer to `query_range`, as JSON. */
+/** The `data` of a `query_range` response, as JSON. */
 export function matrixText(series: readonly VectorSeries[], steps: Steps): string {
   const { startMs, stepMs, count } = steps;
   const points = new PointWriter(count);
@@ -26,7 +26,7 @@ export function matrixText(series: readonly VectorSeries[], steps: Steps): strin
   return `{"resultType":"matrix","result":[${result.join(',')}]}`;
 }
 
-/** Writes bytes: of a day of one series most time would go into the strings of its numbers. */
+/** Writes bytes directly, since creating number strings would dominate a one-day query. */
 class PointWriter {
   readonly #bytes: Uint8Array;
   readonly #decoder = new TextDecoder();
@@ -44,14 +44,14 @@ class PointWriter {
     this.#text('"]');
   }
 
-  /** What was added since the last time. */
+  /** Returns the text added since the last call. */
   take(): string {
     const text = this.#decoder.decode(this.#bytes.subarray(0, this.#end));
     this.#end = 0;
     return text;
   }
 
-  /** The same as `numberText`. Most times and measured values are a number of thousandths. */
+  /** Equivalent to `numberText`, with a fast path for the common case of at most three decimals. */
   #number(value: number): void {
     const thousandths = Math.round(value * 1_000);
     if (value < 0 || value >= DIGITS_MAX || thousandths / 1_000 !== value) {

@@ -1,11 +1,11 @@
 import type { Labels } from './vector';
 
-/** Before what came from exporters, or from a Prometheus; there it is called as it was. */
+/** Prefix of metrics from exporters or Prometheus. PromQL uses their original names. */
 const FROM_PROMETHEUS = 'prometheus.metrics.';
 
 /**
- * A metric's name as Prometheus can have it: `cpustats.%user` is `cpustats_user`,
- * `networktraffic.recv_bytes/s` is `networktraffic_recv_bytes_s`.
+ * Converts to a valid Prometheus name: `cpustats.%user` becomes `cpustats_user`, and
+ * `networktraffic.recv_bytes/s` becomes `networktraffic_recv_bytes_s`.
  */
 export function asMetricName(metric: string): string {
   if (metric.startsWith(FROM_PROMETHEUS)) return metric.slice(FROM_PROMETHEUS.length);
@@ -13,7 +13,7 @@ export function asMetricName(metric: string): string {
   return /^\d/.test(name) || name === '' ? `_${name}` : name;
 }
 
-/** A label of a collector; `node` is the server's own, so one that is called so is `exported_node`. */
+/** Converts a collector label. The server reserves `node`, so it becomes `exported_node`. */
 export function asLabelName(label: string): string {
   const name = /^[a-zA-Z_]\w*$/.test(label) ? label : asMetricName(label).replaceAll(':', '_');
   return name === 'node' || name === '__name__' ? `exported_${name}` : name;

@@ -250,7 +250,7 @@ function negative(right: Expression): Operation {
   return { kind: 'operation', operator: '*', left, right, isBool: false, matching: ALL, at };
 }
 
-/** `-2 ^ 2` is -4, though the grammar has the sign with the 2. */
+/** `-2 ^ 2` is -4, although the grammar binds the sign to the base. */
 function signLast(power: Operation, first: SyntaxNode): Operation {
   const { left } = power;
   const isSigned =

@@ -15,13 +15,13 @@ import type { Labels, Outcome } from './vector';
 
 const HOUR_MS = 3_600_000;
 
-/** Chunks of samples that one query may have read. */
+/** Maximum chunks read per query. */
 const CHUNKS_MAX = 20_000;
 
 export interface LabelledSeries {
   readonly id: number;
   readonly labels: Labels;
-  /** Only grows until a restart. */
+  /** Monotonic until a restart. */
   readonly isCounter: boolean;
   readonly unit: Unit;
 }
@@ -33,27 +33,33 @@ export interface MetricDescription {
   readonly unit: string;
 }
 
-/** Where series are found by their labels: those that had samples since a moment, and perhaps some that are over. */
+/**
+ * Finds series by label. Returns those with samples since a given time, and possibly some inactive
+ * ones.
+ */
 export interface SeriesIndex {
-  /** In the order of their labels. @throws {AppError} INVALID for too many */
+  /**
+   * Sorted by labels.
+   * @throws {AppError} INVALID for too many matches
+   */
   find(matchers: readonly Matcher[], sinceMs: number): Promise<readonly LabelledSeries[]>;
-  /** Labels that any series has. */
+  /** All label names. */
   labels(sinceMs: number): Promise<readonly string[]>;
-  /** Values that a label has in any series. */
+  /** All values of a label. */
   values(label: string, sinceMs: number): Promise<readonly string[]>;
-  /** What is known of each metric. */
+  /** Metadata by metric name. */
   describe(): Promise<Record<string, MetricDescription[]>>;
 }
 
 export interface SampleSource {
   /**
-   * Samples with `fromMs <= time < toMs`, and perhaps some around them, of one series after the other, in
-   * the order of the ids. Each holds until the next is taken, so that all may use the same memory.
+   * Yields each series in ID list order, with samples in [`fromMs`, `toMs`) and possibly others
+   * around them. Memory is reused, so each is valid only until the next is read.
    */
   each(seriesIds: readonly number[], fromMs: number, toMs: number): Promise<Iterable<Samples>>;
 }
 
-/** Series that any of the selectors names, or all, that had samples since then. */
+/** Series with samples since a time that match any selector, or all if there are none. */
 interface Selection {
   readonly selectors: readonly string[];
   readonly sinceMs: number;
@@ -61,7 +67,7 @@ interface Selection {
 
 export type PrometheusSource = ReturnType<typeof createPrometheusSource>;
 
-/** The samples as Prometheus would give them. */
+/** A Prometheus-compatible query source. */
 export function createPrometheusSource(index: SeriesIndex, store: SampleSource) {
   return {
     /** Evaluates a query at each step. @throws {AppError} INVALID for what is not supported */
@@ -81,14 +87,14 @@ export function createPrometheusSource(index: SeriesIndex, store: SampleSource) 
 
     series,
 
-    /** Names of labels of all series, or of those that any selector names. */
+    /** Label names of the selected series. */
     async labels({ selectors, sinceMs }: Selection): Promise<readonly string[]> {
       return selectors.length === 0
         ? index.labels(sinceMs)
         : (await series({ selectors, sinceMs })).flatMap((labels) => Object.keys(labels));
     },
 
-    /** Values that a label has in them. */
+    /** A label's values in the selected series. */
     async values(label: string, { selectors, sinceMs }: Selection): Promise<readonly string[]> {
       return selectors.length === 0
         ? index.values(label, sinceMs)
@@ -96,7 +102,7 @@ export function createPrometheusSource(index: SeriesIndex, store: SampleSource) 
     },
   };
 
-  /** Labels of the series that any selector, such as `load{node="web"}`, names. */
+  /** Label sets of the series matching any selector, such as `load{node="web"}`. */
   async function series({ selectors, sinceMs }: Selection): Promise<Labels[]> {
     if (selectors.length === 0) throw new AppError('INVALID', 'Expected match[]=<selector>.');
     const found = new Map<number, Labels>();

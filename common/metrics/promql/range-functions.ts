@@ -2,8 +2,8 @@ import { QueryError } from '../graphite/query-error';
 import { maximum, mean, minimum, quantile, sum, variance } from './statistics';
 
 /**
- * Samples of one series in (startMs, endMs], at least one: those from `begin` to before `end`. The columns
- * are whole, since a view of each window would cost more than most functions do with it.
+ * A series' samples in (startMs, endMs], at the non-empty index range [`begin`, `end`). Uses the
+ * full columns because a view per window would cost more than most functions.
  */
 export interface Window {
   readonly times: Float64Array;
@@ -16,7 +16,7 @@ export interface Window {
   readonly timeMs: number;
 }
 
-/** Moves a window on to a later time; there it may be empty. */
+/** Advances a window, which may become empty. */
 export function slide(
   window: { -readonly [Part in keyof Window]: Window[Part] },
   startMs: number,

@@ -3,7 +3,7 @@ import type { Grouping } from './syntax';
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** One value a step; undefined where there is none, which is not the same as NaN. */
+/** One value per step. Undefined means absent, which differs from NaN. */
 export type Column = readonly (number | undefined)[];
 
 export interface VectorSeries {
@@ -19,12 +19,12 @@ export interface VectorSeries {
 /** Counts work against the limit of a query. @throws {QueryError} beyond it */
 export type Spend = (values: number) => void;
 
-/** What an expression comes to at all steps. */
+/** An expression's result at all steps. */
 export type Outcome =
   | { readonly kind: 'scalar'; readonly values: readonly number[] }
   | { readonly kind: 'vector'; readonly series: readonly VectorSeries[] };
 
-/** The labels that a grouping keeps; the metric's name only where it is asked for. */
+/** The labels that a grouping keeps. The metric name is kept only if requested. */
 export function pick(labels: Labels, { isOnly, labels: names }: Grouping): Labels {
   const kept = Object.entries(labels).filter(([name]) =>
     isOnly ? names.includes(name) : name !== '__name__' && !names.includes(name),
@@ -36,14 +36,14 @@ export function withoutName(labels: Labels): Labels {
   return remembered(NAMELESS, labels, () => pick(labels, { isOnly: false, labels: [] }));
 }
 
-/** Two sets of labels have one key when they are the same. */
+/** Canonical key for a label set. */
 export function keyOf(labels: Labels): string {
   return remembered(KEYS, labels, () =>
     JSON.stringify(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1))),
   );
 }
 
-/** Series are asked for again and again with the same labels, whose texts cost more than their samples. */
+/** Label sets recur across queries, and serialising them costs more than reading the samples. */
 const KEYS = new WeakMap<Labels, string>();
 const NAMELESS = new WeakMap<Labels, Labels>();
 
@@ -117,13 +117,13 @@ export function emptyColumn(steps: number): (number | undefined)[] {
   return Array<number | undefined>(steps).fill(undefined);
 }
 
-/** Series with the same labels, of those that a grouping keeps, by their key. */
+/** Groups series by the key of their grouping labels. */
 export function groupBy(
   series: readonly VectorSeries[],
   grouping: Grouping,
 ): Map<string, VectorSeries[]> {
   const groups = new Map<string, VectorSeries[]>();
-  // All of them, as in sum(…): no need to ask each for its labels.
+  // A single group, as in sum(…), needs no label lookups.
   const only = grouping.isOnly && grouping.labels.length === 0 ? keyOf({}) : undefined;
   for (const one of series) {
     const key = only ?? keyOf(pick(one.labels, grouping));

@@ -9,8 +9,7 @@ interface Exposed {
 }
 
 /**
- * Samples in Prometheus' text format, by the names that PromQL has for them here; of two that come
- * out alike the first counts.
+ * Writes Prometheus' text format using the PromQL names. On a collision the first sample wins.
  * Source: https://prometheus.io/docs/instrumenting/exposition_formats/
  */
 export function writeExposition(samples: Iterable<Exposed>): string {

@@ -1,4 +1,4 @@
-/** Thrown for bytes that are not a whole chunk: cut, damaged, or of an unknown version. */
+/** Thrown for a truncated or corrupt chunk, or an unknown version. */
 export class ChunkError extends Error {
   constructor(problem: string) {
     super(`Corrupt sample chunk: ${problem}`);
@@ -10,7 +10,7 @@ export class ChunkError extends Error {
 const PIECE_BITS = 24;
 const PIECE = 2 ** PIECE_BITS;
 
-/** In Golomb-Rice codes a quotient of this many zeros announces a plain number. */
+/** A Golomb-Rice quotient of this many zeros is an escape for a literal number. */
 export const RICE_ESCAPE = 20;
 export const PLAIN_BITS = 53;
 
@@ -21,13 +21,13 @@ export interface Truncated {
   readonly short: number;
 }
 
-/** Places of an array: from `start` to before `end`. */
+/** The index range [`start`, `end`). */
 export interface Places {
   readonly start: number;
   readonly end: number;
 }
 
-/** Bits, most significant first, into bytes that grow. */
+/** Writes bits, most significant first, to a growing buffer. */
 export class BitWriter {
   #bytes: Uint8Array;
   #length = 0;
@@ -75,7 +75,7 @@ export class BitWriter {
       const quotient = Math.floor(code * shrink);
       const rest = code - quotient * scale;
       if (quotient + parameter < PIECE_BITS && quotient < RICE_ESCAPE) {
-        // The one behind the zeros, and the rest, in one go.
+        // Write the terminating one and the remainder together.
         this.#put(scale + rest, quotient + 1 + parameter);
       } else {
         this.writeUnary(Math.min(quotient, RICE_ESCAPE));
@@ -112,8 +112,8 @@ export class BitWriter {
 }
 
 /**
- * Reads what a BitWriter wrote. Whole blocks of numbers keep their place in local variables: nearly all
- * time that a query spends on sealed samples is spent there.
+ * Reads BitWriter output. Block reads keep the position in local variables, since they dominate
+ * query time on sealed samples.
  * @throws {ChunkError} instead of reading past the end
  */
 export class BitReader {
@@ -165,7 +165,7 @@ export class BitReader {
     throw new ChunkError('a number is too large');
   }
 
-  /** Numbers in truncated binary into some places. */
+  /** Reads truncated binary codes into an index range. */
   readTruncated(target: Float64Array, places: Places, { bits, short }: Truncated): void {
     if (bits >= PIECE_BITS) {
       this.#readLong(target, places, { bits, short });
@@ -177,7 +177,7 @@ export class BitReader {
     let held = this.#held;
     let heldBits = this.#heldBits;
     for (let index = places.start; index < places.end; index++) {
-      // One bit more than most of them need. Zeros stand for what is not there.
+      // Buffer one extra bit for long codes, padding with zeros past the end.
       while (heldBits <= bits) {
         held = (held << 8) | (bytes[position++] ?? 0);
         heldBits += 8;
@@ -195,7 +195,7 @@ export class BitReader {
     if (this.#position > bytes.length) throw new ChunkError('unexpected end of data');
   }
 
-  /** Golomb-Rice codes into some places. */
+  /** Reads Golomb-Rice codes into an index range. */
   readRice(target: Float64Array, places: Places, parameter: number): void {
     const scale = 2 ** parameter;
     for (let index = places.start; index < places.end; index++) {
@@ -248,12 +248,12 @@ export class BitReader {
     this.#heldBits += 8;
   }
 
-  /** Holds as many bits as there may be. */
+  /** Fills the bit buffer. */
   #fill(): void {
     while (this.#heldBits < PIECE_BITS && this.#position < this.#bytes.length) this.#load();
   }
 
-  /** Whole bytes that were not needed. */
+  /** Returns unused whole bytes to the input. */
   #giveBack(): void {
     const bytes = this.#heldBits >>> 3;
     this.#position -= bytes;

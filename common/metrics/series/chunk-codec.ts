@@ -4,11 +4,11 @@ import { decodeIntegers, encodeIntegers, isEncodable } from './integer-column';
 import type { Samples } from './samples';
 
 /**
- * A sealed chunk: a stretch of one series, compressed without loss.
+ * A sealed chunk: a losslessly compressed time range of one series.
  *
  *     version      1 byte
  *     count        varint
- *     times        whole numbers, see integer-column.ts
+ *     times        integers, see integer-column.ts
  *     values       doubles, see float-column.ts
  *     padding      to the next byte
  *     checksum     4 bytes, FNV-1a of everything before
@@ -17,7 +17,7 @@ import type { Samples } from './samples';
 const VERSION = 1;
 const CHECKSUM_BYTES = 4;
 
-/** More is never written, and a chunk that claims more is not read. */
+/** Enforced when both writing and reading. */
 export const CHUNK_SAMPLES_MAX = 65_536;
 
 /**
@@ -40,7 +40,7 @@ export function encodeChunk(samples: Samples): Uint8Array {
   return sealed(writer.finish());
 }
 
-/** With its checksum behind it. */
+/** Appends the checksum. */
 export function sealed(body: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(body.length + CHECKSUM_BYTES);
   bytes.set(body);
@@ -62,9 +62,9 @@ export function unsealed(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * The samples of a chunk, bit for bit as they were.
- * @param roomFor gives two columns of that length
- * @throws {ChunkError} for bytes that are cut, damaged, or of another version.
+ * Decodes a chunk losslessly.
+ * @param roomFor allocates two columns of the given length
+ * @throws {ChunkError} if truncated, corrupt or of another version
  */
 export function decodeChunk(bytes: Uint8Array, roomFor = newColumns): Samples {
   const reader = new BitReader(unsealed(bytes));

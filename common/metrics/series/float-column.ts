@@ -2,11 +2,10 @@ import { type BitReader, type BitWriter, ChunkError } from './bit-stream';
 import { decodeIntegers, encodeIntegers, isEncodable } from './integer-column';
 
 /**
- * A column of doubles, every bit of them kept.
- *
- * Measured values mostly have few decimals: 12.34 is 1234 / 10², and dividing the whole number gives
- * back the very same double. Such a column is stored as whole numbers with one exponent. Any other
- * is stored as XOR with the value before it (Pelkonen et al., "Gorilla", VLDB 2015, §4.1.2).
+ * Lossless encoding of a column of doubles.
+ * Most measurements have few decimals: 12.34 is 1234 / 10², and the division restores the exact
+ * double. Such columns are stored as integers with a shared exponent. Others are XORed with the
+ * previous value (Pelkonen et al., "Gorilla", VLDB 2015, §4.1.2).
  */
 
 const KIND_BITS = 4;
@@ -27,7 +26,10 @@ export function encodeFloats(writer: BitWriter, values: Float64Array): void {
   }
 }
 
-/** Fills `values`, whose length is known from elsewhere. @throws {ChunkError} */
+/**
+ * Fills `values`, which the caller must size.
+ * @throws {ChunkError}
+ */
 export function decodeFloats(reader: BitReader, values: Float64Array): void {
   const kind = reader.read(KIND_BITS);
   if (kind === XOR) {
@@ -59,7 +61,7 @@ function isDecimal(value: number, power: number): boolean {
   return Math.round(value * power) / power === value && !Object.is(value, -0);
 }
 
-/** Whole numbers that give back the values when divided; undefined when they would be too large. */
+/** Scales values to integers that divide back exactly; undefined if too large. */
 function scaleUp(values: Float64Array, exponent: number): Float64Array | undefined {
   const power = POWERS[exponent] as number;
   const scaled = new Float64Array(values.length);

@@ -5,36 +5,39 @@ import { decodeIntegers, encodeIntegers } from './integer-column';
 import type { Samples } from './samples';
 
 /**
- * One hour of up to `GROUP` series with neighbouring ids, which mostly were measured at the same moments: these
- * are kept once.
+ * One hour of up to `GROUP` series with adjacent IDs. They usually share timestamps, which are
+ * stored once.
  *
  *     version    1 byte
- *     lengths    1 byte for how many there are of them; of the times and of each series, varints
- *     times      each different column of times: its length, whole numbers; length 0 where one was
- *     values     of each series: which column of times, doubles
+ *     lengths    1-byte count, then varint lengths of the times and of each series
+ *     times      per distinct time column: length, integers; length 0 for a removed column
+ *     values     per series: time column index, doubles
  *
- * Times and the values of each series end with a checksum of their own, so that one that is damaged takes no other with it.
+ * The times and each series' values have separate checksums, which isolates a corrupt series.
  */
 
-/** Series of a group: those whose ids differ in the last bits only. More would not fit in a page of the database. */
+/**
+ * Series whose IDs differ only in these low bits form a group. Larger groups would not fit a
+ * database page.
+ */
 const GROUP_BITS = 4;
 export const GROUP = 2 ** GROUP_BITS;
 
 const VERSION = 1;
 
-/** A group, its parts still packed. */
+/** A group's encoded parts. */
 export interface GroupParts {
   readonly times: Uint8Array;
-  /** Of each series, empty for those without samples. */
+  /** Per series; empty if it has no samples. */
   readonly values: readonly Uint8Array[];
 }
 
-/** In which group the samples of a series are. */
+/** The group that stores a series. */
 export function groupOf(seriesId: number): number {
   return seriesId >>> GROUP_BITS;
 }
 
-/** Which of the group's series it is. */
+/** A series' index within its group. */
 export function placeOf(seriesId: number): number {
   return seriesId & (GROUP - 1);
 }
@@ -54,7 +57,10 @@ export function joinGroup({ times, values }: GroupParts): Uint8Array {
   return bytes;
 }
 
-/** They share the memory of `bytes`. @throws {ChunkError} */
+/**
+ * Returns views into `bytes`.
+ * @throws {ChunkError}
+ */
 export function splitGroup(bytes: Uint8Array): GroupParts {
   const [version, size = 0] = bytes;
   if (version !== VERSION) throw new ChunkError(`unsupported group version ${version}`);
@@ -79,7 +85,10 @@ export function packTimes(columns: readonly Float64Array[]): Uint8Array {
   return sealed(writer.finish());
 }
 
-/** The columns of times of a group. @throws {ChunkError} */
+/**
+ * Decodes a group's time columns.
+ * @throws {ChunkError}
+ */
 export function unpackTimes(bytes: Uint8Array): Float64Array[] {
   const reader = new BitReader(unsealed(bytes));
   const count = reader.readVarint();
@@ -96,7 +105,7 @@ export function unpackTimes(bytes: Uint8Array): Float64Array[] {
   return columns;
 }
 
-/** @param column the place of its times among those of the group */
+/** @param column index of the series' time column in the group */
 export function packSeries(values: Float64Array, column: number): Uint8Array {
   const writer = new BitWriter(16 + values.length * 2);
   writer.write(column, GROUP_BITS);
@@ -110,8 +119,8 @@ export function columnOf(bytes: Uint8Array): number {
 }
 
 /**
- * One series of a group.
- * @param roomFor gives two columns of that length
+ * Decodes one series of a group.
+ * @param roomFor allocates two columns of the given length
  * @throws {ChunkError}
  */
 export function unpackSeries(

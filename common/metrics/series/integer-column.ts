@@ -2,22 +2,22 @@ import { type BitReader, type BitWriter, ChunkError } from './bit-stream';
 import { bitLength, decodeBlock, encodeBlock, unzigzag, zigzag } from './residual-block';
 
 /**
- * A column of whole numbers, smaller the more regular it is:
+ * Integer column encoding. More regular data compresses better:
  *
- *     x  =  first + divisor · y           divisor: what all differences from the first share
+ *     x  =  first + divisor · y           divisor: GCD of the differences from the first value
  *     y  →  y, Δy or ΔΔy                  whichever is smallest: noise, walks and gauges, counters
  *        →  blocks of 128, each in the shorter of two codes:
  *           rice     zigzag, then Golomb-Rice (1979): for residuals that are mostly small
- *           range    distance from the block's least, in truncated binary: for even spreads
+ *           range    distance from the block's minimum, in truncated binary: for even spreads
  *
- * A column that is all equal, or that grows by the same step, has no blocks at all.
+ * Constant and linear columns need no blocks.
  */
 
 /** Differences from the first must stay below this, so that a zigzagged ΔΔ fits in 53 bits. */
 const SPREAD = 2 ** 50;
 const BLOCK = 128;
 const ORDER_BITS = 2;
-/** Stands for order 2 whose residuals are all zero but the first. */
+/** Code for order 2 with all residuals zero except the first. */
 const STEADY = 3;
 
 /** Whether `encodeIntegers` takes this column: safe integers within 2^50; −0 would come back as 0. */
@@ -53,7 +53,10 @@ export function encodeIntegers(writer: BitWriter, column: Float64Array): void {
   }
 }
 
-/** Fills `column`, whose length is known from elsewhere. @throws {ChunkError} */
+/**
+ * Fills `column`, which the caller must size.
+ * @throws {ChunkError}
+ */
 export function decodeIntegers(reader: BitReader, column: Float64Array): void {
   const negative = reader.read(1) === 1;
   const size = reader.readVarint();
@@ -73,7 +76,7 @@ export function decodeIntegers(reader: BitReader, column: Float64Array): void {
     decodeBlock(reader, column, { start, end: Math.min(start + BLOCK, length) });
   }
   if (code >= 2) accumulate(column);
-  // The last of the sums on the way: queries spend much of their time here.
+  // Fuse the final prefix sum into this loop, which is a query hot path.
   const isSummed = code >= 1;
   let scaled = 0;
   for (let index = 1; index < length; index++) {
@@ -82,7 +85,7 @@ export function decodeIntegers(reader: BitReader, column: Float64Array): void {
   }
 }
 
-/** The greatest number that divides every difference from the first; 0 when all are equal. */
+/** The GCD of all differences from the first value; 0 if all are equal. */
 function sharedDivisor(column: Float64Array, first: number): number {
   let divisor = 0;
   for (const value of column) {
@@ -103,7 +106,7 @@ function remainder(value: number, divisor: number): number {
   return value < 2 ** 31 && divisor < 2 ** 31 ? (value | 0) % (divisor | 0) : value % divisor;
 }
 
-/** How often differences are to be taken for the residuals to need the fewest bits. */
+/** The differencing order that minimises residual bits. */
 function bestOrder(scaled: Float64Array): number {
   const count = scaled.length - 1;
   let sum = 0;
@@ -131,14 +134,14 @@ function isZero(residuals: Float64Array): boolean {
   return true;
 }
 
-/** In place; the first stays. */
+/** Takes differences in place, keeping the first value. */
 function differentiate(values: Float64Array): void {
   for (let index = values.length - 1; index > 0; index--) {
     values[index] = (values[index] as number) - (values[index - 1] as number);
   }
 }
 
-/** Undoes that for all but the first, which is none of them. */
+/** Inverse of `differentiate`, skipping the first item, which is not a residual. */
 function accumulate(column: Float64Array): void {
   let sum = 0;
   for (let index = 1; index < column.length; index++) {

@@ -13,7 +13,7 @@ const CODE_BITS = 6;
 const ALL_ZERO = 63;
 const RANGE = 62;
 
-/** Residuals of some places, whole numbers with |r| < 2^52, in whichever code is the shortest for them. */
+/** Encodes a range of integer residuals with |r| < 2^52 in the shortest code. */
 export function encodeBlock(writer: BitWriter, residuals: Float64Array, places: Places): void {
   const { least, most, sum } = extentOf(residuals, places);
   if (sum === 0) {
@@ -65,7 +65,10 @@ function encodeRange(
   }
 }
 
-/** Fills some places of `target`. @throws {ChunkError} */
+/**
+ * Fills an index range of `target`.
+ * @throws {ChunkError}
+ */
 export function decodeBlock(reader: BitReader, target: Float64Array, places: Places): void {
   const code = reader.read(CODE_BITS);
   if (code === ALL_ZERO) target.fill(0, places.start, places.end);
@@ -90,7 +93,7 @@ export function bitLength(value: number): number {
   return 64 - Math.clz32(Math.floor(value / 2 ** 32));
 }
 
-/** Downhill from the parameter that suits the mean; outliers put that one too high. */
+/** Searches downwards from the mean's parameter, which outliers inflate. */
 function bestParameter(codes: Float64Array, mean: number): { parameter: number; cost: number } {
   let parameter = bitLength(Math.floor(mean));
   let cost = costOfRice(codes, parameter);

@@ -2,7 +2,7 @@ import type { Samples } from './samples';
 
 export const HOUR_MS = 3_600_000;
 
-/** What is kept of a stretch of samples when the samples themselves are gone. */
+/** Aggregates that are retained after the raw samples expire. */
 export interface RollUp {
   readonly min: number;
   readonly max: number;
@@ -17,7 +17,7 @@ export interface HourRollUp extends RollUp {
   readonly hour: number;
 }
 
-/** @param values of tidy samples, at least one. */
+/** @param values non-empty values of sorted, deduplicated samples */
 export function rollUp(values: Float64Array): RollUp {
   let min = Number.POSITIVE_INFINITY;
   let max = Number.NEGATIVE_INFINITY;
@@ -34,7 +34,10 @@ export function rollUp(values: Float64Array): RollUp {
 
 const POWERS = [1, 10, 100, 1_000, 10_000];
 
-/** Values of few decimals have a sum of as few; with what adding them left behind it, it is packed in four times the bytes. */
+/**
+ * Removes rounding noise from a sum of short decimals, which would otherwise take four times the
+ * space.
+ */
 function withoutNoise(sum: number, errorMax: number): number {
   for (const power of POWERS) {
     const near = Math.round(sum * power) / power + 0;
@@ -43,7 +46,7 @@ function withoutNoise(sum: number, errorMax: number): number {
   return sum;
 }
 
-/** The values of tidy samples, hour by hour; hours are counted since the epoch. */
+/** Splits sorted, deduplicated samples by hour since the epoch. */
 export function* byHour({
   times,
   values,

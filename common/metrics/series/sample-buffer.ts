@@ -3,8 +3,8 @@ import type { Samples } from './samples';
 const CAPACITY_MIN = 1_024;
 
 /**
- * Memory for the samples of one series after another. To make two arrays for each costs more than to
- * unpack them; so what `all` gives holds until `clear`, and who keeps it copies it.
+ * Reusable sample memory, since allocating two arrays per series costs more than decoding. The
+ * result of `all` is valid until `clear`; copy it to keep it.
  */
 export class SampleBuffer {
   #times = new Float64Array(CAPACITY_MIN);
@@ -15,7 +15,7 @@ export class SampleBuffer {
     return this.#count;
   }
 
-  /** Room for so many more, behind those that are there. */
+  /** Reserves space for `count` more samples. */
   readonly add = (count: number): Samples => {
     const start = this.#count;
     const end = start + count;
@@ -31,7 +31,7 @@ export class SampleBuffer {
     };
   }
 
-  /** Gives up all but the first `count`. */
+  /** Discards all but the first `count` samples. */
   clear(count = 0): void {
     this.#count = count;
   }

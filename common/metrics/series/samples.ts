@@ -13,7 +13,7 @@ export function copyOfSamples({ times, values }: Samples): Samples {
   return { times: times.slice(), values: values.slice() };
 }
 
-/** Ascending in time, one sample a time; where a time repeats, the one that came last wins. */
+/** Sorts by time and deduplicates. The last sample for a timestamp wins. */
 export function tidySamples(samples: Samples): Samples {
   const { times, values } = samples;
   if (isAscending(times)) return samples;
@@ -33,7 +33,7 @@ export function tidySamples(samples: Samples): Samples {
   return { times: tidyTimes.subarray(0, count), values: tidyValues.subarray(0, count) };
 }
 
-/** One tidy column of both; at equal times the sample of `newer` stays. Both must be tidy. */
+/** Merges two sorted, deduplicated inputs. `newer` wins on equal timestamps. */
 export function mergeSamples(older: Samples, newer: Samples): Samples {
   if (older.times.length === 0) return newer;
   if (newer.times.length === 0) return older;
@@ -43,7 +43,7 @@ export function mergeSamples(older: Samples, newer: Samples): Samples {
   });
 }
 
-/** The part of tidy samples that lies in [fromMs, toMs); shares their memory. */
+/** A view of sorted samples in [fromMs, toMs), sharing their memory. */
 export function within(samples: Samples, fromMs: number, toMs: number): Samples {
   const { times, values } = samples;
   let start = 0;

@@ -14,16 +14,16 @@ const NOTHING = new Uint8Array(0);
 const NO_TIMES = new Float64Array(0);
 
 /**
- * An hour of a group that is being changed, series by series. Those that nobody touches stay packed as they
- * are: a late sample of one costs what that one has, and one that is damaged takes no other with it.
+ * A mutable hour of a series group. Untouched series stay encoded, so a late sample re-encodes only
+ * its own series and corruption does not spread.
  */
 export class SeriesGroup {
-  /** Empty where no series has them any more. */
+  /** Time columns; empty if no longer referenced. */
   readonly #columns: Float64Array[];
-  /** Of each series; empty where it has no samples. */
+  /** Per series; empty if it has no samples. */
   readonly #parts: Uint8Array[];
 
-  /** @throws {ChunkError} when its times are damaged, without which none of its series can be read */
+  /** @throws {ChunkError} if the time columns, which every series needs, are corrupt */
   constructor(packed?: Uint8Array) {
     const parts = packed && splitGroup(packed);
     this.#columns = parts === undefined ? [] : unpackTimes(parts.times);

@@ -5,19 +5,19 @@ import { decodeIntegers, encodeIntegers } from './integer-column';
 import { byHour, type HourRollUp, type RollUp, rollUp } from './roll-up';
 import type { Samples } from './samples';
 
-/** Hours that are kept together: a year of a series is 53 times as many. */
+/** Hours stored per block. A year of one series needs 53 blocks. */
 export const WEEK_HOURS = 168;
 
 const VERSION = 1;
 const COLUMNS = ['min', 'max', 'sum', 'count', 'last'] as const satisfies (keyof RollUp)[];
 
-/** Rolled-up hours of one series, a column for each number. */
+/** A series' hourly rollups, one column per aggregate. */
 export interface RollUps extends Readonly<Record<keyof RollUp, Float64Array>> {
   /** Since the epoch, ascending. */
   readonly hours: Float64Array;
 }
 
-/** Some of one series. */
+/** A batch of one series' rollups. */
 export interface SeriesRollUps {
   readonly seriesId: number;
   readonly rollUps: RollUps;
@@ -30,7 +30,7 @@ export const NO_ROLL_UPS: RollUps = {
   ...{ sum: NOTHING, count: NOTHING, last: NOTHING },
 };
 
-/** Both since the epoch. */
+/** Hours and weeks are counted from the epoch. */
 export function weekOf(hour: number): number {
   return Math.floor(hour / WEEK_HOURS);
 }
@@ -39,7 +39,7 @@ export function firstHourOf(week: number): number {
   return week * WEEK_HOURS;
 }
 
-/** Of tidy samples. */
+/** The samples must be sorted and deduplicated. */
 export function rollUpSamples(samples: Samples): RollUps {
   return rollUpColumns(
     Array.from(byHour(samples), ([hour, values]) => ({ hour, ...rollUp(values) })),
@@ -53,7 +53,7 @@ export function rollUpColumns(some: readonly HourRollUp[]): RollUps {
   );
 }
 
-/** Those from hour `first` to before `end`; shares their memory. */
+/** A view of the hours in [`first`, `end`), sharing their memory. */
 export function rollUpsWithin(rollUps: RollUps, first: number, end: number): RollUps {
   const { hours } = rollUps;
   let from = 0;
@@ -72,7 +72,7 @@ function columnsOf(make: (name: keyof RollUps) => Float64Array): RollUps {
   };
 }
 
-/** With that hour, in place of what there was of it. */
+/** Inserts or replaces one hour. */
 export function withRollUp(rollUps: RollUps, hour: number, rollUp: RollUp): RollUps {
   const { hours } = rollUps;
   let place = hours.length;
@@ -95,7 +95,7 @@ export function withRollUp(rollUps: RollUps, hour: number, rollUp: RollUp): Roll
   };
 }
 
-/** @param rollUps one to a week of them */
+/** @param rollUps between one hour and one week */
 export function packRollUps(rollUps: RollUps): Uint8Array {
   const writer = new BitWriter();
   writer.write(VERSION, 8);
@@ -106,8 +106,8 @@ export function packRollUps(rollUps: RollUps): Uint8Array {
 }
 
 /**
- * Memory for one week after another, each of which holds until the next is asked for: to make six arrays for each
- * takes as long as to unpack it.
+ * Reusable memory for one week, valid until the next call. Allocating six arrays takes as long as
+ * decoding them.
  */
 export function weekRoom(): (length: number) => RollUps {
   const whole = newRollUps(WEEK_HOURS);
@@ -120,7 +120,7 @@ function newRollUps(length: number): RollUps {
 }
 
 /**
- * @param roomFor gives columns of that length
+ * @param roomFor allocates columns of the given length
  * @throws {ChunkError}
  */
 export function unpackRollUps(bytes: Uint8Array, roomFor = newRollUps): RollUps {

@@ -3,7 +3,7 @@ import { formatGeneral } from '../general-format';
 import { percentile } from '../percentile';
 import { derived, type TimeSeries, type Value } from '../time-series';
 
-/** What `next` makes of each value and the one before it; a gap on either side is one after it. */
+/** Applies `next` to each value and its predecessor. A gap in either yields a gap. */
 function changes({ values }: TimeSeries, next: (value: number, before: number) => Value): Value[] {
   return values.map((value, index) => {
     const before = values[index - 1] ?? null;

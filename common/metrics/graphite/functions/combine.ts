@@ -6,16 +6,16 @@ import { nameSegmentsOf } from '../name-segments';
 import { percentile } from '../percentile';
 import type { TimeSeries, Value } from '../time-series';
 
-/** Each percentage of thousands of series would otherwise name all of them. */
+/** Otherwise each percentage of thousands of series would list them all in its name. */
 const EXPRESSIONS_LENGTH_MAX = 1_000;
 
-/** The patterns and calls that series came from, each once. */
+/** The distinct source expressions of the series. */
 export function expressionsOf(list: readonly TimeSeries[]): string {
   const all = [...new Set(list.map(({ pathExpression }) => pathExpression))].join(',');
   return all.length <= EXPRESSIONS_LENGTH_MAX ? all : `${all.slice(0, EXPRESSIONS_LENGTH_MAX)}…`;
 }
 
-/** One series of several, and none of none. */
+/** Combines series into one. Empty input yields no series. */
 export function combined(
   list: readonly TimeSeries[],
   name: string,
@@ -54,7 +54,7 @@ function defineCombination(how: AggregationName, aliases: readonly string[], des
   });
 }
 
-/** Series with the same words in their names become one, in the order in which the words come up. */
+/** Combines series with equal name segments, in order of first occurrence. */
 function grouped(
   list: readonly TimeSeries[],
   { text, name: how }: Aggregator,

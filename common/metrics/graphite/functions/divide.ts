@@ -3,7 +3,7 @@ import { QueryError } from '../query-error';
 import { mapped, type TimeSeries, type Value } from '../time-series';
 import { combined, expressionsOf } from './combine';
 
-/** Nothing divided, or by zero, is a gap. */
+/** A missing operand or division by zero yields a gap. */
 function quotient(value: Value | undefined, by: Value | undefined, factor = 1): Value {
   if (value == null || by == null || by === 0) return null;
   return (value / by) * factor;

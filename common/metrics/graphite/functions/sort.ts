@@ -2,7 +2,7 @@ import { type AggregationName, aggregate } from '../aggregations';
 import { defineFunction, SERIES } from '../define-function';
 import type { TimeSeries } from '../time-series';
 
-/** Largest first; series without a value are the least of all, and equal ones stay in their order. */
+/** Stable descending sort. Series without values come last. */
 function largestFirst(list: readonly TimeSeries[], by: AggregationName): TimeSeries[] {
   return ranked(list, by)
     .sort((a, b) => compare(b.rank, a.rank))
@@ -27,7 +27,7 @@ function compare<Comparable extends number | string>(a: Comparable, b: Comparabl
   return a < b ? -1 : 1;
 }
 
-/** The n series with the highest or lowest of something. */
+/** Defines a function that selects the top or bottom n series by an aggregate. */
 function defineRanking(name: string, by: AggregationName, what: string) {
   const isHighest = name.startsWith('highest');
   return defineFunction({

@@ -8,7 +8,7 @@ export const specialFunctions = [
     description:
       'Selects metrics by label: seriesByTag("name=cpustats_user", "node=~web", "cpu!=cpu_all").',
     parameters: [{ name: 'tagExpressions', type: 'string', multiple: true }],
-    // The evaluation takes it for a pattern: it finds metrics instead of changing some.
+    // The evaluator handles this as a pattern, since it selects metrics.
     apply() {
       throw new QueryError('seriesByTag requires strings such as "name=cpustats_user"');
     },

@@ -8,14 +8,14 @@ const SUMMARY = [
   { name: 'func', type: 'aggFunc', default: 'sum' },
 ] as const;
 
-/** Values of the intervals that begin at `start`, up to before `end`, each of the steps that begin in it. */
+/** Summarises the intervals in [`start`, `end`), each from the steps that start in it. */
 function summaries(
   series: TimeSeries,
   { start, end, interval }: { start: number; end: number; interval: number },
   how: AggregationName,
 ): Value[] {
   const { startSeconds, stepSeconds } = series;
-  // Not sums: beside those of what a function has made, which are of averages, they would be out of proportion.
+  // Skip rolled-up sums, which would not be comparable with derived series that sum averages.
   const values = how === 'sum' ? series.values : valuesFor(series, how);
   const indexAt = (time: number) => Math.max(0, Math.ceil((time - startSeconds) / stepSeconds));
   const made: Value[] = [];
@@ -98,7 +98,7 @@ export const timeFunctions = [
       return other.map((series) => ({
         ...series,
         name: `timeShift(${series.name}, "${text}")`,
-        // Where the shift is no multiple of the steps, they still begin with those of now.
+        // Keep the current step alignment even if the shift is not a multiple of the step.
         startSeconds:
           series.stepSeconds === first.stepSeconds
             ? first.startSeconds

@@ -85,7 +85,7 @@ export const transformFunctions = [
   }),
 ];
 
-/** A gap that is longer than `limit` stays whole, as does one before the first value. */
+/** Leading gaps and gaps longer than `limit` are left unfilled. */
 function filled(values: readonly Value[], limit: number): Value[] {
   const kept = [...values];
   let last: Value = null;

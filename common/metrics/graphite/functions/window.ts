@@ -7,11 +7,11 @@ type Statistic = 'average' | 'median';
 
 interface Window {
   readonly width: number;
-  /** The share of values that must be there. */
+  /** Required fraction of non-null values. */
   readonly xff: number;
 }
 
-/** Makes each value of the `width` values before it, as Graphite does; the first ones have none. */
+/** Averages the preceding `width` values, as Graphite does. The first values have no result. */
 function averages(values: readonly Value[], { width, xff }: Window): Value[] {
   const sums = windowSums(
     values.map((value) => value ?? 0),
@@ -28,8 +28,8 @@ function averages(values: readonly Value[], { width, xff }: Window): Value[] {
 }
 
 /**
- * The sum of each `width` neighbours but the last, put together from the end of one block and the
- * beginning of the next: taking away again what left the window would lose digits.
+ * Sums every window of `width` values except the last, from block suffix and prefix sums.
+ * Subtracting outgoing values would lose precision.
  */
 function windowSums(numbers: readonly number[], width: number): number[] {
   const begun = [...numbers];
@@ -47,7 +47,7 @@ function windowSums(numbers: readonly number[], width: number): number[] {
   });
 }
 
-/** Keeps the window sorted, so that each value costs a search and no sorting. */
+/** Keeps the window sorted, so each value needs a search instead of a sort. */
 function medians(values: readonly Value[], { width, xff }: Window): Value[] {
   const sorted: number[] = [];
   const made: Value[] = [];
@@ -61,7 +61,7 @@ function medians(values: readonly Value[], { width, xff }: Window): Value[] {
   return made;
 }
 
-/** Of the first that is not less. */
+/** Index of the first item not less than `value`. */
 function placeOf(sorted: readonly number[], value: number): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
@@ -79,7 +79,7 @@ function middleOf(sorted: readonly number[], countMin: number): Value {
   return length % 2 === 1 ? upper : ((sorted[(length >> 1) - 1] as number) + upper) / 2;
 }
 
-/** Looks back before the range, so that the chart's first values have a whole window too. */
+/** Fetches data before the range so that the first values have a full window. */
 async function moving(
   statistic: Statistic,
   { list, window, xff }: { list: readonly TimeSeries[]; window: number | Interval; xff: number },
@@ -95,7 +95,7 @@ async function moving(
   return longer.map((series) => {
     const { name, values, startSeconds, stepSeconds } = series;
     const width = isCount ? window : Math.max(1, Math.floor(before / stepSeconds));
-    // Moving what is sorted costs little for each value, but not nothing.
+    // Shifting the sorted window has a small cost per value.
     spend(values.length * (1 + (statistic === 'median' ? width / 64 : 0)));
     const title = `moving${statistic === 'average' ? 'Average' : 'Median'}`;
     const make = statistic === 'average' ? averages : medians;
@@ -112,7 +112,7 @@ const WINDOW = [
   { name: 'xFilesFactor', type: 'float', default: 0 },
 ] as const;
 
-/** Standard deviations of the last `points` values, where enough of them are no gaps. */
+/** Standard deviation of the last `points` values, if enough are non-null. */
 function deviations(values: readonly Value[], points: number, tolerance: number): Value[] {
   return values.map((_, index) => {
     const window = values.slice(Math.max(0, index - points + 1), index + 1);
