@@ -17,7 +17,7 @@ export interface CheckReport {
   readonly way: 'evaluated' | 'plugin' | 'passive';
   readonly state: CheckState;
   readonly sinceMs: number;
-  /** Not for this machine; `reason` says why. */
+  /** Whether the check applies to the host; see `reason`. */
   readonly applies: boolean;
   readonly reason: string;
   readonly output: string;
@@ -35,7 +35,7 @@ export interface CheckReport {
   readonly runs: number;
 }
 
-/** Why a check is as it is: its expressions, evaluated now. */
+/** Live evaluation of a check's expressions. */
 export interface CheckExplanation {
   readonly report: CheckReport;
   readonly parts: readonly CheckExplanationPart[];
@@ -52,5 +52,5 @@ export const checkHistoryEntry = z.intersection(
   checkEvent,
 );
 
-/** Something that happened to a check. */
+/** An event in a check's history. */
 export type CheckHistoryEntry = z.infer<typeof checkHistoryEntry>;

@@ -20,7 +20,7 @@ const common = {
   critical_output: line.optional(),
 } as const;
 
-/** A check of this project, as its file has it. */
+/** The native check file format. */
 export const nativeCheck = z.strictObject({
   ...common,
   summary,
@@ -52,7 +52,7 @@ export const nativeCheck = z.strictObject({
   grace: duration(0).optional(),
 });
 
-/** The original's; whatever else a check has there is a macro of its script. */
+/** The original OpsBro's format. Extra keys are script macros. */
 export const originalCheck = z
   .object({
     ...common,

@@ -29,7 +29,7 @@ export function spansOf(
   for (const { atMs, to } of changes) {
     if (to !== null) spans.push({ fromMs: Math.max(atMs, sinceMs), state: to });
   }
-  // A change may be here before its event is, and of an event before the first report there is none.
+  // A status change may arrive before its event, and changes before the first report have none.
   const last = spans.at(-1);
   if (last === undefined || last.state !== now.state) {
     const fromMs = Math.max(now.sinceMs, last?.fromMs ?? sinceMs, sinceMs);
@@ -41,19 +41,21 @@ export function spansOf(
 export interface Tick {
   readonly fromMs: number;
   readonly toMs: number;
-  /** The worst that it was in; null where nobody knows. */
+  /** The worst state; null if unknown. */
   readonly state: CheckState | null;
 }
 
 export interface TickWindow {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Beyond this nothing is known: its node has not reported since. */
+  /** The node's last report. Later states are unknown. */
   readonly knownUntilMs: number;
   readonly ticks: number;
 }
 
-/** Equal parts of a stretch of time, each with the worst state in it, so that none is overlooked. */
+/**
+ * Divides a period into equal ticks. Each takes its worst state, so brief problems stay visible.
+ */
 export function ticksOf(
   spans: readonly CheckSpan[],
   { fromMs, toMs, knownUntilMs, ticks }: TickWindow,
@@ -65,9 +67,9 @@ export function ticksOf(
   });
 }
 
-/** Neighbours of one state taken together. */
+/** Consecutive ticks with the same state. */
 export interface TickRun extends Tick {
-  /** Which of the ticks is its first. */
+  /** Index of the first tick. */
   readonly first: number;
   readonly ticks: number;
 }

@@ -53,7 +53,7 @@ export const reportedCheckStatus = z.strictObject({
   check: machineText(200, 1),
   state: z.enum(CHECK_STATES),
   sinceMs: moment,
-  /** Not for this machine; `reason` says why. */
+  /** Whether the check applies to the host; see `reason`. */
   applies: z.boolean(),
   reason: machineText(1_024),
   output: machineText(CHECK_OUTPUT_LENGTH),
@@ -66,9 +66,8 @@ export const reportedCheckStatus = z.strictObject({
   lastResultMs: moment.nullable(),
   durationMs: z.number().min(0).nullable(),
   /**
-   * JSON of the parts of a `CheckExplanation`, of the moment in which it became a problem, so that
-   * the page can say why while the node is away; empty while it is well, where it is too long, and
-   * where this run of the agent cannot say it yet.
+   * JSON of the `CheckExplanation` parts from the start of the problem, shown while the node is
+   * offline. Empty if the check is OK, the JSON is too long, or the agent has none since starting.
    */
   explanationJson: machineText(16_384),
 });

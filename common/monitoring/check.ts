@@ -4,7 +4,7 @@ import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 import { perfValue } from './perfdata';
 
-/** What of an output is kept. */
+/** Maximum stored output length. */
 export const CHECK_OUTPUT_LENGTH = 4_096;
 
 export const checkResult = z.strictObject({
@@ -12,11 +12,11 @@ export const checkResult = z.strictObject({
   output: machineText(CHECK_OUTPUT_LENGTH),
   perfdata: z.array(perfValue).max(200).readonly(),
   durationMs: z.number().min(0),
-  /** A separate condition of recovery does not hold: this is no ok for a check that has a problem. */
+  /** True if a separate recovery condition is unmet, so an OK result does not end a problem. */
   holds: z.boolean(),
 });
 
-/** What one run came to. */
+/** The result of one run. */
 export type CheckResult = z.infer<typeof checkResult>;
 
 const changed = z.strictObject({
@@ -34,7 +34,7 @@ const flapped = z.strictObject({
   changePercent: z.number(),
 });
 
-/** What happened to a check, in the order of its happening. */
+/** A check event. Events are in chronological order. */
 export const checkEvent = z.intersection(
   z.discriminatedUnion('kind', [changed, attempted, flapped]),
   z.object({ atMs: moment, output: machineText(CHECK_OUTPUT_LENGTH) }),

@@ -61,7 +61,7 @@ export const groupChange = z.strictObject({
   detector: machineText(200),
 });
 
-/** A node came into a group or left it. */
+/** A node joined or left a group. */
 export type GroupChange = z.infer<typeof groupChange>;
 
 /** Live evaluation of a detector's condition and groups. */

@@ -10,7 +10,7 @@ import { reprOf } from '@/common/expression/show';
 import { isTrue, Missing, type Value, WholeFloat } from '@/common/expression/values';
 import type { CheckDefinition } from './check-definition';
 
-/** What of a check is evaluated, compiled. */
+/** A check's compiled expressions. */
 export interface CheckPrograms {
   readonly definition: Pick<CheckDefinition, 'summary' | 'way'>;
   readonly variables: readonly (readonly [name: string, value: Program])[];
@@ -20,24 +20,24 @@ export interface CheckPrograms {
   readonly outputs: Readonly<Record<'ok' | 'warning' | 'critical', CheckOutput | null>>;
 }
 
-/** A text of a check with values in it. */
+/** A check's output template. */
 export interface CheckOutput {
-  /** @returns `undefined` when something in it is missing or fails: a state never depends on it */
+  /** @returns `undefined` on a missing value or error, which never affects the state */
   fill(around: EvaluationContext): string | undefined;
 }
 
-/** What an evaluation says, before it is a result with its duration. */
+/** An evaluation outcome, before its duration is added. */
 export interface CheckEvaluation {
   readonly state: ResultState;
   readonly output: string;
-  /** The condition of recovery does not hold. */
+  /** True if the recovery condition is unmet. */
   readonly holds: boolean;
 }
 
-/** Makes the surroundings of a check from the variables that it has. */
+/** Builds a check's evaluation context from its variables. */
 export type ContextOf = (variables: RootScope) => EvaluationContext;
 
-/** The values of a check's variables, in the order of their coming; each sees those before. */
+/** A check's variable values in definition order. Each can use earlier ones. */
 class Variables implements RootScope {
   readonly values = new Map<string, Value>();
 
@@ -54,7 +54,7 @@ class Variables implements RootScope {
   }
 }
 
-/** Without asking the machine; for a check that needs not. */
+/** Synchronous evaluation, for checks without host queries. */
 export function evaluateCheck(check: CheckPrograms, surroundings: ContextOf): CheckEvaluation {
   return evaluated(() => {
     const variables = new Variables();
@@ -82,10 +82,7 @@ export async function resolveCheck(
   }
 }
 
-/**
- * The surroundings with all variables of the check in them; one that fails is missing, and says so
- * to whatever uses it.
- */
+/** The context with all the check's variables. A failed variable is missing, with the reason. */
 export async function contextOfCheck(
   check: Pick<CheckPrograms, 'variables'>,
   surroundings: ContextOf,
@@ -129,7 +126,7 @@ function conditionsOf({ criticalIf, warningIf, recoverIf }: CheckPrograms) {
 
 const VALUES_MAX = 3;
 
-/** For a check without words of its own: the condition, and the measured numbers in it. */
+/** Default output: the condition and its measured values. */
 function trueText({ text, tree }: Program, { scope }: EvaluationContext): string {
   const values = new Map<string, string>();
   for (const path of pathsOf(tree)) {
@@ -173,7 +170,7 @@ function evaluated(run: () => CheckEvaluation): CheckEvaluation {
   }
 }
 
-/** An expression that fails says nothing of the machine. */
+/** An expression error does not indicate the host's health. */
 function failed(error: unknown): CheckEvaluation {
   if (!(error instanceof ExpressionError)) throw error;
   return { state: 'unknown', output: error.sentence, holds: false };

@@ -27,7 +27,7 @@ const ITEM = new RegExp(
 );
 
 /**
- * What stands behind the `|` of a plugin's output; what is malformed is passed over.
+ * Parses the text after `|` in plugin output, skipping malformed items.
  * https://www.monitoring-plugins.org/doc/guidelines.html#AEN200
  * @param onAmbiguous receives items such as `a=1,234`, which are skipped
  */
@@ -54,7 +54,7 @@ export function parsePerfdata(
   return values;
 }
 
-/** Behind the next white space; a label without its value is skipped as a whole word. */
+/** The offset after the next whitespace. A label without a value is skipped whole. */
 function nextItem(text: string, from: number): number {
   const space = text.slice(from).search(/\s/);
   return space === -1 ? text.length : from + space + 1;
@@ -101,7 +101,7 @@ const MEASURES: Readonly<Record<string, Measure>> = {
   c: { unit: 'count', factor: 1, kind: 'counter' },
 };
 
-/** How a plugin's unit is stored as a metric; a unit that nobody knows is a count. */
+/** Maps a plugin unit to a metric unit. Unknown units are counts. */
 export function measureOf(unit: string): Measure {
   const key = unit.toLowerCase();
   const known = Object.hasOwn(MEASURES, key) ? MEASURES[key] : undefined;

@@ -1,4 +1,4 @@
-/** What only a shell would understand. */
+/** Characters that require a shell. */
 const SHELL_ONLY = /[|&;<>()`]/;
 
 /**
@@ -38,7 +38,7 @@ function pieceAt(text: string, at: number): Piece {
   };
 }
 
-/** A macro is part of a word, with the blanks and the `|` in it. */
+/** Spaces and `|` inside a macro do not split the word. */
 function macroAt(text: string, at: number): Piece {
   const [macro = '$'] = /^\$[A-Za-z_][\w.]*\s*(?:\|[^$]*)?\$/.exec(text.slice(at)) ?? [];
   if (macro === '$' && text[at + 1] === '(') {
@@ -66,9 +66,8 @@ function quotedAt(text: string, at: number, quote: string): Piece {
 const MACRO = /\$([A-Za-z_][\w.]*)\s*(?:\|([^$]*))?\$/g;
 
 /**
- * One word with its macros filled in: `$a.b | default$`. What they come to stays one word, whatever
- * is in it.
- * @returns the name of a macro that has neither value nor default as `missing`
+ * Expands macros such as `$a.b | default$`. The result is always a single argument.
+ * @returns the macro's name as `missing` if it has neither a value nor a default
  */
 export function fillMacros(
   word: string,

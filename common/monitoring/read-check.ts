@@ -11,17 +11,17 @@ import { splitArguments } from './plugin-arguments';
 
 export type ReadCheck = CheckDefinition | { readonly problem: DefinitionProblem };
 
-/** What a pack file holds, as the loader of packs hands it out. */
+/** A check file's content, as returned by the pack loader. */
 export interface CheckDocument {
   /** Below `root`, when there is one. */
   readonly document: unknown;
   /** `check` or `service` in the original's form. */
   readonly root: string | undefined;
-  /** How it is called when it does not say so itself. */
+  /** Default name. */
   readonly name: string;
 }
 
-/** Gives the content of a file of checks its meaning, in this project's form or the original's. */
+/** Parses a check file in the current or original format. */
 export function readCheck({ document, root, name }: CheckDocument): ReadCheck {
   if (root === undefined) {
     const read = nativeCheck.safeParse(document);
@@ -35,7 +35,7 @@ export function readCheck({ document, root, name }: CheckDocument): ReadCheck {
     : { problem: definitionProblem(read.error, 'a check') };
 }
 
-/** A service of the original has its check inside of it. */
+/** An original-format service embeds its check. */
 function withinService(document: unknown): unknown {
   if (typeof document !== 'object' || document === null || !('check' in document)) return document;
   const { check, ...rest } = document;

@@ -8,11 +8,11 @@ import {
   summary,
 } from '@/common/base/definition-schema';
 
-/** A detector as its file says it; expressions are texts still. */
+/** A parsed detector with uncompiled expressions. */
 export interface DetectorDefinition {
   readonly summary: string;
   readonly condition: string;
-  /** What it gives while the condition holds: names, with references in them. */
+  /** Templates for the group names assigned while the condition holds. */
   readonly groups: readonly string[];
   readonly intervalMs: number;
   readonly source: 'detected' | 'hosting';
@@ -24,7 +24,7 @@ const INTERVAL_MS = 10_000;
 const groups = z.array(line.max(1_024)).min(1).max(64);
 const interval = duration(1_000).default(INTERVAL_MS);
 
-/** A detector of this project, as its file has it. */
+/** The native detector file format. */
 const ownDetector = z.strictObject({
   summary,
   if: expression,
@@ -34,10 +34,10 @@ const ownDetector = z.strictObject({
   source: z.literal('hosting').optional(),
 });
 
-/** The original's. */
+/** The original OpsBro's format. */
 const originalDetector = z.looseObject({ apply_if: expression, add_groups: groups, interval });
 
-/** Gives the content of a file of detectors its meaning, in this project's form or the original's. */
+/** Parses a detector file in the current or original format. */
 export function readDetector({
   document,
   root,
@@ -46,7 +46,7 @@ export function readDetector({
   readonly document: unknown;
   /** `detector` in the original's form. */
   readonly root: string | undefined;
-  /** How it is called when it does not say so itself. */
+  /** Default name. */
   readonly name: string;
 }): ReadDetector {
   if (root === undefined) {

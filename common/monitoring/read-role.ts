@@ -9,23 +9,23 @@ import {
 import { createPath, pathText } from '@/common/expression/path';
 import { ROLE_NEEDS_MAX } from './role';
 
-/** A role as its file says it; expressions are texts still. */
+/** A parsed role with uncompiled expressions. */
 export interface RoleDefinition {
   readonly summary: string;
-  /** Who plays it, by a group set expression; null for every node that has its pack. */
+  /** Group set expression that selects its nodes; null for all nodes with the pack. */
   readonly group: string | null;
   /** An expression over `{{checks.<pack>.<name>.state}}`. */
   readonly healthyIf: string;
-  /** Roles without which it cannot do well: `db.main`. */
+  /** Roles that it depends on: `db.main`. */
   readonly needs: readonly string[];
 }
 
 export type ReadRole = RoleDefinition | { readonly problem: DefinitionProblem };
 
-/** What a pack file holds, as the loader of packs hands it out. */
+/** A role file's content, as returned by the pack loader. */
 export interface RoleDocument {
   readonly document: unknown;
-  /** `service` for a check of the original with a role that follows it. */
+  /** `service` for an original-format check with a derived role. */
   readonly root: string | undefined;
   readonly pack: string;
   readonly name: string;
@@ -38,7 +38,7 @@ const ownRole = z.strictObject({
   summary,
   group: line.max(1_024).optional(),
   healthy_if: expression,
-  /** One may stand without a list. */
+  /** Accepts a single value instead of a list. */
   needs: z.preprocess(
     (value = []) => (typeof value === 'string' ? [value] : value),
     z.array(roleId).max(ROLE_NEEDS_MAX),
@@ -48,7 +48,7 @@ const ownRole = z.strictObject({
 const group = z.object({ if_group: line.max(1_024).optional(), display_name: line.optional() });
 const originalService = group.extend({ check: group.optional() });
 
-/** Gives the content of a file of roles its meaning, or that of a service of the original. */
+/** Parses a role file or an original-format service. */
 export function readRole(file: RoleDocument): ReadRole {
   if (file.root === 'service') return fromService(file);
   const read = ownRole.safeParse(file.document);
@@ -57,7 +57,7 @@ export function readRole(file: RoleDocument): ReadRole {
   return { ...rest, healthyIf, group: group === '*' ? null : group };
 }
 
-/** It is as well as the check inside of it. */
+/** The role's health follows the embedded check. */
 function fromService({ document, pack, name }: RoleDocument): ReadRole {
   const read = originalService.safeParse(document);
   if (!read.success) return { problem: definitionProblem(read.error, 'a service') };

@@ -13,7 +13,7 @@ const place = z.number().int().min(0);
 const outcome = z.discriminatedUnion('is', [
   z.object({
     is: z.literal('value'),
-    /** Pages show `shown`; of what was kept the value itself may be gone. */
+    /** Pages display `shown`. Stored explanations may omit the value. */
     value: z.json().default(null),
     shown: text,
     isTrue: z.boolean(),
@@ -67,19 +67,19 @@ const explainedNode = z.object({
 const explanation = z.object({ text, outcome, root: explainedNode });
 const parts = z.array(z.object({ key: machineText(80, 1), explanation })).max(64);
 
-/** @returns what an agent answered as an explanation; `undefined` for anything else */
+/** @returns the agent's explanation; `undefined` if invalid */
 export function readExplanation(told: unknown): Explanation | undefined {
   return isDeep(told) ? undefined : (explanation.safeParse(told).data as Explanation | undefined);
 }
 
-/** @returns the parts of a check's explanation; `undefined` for anything else */
+/** @returns the parts of a check's explanation; `undefined` if invalid */
 export function readExplanationParts(told: unknown): readonly CheckExplanationPart[] | undefined {
   return isDeep(told)
     ? undefined
     : (parts.safeParse(told).data as readonly CheckExplanationPart[] | undefined);
 }
 
-/** Whether something nests deeper than a schema, which calls itself, may follow it. */
+/** Whether data is nested too deeply for a recursive schema. */
 function isDeep(told: unknown): boolean {
   let level: unknown[] = [told];
   for (let depth = 0; level.length > 0; depth += 1) {

@@ -1,9 +1,9 @@
-/** By the id of a role, those that it needs. */
+/** Dependencies by role ID. */
 export type RoleNeeds = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Roles that need one another in a circle, none of which could be the cause of another's trouble.
- * @returns `[a.a, b.b, a.a]` for the first one on the way from `role`; undefined when it is on none
+ * Finds a dependency cycle, in which no role could be the root cause.
+ * @returns the first cycle from `role`, as `[a.a, b.b, a.a]`; undefined if it is in none
  */
 export function cycleOf(role: string, needs: RoleNeeds): readonly string[] | undefined {
   const seen = new Set<string>();

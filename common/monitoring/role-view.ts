@@ -1,7 +1,7 @@
 import type { NodeSigns } from '@/common/fleet/node';
 import type { RoleDescriptor, RoleHealth } from './role';
 
-/** How many nodes play a role, and how it does there. */
+/** A role's node counts by health. */
 export interface RoleCounts {
   /** Counts reporting nodes only. */
   readonly passing: number;

@@ -11,7 +11,7 @@ export type RoleHealth = (typeof ROLE_HEALTHS)[number];
 export const ROLE_NEEDS_MAX = 50;
 export const ROLE_CHECKS_MAX = 200;
 
-/** A role (the original's service) that a node plays, and how it does. */
+/** A node's role (a service in the original OpsBro) and its health. */
 export const roleDescriptor = z.strictObject({
   /** `web.shop`: the pack and the file. */
   id: machineText(200, 1),
@@ -35,7 +35,7 @@ export const roleDescriptor = z.strictObject({
 
 export type RoleDescriptor = z.infer<typeof roleDescriptor>;
 
-/** Why a role is as it is: its condition, evaluated now. */
+/** Live evaluation of a role's health condition. */
 export interface RoleExplanation {
   readonly card: RoleDescriptor;
   readonly healthyIf: Explanation;

@@ -17,9 +17,8 @@ const FRESH =
   constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | (constants.O_NOFOLLOW ?? 0);
 
 /**
- * Writes a whole file so that a reader, also one after a power cut, finds the old content or the
- * new and nothing between: a fresh file beside it, fsync, rename, fsync of the directory.
- * Only its owner may read it. Links are replaced, never followed.
+ * Writes a file atomically, even across a power loss: temporary file, fsync, rename, directory
+ * fsync. Only the owner can read it. Links are replaced, never followed.
  */
 export function writeFileAtomic(path: string, content: string | Uint8Array): void {
   const fresh = `${path}.new`;
@@ -35,12 +34,12 @@ export function writeFileAtomic(path: string, content: string | Uint8Array): voi
   fsyncDirectory(dirname(path));
 }
 
-/** `write(2)` may take less than it was given. */
+/** Handles short writes by `write(2)`. */
 export function writeWhole(fd: number, bytes: Uint8Array): void {
   for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done);
 }
 
-/** Makes the names in a directory survive a power cut. */
+/** Makes directory entries durable across a power loss. */
 export function fsyncDirectory(path: string): void {
   // Windows cannot flush a directory; NTFS journals names.
   if (isWindows) return;

@@ -9,7 +9,7 @@ import {
 } from 'node:crypto';
 import { BoundedCache } from '@/common/base/bounded-cache';
 
-/** A key pair of which only the signatures leave. */
+/** Signs without exposing the private key. */
 export interface Signer {
   /** Raw Ed25519, 32 bytes (RFC 8032). */
   readonly publicKey: Uint8Array<ArrayBuffer>;
@@ -36,8 +36,8 @@ export function signerOfSeed(seed: Uint8Array): Signer {
 }
 
 /**
- * Any 32 random bytes are a key (RFC 8032 §5.1.5). Not by `generateKeyPairSync`: when what it leaves behind is
- * collected just while its key is written as a JSON Web Key, Node 20 waits for a lock of its own for ever.
+ * Any 32 random bytes are a valid key (RFC 8032 §5.1.5). Avoids `generateKeyPairSync`: Node 20
+ * deadlocks if its job is garbage-collected while the key is being exported as a JWK.
  */
 export function newPrivateKey(): KeyObject {
   return privateKeyOf(randomBytes(32));
@@ -58,17 +58,17 @@ export function isSignedBy(
   return verify(null, bytes, readPublicKey(publicKey), signature);
 }
 
-/** The same few sign again and again. */
+/** Cached, since the same few keys sign repeatedly. */
 const readKeys = new BoundedCache<string, KeyObject>(256);
 
-/** As a JSON Web Key: OpenSSL takes ten times as long over DER. */
+/** Imports as a JWK, since OpenSSL parses DER ten times slower. */
 function readPublicKey(publicKey: Uint8Array): KeyObject {
   const x = Buffer.from(publicKey).toString('base64url');
   const key = { kty: 'OKP', crv: 'Ed25519', x };
   return readKeys.get(x) ?? readKeys.put(x, createPublicKey({ key, format: 'jwk' }));
 }
 
-/** Names a server's key: the first 16 bytes of its SHA-256 in base64url, 22 characters. */
+/** Server key fingerprint: the first 16 bytes of its SHA-256 in base64url (22 characters). */
 export function fingerprintOf(publicKey: Uint8Array): string {
   return createHash('sha256').update(publicKey).digest().subarray(0, 16).toString('base64url');
 }

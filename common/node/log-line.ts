@@ -16,7 +16,7 @@ const MARKS: Record<LogLevel, readonly [color: number, mark: string]> = {
 };
 const DIM = 2;
 
-/** A line for a person at a terminal: `13:05:09 ● uplink connected  server=wss://…`. */
+/** Human-readable log line: `13:05:09 ● uplink connected server=wss://…`. */
 export function formatLogLine(record: LogRecord, colors: boolean): string {
   const { wallMs, level, part, message, fields } = record;
   const paint = (code: number, text: string) => (colors ? `\u001b[${code}m${text}\u001b[0m` : text);

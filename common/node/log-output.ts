@@ -9,28 +9,28 @@ import type { LogTap } from './log-tap';
 export interface LogOutputOptions {
   readonly clock: Clock;
   readonly level: LogLevel;
-  /** Where the files of the parts go, `<part>.log`; made when it is missing. Without it, no files. */
+  /** Directory for `<part>.log` files, created if missing. Omit to disable file logging. */
   readonly directory?: string;
-  /** How large a file grows before it is set aside; 5 MB unless given. */
+  /** Rotation size. Default: 5 MB. */
   readonly fileSizeBytes?: number;
-  /** How many files that were set aside are kept of each part; 5 unless given. */
+  /** Rotated files kept per component. Default: 5. */
   readonly filesKept?: number;
-  /** Where lines go besides; none for a program that prints something else. */
+  /** Additional console output. Omit for programs that print their own output. */
   readonly console?: LogConsole;
   readonly tap?: LogTap;
 }
 
-/** What standard output offers. */
+/** The required subset of stdout. */
 export interface LogConsole {
   write(text: string): unknown;
-  /** A person reads along: short lines instead of JSON. */
+  /** Selects human-readable lines instead of JSON. */
   readonly isTTY?: boolean;
   readonly colors?: boolean;
 }
 
 export interface LogOutput {
   readonly log: Log;
-  /** Resolves when every line is in its file. */
+  /** Resolves when all lines are flushed. */
   close(): Promise<void>;
 }
 
@@ -39,9 +39,9 @@ const FILES_KEPT = 5;
 const PART_FORM = /^[a-z][a-z0-9-]{0,31}$/;
 
 /**
- * The log of a process: a JSON line for each message in the file of its part, which rotates by
- * size, and on the console.
- * @param part what lines say that come from no named part
+ * Creates the process logger, which writes JSON lines to size-rotated files per component, and to
+ * the console.
+ * @param part default component name
  */
 export function createLogOutput(part: string, options: LogOutputOptions): LogOutput {
   const files = new LogFiles(options);
@@ -100,7 +100,7 @@ function createPartLog(
   };
 }
 
-/** One rotating file for each part, opened at its first line. */
+/** One rotating file per component, opened on first write. */
 class LogFiles {
   readonly #options: LogOutputOptions;
   readonly #streams = new Map<string, RotatingFileStream>();
@@ -140,7 +140,7 @@ class LogFiles {
   }
 }
 
-/** `agent.log`, then `agent.1.log` … for those set aside, the newest first. */
+/** `agent.log`, then `agent.1.log` and so on for rotated files, newest first. */
 function rotatedName(part: string): (index: number | Date | null) => string {
   return (index) => (typeof index === 'number' ? `${part}.${index}.log` : `${part}.log`);
 }

@@ -2,17 +2,17 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { AppError } from '@/common/base/errors';
 
-/** What installing a service touches of the machine: its files, and the programs that run services. */
+/** File system and service manager access for installing a service. */
 export interface Machine {
-  /** Absolute path of a file of the machine, which tests keep in a folder. */
+  /** Resolves a host path. Tests map it into a directory. */
   path(absolute: string): string;
-  /** Runs a program to its end; one that is not there ends with code 127. */
+  /** Runs a program to completion. A missing program exits with code 127. */
   run(program: string, words: readonly string[]): Promise<Ran>;
 }
 
 export interface Ran {
   readonly code: number;
-  /** What it said on both channels, without the white space around it. */
+  /** Combined stdout and stderr, trimmed. */
   readonly output: string;
 }
 
@@ -50,8 +50,8 @@ function run(program: string, words: readonly string[]): Promise<Ran> {
 }
 
 /**
- * Runs a program that has to succeed.
- * @throws {AppError} INVALID with the command and what it said
+ * Runs a program that must succeed.
+ * @throws {AppError} INVALID with the command and its output
  */
 export async function must(
   machine: Machine,

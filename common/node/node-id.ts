@@ -4,8 +4,8 @@ const ALPHABET = 'abcdefghijklmnopqrstuvwxyz234567';
 const ID_LENGTH = 26;
 
 /**
- * A node's id follows from its key, so that nobody can claim another's: the first 26 characters
- * (130 bits) of the SHA-256 of the raw public key, in lower-case base32 (RFC 4648 §6, unpadded).
+ * Derives a node ID from its key, which prevents impersonation: the first 26 characters (130 bits)
+ * of the raw public key's SHA-256, in lower-case unpadded base32 (RFC 4648 §6).
  * @param publicKey raw Ed25519, 32 bytes
  */
 export function nodeIdOf(publicKey: Uint8Array): string {

@@ -53,7 +53,7 @@ function isSame(path: string, content: string, mode: number): boolean {
   return readFileSync(path, 'utf8') === content;
 }
 
-/** @returns whether there was something to remove; a link goes, and what it points to stays */
+/** @returns whether anything was removed; links are removed, not followed */
 export function removeFile(path: string): boolean {
   try {
     rmSync(path);

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
- * The folder that holds `package.json` and `prisma/`, above a source file or a built one.
- * @param from the folder of the module that asks
- * @throws {Error} when there is none above
+ * Finds the ancestor directory with `package.json` and `prisma/`, from source or built code.
+ * @param from the calling module's directory
+ * @throws {Error} if there is none
  */
 export function projectDirectoryOf(from: string): string {
   for (let directory = from; ; directory = dirname(directory)) {

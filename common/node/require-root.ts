@@ -1,7 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import { isWindows } from './is-windows';
 
-/** @throws {AppError} FORBIDDEN with the command to give instead */
+/** @throws {AppError} FORBIDDEN with the command to run instead */
 export function requireRoot(command: string): void {
   // On Windows, the operation itself reports missing privileges.
   if (isWindows || process.getuid?.() === 0) return;

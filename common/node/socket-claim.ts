@@ -4,27 +4,26 @@ import type { Server } from 'node:http';
 import { dirname, join } from 'node:path';
 import type { AppError } from '@/common/base/errors';
 
-/** Takes the claim back: the socket is gone, unless it is another process's by now. */
+/** Removes the socket, unless another process now owns it. */
 export type ReleaseSocket = () => void;
 
 export interface SocketClaimRules {
-  /** Who listens at a path; `undefined` for nobody. Never throws. */
+  /** Identifies the listener at a path; `undefined` if there is none. Never throws. */
   holderOf(path: string): Promise<string | undefined>;
-  /** The error for a second claimant. */
+  /** The error for a socket that is already held. */
   heldBy(holder: string): AppError;
 }
 
 const ATTEMPTS = 5;
-/** Long enough for a process that starts at the same moment to be seen. */
+/** Long enough to detect a process that starts concurrently. */
 const SETTLE_MS = 50;
 
 /**
- * Listens on a socket that only its owner may open, and that dies with its process: so it is a lock
- * too. The file that a dead process left is replaced, a live one's never.
- *
- * The server listens under a name of its own first and is linked to the real one, because a link
- * fails where something is and a bind that has been cleared away for does not notice.
- * @throws {AppError} of `heldBy` when another process holds it
+ * Listens on an owner-only socket, which doubles as a lock because it dies with its process.
+ * Replaces a stale socket file but never a live one.
+ * Binds to a temporary name and links it into place: a link fails if the target exists, whereas
+ * unlink followed by bind would not detect a race.
+ * @throws {AppError} from `heldBy` if another process holds it
  */
 export async function claimSocket(
   server: Server,
@@ -62,8 +61,8 @@ async function putInPlace(ownName: string, path: string, rules: SocketClaimRules
 }
 
 /**
- * Two processes that start together may both have found the same dead socket. So it is moved aside
- * and asked once more: if the other was faster, this is its live socket, and it goes back.
+ * Two processes may find the same stale socket. Move it aside and probe it again: if the other
+ * process won, this is its live socket and is restored.
  */
 async function clearAway(path: string, rules: SocketClaimRules): Promise<void> {
   const aside = besideName(path);

@@ -4,9 +4,9 @@ import { AppError } from '@/common/base/errors';
 import { hasErrno } from './atomic-file';
 
 /**
- * Turns what the file system refused during the start into a sentence that names the way out.
+ * Converts a file system error at startup into a message that suggests a fix.
  * @param directory the data directory
- * @returns what was thrown, where that says nothing of the file system
+ * @returns other errors unchanged
  */
 export function startFailure(error: unknown, directory: string): unknown {
   const reason = reasonOf(error, directory);
@@ -28,7 +28,7 @@ function reasonOf(error: unknown, directory: string): string | undefined {
   return undefined;
 }
 
-/** The part of a path that is there, and no directory. */
+/** The path prefix that exists but is not a directory. */
 function fileInTheWay(path: string): string {
   return existsSync(path) || dirname(path) === path ? path : fileInTheWay(dirname(path));
 }

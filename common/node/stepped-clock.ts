@@ -36,7 +36,7 @@ export class SteppedClock implements Clock {
     this.#wallOffsetMs += byMs;
   }
 
-  /** Time passes in which nothing runs: what is due meanwhile is late. */
+  /** Advances time without running timers, so they fire late. */
   freeze(durationMs: number): void {
     this.#nowMs += durationMs;
   }
@@ -69,7 +69,7 @@ export class SteppedClock implements Clock {
   }
 }
 
-/** Lets what was already promised happen: a macrotask drains the whole microtask queue. */
+/** Flushes pending promises: a macrotask drains the whole microtask queue. */
 function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -13,7 +13,7 @@ interface SwitchSigner {
   sign(bytes: Uint8Array): { readonly publicKey: Uint8Array; readonly signature: Uint8Array };
 }
 
-/** A position of the kill switch that agents believe, from whomever they have it. */
+/** Signs a kill switch state so that agents can trust it from any source. */
 export function signSwitch(order: SwitchPosition, signer: SwitchSigner): SignedSwitch {
   const text = JSON.stringify(order);
   const { publicKey, signature } = signer.sign(transcript(CONTEXT, [text]));
@@ -24,13 +24,13 @@ export function signSwitch(order: SwitchPosition, signer: SwitchSigner): SignedS
   };
 }
 
-/** Fingerprint of the key that is said to have signed it. */
+/** Fingerprint of the claimed signing key. */
 export function switchKeyId({ publicKey }: SignedSwitch): string {
   return fingerprintOf(Buffer.from(publicKey, 'base64'));
 }
 
 /**
- * @param keyIds fingerprints of the keys that are believed
+ * @param keyIds fingerprints of trusted keys
  * @returns `undefined` unless one of them signed it
  */
 export function verifiedSwitch(

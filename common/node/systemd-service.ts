@@ -31,14 +31,14 @@ export function systemdService(machine: Machine, name: string) {
       removeFile(path);
       removeFile(machine.path(`/etc/systemd/system/multi-user.target.wants/${unit}`));
       await systemctl('daemon-reload');
-      // It has nothing to forget unless the service had failed.
+      // There is nothing to reset unless the service had failed.
       await machine.run('systemctl', ['reset-failed', unit]);
       return [file];
     },
   };
 }
 
-/** A link to /dev/null is how an administrator says "never start this". */
+/** A link to /dev/null means that an administrator masked the unit. */
 function refuseMasked(path: string, unit: string): void {
   const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
   if (isLink && readlinkSync(path) === '/dev/null') {
@@ -46,7 +46,7 @@ function refuseMasked(path: string, unit: string): void {
   }
 }
 
-/** One word of a command line; `%` and `$` would be replaced, see systemd.service(5). */
+/** Quotes one argument, escaping `%` and `$` expansion; see systemd.service(5). */
 export function systemdWord(word: string): string {
   const plain = word.replaceAll('%', '%%').replaceAll('$', '$$$$');
   if (/^[\w@%+=:,./$-]+$/.test(plain)) return plain;

@@ -6,7 +6,7 @@ export function zoneKeyId(bytes: Uint8Array): number {
   return hash.readUInt32BE() || 1;
 }
 
-/** As people and the database write it: eight hexadecimal digits. */
+/** The key ID as displayed and stored: eight hexadecimal digits. */
 export function zoneKeyName(bytes: Uint8Array): string {
   return zoneKeyId(bytes).toString(16).padStart(8, '0');
 }

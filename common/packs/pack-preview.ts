@@ -6,7 +6,7 @@ import { COMPLIANCE_STATES } from '@/common/compliance/compliance';
 const name = machineText(400);
 const list = <Item extends z.ZodType>(item: Item) => z.array(item).max(500);
 
-/** A check with another result than now; `absent` where it is not there, or not for the node. */
+/** A check whose result would change. `absent` means nonexistent or inapplicable. */
 const previewedCheck = z.object({
   check: name,
   before: z.enum([...RESULT_STATES, 'absent']),
@@ -14,7 +14,7 @@ const previewedCheck = z.object({
   output: machineText(500),
 });
 
-/** A rule, or a file that is generated, that would stand otherwise or change something else. */
+/** A rule or generator whose status or planned changes would differ. */
 const previewedRule = z.object({
   rules: name,
   rule: name,
@@ -33,7 +33,7 @@ const previewedRule = z.object({
   ),
 });
 
-/** What a draft would change on a node, as its agent finds it on its present data. */
+/** A draft's effect on a node, evaluated by its agent on current data. */
 export const packPreview = z.object({
   /** Errors for which the node would reject the draft. */
   faults: list(machineText(2_000)),
@@ -63,7 +63,7 @@ export interface FleetPreview {
   readonly silent: readonly (PreviewedNode & { readonly reason: string })[];
 }
 
-/** Whether a node that knows all of it would stay as it is. */
+/** Whether the preview is complete and shows no change. */
 export function isNoChange({ faults, checks, rules, unknown }: PackPreview): boolean {
   return [faults, checks, rules, unknown].every(({ length }) => length === 0);
 }

@@ -5,24 +5,24 @@ import type { Json } from '@/common/base/json';
 import { COMPLIANCE_STATES } from '@/common/compliance/compliance';
 import { ROLE_HEALTHS } from '@/common/monitoring/role';
 
-/** The folder of a pack that holds what was recorded on nodes. */
+/** The pack directory for node recordings. */
 export const RECORDINGS = 'recordings';
 
-/** Without `.` and `..`: they are laid out below a directory of their own. */
+/** Rejects `.` and `..`, since the files are written under a separate root directory. */
 const FILE_PATH = /^(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)+$/;
 
 const key = z.string().min(1).max(200);
 const json: z.ZodType<Json> = z.json();
 const trees = z.record(key, json);
 
-/** What has to come of the data by the end of a moment; what is left out is not looked at. */
+/** Expected results at the end of a step. Omitted fields are not checked. */
 const expectation = z.strictObject({
-  /** All that the pack's detectors give. */
+  /** All groups assigned by the pack's detectors. */
   groups: z.array(key).optional(),
-  /** By the name of the file; `elsewhere` is a check that is not for this node. */
+  /** By file name. `elsewhere` means that the check does not apply to the node. */
   checks: z.record(key, z.enum([...CHECK_STATES, 'elsewhere'])).optional(),
   roles: z.record(key, z.enum(ROLE_HEALTHS)).optional(),
-  /** By the name of the rule. */
+  /** By rule name. */
   rules: z.record(key, z.enum(COMPLIANCE_STATES)).optional(),
   /** The notifications of this step, such as `problem: redis.answers is critical on db-1`. */
   alerts: z.array(z.string().max(400)).optional(),
@@ -31,29 +31,29 @@ const expectation = z.strictObject({
 export type ReplayedMoment = Readonly<z.output<typeof expectation>>;
 
 const moment = z.strictObject({
-  /** For so long the data stay as they are. */
+  /** Duration of the step. */
   lasts: duration(1_000).default(300_000),
   /**
-   * What collectors found, by name, as expressions see it; null for one that has no data any more. One
-   * that is not named found what it did before.
+   * Collector data by name, as expressions see it. Null clears a collector's data; omitted
+   * collectors keep theirs.
    */
   collected: trees.default({}),
   expect: expectation.default({}),
 });
 
-/** `recordings/<name>.yaml` of a pack: what a node once found, and what the pack has to make of it. */
+/** A pack's `recordings/<name>.yaml`: recorded node data and the expected results. */
 export const packRecording = z.strictObject({
   summary: z.string().min(1).max(512),
-  /** The node's name, as alerts say it. */
+  /** The node name used in alerts. */
   node: key.default('node'),
   platform: key.default('linux'),
-  /** When it began: some checks ask what time it is. */
+  /** Start time, for time-dependent checks. */
   begins: z.iso.datetime({ offset: true }).default('2026-01-05T12:00:00Z'),
   /** Groups not assigned by this pack. */
   groups: z.array(key).default([]),
   /** Overridden parameter values. */
   parameters: trees.default({}),
-  /** Files of the machine with their texts, for rules and for functions that read them. */
+  /** Host file contents, for rules and functions that read files. */
   files: z.record(z.string().regex(FILE_PATH, 'expected an absolute path'), z.string()).default({}),
   moments: z.array(moment).min(1).max(1_000),
 });

@@ -4,7 +4,7 @@ import { machineText } from '@/common/base/text';
 import type { PackEdited } from './edits/pack-edit';
 import { rolloutPlan } from './rollout';
 
-/** Of one revision; an agent takes no more. */
+/** Per-revision limit, enforced by agents. */
 const REVISION_FILES_MAX = 1_500;
 const REVISION_BYTES_MAX = 4 * 1_048_576;
 const PACK_FILE_BYTES_MAX = 262_144;
@@ -13,8 +13,8 @@ export const PUSH_BYTES_MAX = 2 * REVISION_BYTES_MAX;
 const PATH_LENGTH_MAX = 200;
 
 /**
- * Whose packs: of all nodes (`global`), or of those in a zone (`zone:lyon`). The server has one line
- * of revisions for each.
+ * Deployment scope: all nodes (`global`) or a zone (`zone:lyon`). Each has its own revision
+ * history.
  */
 export const packScope = z
   .string()
@@ -36,11 +36,11 @@ export function levelOfScope(scope: string): PushedLevel {
   return scope === GLOBAL_SCOPE ? 'global' : 'zone';
 }
 
-/** A folder for the pack, then folders and a file that hold definitions; no code, no hidden files. */
+/** A definition file under a pack directory. Excludes code and hidden files. */
 const FILE_PATH =
   /^[a-z][a-z0-9-]{0,63}\/(?!(?:collectors|functions|handlers)\/)(?:\w[\w.-]*\/){0,4}\w[\w.-]*\.(?:ya?ml|tpl|md)$/;
 
-/** Where a file of a revision lies: `linux/checks/memory.yaml`. */
+/** A file's path in a revision: `linux/checks/memory.yaml`. */
 export const packFilePath = z
   .string()
   .max(PATH_LENGTH_MAX)
@@ -49,7 +49,7 @@ export const packFilePath = z
     'expected a .yaml, .tpl or .md file in a pack, such as linux/checks/memory.yaml; code cannot be deployed',
   );
 
-/** What a text is known by: its SHA-256 as 64 hexadecimal digits. */
+/** Content hash: SHA-256 as 64 hexadecimal digits. */
 export const textHash = z.string().regex(/^[0-9a-f]{64}$/, 'expected a SHA-256 in hexadecimal');
 
 const revisionFile = z.strictObject({
@@ -60,7 +60,7 @@ const revisionFile = z.strictObject({
 
 export type RevisionFile = z.infer<typeof revisionFile>;
 
-/** Everything that a level consists of from one revision on, by path. */
+/** All files of a revision, by path. */
 export const revisionFiles = z
   .array(revisionFile)
   .max(REVISION_FILES_MAX, `expected at most ${REVISION_FILES_MAX} files`)
@@ -102,7 +102,7 @@ export type PackFileChange = z.infer<typeof packFileChange>;
 /** A proposed revision. */
 export const packDraft = z.strictObject({
   scope: packScope,
-  /** The revision that was looked at; another one that came meanwhile is a conflict, never lost. */
+  /** The base revision. A newer one causes a conflict instead of being overwritten. */
   base: z.number().int().min(0),
   changes: z.array(packFileChange).min(1, 'no changes').max(REVISION_FILES_MAX),
 });
@@ -118,14 +118,14 @@ export interface PackDraftCheck {
 
 export const packPush = packDraft.extend({
   reason,
-  /** Files that now hold all that the shipped ones of today say, see `packs.edit`. */
+  /** Files that are now up to date with the built-in version; see `packs.edit`. */
   follows: z.array(packFilePath).max(REVISION_FILES_MAX).default([]),
   /**
    * The source folder's label, such as `a1b2c3d4e5f6 of our-packs`. Later edits are tracked against
    * it.
    */
   source: machineText(200, 1).optional(),
-  /** Goes out wave by wave; without it to all at once. */
+  /** Deploy in waves. Default: all nodes at once. */
   rollout: rolloutPlan.optional(),
 });
 
@@ -166,7 +166,7 @@ export interface CatalogueFile {
 
 export const packRestore = z.strictObject({
   scope: packScope,
-  /** The revision whose files are to be in force again. */
+  /** The revision to restore. */
   revision: z.number().int().min(0),
   base: z.number().int().min(0),
   reason,

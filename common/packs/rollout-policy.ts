@@ -5,7 +5,7 @@ import { AppError } from '@/common/base/errors';
 
 const DAY_MS = 86_400_000;
 
-/** A time in which no packs change, once or again and again. */
+/** A one-off or recurring deployment freeze. */
 const freeze = z
   .strictObject({
     name: z.string().trim().min(1).max(100),
@@ -37,7 +37,7 @@ export const rolloutPolicyChange = rolloutPolicy.extend({ before: rolloutPolicy.
 
 export type RolloutPolicyChange = z.infer<typeof rolloutPolicyChange>;
 
-/** Why nothing changes now: `frozen by “Christmas” until 2026-12-27T00:00:00.000Z`; else nothing. */
+/** Describes the active freeze, if any: `frozen by “Christmas” until 2026-12-27T00:00:00.000Z`. */
 export function frozenBy({ freezes }: RolloutPolicy, nowMs: number): string | undefined {
   for (const each of freezes) {
     const span = readCalendar(each).next(nowMs);

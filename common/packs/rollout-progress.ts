@@ -1,31 +1,31 @@
 import type { RolloutNodeState, RolloutPlan, RolloutState } from './rollout';
 import { type Candidate, readWave } from './wave';
 
-/** Something that is wrong on a node, or may be. */
+/** A confirmed or possible problem on a node. */
 export interface HealthSignal {
   /** `check:linux.memory`, `rule:linux.passwd.owner`. */
   readonly key: string;
-  /** How bad it is: less is worse. */
+  /** Lower is more severe. */
   readonly rank: number;
-  /** Otherwise it is not decided yet: a result to be confirmed, a check without one. */
+  /** False for an unconfirmed result or a check without one. */
   readonly isSure: boolean;
-  /** For people: `linux.memory is critical: 97 % used`. */
+  /** Display text: `linux.memory is critical: 97 % used`. */
   readonly text: string;
-  /** A rule is about to change the node: what comes of it can only be seen after that. */
+  /** A rule is about to change the node, so the outcome is not yet visible. */
   readonly isAhead?: boolean;
 }
 
-/** A node as the server knows it at this moment. */
+/** The server's current view of a node. */
 export interface ObservedNode {
   readonly nodeId: string;
   readonly name: string;
   /** `unsure`: not reporting, but not yet considered gone. */
   readonly presence: 'here' | 'gone' | 'unsure';
-  /** What it runs of these packs; 0 for nothing. */
+  /** Applied revision; 0 for none. */
   readonly revision: number;
-  /** What it did not take last; 0 for none. */
+  /** Last rejected revision; 0 for none. */
   readonly refused: number;
-  /** Why, or what keeps it from taking one that it tries again. */
+  /** The rejection reason, or the error of a revision being retried. */
   readonly refusal: string;
   readonly groups: ReadonlySet<string>;
   readonly signs: readonly HealthSignal[];
@@ -37,13 +37,13 @@ export interface RolloutNode {
   readonly state: RolloutNodeState;
   readonly sinceMs: number;
   readonly reason: string;
-  /** What was wrong before it was handed the revision, which is not the revision's fault: key and rank. */
+  /** Ranks of pre-existing problems by key. They are not attributed to the revision. */
   readonly known: Readonly<Record<string, number>>;
   /** The earlier number of this rollout that the node keeps until the rollout ends. */
   readonly pinned?: number | null;
 }
 
-/** All that a roll-out needs to go on, wherever it was cut off. */
+/** The state needed to resume a rollout after any interruption. */
 export interface Rollout {
   readonly revision: number;
   readonly plan: RolloutPlan;
@@ -52,25 +52,25 @@ export interface Rollout {
   /** Number of waves deployed. */
   readonly wave: number;
   readonly heldMs: number;
-  /** When it was looked at last, by the wall clock. */
+  /** Wall time of the last evaluation. */
   readonly lookedMs: number;
   readonly nodes: readonly RolloutNode[];
 }
 
-/** A node that is there has taken a revision within seconds, or its agent does not know of packs. */
+/** An online node applies a revision within seconds, unless its agent does not support packs. */
 const TAKE_MS_MAX = 5 * 60_000;
 const NOT_TAKEN = 'revision not applied yet';
 /** The maximum wait for a first result, such as that of a passive check. */
 const FIRST_RESULT_MS_MAX = 10 * 60_000;
 /**
- * Time in which nobody looked, since no server was there or a clock jumped, proves nothing: neither that
- * all is well nor that a node is late.
+ * Unobserved time, from server downtime or a clock jump, counts towards neither the healthy period
+ * nor node timeouts.
  */
 const LOOK_MS_MAX = 15_000;
 
 /**
- * Looks at the nodes that have the revision: one that is worse since then undoes all of it.
- * @param observed those whose turn has come; who is missing was removed
+ * Evaluates the updated nodes. Any regression rolls back the whole rollout.
+ * @param observed nodes in started waves; absent nodes were removed
  */
 export function evaluateRollout(
   rollout: Rollout,
@@ -100,7 +100,7 @@ export function evaluateRollout(
     state === 'handed' ||
     (state === 'taken' && observed.get(nodeId)?.signs.some(({ isAhead }) => isAhead === true));
   if (nodes.some(isBegun)) return { ...evaluated, heldMs: 0, reason };
-  // Somewhere in a large fleet a check is always in doubt: it holds the next wave, and not the time.
+  // A large fleet always has some unconfirmed check. It blocks the next wave but not the timer.
   const heldMsMax = doubtful === undefined ? rollout.plan.holdMs : rollout.plan.holdMs - 1;
   return { ...evaluated, heldMs: Math.min(rollout.heldMs + passedMs, heldMsMax), reason };
 }
@@ -142,13 +142,13 @@ function takes(
   if (seen.revision === revision) return ['taken', 'revision just applied'];
   if (presence === 'gone') return ['queued', ''];
   const isLate = presence === 'here' && nowMs - sinceMs >= TAKE_MS_MAX;
-  // Of another revision it may have refused what it likes.
+  // Ignore rejections of other revisions.
   const trouble = refused === 0 && refusal !== '' ? `: ${refusal}` : '';
   if (!isLate) return ['handed', `${NOT_TAKEN}${trouble}`];
   return ['failed', `online, but did not apply the revision within five minutes${trouble}`];
 }
 
-/** How a node does with the revision. */
+/** A node's health on the revision. */
 function status(
   { known, sinceMs }: RolloutNode,
   { presence, signs }: ObservedNode,
@@ -166,7 +166,7 @@ function status(
   return ['taken', doubt?.text ?? ''];
 }
 
-/** Of a check that has had no result yet: nothing is less bad and still a sign. */
+/** Rank of a check without a result, the least severe signal. */
 export const RANK_OF_NO_RESULT = 4;
 
 /** Whether the next wave is due, or the end. */

@@ -18,7 +18,7 @@ const wave = z
     }
   });
 
-/** How a revision goes out. */
+/** Waves and timing of a rollout. */
 export const rolloutPlan = z.strictObject({
   /** Waves in order, such as `1`, `10%`, `all`. Remaining nodes follow the last wave. */
   waves: z.array(wave).min(1).max(20).default(['1', '10%', 'all']),

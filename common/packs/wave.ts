@@ -1,15 +1,18 @@
 import { compileGroupSet } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 
-/** A node that a revision has not been handed to. */
+/** A node that has not been sent the revision. */
 export interface Candidate {
   readonly nodeId: string;
-  /** With its zone as `zone:lyon`. */
+  /** Includes its zone as `zone:lyon`. */
   readonly groups: ReadonlySet<string>;
   readonly isHere: boolean;
 }
 
-/** Who is next. @param fleet how many nodes there are in all */
+/**
+ * Selects the next nodes.
+ * @param fleet total node count
+ */
 export type Wave = (candidates: readonly Candidate[], fleet: number) => readonly Candidate[];
 
 /**

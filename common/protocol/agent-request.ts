@@ -12,21 +12,21 @@ import { packDraft } from '@/common/packs/pack-revision';
 const name = machineText(200, 1);
 
 /**
- * What the server may ask an agent, on behalf of a person: it reads, runs what would run
- * anyway, or takes a result.
+ * Server-to-agent requests on behalf of a user, such as reading data, running scheduled work early
+ * or submitting a result.
  */
 export const agentRequest = z.discriminatedUnion('ask', [
-  /** An `Explanation`. Nothing of it may look at files, the environment or the network. */
+  /** Returns an `Explanation`. Evaluation cannot access files, the environment or the network. */
   z.strictObject({
     ask: z.literal('evaluate'),
     expression: machineText(4_096, 1),
     pack: machineText(64),
   }),
-  /** A `CheckExplanation`: why is it as it is. */
+  /** Returns a `CheckExplanation`. */
   z.strictObject({ ask: z.literal('explain-check'), check: name }),
-  /** The `CheckReport` after it ran. */
+  /** Runs a check and returns its `CheckReport`. */
   z.strictObject({ ask: z.literal('run-check'), check: name }),
-  /** The `CheckReport` after it took the result; of a passive check alone. */
+  /** Submits a passive check's result and returns its `CheckReport`. */
   z.strictObject({
     ask: z.literal('tell-check'),
     check: name,
@@ -39,32 +39,32 @@ export const agentRequest = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('explain-role'), role: name }),
   /** `string[]`: keys of collectors and parameters that begin with the text, at most 200. */
   z.strictObject({ ask: z.literal('complete'), text: machineText(200), pack: machineText(64) }),
-  /** `true`: whether it is there at all, when its peers say that it is not. */
+  /** Returns `true`. Tests whether a node is alive when peers report it down. */
   z.strictObject({ ask: z.literal('presence') }),
-  /** `MembersSeen`: its own list of the cluster. */
+  /** Returns `MembersSeen`, the agent's member list. */
   z.strictObject({ ask: z.literal('members') }),
-  /** `FunctionDoc[]`: those that its packs add to the language. */
+  /** Returns `FunctionDoc[]` for the agent's pack functions. */
   z.strictObject({ ask: z.literal('functions') }),
-  /** `ToldChunks`: samples that it keeps itself. */
+  /** Returns locally stored samples; see `reportedChunks`. */
   z.strictObject({ ask: z.literal('samples'), ...storedQuery.shape }),
-  /** A `ToldPlan`: what a file of rules would change now. */
+  /** Returns a rule file's planned changes; see `reportedPlan`. */
   z.strictObject({ ask: z.literal('plan-rules'), rules: name }),
   /**
-   * The same file runs now and not at its next interval; its rules as they stand then. The mode of
-   * the file, the machine's owner and a pause count as at any other time.
+   * Runs a rule file immediately and returns the rule statuses. The file's mode, the host's
+   * enforcement allowlist and any pause still apply.
    */
   z.strictObject({ ask: z.literal('enforce-rules'), rules: name }),
-  /** A `ToldChange`: one that was made, by its number. */
+  /** Returns an applied change by ID; see `reportedChange`. */
   z.strictObject({ ask: z.literal('made-change'), id: machineText(64, 1) }),
   /** Host log events in a period. */
   z.strictObject({ ask: z.literal('traces'), fromMs: moment, untilMs: moment }),
-  /** A `PackPreview`: what changes to the packs from the server would do, on its present data. */
+  /** Returns a `PackPreview` of a draft on the node's current data. */
   z.strictObject({ ask: z.literal('preview-packs'), ...packDraft.shape }),
-  /** `CheckExplanationPart[]`: what the expressions of one file of such changes come to. */
+  /** Returns `CheckExplanationPart[]` for one file of a draft. */
   z.strictObject({ ask: z.literal('explain-draft'), path: name, ...packDraft.shape }),
-  /** A `RecordedNow`: what a pack has to go by, for a recording. */
+  /** Returns `RecordedNow`, a pack's current input data for a recording. */
   z.strictObject({ ask: z.literal('record-pack'), pack: machineText(64, 1) }),
-  /** A `KvList`: what the key-value store of its zone has, by what keys begin with. */
+  /** Returns a `KvList` of the zone's keys with a prefix. */
   z.strictObject({ ask: z.literal('kv-list'), prefix: machineText(KV_LIMITS.keyLength) }),
   /** A `KvRecord`, or null for an absent key. */
   z.strictObject({ ask: z.literal('kv-get'), key: kvKey }),
@@ -91,12 +91,12 @@ export const requestEnvelope = z.strictObject({
   question: agentRequest,
 });
 
-/** A question on its way to the agent. */
+/** A request as sent to the agent. */
 export type RequestEnvelope = z.infer<typeof requestEnvelope>;
 
 export const RESPONSE_LENGTH_MAX = 262_144;
 
-/** What the agent says to it: what was asked for as JSON, or why there is none. */
+/** The agent's response: a JSON result or an error. */
 export const agentResponse = z.strictObject({
   id: requestEnvelope.shape.id,
   answer: z.discriminatedUnion('is', [

@@ -1,2 +1,2 @@
-/** Calls that a page may put into one request; the server refuses more. */
+/** Maximum calls per batched request, enforced by the server. */
 export const CALL_BATCH_MAX = 32;

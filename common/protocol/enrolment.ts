@@ -14,7 +14,7 @@ export const enrolmentFacts = z.strictObject({
   bootId: machineText(64),
   /** Without loopback and link-local ones. */
   addresses: z.array(machineText(64)).max(16),
-  /** Of the first interface that has one; empty where there is none. */
+  /** MAC address of the first interface that has one; otherwise empty. */
   mac: machineText(32),
   /** Vendor and product from the firmware, which identify virtual machines. */
   hardware: machineText(128),
@@ -27,15 +27,15 @@ export const enrolmentFacts = z.strictObject({
 
 export type EnrolmentFacts = z.infer<typeof enrolmentFacts>;
 
-/** How a machine asks to be let in, after the server has proven itself. */
+/** Sent by an enrolling host after the server has authenticated. */
 export const enrolmentRequest = z.strictObject({
   protocol: z.number().int(),
   tokenId: z.string().regex(/^[a-z2-7]{8,32}$/),
-  /** By the token's seed, over `enrolmentTranscript`. */
+  /** Signature of `enrolmentTranscript` with the token's seed. */
   tokenSignature: bytes(64),
-  /** Raw Ed25519, 32 bytes: the key that the node made for itself. */
+  /** The node's self-generated raw Ed25519 key, 32 bytes. */
   publicKey: bytes(32),
-  /** By that key, over the same. */
+  /** Signature of the same transcript with the node's key. */
   signature: bytes(64),
   agentVersion: machineText(64, 1),
   /** JSON of `EnrolmentFacts`: as text, because it is signed. */

@@ -8,7 +8,7 @@ import { machineText } from '@/common/base/text';
 import { ROLE_CHECKS_MAX, ROLE_NEEDS_MAX } from '@/common/monitoring/role';
 import { savedAlerts } from './saved-alerts';
 
-/** Of more the whole is refused. */
+/** A configuration that exceeds any of these limits is rejected. */
 export const FALLBACK_CONFIG_MAX = {
   channels: 100,
   routes: 200,
@@ -27,7 +27,7 @@ export const pushedChannel = z.object({
   id: machineText(64, 1),
   name: machineText(64),
   kind: z.enum(CHANNEL_KIND_NAMES),
-  /** With its secrets. */
+  /** Includes secrets. */
   values: z.record(z.string().max(64), z.string().max(4_096)),
   terms: channelTerms,
 });
@@ -46,12 +46,12 @@ export type PushedChannel = z.infer<typeof pushedChannel>;
  * notify receive no channels.
  */
 export const fallbackConfig = z.object({
-  /** As messages call the server. */
+  /** The server name used in notifications. */
   sourceName: machineText(255, 1),
   routes: z.array(alertRoute).max(FALLBACK_CONFIG_MAX.routes),
   silences: z.array(pushedSilence).max(FALLBACK_CONFIG_MAX.silences),
   channels: z.array(pushedChannel).max(FALLBACK_CONFIG_MAX.channels),
-  /** Those that need one another; all of them or none. */
+  /** Roles involved in dependencies: either all or none. */
   roles: z.array(fleetRole).max(FALLBACK_CONFIG_MAX.roles).default([]),
   /** Notifications already sent for the agent's zone. */
   told: savedAlerts,

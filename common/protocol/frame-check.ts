@@ -1,4 +1,4 @@
-/** A frame of ours nests a dozen levels and holds some ten thousand values. */
+/** Valid frames have about a dozen levels and on the order of ten thousand values. */
 const DEPTH_MAX = 32;
 const VALUES_MAX = 500_000;
 
@@ -43,7 +43,7 @@ const UNDEFINED = 0xd4;
  */
 export function checkFrame(bytes: Uint8Array): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  /** For each level that is open, the values that it still wants. */
+  /** Remaining values for each open level. */
   const open: number[] = [1];
   let at = 0;
   for (let values = 0; open.length > 0; values++) {
@@ -56,7 +56,7 @@ export function checkFrame(bytes: Uint8Array): void {
   if (at !== bytes.length) throw new Error('the frame has more than one value');
 }
 
-/** One value of the innermost level has come; it may open a level of its own. */
+/** Counts one value at the innermost level, which may open a new level. */
 function count(open: number[], members: number): void {
   open[open.length - 1] = (open.at(-1) ?? 1) - 1;
   if (members > 0) open.push(members);
@@ -64,9 +64,9 @@ function count(open: number[], members: number): void {
 }
 
 interface Value {
-  /** Without its members. */
+  /** Excludes nested values. */
   readonly sizeBytes: number;
-  /** Values that follow and belong to it. */
+  /** Number of nested values that follow. */
   readonly members: number;
 }
 

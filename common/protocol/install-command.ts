@@ -1,15 +1,15 @@
 /** The source from which a new host downloads the agent. */
 export interface InstallSource {
-  /** `https://host:port`; plain `http` only to the machine itself. */
+  /** `https://host:port`; plain `http` only for loopback. */
   readonly origin: string;
-  /** SHA-256 of the certificate's public key in base64, where no public authority vouches for it. */
+  /** Base64 SHA-256 of the certificate's public key, if no public CA signed it. */
   readonly spkiPin: string | null;
   readonly joinString: string;
 }
 
 /**
- * What a person pastes on the new machine. The join string is in no argument and no address, and
- * nothing runs before the last line: a download that was cut off does nothing.
+ * The command to paste on a new host. The join string never appears in arguments or URLs. Nothing
+ * runs before the last line, so a truncated download has no effect.
  */
 export function installCommand({ origin, spkiPin, joinString }: InstallSource): string {
   const flags = spkiPin === null ? '-fsS' : `-fsSk --pinnedpubkey 'sha256//${spkiPin}'`;

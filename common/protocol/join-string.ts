@@ -1,11 +1,11 @@
 import { AppError } from '@/common/base/errors';
 
-/** What lets one machine in: `ops1.<tokenId>.<seed>.<fingerprint>@host:port`. */
+/** Enrolment credentials: `ops1.<tokenId>.<seed>.<fingerprint>@host:port`. */
 export interface JoinString {
   readonly tokenId: string;
-  /** Ed25519 seed (RFC 8032), 32 bytes; it signs on the node and never travels. */
+  /** Ed25519 seed (RFC 8032), 32 bytes. The node signs with it and never transmits it. */
   readonly seed: Uint8Array<ArrayBuffer>;
-  /** Of the server's public key, as `fingerprintOf` writes it: 22 characters. */
+  /** The server key's 22-character fingerprint; see `fingerprintOf`. */
   readonly fingerprint: string;
   readonly host: string;
   readonly port: number;

@@ -17,21 +17,24 @@ const wish = {
 
 /** Alert requests from a host's local users, limited to that node. */
 export const nodeAlertRequest = z.discriminatedUnion('ask', [
-  /** `IncidentRow[]` of what is open. */
+  /** Returns open incidents as `IncidentRow[]`. */
   z.strictObject({ ask: z.literal('incidents') }),
-  /** `IncidentRow[]` of what is over, the last 50. */
+  /** Returns the last 50 resolved incidents as `IncidentRow[]`. */
   z.strictObject({ ask: z.literal('history') }),
-  /** `SilenceRow[]` that it made itself, and that hold. */
+  /** Returns the active silences that this node created, as `SilenceRow[]`. */
   z.strictObject({ ask: z.literal('silences') }),
   /** `NodeMaintenance`, or null. */
   z.strictObject({ ask: z.literal('maintenance') }),
   /** `{ id }` */
   z.strictObject({ ask: z.literal('silence'), ...wish }),
-  /** `{ ended }`: how many. Of those that it made itself, one or all. */
+  /** Expires one or all of the node's own silences. Returns the count as `{ ended }`. */
   z.strictObject({ ask: z.literal('unsilence'), id: machineText(64, 1).optional() }),
-  /** `{ id }`: takes an incident of this node alone. Agents do so while their server is away, which asks for a person. */
+  /**
+   * Acknowledges an incident that affects only this node and returns `{ id }`. Agents handle this
+   * while the server is offline; the server requires a user.
+   */
   acknowledgeRequest.extend({ ask: z.literal('acknowledge') }),
-  /** `{ id }`: gives it back. */
+  /** Removes an acknowledgement and returns `{ id }`. */
   z.strictObject({ ask: z.literal('unacknowledge'), id: incidentId }),
 ]);
 

@@ -47,7 +47,7 @@ export type SingleKind = (typeof SINGLE_KINDS)[number];
 export type DocumentKind = keyof typeof DOCUMENT_SCHEMAS;
 export type DocumentOf<Kind extends DocumentKind> = z.output<(typeof DOCUMENT_SCHEMAS)[Kind]>;
 
-/** In place of a key: the document is the list of all keys of its kind, and there are no others. */
+/** Special key for a document that lists all existing keys of its kind. */
 export const ALL_KEYS = '*';
 export const allKeys = z.array(machineText(200, 1)).max(10_000);
 
@@ -60,10 +60,10 @@ export const nodeDocument = z.strictObject({
   json: machineText(DOCUMENT_LENGTH_MAX, 1),
 });
 
-/** A document on its way from the agent, or in the database. */
+/** A document as transmitted or stored. */
 export type NodeDocument = z.infer<typeof nodeDocument>;
 
-/** @returns what is in it; `undefined` for what is not of its kind's form, such as of another version */
+/** @returns the content; `undefined` if it does not match its schema, as with another version */
 export function readDocument<Kind extends DocumentKind>(
   kind: Kind,
   json: string,

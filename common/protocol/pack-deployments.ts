@@ -6,16 +6,16 @@ import { packScope, revisionFiles, textHash } from '@/common/packs/pack-revision
 import { bytes } from './session';
 import { transcript } from './transcript';
 
-/** How long an agent may take what was signed: who copies an order cannot put it to use later. */
+/** Validity of a signed deployment, which limits replay. */
 export const DEPLOYMENT_VALID_MS = 24 * 3_600_000;
 
-/** A node that was away for longer has caught up with another revision since. */
+/** A node that was offline for longer catches up through a later revision. */
 export const UNDONE_MAX = 50;
 
-/** The packs of one level as a server wants them, from the first file to the last. */
+/** The complete desired pack files for one level. */
 export const packDeployment = z.strictObject({
   scope: packScope,
-  /** Grows with every change. */
+  /** Increases with each change. */
   revision: z.number().int().min(1),
   issuedMs: moment,
   expiresMs: moment,
@@ -28,14 +28,14 @@ export const packDeployment = z.strictObject({
 
 export type PackDeployment = z.infer<typeof packDeployment>;
 
-/** Two of them fit into a frame. */
+/** Two deployments fit in one frame. */
 const ORDER_LENGTH_MAX = 500_000;
 
 /** Signed as text, so that forwarding needs no canonical encoding. */
 const signedPackOrder = z.strictObject({
   /** A `PackDeployment` as JSON. */
   text: z.string().max(ORDER_LENGTH_MAX),
-  /** Of the server, raw Ed25519; agents know its fingerprint. */
+  /** The server's raw Ed25519 key, whose fingerprint agents know. */
   publicKey: bytes(32),
   /** Over `packDeploymentTranscript`. */
   signature: bytes(64),
@@ -49,7 +49,7 @@ export function packDeploymentTranscript(text: string): Uint8Array<ArrayBuffer> 
 
 /** An agent's pack subscription input. Older agents send none. */
 export const packsWanted = z.strictObject({
-  /** It understands `isForAll`, and hands on what others may have. */
+  /** Whether the agent supports `isForAll` and forwards such deployments to peers. */
   handsOn: z.boolean(),
 });
 
@@ -57,10 +57,10 @@ export type PacksWanted = z.infer<typeof packsWanted>;
 
 /** The server's deployments for an agent; null for a scope without revisions. */
 export const packDeployments = z.strictObject({
-  /** Where the node belongs. */
+  /** The node's zone. */
   zone: zoneName,
   global: signedPackOrder.nullable(),
-  /** Of that zone. */
+  /** The zone's deployment. */
   own: signedPackOrder.nullable(),
 });
 
@@ -68,7 +68,7 @@ export type PackDeployments = z.infer<typeof packDeployments>;
 
 export const FILES_REQUESTED_MAX = 200;
 
-/** Texts of files by their hashes; a server gives those that fit into an answer, at least one. */
+/** Requests file contents by hash. The server returns as many as fit, and at least one. */
 export const packTextsRequest = z.strictObject({
   hashes: z.array(textHash).min(1).max(FILES_REQUESTED_MAX),
 });
@@ -78,19 +78,19 @@ export const packTexts = z.array(z.string());
 /** An agent's deployment status for one scope. */
 const scopeTaken = z.strictObject({
   scope: packScope,
-  /** What it runs; 0 for nothing. */
+  /** Applied revision; 0 for none. */
   revision: z
     .number()
     .int()
     .min(0)
     .max(2 ** 31 - 1),
-  /** The last that it did not take; 0 for none. */
+  /** Last rejected revision; 0 for none. */
   refused: z
     .number()
     .int()
     .min(0)
     .max(2 ** 31 - 1),
-  /** Why, or what keeps it from taking one that it tries again. */
+  /** The rejection reason, or the error of a revision being retried. */
   reason: machineText(1_024),
 });
 

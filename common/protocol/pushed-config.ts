@@ -3,8 +3,8 @@ import { packsWanted } from './pack-deployments';
 import { gossipSelf } from './zone-config';
 
 /**
- * What an agent follows, by topic. All of it is one subscription: tRPC holds 6.5 kB for each, for as
- * long as the session lasts, and a server has thousands of sessions.
+ * An agent's configuration topics. They share one subscription because tRPC retains 6.5 kB per
+ * subscription for the whole session, and a server has thousands of sessions.
  */
 export const configTopics = z.strictObject({
   enforcement: z.literal(true).optional(),

@@ -9,7 +9,7 @@ import {
 
 /** The parsed fallback configuration. */
 interface ReadOrders {
-  /** Undefined when nothing can be made of them. */
+  /** Undefined if the configuration is unusable. */
   readonly orders: FallbackConfig | undefined;
   /**
    * Paths of unknown fields, such as `routes.2.matcher.tags`. Values are omitted because they may
@@ -53,7 +53,7 @@ export function readFallbackConfig(said: unknown): ReadOrders {
 }
 
 interface ReadPart<Part> {
-  /** Without what is not known; undefined where too little is left. */
+  /** The part without unknown fields; undefined if the rest is invalid. */
   readonly part: Part | undefined;
   readonly unknown: readonly string[];
 }
@@ -67,7 +67,7 @@ function readPart<Part>(schema: z.ZodType<Part>, said: unknown): ReadPart<Part> 
       const places = issue.keys.map((key) => [...issue.path, key]);
       return places.filter((place) => !isEmpty(takeOut(rest, place)));
     }
-    // The whole field, or all that a matcher asks for in it: a part of that would mean something else.
+    // Drop the whole field or matcher clause, since a partial one would change its meaning.
     const place = issue.path.slice(0, issue.path[0] === 'matcher' ? 2 : 1);
     takeOut(rest, place);
     return [place];

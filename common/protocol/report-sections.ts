@@ -31,7 +31,7 @@ function section<Item>(item: z.ZodType<Item>, rules: Omit<Section<Item>, 'item'>
 }
 
 export const FACTS_LENGTH_MAX = 65_536;
-/** Of one suspicion with its indirect probes. */
+/** Estimated length of one suspicion with its indirect probes. */
 const SUSPICION_LENGTH = 300;
 
 /** All facts of a collector as JSON, sent when they change; `''` when there are none. */

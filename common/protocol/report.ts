@@ -3,7 +3,7 @@ import { seriesDescription } from '@/common/base/metric';
 import { moment } from '@/common/base/moment';
 import { sectionSchemas } from './report-sections';
 
-/** Bounds that both sides hold to; a report beyond them is refused, not cut. */
+/** Limits shared by agent and server. Oversized reports are rejected, not truncated. */
 export const REPORT_LIMITS = {
   samples: 20_000,
   frames: 256,
@@ -13,7 +13,10 @@ export const REPORT_LIMITS = {
 
 const packed = z.instanceof(Uint8Array);
 
-/** Samples of one moment: `slots` are Uint32, `values` Float64, both little-endian and equal in count. */
+/**
+ * Samples with one timestamp. `slots` (Uint32) and `values` (Float64) are little-endian and equal
+ * in count.
+ */
 const sampleFrame = z
   .strictObject({ atMs: moment, slots: packed, values: packed })
   .refine(
@@ -37,7 +40,7 @@ export const report = z.strictObject({
 
 export type Report = z.infer<typeof report>;
 
-/** Names the series behind slots, before the first report of that epoch which uses them. */
+/** Maps slots to series. Sent before the epoch's first report that uses them. */
 export const announcement = z.strictObject({
   epoch: z.string().max(32),
   series: z
@@ -52,7 +55,7 @@ export const announcement = z.strictObject({
 
 export type Announcement = z.infer<typeof announcement>;
 
-/** Said after commit. A report that was there already is acknowledged again and changes nothing. */
+/** Sent after commit. Duplicate reports are acknowledged again and have no effect. */
 export interface Acknowledgement {
   readonly epoch: string;
   readonly sequence: number;

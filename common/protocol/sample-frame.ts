@@ -3,7 +3,7 @@ import type { SampleFrame } from './report';
 const SLOT_BYTES = 4;
 const VALUE_BYTES = 8;
 
-/** Packs samples of one moment for the wire and the outbox. */
+/** Packs samples with one timestamp for the wire and the outbox. */
 export function packFrame(
   atMs: number,
   slots: readonly number[],
@@ -24,7 +24,7 @@ export function frameLength(frame: SampleFrame): number {
   return frame.slots.length / SLOT_BYTES;
 }
 
-/** Calls `visit` for each sample, without an object in between: this is the hot path of a server. */
+/** Calls `visit` for each sample without allocating objects. This is the server's hot path. */
 export function eachSample(frame: SampleFrame, visit: (slot: number, value: number) => void): void {
   const slots = viewOf(frame.slots);
   const values = viewOf(frame.values);

@@ -61,7 +61,7 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
         incidentId,
         messages: z.number().int().min(0).max(1_000_000),
         lastMs: moment,
-        // Earlier versions did not say it.
+        // Absent in earlier versions.
         takenBy: machineText(128).nullable().default(null),
         subjects: z.record(key, z.object({ severity: severityOrOk, isFlapping: z.boolean() })),
       }),
@@ -70,13 +70,12 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
   channels: z
     .array(z.object({ channelId: machineText(64, 1), sentMs: z.array(moment).max(10_000) }))
     .max(CHANNELS_MAX),
-  // Earlier versions did not say which.
+  // Absent in earlier versions.
   endedSilenceIds: z.array(machineText(64, 1)).max(SILENCES_MAX).default([]),
 });
 
 /**
- * How agents number incidents, at random: above what a server counts up to, so that an incident keeps
- * its number when that is back.
+ * Agents pick random incident numbers above the server's range, so the numbers survive its return.
  */
 export const AGENT_NUMBERS = { first: 1_000_000, count: 9_000_000 } as const;
 

@@ -9,9 +9,9 @@ export const bytes = (...lengths: readonly number[]) =>
     .refine((value) => lengths.includes(value.length), `expected ${lengths.join(' or ')} bytes`);
 
 /**
- * What ties the proofs of a session to its TLS connection. `exporter`: keying material of the
- * connection (RFC 5705), so that nobody in between can relay it; `none`: plain text to the machine
- * itself, or a certificate that a public authority vouches for, where a proxy may end the TLS.
+ * TLS channel binding for session proofs. `exporter`: keying material (RFC 5705), which prevents
+ * relay by a man in the middle. `none`: plain text on loopback, or a public CA certificate, where a
+ * proxy may terminate TLS.
  */
 export const BINDINGS = ['exporter', 'none'] as const;
 export type BindingKind = (typeof BINDINGS)[number];
@@ -33,18 +33,18 @@ export type ChallengeRequest = z.infer<typeof challengeRequest>;
 /** The maximum length of the server's key endorsement chain. */
 export const SERVER_KEYS_MAX = 32;
 
-/** A public key of the server, and how an agent that knows an earlier one can believe in it. */
+/** A server public key, endorsed so that agents that know an earlier key can trust it. */
 export interface ServerKeyLink {
   /** Raw Ed25519, 32 bytes. */
   readonly publicKey: Uint8Array;
-  /** By the key before it, over `endorsementTranscript`; empty for the first. */
+  /** The previous key's signature of `endorsementTranscript`; empty for the first key. */
   readonly endorsement: Uint8Array;
   /** Fingerprint of that key; empty for the first. */
   readonly endorsedBy: string;
   readonly isRetired: boolean;
 }
 
-/** How the server proves itself, and what the agent must sign. */
+/** The server's proof of identity and the nonce for the agent to sign. */
 export interface Challenge {
   readonly protocol: number;
   /** 32 random bytes, for this connection only. */
@@ -72,36 +72,36 @@ export function serverTranscript(
   return transcript('opsbro server v2', [...nonceParts(nonces), keyId, ...chain]);
 }
 
-/** What a key of a server signs to pass the agents' trust on to the next one. */
+/** The bytes that a server key signs to endorse its successor. */
 export function endorsementTranscript(nextPublicKey: Uint8Array): Uint8Array<ArrayBuffer> {
   return transcript('opsbro endorse v2', [nextPublicKey]);
 }
 
 export const NODE_NAME_LENGTH_MAX = 128;
 
-/** Three centuries: a clock that says more says nothing. */
+/** About three centuries. Greater skew is meaningless. */
 const SKEW_MS_MAX = 1e13;
 
-/** How an agent proves that it holds its key, once the server has proven itself. */
+/** The agent's proof of key possession, sent after the server has authenticated. */
 export const sessionProof = z.strictObject({
   protocol: z.number().int(),
   /** Raw Ed25519 public key (RFC 8032), 32 bytes. */
   publicKey: bytes(32),
   /** Ed25519 over `agentTranscript`, 64 bytes. */
   signature: bytes(64),
-  /** The last that this node was given; empty before the first session. */
+  /** The node's latest ticket; empty before the first session. */
   ticket: bytes(0, TICKET_BYTES),
   agentVersion: machineText(64, 1),
   hostname: machineText(255, 1),
-  /** What its configuration calls it; a display name that a person gave comes before it. */
+  /** The configured name. A display name takes precedence. */
   name: machineText(NODE_NAME_LENGTH_MAX, 1).optional(),
   /** The kernel's id of this boot; empty where there is none. */
   bootId: machineText(64),
   /** See machine-id(5); empty where there is none. */
   machineId: machineText(64),
-  /** The agent's wall clock minus the server's, as the challenge showed it. */
+  /** Agent wall time minus server wall time, measured from the challenge. */
   clockSkewMs: z.number().min(-SKEW_MS_MAX).max(SKEW_MS_MAX),
-  /** The node that passes this connection on, since 3; absent for a direct one. */
+  /** The relaying node (since protocol 3); absent for a direct connection. */
   through: z
     .string()
     .regex(/^[a-z2-7]{26}$/)
@@ -132,11 +132,13 @@ export interface SessionOpened {
   readonly serverTimeMs: number;
   /** `pending`: no reports are accepted until the node is approved. */
   readonly admission: 'active' | 'pending';
-  /** To be stored, then confirmed, and shown at the next session; empty while pending. */
+  /**
+   * The agent stores and confirms it, then presents it in the next session. Empty while pending.
+   */
   readonly ticket: Uint8Array<ArrayBuffer>;
-  /** An admin asked this node for a new key. */
+  /** Whether an admin requested a key rotation. */
   readonly isKeyAsked: boolean;
-  /** Of the epochs that the server knows of this node, the reports that it has, as closed ranges. */
+  /** Received reports for each known epoch, as inclusive ranges. */
   readonly received: readonly ReceivedRange[];
 }
 
@@ -146,15 +148,15 @@ export interface ReceivedRange {
   readonly last: number;
 }
 
-/** Says that the ticket of this session is on the agent's disk. */
+/** Confirms that the agent has persisted this session's ticket. */
 export const ticketConfirmation = z.strictObject({ ticket: bytes(TICKET_BYTES) });
 
 export type TicketConfirmation = z.infer<typeof ticketConfirmation>;
 
-/** A new key of the same node, proven by both; in a session that the old one opened. */
+/** Key rotation proof, signed by both keys in a session authenticated with the old one. */
 export const newKeyProof = z.strictObject({
   publicKey: bytes(32),
-  /** By the old key and by the new, over `agentKeyTranscript`. */
+  /** Signatures of `agentKeyTranscript` by the old and new keys. */
   oldSignature: bytes(64),
   newSignature: bytes(64),
 });

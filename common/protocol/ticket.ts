@@ -1,7 +1,6 @@
 /**
- * What an agent was last given and must show at its next session: when it was issued, eight bytes
- * of milliseconds by the server's clock, and sixteen of chance. A copy of the machine, or an old
- * image of it, shows an older one than the server gave out.
+ * An agent must present its latest ticket in the next session. A ticket is 8 bytes of issue time
+ * (server milliseconds) and 16 random bytes. A clone or old image presents an outdated one.
  */
 export const TICKET_BYTES = 24;
 

@@ -1,4 +1,4 @@
-/** What is signed, each under a context of its own, so that none passes for another. */
+/** Domain separation labels, so that a signature is valid for only one purpose. */
 export type TranscriptContext =
   | 'opsbro server v2'
   | 'opsbro agent v2'
@@ -17,8 +17,7 @@ export type TranscriptContext =
   | 'opsbro gossip-succession v1';
 
 /**
- * The bytes of a signature: the context and each part behind its length, so that no two lists of
- * parts give the same bytes.
+ * The bytes to sign: the context and parts, length-prefixed so that the encoding is unambiguous.
  */
 export function transcript(
   context: TranscriptContext,
@@ -39,12 +38,12 @@ export function transcript(
   return bytes;
 }
 
-/** What both sides know of one connection before anything is proven on it. */
+/** Connection values that both sides know before authentication. */
 export interface SessionNonces {
   /** 32 bytes each. */
   readonly agentNonce: Uint8Array;
   readonly serverNonce: Uint8Array;
-  /** What ties the proofs to this TLS connection (RFC 5705), 32 bytes; empty for no binding. */
+  /** TLS channel binding (RFC 5705), 32 bytes; empty for none. */
   readonly binding: Uint8Array;
 }
 

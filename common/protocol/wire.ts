@@ -1,20 +1,17 @@
 import { Packr } from 'msgpackr';
 import { checkFrame } from './frame-check';
 
-/** A link that was just opened sends what was asked of it meanwhile. */
+/** A newly opened link sends its queued requests in one batch. */
 const MESSAGES_AT_ONCE_MAX = 256;
 
 const packr = new Packr({ useRecords: false, structuredClone: false });
 
-/**
- * MessagePack frames between agent and server, the same on both sides: tRPC's envelopes go in,
- * bytes come out. Byte arrays travel as they are.
- */
+/** MessagePack codec for tRPC envelopes, shared by agent and server. Byte arrays stay binary. */
 export const wire = {
   encode(message: unknown): Uint8Array<ArrayBuffer> {
     return new Uint8Array(packr.pack(message));
   },
-  /** @throws {Error} when the bytes are not MessagePack, or not such as ours is. */
+  /** @throws {Error} for invalid or unsupported MessagePack */
   decode(message: string | ArrayBuffer | Uint8Array): unknown {
     if (typeof message === 'string') throw new Error('expected a binary frame, found text');
     const bytes = message instanceof Uint8Array ? message : new Uint8Array(message);

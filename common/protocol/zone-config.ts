@@ -5,15 +5,15 @@ import { bytes } from './session';
 export const PEERS_MAX = 16;
 const ZONES_MAX = 1_024;
 const RINGS_MAX = 256;
-/** Of one zone. */
+/** Per zone. */
 export const KEYS_MAX = 8;
 const HELD_MAX = RINGS_MAX * KEYS_MAX;
 
 /** An agent's gossip details, sent before it receives its zone configuration. */
 export const gossipSelf = z.strictObject({
-  /** Whether it may speak for its zone to others: then it needs the keys of the zones below. */
+  /** Whether it may act as a relay, which requires the child zones' keys. */
   mayRelay: z.boolean(),
-  /** Where it gossips, for others to find it; none for one that does not. */
+  /** Gossip addresses for peer discovery; empty if gossip is disabled. */
   addresses: z.array(gossipAddress).max(4),
   /** A standalone agent, which sends fallback notifications only for itself. */
   isLone: z.boolean().exactOptional(),
@@ -23,7 +23,7 @@ export type GossipSelf = z.infer<typeof gossipSelf>;
 
 const ringKey = z.strictObject({
   bytes: bytes(32),
-  /** `accept`: take what is sealed with it; `use`: seal with it too. */
+  /** `accept`: decrypt only; `use`: also encrypt. */
   state: z.enum(['accept', 'use']),
 });
 
@@ -31,15 +31,15 @@ export type RingKey = z.infer<typeof ringKey>;
 
 /** An agent's zone configuration. It contains secret keys. */
 export const zoneConfig = z.strictObject({
-  /** Where the agent belongs. */
+  /** The agent's zone. */
   zone: zoneName,
-  /** As far as it may see: its own zone, all below, and those above up to the top. */
+  /** The visible zones: its own, its descendants and its ancestors. */
   zones: z.array(z.strictObject({ name: zoneName, parent: zoneName.nullable() })).max(ZONES_MAX),
-  /** The keys of its own zone, and of those that stand in it directly when it may relay. */
+  /** Keys for its zone and, if it may relay, for direct child zones. */
   rings: z
     .array(z.strictObject({ zone: zoneName, keys: z.array(ringKey).min(1).max(KEYS_MAX) }))
     .max(RINGS_MAX),
-  /** Others to begin with. */
+  /** Seed peers. */
   peers: z.array(z.strictObject({ id: memberId, address: gossipAddress })).max(PEERS_MAX),
 });
 
@@ -47,7 +47,7 @@ export type ZoneConfig = z.infer<typeof zoneConfig>;
 
 /** An agent's applied configuration and gossip details, reported on change. */
 export const zonesApplied = z.strictObject({
-  /** The keys that lie on its disk, each as `zone key-id state`. */
+  /** Keys stored on disk, each as `zone key-id state`. */
   held: z.array(z.string().max(128)).max(HELD_MAX),
   self: gossipSelf,
 });

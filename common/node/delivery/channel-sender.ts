@@ -6,15 +6,15 @@ import { DEFAULT_TEXTS } from '@/common/alerting/channels/text/default-texts';
 import { type DeliveryTools, deliver } from './deliver';
 import { type DeliveryOutcome, misconfigured } from './delivery-outcome';
 
-/** A channel with all that is needed to reach it. */
+/** A channel with everything needed for delivery. */
 export interface OpenChannel {
   readonly id: string;
   readonly settings: ChannelSettings;
-  /** Conversations that earlier messages of it have begun. */
+  /** Threads started by earlier messages. */
   readonly threads?: Threads;
 }
 
-/** Takes a message to where a channel leads, within some seconds. Whatever goes wrong is an outcome. */
+/** Delivers a message with a timeout of seconds. Failures are returned, not thrown. */
 export type ChannelSender = (
   channel: OpenChannel,
   message: AlertMessage,
@@ -46,5 +46,5 @@ export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): Chan
   }
 }
 
-/** Programs, which may have a reason to refuse one message and to take the next. */
+/** Custom receivers, which may deliberately reject one message and accept the next. */
 const OWN_JUDGES: readonly ChannelKindName[] = ['webhook', 'exec'];

@@ -10,23 +10,23 @@ import { type Fetch, sendHttp } from './send-http';
 
 export interface DeliveryTools {
   readonly clock: Pick<Clock, 'wallMs'>;
-  /** Conversations that earlier messages of this channel have begun. */
+  /** Threads started by this channel's earlier messages. */
   readonly threads?: Threads;
-  /** IANA name, for the moments in texts; that of this process unless given. */
+  /** IANA name for formatting times. Default: the process's time zone. */
   readonly timeZone?: string;
-  /** Programs that this machine's own configuration allows for alerts; none unless given. */
+  /** Notification programs allowed by the local configuration. Default: none. */
   readonly programs?: readonly string[];
-  /** Further certificates that mail servers may have; PEM. */
+  /** Additional trusted certificates for mail servers, as PEM. */
   readonly ca?: string;
   readonly fetch?: Fetch;
 }
 
-/** That of this process, in which messages say when something was. */
+/** The process's time zone, used for times in messages. */
 export function ownTimeZone(): string {
   return new Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
 
-/** Takes a message to where a channel leads. Whatever goes wrong is an outcome, without secrets. */
+/** Delivers a message to a channel. Failures are returned as outcomes with secrets redacted. */
 export async function deliver(
   channel: ChannelSettings,
   message: AlertMessage,
@@ -58,7 +58,7 @@ function send(
   }
 }
 
-/** Some receivers say back what they were sent. */
+/** Redacts secrets, since some receivers echo the request. */
 function withoutWords(text: string, secrets: readonly string[]): string {
   return secrets.reduce((kept, secret) => kept.replaceAll(secret, '…'), text);
 }

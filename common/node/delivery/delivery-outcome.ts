@@ -1,17 +1,17 @@
 import type { Threads } from '@/common/alerting/channels/channel-request';
 
-/** What came of a message: taken, never to be taken as it is, or to be tried again. */
+/** Delivery result: accepted, permanently rejected or retryable. */
 export interface DeliveryOutcome {
   readonly is: 'delivered' | 'refused' | 'failed';
   /** The receiver's response or the suggested fix, without secrets. */
   readonly response: string;
-  /** When the receiver wants to be asked again. */
+  /** Retry delay requested by the receiver. */
   readonly retryAfterMs?: number;
-  /** Conversations that began with it: to be kept with the channel, and given to the next message. */
+  /** New threads, to store with the channel and pass to the next message. */
   readonly threads?: Threads;
 }
 
-/** Rarely enough that no mail server takes it for an attack on the account. */
+/** Long enough that mail servers do not treat retries as a brute-force attack. */
 const MEND_PAUSE_MS = 300_000;
 
 /** The channel is misconfigured, so the message waits until it is fixed. */

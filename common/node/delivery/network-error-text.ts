@@ -1,4 +1,4 @@
-/** What went wrong on the way to a receiver, for people. */
+/** User-facing text for network error codes. */
 const WORDS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
   ECONNRESET: 'connection closed by the remote host',
@@ -20,13 +20,13 @@ const WORDS: Readonly<Record<string, string>> = {
   ERR_TLS_CERT_ALTNAME_INVALID: 'certificate does not match the host name',
 };
 
-/** Nodemailer has its own names for errors, and keeps the system's beside them. */
+/** Nodemailer uses its own error codes and keeps the system error separately. */
 function codeOf(error: Error): string {
   if ('originalCode' in error) return String(error.originalCode);
   return 'code' in error ? String(error.code) : '';
 }
 
-/** @returns a phrase, which names neither address nor secret */
+/** @returns a phrase without addresses or secrets */
 export function networkErrorText(error: unknown): string {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (cause.name === 'TimeoutError') return 'request timed out';

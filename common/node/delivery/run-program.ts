@@ -3,10 +3,10 @@ import type { ExecRequest } from '@/common/alerting/channels/channel-request';
 import { type DeliveryOutcome, misconfigured } from './delivery-outcome';
 
 const TIMEOUT_MS = 30_000;
-/** What it leaves running may hold its output open; what that says is not waited for. */
+/** Limits the wait for output, which background children may hold open. */
 const OUTPUT_MS = 500;
 const OUTPUT_LENGTH_MAX = 2_000;
-/** Nothing of our own surroundings reaches it. */
+/** The program does not inherit this process's environment. */
 const ENVIRONMENT = {
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
   LC_ALL: 'C.UTF-8',
@@ -14,9 +14,9 @@ const ENVIRONMENT = {
 } as const;
 
 /**
- * Runs a program that the machine's own configuration allows, without a shell. Its exit code decides:
- * 0 is delivered, 75 (`EX_TEMPFAIL`) is to be tried again, all else is refused.
- * @param allowed whole paths of programs; what a page or a pack says can add none
+ * Runs a locally allowlisted program without a shell. Exit code 0 means delivered, 75
+ * (`EX_TEMPFAIL`) means retry, and any other means rejected.
+ * @param allowed absolute program paths, which the dashboard and packs cannot extend
  */
 export async function runProgram(
   { argv, env, stdin }: ExecRequest,
@@ -33,7 +33,7 @@ export async function runProgram(
       env: { ...ENVIRONMENT, ...env },
       cwd: '/',
       shell: false,
-      // A group of its own, so that what it has started ends with it.
+      // Use a separate process group so that children are killed with it.
       detached: true,
       stdio: ['pipe', 'pipe', 'pipe'],
     });
@@ -57,7 +57,7 @@ export async function runProgram(
       });
     });
     child.on('close', (code) => settle(outcomeOf(code, output, patience.aborted)));
-    // A program need not read what it is given.
+    // The program may exit without reading stdin.
     child.stdin.on('error', () => undefined);
     child.stdin.end(stdin);
   });
@@ -84,7 +84,7 @@ function killGroup(pid: number | undefined): void {
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // It has just ended by itself.
+    // The process has already exited.
   }
 }
 

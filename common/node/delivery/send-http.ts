@@ -7,7 +7,7 @@ import { retryAfterMs } from './retry-after';
 import { signatureHeaders } from './sign-webhook';
 
 const TIMEOUT_MS = 15_000;
-/** Of an answer more is not read. */
+/** Response read limit. */
 const ANSWER_BYTES_MAX = 65_536;
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
@@ -24,7 +24,7 @@ export async function sendHttp(request: HttpRequest, tools: HttpTools): Promise<
       method: request.method,
       headers: { 'user-agent': 'OpsBro', ...request.headers, ...signed(request, tools) },
       body: request.body,
-      // What leads elsewhere could lead into our own network.
+      // Following redirects could reach the internal network.
       redirect: 'manual',
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
@@ -74,7 +74,7 @@ function outcomeOf(response: Response, text: string, { judge }: HttpRequest): De
   return { is: 'refused', response: sentence(words, status, said) };
 }
 
-/** Some say in the answer itself that they did not take it. */
+/** Some services report a rejection in the response body. */
 function judged(judgement: ResponseVerdict, said: string): DeliveryOutcome {
   const { refusal, isBusy, isFixable, threads } = judgement;
   if (refusal !== undefined && isFixable) return misconfigured(refusal);
@@ -83,12 +83,12 @@ function judged(judgement: ResponseVerdict, said: string): DeliveryOutcome {
   return threads === undefined ? taken : { ...taken, threads };
 }
 
-/** RFC 9110 and 8470: refusals that pass. */
+/** Transient errors (RFC 9110 and 8470). */
 const PASSING = new Set([408, 425, 429]);
 
 const MOVED = 'Redirects are not followed; enter the final URL';
 
-/** Refusals that are about the channel, whatever it is sent. */
+/** Errors caused by the channel's configuration rather than the message. */
 const CHANNEL_FAULTS: Readonly<Record<number, string>> = {
   401: 'Authentication failed; enter the token or password again',
   403: 'Access denied; check the permissions of the token or account',
@@ -110,7 +110,7 @@ function jsonOf(text: string): Json {
 
 const SAID = ['description', 'message', 'error', 'errors', 'detail', 'errcode', 'status'];
 
-/** What an answer says for people, on one line. */
+/** Extracts a one-line message from a response. */
 function wordsOf(answer: Json, text: string): string {
   const isObject = typeof answer === 'object' && answer !== null;
   const parts = isObject ? Object.entries(answer) : [];
@@ -119,7 +119,7 @@ function wordsOf(answer: Json, text: string): string {
   const found = SAID.map((name) => parts.find(([key]) => key === name)?.[1]).find(
     (value) => typeof value === 'string' && value !== '',
   );
-  // A page for browsers says nothing in so few words.
+  // An excerpt of an HTML page is not useful.
   const plain = isObject || /^\s*</.test(text) ? '' : text;
   return String(found ?? plain)
     .replace(/[\s\p{Cc}]+/gu, ' ')

@@ -7,7 +7,7 @@ import { networkErrorText } from './network-error-text';
 const TIMEOUT_MS = 30_000;
 
 export interface MailTools {
-  /** Certificates that are trusted besides those of Node, for servers of one's own; PEM. */
+  /** PEM certificates to trust in addition to Node's, for self-hosted servers. */
   readonly ca?: string | undefined;
   /** Recipients who received this mail in an earlier attempt. */
   readonly accepted?: readonly string[];
@@ -18,7 +18,7 @@ export interface MailOutcome extends DeliveryOutcome {
   readonly accepted?: readonly string[];
 }
 
-/** Hands a mail to its server. Certificates are verified, and no password travels in the clear. */
+/** Sends an email over SMTP. Verifies certificates and never sends a password in clear text. */
 export async function sendMail(
   mail: MailRequest,
   { ca, accepted = [] }: MailTools = {},
@@ -27,7 +27,7 @@ export async function sendMail(
   if (security === 'none' && user !== '' && !isLoopback(host)) {
     return misconfigured('Sending a password requires an encrypted connection.');
   }
-  // Takes some megabytes: most never send a mail.
+  // Loaded lazily: it uses several megabytes, and most processes never send email.
   const { default: nodemailer } = await import('nodemailer');
   const transport = nodemailer.createTransport({
     host,
@@ -55,7 +55,7 @@ export async function sendMail(
       messageId: mail.messageId,
       references: [...mail.references],
       ...(mail.references[0] === undefined ? {} : { inReplyTo: mail.references[0] }),
-      // Nobody's holiday notice is wanted back.
+      // Suppress out-of-office replies.
       headers: { 'Auto-Submitted': 'auto-generated', 'X-Auto-Response-Suppress': 'All' },
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
@@ -99,7 +99,7 @@ function outcomeOf(error: unknown): DeliveryOutcome {
   }
   if (responseCode !== undefined) {
     const words = `The mail server rejected the message: ${said}`;
-    // 4xx: not now; 5xx: not this (RFC 5321 §4.2.1), which may be the mail itself, or who it is from and for.
+    // 4xx is temporary. 5xx permanently rejects the message, sender or recipient (RFC 5321 §4.2.1).
     if (responseCode < 500) return { is: 'failed', response: words };
     return code === 'EMESSAGE' ? { is: 'refused', response: words } : misconfigured(words);
   }

@@ -7,8 +7,8 @@ export interface SignedContent {
 }
 
 /**
- * The headers with which a receiver knows who sent a webhook, and that it is fresh.
- * @param secret `whsec_` and the key in base64
+ * Headers that let a receiver verify a webhook's sender and freshness.
+ * @param secret `whsec_` followed by the base64 key.
  * @see https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md
  */
 export function signatureHeaders(

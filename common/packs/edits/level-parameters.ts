@@ -5,9 +5,9 @@ import { parameterDefinition } from '@/common/base/parameter';
 export const PARAMETERS_FILE = 'parameters.yaml';
 
 /**
- * The parameters of one level with those of another written into them; where one is defined, the value
- * becomes its default. All else stays, comments too.
- * @throws {AppError} CONFLICT for a text that is no YAML
+ * Merges one level's parameter values into another's file. For a parameter defined there, the value
+ * becomes its default. Preserves all other content and comments.
+ * @throws {AppError} CONFLICT for invalid YAML
  */
 export function withParameters(text: string, values: string): string {
   const document = parseDocument(text);
@@ -44,7 +44,7 @@ export function parametersAsComments(
   return `${lines.join('\n')}\n`;
 }
 
-/** What a pack's own `parameters.yaml` defines. */
+/** The parameters defined in a pack's `parameters.yaml`. */
 export function parametersDefined(definitions: string): readonly CommentedParameter[] {
   const defined: unknown = parse(definitions) ?? {};
   return Object.entries(Object(defined)).flatMap(([name, definition]) => {

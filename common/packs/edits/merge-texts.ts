@@ -1,7 +1,7 @@
 import { mergeDiff3 } from 'node-diff3';
 
 export interface MergedText {
-  /** With `<<<<<<<`, `|||||||`, `=======` and `>>>>>>>` around what both changed, and what it was. */
+  /** Conflicts use diff3 markers: `<<<<<<<`, `|||||||`, `=======` and `>>>>>>>`. */
   readonly text: string;
   readonly isConflict: boolean;
 }
@@ -9,8 +9,8 @@ export interface MergedText {
 const LINES = /\r?\n/;
 
 /**
- * What both sides made of a text, line by line.
- * @param base the text that both began with
+ * Line-based three-way merge.
+ * @param base the common ancestor
  */
 export function mergeTexts(own: string, base: string, shipped: string): MergedText {
   const { conflict, result } = mergeDiff3(own, base, shipped, {

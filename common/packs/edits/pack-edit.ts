@@ -15,15 +15,15 @@ import { withoutValues, withValues } from './set-values';
 
 const pack = z.string().regex(PACK_NAME_FORM, 'expected a pack name');
 
-/** What people do with the packs of a level, besides writing files. */
+/** Pack operations at a level, other than direct file writes. */
 export const packEdit = z.discriminatedUnion('does', [
-  /** Takes a file as it is below, to be changed; without one, the parameters as comments. */
+  /** Copies an inherited file for editing. Without a file, writes the parameters as comments. */
   z.strictObject({
     does: z.literal('overload'),
     pack,
     file: z.string().min(1).max(200).optional(),
   }),
-  /** Gives parameters of it other values, as people write them: `memory_warning=95`. */
+  /** Sets parameters using command-line syntax: `memory_warning=95`. */
   z.strictObject({
     does: z.literal('set'),
     pack,
@@ -35,16 +35,16 @@ export const packEdit = z.discriminatedUnion('does', [
           .regex(/^[\w-]+=/, 'expected name=value'),
       )
       .max(200),
-    /** These are left to the levels below from then on. */
+    /** Parameters to unset, so that they are inherited. */
     without: z.array(z.string().regex(PARAMETER_NAME_FORM)).max(200).optional(),
   }),
-  /** A pack of its own with what another one defines. */
+  /** Copies a pack's definitions to a new pack. */
   z.strictObject({ does: z.literal('copy'), pack, name: pack }),
-  /** Takes all of it away from this level. */
+  /** Deletes the pack from this level. */
   z.strictObject({ does: z.literal('delete'), pack }),
   /** Copies a pack from a higher level, which keeps its own files. */
   z.strictObject({ does: z.literal('promote'), pack, from: z.string().min(1).max(80) }),
-  /** Takes over what is new in the shipped files, beside the changes that were made here. */
+  /** Merges updates to built-in files with this level's changes. */
   z.strictObject({ does: z.literal('update'), pack }),
 ]);
 
@@ -56,11 +56,11 @@ export type PackTexts = ReadonlyMap<string, string>;
 export interface PackLevels {
   /** The level that is edited. */
   readonly present: PackTexts;
-  /** Those that it is laid over, the weakest first: the shipped ones. */
+  /** Lower levels in ascending precedence, starting with the built-in packs. */
   readonly below: readonly [shipped: PackTexts, ...others: PackTexts[]];
   /** The source of a promotion. */
   readonly from?: PackTexts;
-  /** Of files of the level, the shipped text that they were made from, where it is known. */
+  /** The built-in text that each file is based on, if known. */
   readonly origins: PackTexts;
 }
 
@@ -82,10 +82,10 @@ export interface PackEdited {
 }
 
 const NOTHING: PackEdited = { changes: [], follows: [], conflicts: [], notes: [] };
-/** What one level may have of another: no code, since the names of collectors are there once. */
+/** Files that can be copied between levels. Excludes code, since collector names must be unique. */
 const DEFINITION = /\.(?:ya?ml|tpl|md)$/;
 
-/** @throws {AppError} NOT_FOUND, CONFLICT: in a sentence that says what there is */
+/** @throws {AppError} NOT_FOUND or CONFLICT, with a message that describes what exists */
 export function editPack(edit: PackEdit, levels: PackLevels): PackEdited {
   switch (edit.does) {
     case 'overload':
@@ -177,7 +177,7 @@ function copy(
     if (file === PARAMETERS_FILE) {
       text = levels.flatMap((level) => level.get(path) ?? []).reduce(withParameters);
     }
-    // Roles of it look at checks of it.
+    // Point the copy's roles at its own checks.
     return { path: `${to}/${file}`, text: text.replaceAll(`checks.${from}.`, `checks.${to}.`) };
   });
   return { ...NOTHING, changes };
@@ -187,7 +187,7 @@ function update(name: string, { present, below: [shipped], origins }: PackLevels
   const own = filesOf(name, present);
   if (own.length === 0) throw hasNothing(name);
   const updated = own
-    // Parameters are laid over one another by name: new ones are there by themselves.
+    // Parameters merge by name, so new ones are inherited automatically.
     .filter(([path]) => !path.endsWith(`/${PARAMETERS_FILE}`))
     .map(([path, text]) => updateFile(path, text, shipped.get(path), origins.get(path)));
   const changes = updated.flatMap(({ change }) => change ?? []);
@@ -205,7 +205,7 @@ interface UpdatedFile {
   readonly note?: string;
 }
 
-/** @param base the shipped text that it was made from */
+/** @param base the built-in text that the file is based on */
 function updateFile(path: string, text: string, fresh?: string, base?: string): UpdatedFile {
   if (fresh === text || fresh === base) return {};
   if (fresh === undefined)
@@ -219,7 +219,7 @@ function updateFile(path: string, text: string, fresh?: string, base?: string): 
   return merged.isConflict ? { change, conflict: path } : { change };
 }
 
-/** As they are in force: of files that several levels have the strongest. */
+/** The effective files. The highest level wins for each path. */
 function laidOver(levels: readonly PackTexts[]): PackTexts {
   return new Map(levels.flatMap((level) => [...level]));
 }

@@ -8,7 +8,7 @@ import {
 import { PARAMETERS_FILE } from './level-parameters';
 import type { PackLevels, PackTexts } from './pack-edit';
 
-/** What the definition says of them, if anything. */
+/** Optional bounds from the definition. */
 interface ParameterBounds {
   readonly unit?: string;
   readonly min?: number;
@@ -32,7 +32,7 @@ export interface ParameterField
 
 type Levels = Pick<PackLevels, 'present' | 'below'>;
 
-/** What may be set at a level; which programs run is the business of each machine. */
+/** Parameters settable at a level. Excludes program parameters, which are host-only. */
 export function parameterFields(pack: string, { present, below }: Levels): ParameterField[] {
   const own = parametersAt(pack, present);
   const weaker = below.map((level) => parametersAt(pack, level));
@@ -75,7 +75,7 @@ function definitionsOf(levels: readonly Said[]): ReadonlyMap<string, ParameterDe
   return new Map(found);
 }
 
-/** A level says a value, or defines the parameter with one. */
+/** Reads a plain value or a definition's default. */
 function saidValue(said: unknown): ParameterValue | null {
   if (said === undefined) return null;
   return parameterDefinition.safeParse(said).data?.default ?? (said as ParameterValue);

@@ -6,12 +6,12 @@ import { withParameters } from './level-parameters';
 import { parameterValueOf } from './parameter-value';
 
 /**
- * The parameters of a level with other values.
- * @param present the level's own file, or nothing
- * @param texts all that is said of the pack's parameters, the strongest last
+ * Sets parameter values at a level.
+ * @param present the level's file, if any
+ * @param texts the pack's parameter files in ascending precedence
  * @param words `memory_warning=95`
- * @throws {AppError} NOT_FOUND for a parameter that nobody defines; INVALID for a value that does not fit;
- * FORBIDDEN for what names programs
+ * @throws {AppError} NOT_FOUND for an undefined parameter; INVALID for an invalid value; FORBIDDEN
+ *   for a program parameter
  */
 export function withValues(
   present: string,
@@ -31,9 +31,9 @@ export function withValues(
 }
 
 /**
- * The parameters of a level without these.
- * @returns null where nothing is left
- * @throws {AppError} CONFLICT for one that the level itself defines
+ * Removes parameters from a level.
+ * @returns null if none remain
+ * @throws {AppError} CONFLICT for a parameter that the level itself defines
  */
 export function withoutValues(text: string, names: readonly string[]): string | null {
   if (names.length === 0) return text;
