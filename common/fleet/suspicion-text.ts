@@ -30,7 +30,7 @@ export function suspicionText(
   return `${told.join('; ')}${asked}`;
 }
 
-/** Indirect probers come last, after the members that requested the probes. */
+/** `no-answer` is last, so that indirect probers follow the members that requested them. */
 const FAILURE_ORDER = ['told', 'judged', 'refused', 'no-answer'] as const;
 
 const FAILURES: Readonly<Record<SuspicionReport['failure'], string>> = {

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 /**
- * Which process listens on a TCP port of this machine, as far as this user may see.
- * Source: `/proc/net/tcp` and `/proc/net/tcp6`, see proc_pid_net(5); elsewhere nothing is known.
+ * Finds the process listening on a local TCP port, if visible to this user.
+ * Source: `/proc/net/tcp` and `/proc/net/tcp6`, see proc_pid_net(5). Linux only.
  * @param {number} port
  * @returns {{ pid: number, name: string } | undefined}
  */

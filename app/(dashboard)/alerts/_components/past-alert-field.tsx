@@ -16,7 +16,7 @@ interface PastAlertFieldProps {
   readonly label: string;
   /** Undefined if none is selected. */
   readonly value: IncidentRow | undefined;
-  /** Label for the empty selection: `an invented one`. */
+  /** Label for the empty selection. */
   readonly none: string;
   readonly onChange: (value: IncidentRow | undefined) => void;
 }

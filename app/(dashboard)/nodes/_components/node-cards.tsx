@@ -64,7 +64,7 @@ function NodeCard({ row }: { row: NodeRow }) {
         </Vital>
       </dl>
       <div className="mt-2.5 flex items-center gap-2 text-small text-ink-3">
-        {/* What does not fit falls into a second line, which is not shown. */}
+        {/* Overflow wraps to a hidden second line. */}
         <span className="flex h-5 min-w-0 flex-wrap gap-x-2 overflow-hidden">
           {groupsInOrder(row)
             .slice(0, 3)

@@ -15,7 +15,7 @@ export function FileDifference({ file }: { readonly file: TextDifference }) {
       <pre className="max-h-72 overflow-auto rounded-md border border-line bg-canvas p-2 font-mono text-small">
         {lines.map(({ is, text }, index) => (
           <span
-            // biome-ignore lint/suspicious/noArrayIndexKey: lines have no other name
+            // biome-ignore lint/suspicious/noArrayIndexKey: lines have no stable ID
             key={index}
             className={cx(
               'block',

@@ -37,7 +37,7 @@ export function PasswordCard({ email }: { email: string }) {
 
   return (
     <Card title="Password">
-      {/* A form that was taken begins anew, with empty fields. */}
+      {/* Remount the form after success to clear its fields. */}
       <form
         method="post"
         key={times}

@@ -63,7 +63,7 @@ function Diff({ text }: { readonly text: string }) {
   return (
     <pre className="mt-1.5 rounded-md bg-canvas px-3 py-2 font-mono text-small leading-5 whitespace-pre-wrap [overflow-wrap:anywhere]">
       {text.split('\n').map((line, at) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: lines have no other name
+        // biome-ignore lint/suspicious/noArrayIndexKey: lines have no stable ID
         <span key={at} className={`block ${COLOURS[line[0] ?? ''] ?? ''}`}>
           {line === '' ? ' ' : line}
         </span>

@@ -81,7 +81,7 @@ function GroupRow({ nodeId, reason, isOpen, onToggle }: GroupRowProps) {
         </Link>
       </RowTh>
       <Td label="Source" className="text-ink-2">
-        {/* One element: what a cell of a phone holds is spread over its width. */}
+        {/* A single wrapper, because table cells on phones spread their children apart. */}
         <span title={SOURCE_LABELS[source].help}>
           {SOURCE_LABELS[source].word}
           {detector !== '' && (
